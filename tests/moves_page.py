@@ -15,7 +15,6 @@ from tests.integration.modules.moves import MOVES, NOTHING_TO_DO, STATES
 
 ROOT = Path(__file__).resolve().parents[1]
 PAGE = ROOT / "docs" / "moves.md"
-STATES_FILE, TEST_FILE = "tests/integration/modules/moves.py", "tests/integration/modules/test_moves.py"
 HEAD = """\
 # Which moves are possible, and when
 
@@ -23,8 +22,7 @@ A cluster has three members, and there is a fourth host. This is what `etcd_memb
 the cluster: the steps that it takes, or in italics the [code of its refusal](refusals.md). Where a cell is empty, there
 is nothing to do.
 
-Each cell is tested on a real cluster, and leads to the line of the test that makes the move. Point at the cell to see
-the test's name. The first column leads to the line that describes the cluster.
+Each cell is tested on a real cluster by `tests/integration/modules/test_moves.py`.
 """
 
 
@@ -45,22 +43,13 @@ def _table() -> Iterator[str]:
     yield f"| | {' | '.join(MOVES)} |"
     yield "|---" * (len(MOVES) + 1) + "|"
     for state, (_options, outcomes) in STATES.items():
-        cells = (_cell(state, move, outcome) for move, outcome in zip(MOVES, outcomes, strict=True))
-        yield f"| [**{state}**]({_entry(STATES_FILE, state)}) | {' | '.join(cells)} |"
+        yield f"| **{state}** | {' | '.join(map(_cell, outcomes))} |"
 
 
-def _cell(state: str, move: str, outcome: str) -> str:
+def _cell(outcome: str) -> str:
     if outcome == NOTHING_TO_DO:
         return ""
-    words = outcome if is_done(outcome) else f"*{outcome}*"
-    return f'[{words}]({_entry(TEST_FILE, move)} "test_a_move[{state}-{move}]")'
-
-
-def _entry(file: str, key: str) -> str:
-    """Where a table in that file has this key."""
-    lines = (ROOT / file).read_text(encoding="utf-8").splitlines()
-    number = next(number for number, line in enumerate(lines, 1) if line.startswith(f'    "{key}": '))
-    return f"../{file}#L{number}"
+    return outcome if is_done(outcome) else f"*{outcome}*"
 
 
 def is_done(outcome: str) -> bool:

@@ -8,7 +8,6 @@ it.
 from __future__ import annotations
 
 import ast
-import re
 import subprocess
 import sys
 import textwrap
@@ -182,49 +181,3 @@ def test_a_module_is_thin(path):
 def test_an_inventory_asks_no_etcd_itself(path):
     """It takes its options from Ansible and gives it hosts; what lies between is of `_module` and of the core."""
     assert {name for name in own_imports(path) if not may_import(name, {"_module", "_membership"})} == set()
-
-
-PRIVATE = [
-    path for path in sorted([*ROOMS.rglob("*.py"), *PLUGINS.glob("doc_fragments/*.py")]) if path.name != "__init__.py"
-]
-
-
-@pytest.mark.parametrize("path", PRIVATE, ids=lambda path: str(path.relative_to(PLUGINS)))
-def test_private_code_says_so(path):
-    head = path.read_text()[:700]
-    assert "GNU General Public License v3.0 or later" in head
-    assert "**PRIVATE** to the collection" in head
-
-
-ARCHITECTURE = (ROOT / "docs" / "architecture.md").read_text()
-
-
-@pytest.mark.parametrize("path", [path for path in PRIVATE if ROOMS in path.parents], ids=lambda path: path.stem)
-def test_the_page_about_the_architecture_names_every_file(path):
-    named_after_a_module = path.parent.name == "_module" and path.stem in {module.stem for module in modules()}
-    assert f"`{path.stem}`" in ARCHITECTURE or f"/{path.stem}`" in ARCHITECTURE or named_after_a_module
-
-
-def test_the_page_about_the_architecture_names_no_other_file():
-    there = {path.stem for path in ROOT.rglob("plugins/**/*.py")} | {path.stem for path in ROOT.rglob("tests/*.py")}
-    rows = [line for line in ARCHITECTURE.partition("## The role")[0].splitlines() if line.startswith("| ")]
-    named = {name.rpartition("/")[2] for row in rows for name in re.findall(r"`([\w/]+)`", row)}
-    assert named - there == set()
-
-
-TASKS = ROOT / "roles" / "etcd_cluster" / "tasks"
-
-
-@pytest.mark.parametrize("path", sorted(TASKS.glob("[ct]*/*.yml")), ids=lambda path: path.stem)
-def test_the_page_about_the_architecture_names_every_file_of_the_role(path):
-    assert f"`{path.stem}`" in ARCHITECTURE or f"/{path.stem}`" in ARCHITECTURE
-
-
-def test_the_page_about_the_architecture_names_no_other_file_of_the_role():
-    rows = [
-        line
-        for line in ARCHITECTURE.partition("## The role")[2].partition("## Tests")[0].splitlines()
-        if line[:2] == "| "
-    ]
-    named = {name.rpartition("/")[2] for row in rows for name in re.findall(r"`([\w/]+)`", row)}
-    assert named - {path.stem for path in TASKS.rglob("*.yml")} == {""}

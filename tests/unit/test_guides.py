@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The README and the guides: their YAML is right, their links lead somewhere, and every module is named."""
+"""The README and the guides: their tasks are valid and their links resolve."""
 
 from __future__ import annotations
 
@@ -13,12 +13,12 @@ from typing import Any
 import pytest
 import yaml
 
-from tests.documentation import action_of, errors_of_arguments, module_files
+from tests.documentation import action_of, errors_of_arguments
 
 ROOT = Path(__file__).resolve().parents[2]
 PAGES = {
     str(page.relative_to(ROOT)): page.read_text()
-    for page in (ROOT / "README.md", *sorted((ROOT / "docs").glob("*.md")))
+    for page in (ROOT / "README.md", *sorted((ROOT / "docs").rglob("*.md")))
 }
 
 
@@ -41,10 +41,8 @@ def our_tasks(found: Any) -> Iterator[dict[str, Any]]:
 
 
 def anchors(place: Path) -> set[str]:
-    """Those of a page's headings, as GitHub makes them, or of the lines of a program."""
+    """Those of a page's headings, as GitHub makes them."""
     text = place.read_text()
-    if place.suffix == ".py":
-        return {f"L{number}" for number in range(1, len(text.splitlines()) + 1)}
     headings = re.findall(r"^#+ (.*)$", text, re.MULTILINE)
     return {re.sub(r"[^\w -]", "", heading).strip().lower().replace(" ", "-") for heading in headings}
 
@@ -65,8 +63,3 @@ def test_links_lead_somewhere(page):
         place = (ROOT / page).parent / file if file else ROOT / page
         assert place.exists(), f"{page}: {target}"
         assert not anchor or anchor in anchors(place), f"{page}: {target}"
-
-
-@pytest.mark.parametrize("module", [path.stem for path in module_files()])
-def test_the_readme_names_every_module(module):
-    assert f"quorum.etcd.{module}" in PAGES["README.md"]

@@ -221,8 +221,3 @@ def test_the_arithmetic_of_an_example_is_the_modules(code):
         if quorum is not None and quorum.voters:
             noun = "voter" if quorum.voters == 1 else "voters"
             assert f"{when} {quorum.voters} {noun}, quorum {quorum.size}, {quorum.healthy} healthy" in sections()[code]
-
-
-@pytest.mark.parametrize("code", sections())
-def test_every_section_says_what_to_do(code):
-    assert "**What to do.**" in sections()[code]

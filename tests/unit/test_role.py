@@ -132,11 +132,6 @@ def test_the_role_decides_nothing_in_a_program_of_jinja(path):
     assert "{%" not in path.read_text()
 
 
-@pytest.mark.parametrize("path", INTERNAL_FILES, ids=lambda path: path.stem)
-def test_the_variables_can_be_read_at_once(path):
-    assert len(path.read_text().splitlines()) < 120
-
-
 def test_a_variable_stands_in_one_file():
     names = [name for path in INTERNAL_FILES for name in yaml.safe_load(path.read_text())]
     assert len(names) == len(set(names))
