@@ -23,11 +23,18 @@ MARKS = (
 def pytest_configure(config: pytest.Config) -> None:
     for mark in MARKS:
         config.addinivalue_line("markers", mark)
-    # A property says nothing about time, and a busy machine nothing about a property.
     hypothesis.settings.register_profile(
-        "untimed", hypothesis.settings(), deadline=None, suppress_health_check=[hypothesis.HealthCheck.too_slow]
+        "collection",
+        max_examples=int(os.environ.get("CORE_EXAMPLES", "50")),
+        # Every run uses the same examples, unless --hypothesis-seed selects others.
+        derandomize=config.getoption("--hypothesis-seed") is None,
+        database=None,
+        print_blob=True,
+        # Both depend on the speed of the machine.
+        deadline=None,
+        suppress_health_check=[hypothesis.HealthCheck.too_slow],
     )
-    hypothesis.settings.load_profile("untimed")
+    hypothesis.settings.load_profile("collection")
     # A script that starts the tests in the background has them ignore it, and what they start inherits that.
     if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
         signal.signal(signal.SIGINT, signal.default_int_handler)

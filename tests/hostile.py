@@ -13,10 +13,8 @@ import os
 from collections.abc import Iterator
 from typing import Any
 
-from hypothesis import HealthCheck, settings
+from hypothesis import settings
 from hypothesis import strategies as st
-
-ON_CI = bool(os.environ.get("CI"))
 
 ANSWER: dict[str, Any] = {
     "header": {
@@ -85,14 +83,8 @@ def frame(kind: int, flags: int, content: bytes, stream: int = 1) -> bytes:
 
 
 def searched(examples: int) -> settings:
-    """As for the properties of the core: the same examples on every run on CI, others each time elsewhere."""
-    return settings(
-        max_examples=int(os.environ.get("HOSTILE_EXAMPLES", examples)),
-        deadline=None,
-        derandomize=ON_CI,
-        print_blob=not ON_CI,
-        suppress_health_check=[HealthCheck.too_slow],
-    )
+    """Hypothesis settings with this number of examples, unless HOSTILE_EXAMPLES overrides it."""
+    return settings(max_examples=int(os.environ.get("HOSTILE_EXAMPLES", examples)))
 
 
 @st.composite

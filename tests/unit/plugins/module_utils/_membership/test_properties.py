@@ -12,6 +12,7 @@ from dataclasses import replace
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._membership.decision import plan
 from ansible_collections.quorum.etcd.plugins.module_utils._membership.identity import Identity, find
+from ansible_collections.quorum.etcd.plugins.module_utils._membership.leadership import without_nospace
 from ansible_collections.quorum.etcd.plugins.module_utils._membership.model import Cluster, Member
 from ansible_collections.quorum.etcd.plugins.module_utils._membership.peer_urls import (
     InvalidPeerURLError,
@@ -37,7 +38,9 @@ from hypothesis import strategies as st
 from tests.unit.plugins.module_utils._membership.anything import clusters, situations
 from tests.unit.plugins.module_utils._membership.clusters import (
     absent,
+    alarmed,
     cluster,
+    dead,
     healthy,
     learner,
     present,
@@ -75,7 +78,11 @@ def promised(step: Step, after: Cluster) -> Quorum:
 def leaves_enough_healthy_voters(step: Step, before: Cluster, after: Cluster) -> bool:
     """But for a learner beside a single voter, which gets its vote only once it runs, and where no vote changes: a
     learner leaves, another leads.
+
+    When an unreachable member is removed, a voter with a NOSPACE alarm counts as healthy: it still votes.
     """
+    if step.action == REMOVE and before.status_of(step.member_id) is None:
+        after = without_nospace(after)
     if step.action == MOVE_LEADER:
         return quorum_of(after) == quorum_of(before)
     is_second_member = step.action == ADD_LEARNER and quorum_of(before) == Quorum(1, 1)
@@ -149,6 +156,7 @@ SITUATIONS = {
 @example(SITUATIONS[PROMOTE])
 @example(SITUATIONS[MOVE_LEADER])
 @example(SITUATIONS[REMOVE])
+@example((cluster(healthy("m1"), healthy("m2"), alarmed("m3"), dead("m4"), dead("m5")), absent("m5")))
 def test_every_step_of_every_plan_is_safe(situation):
     observed, goal = situation
     for step, before, after in each_step(observed, steps_of(observed, goal)):
