@@ -13,7 +13,8 @@ unexport PYTHONDONTWRITEBYTECODE
 export MOLECULE_GLOB := molecule/*/molecule.yml
 
 BOOTSTRAP = $(or $(PYTHON),$(firstword $(shell PATH="$(subst $(CURDIR)/.venv/bin:,,$(PATH))" command -v python3 python)))
-PYTEST := .venv/bin/python -m pytest -p tests.rerun_limit -p tests.left_out
+PYTEST := .venv/bin/python -m pytest -p tests.left_out
+ETCD_RELEASES := .venv/bin/python -m etcd_testbed releases
 
 .PHONY: help
 help: ## Lists the commands
@@ -25,12 +26,14 @@ environment:
 	@$(BOOTSTRAP) tests/environment.py
 
 # What cannot be had is a failure on CI, and elsewhere the tests that need it say so.
+# RELEASES=latest, or a list of versions, fetches only those.
 .PHONY: releases
 releases: environment
-	@.venv/bin/python -m etcd_testbed releases --fetch --brief || [ -z "$$CI" ]
+	@$(ETCD_RELEASES) --brief --fetch $(RELEASES) || { [ -z "$$CI" ] && $(ETCD_RELEASES) --fetch-maintained; }
 
 .PHONY: demo
 demo: environment ## A real cluster grows, loses a member, is mended and shrinks, while a writer keeps writing
+	@$(ETCD_RELEASES) --fetch-maintained
 	@.venv/bin/python -m tests.demo
 
 .PHONY: drill

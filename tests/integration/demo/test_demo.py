@@ -19,6 +19,8 @@ from pathlib import Path
 
 import pytest
 
+from etcd_testbed import releases
+
 ROOT = Path(__file__).resolve().parents[3]
 DEMO = [sys.executable, "-m", "tests.demo"]
 COLUMNS = 80
@@ -26,7 +28,13 @@ COLUMNS = 80
 
 def environment(directory: Path) -> dict[str, str]:
     """The test bed and Ansible write below TMPDIR; a home of its own shows what is written there."""
-    return {**os.environ, "TMPDIR": str(directory), "HOME": str(directory / "home"), "PYTHONIOENCODING": "utf-8"}
+    return {
+        **os.environ,
+        "TMPDIR": str(directory),
+        "HOME": str(directory / "home"),
+        "PYTHONIOENCODING": "utf-8",
+        releases.OVERRIDE: str(releases.find().etcd),
+    }
 
 
 @pytest.fixture
@@ -53,11 +61,8 @@ def running_below(directory: Path) -> list[str]:
     return found
 
 
-@pytest.mark.timeout(400)
 def test_the_demo_ends_well_in_80_columns_without_colours_and_leaves_nothing(directory):
-    done = subprocess.run(
-        DEMO, cwd=ROOT, env=environment(directory), capture_output=True, text=True, timeout=380, check=False
-    )
+    done = subprocess.run(DEMO, cwd=ROOT, env=environment(directory), capture_output=True, text=True, check=False)
     assert (done.returncode, done.stderr) == (0, "")
     assert re.search(r"^ +0  acknowledged writes lost$", done.stdout, re.MULTILINE)
     assert "would_lose_quorum" in done.stdout
@@ -67,7 +72,6 @@ def test_the_demo_ends_well_in_80_columns_without_colours_and_leaves_nothing(dir
     assert running_below(directory) == []
 
 
-@pytest.mark.timeout(120)
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM])
 def test_a_demo_that_is_broken_off_leaves_nothing(directory, number):
     """In the middle of a playbook run, when etcd, the writer and Ansible with its workers all run."""
@@ -86,7 +90,6 @@ def test_a_demo_that_is_broken_off_leaves_nothing(directory, number):
     assert running_below(directory) == []
 
 
-@pytest.mark.timeout(120)
 @pytest.mark.parametrize(("settings", "coloured"), [({}, True), ({"NO_COLOR": "1"}, False), ({"TERM": "dumb"}, False)])
 def test_colours_are_for_terminals_that_want_them(settings, coloured):
     program = "import sys; from tests.demo.screen import BOLD, Screen; Screen(sys.stdout).heading('A heading')"

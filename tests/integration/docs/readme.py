@@ -14,9 +14,10 @@ COMMAND_IN_A_SENTENCE = re.compile(r"`((?:make|ansible-[a-z]+|molecule|python3?)
 MAKE = "make "
 DEPLOY = "ansible-playbook -i hosts.yml quorum.etcd.deploy"
 ELSEWHERE = {
-    "make demo": "`make bare`, which is a step of `make test`",
+    "make demo": "`make bare`, which is a part of `make test-all`",
     "make drill": "testbed_docker/test_drill.py",
     "make test": "CI: .ci/run",
+    "make test-all": "the scheduled workflow, and `make release`",
     "make bench": "before a release, by hand: its figures stand in the README",
     f"{DEPLOY} --check --diff": "testbed_docker/test_readme_deploy.py",
     DEPLOY: "testbed_docker/test_readme_deploy.py",

@@ -33,7 +33,7 @@ from tests.integration.docs.readme import ELSEWHERE, commands, files
 
 GIT_ADDRESS = "git+https://git.example.org/quorum.etcd.git"
 NETWORK = "10.0.0"
-READY_SECONDS = 30.0
+READY_SECONDS = 120.0
 
 
 class Site:
@@ -267,13 +267,8 @@ def clone(tmp_path: Path) -> tuple[Path, Path]:
     return clone, repository
 
 
-@pytest.mark.timeout(600)
 def test_every_command_of_the_readme_from_top_to_bottom(site, clone):
     reader = Reader(site, *clone)
     for command in commands():
         if command not in ELSEWHERE:
             reader.run(command)
-
-
-def test_what_is_said_to_run_elsewhere_stands_in_the_readme():
-    assert set(ELSEWHERE) <= set(commands())

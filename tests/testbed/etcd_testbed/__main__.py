@@ -150,6 +150,12 @@ def _packages_for_containers() -> Iterator[None]:
 
 
 def _releases(asked: argparse.Namespace) -> int:
+    if asked.fetch_maintained:
+        if fetching.maintained() is None:
+            print("Fetching a maintained etcd, once ...", flush=True)
+            release = fetching.fetch_maintained()
+            print(f"Fetched etcd {release.version} ({release.source}).")
+        return 0
     missing = dict.fromkeys(_missing(asked.fetch or ()), "--fetch gets them")
     if asked.fetch is not None:
         missing = _fetch(list(missing))
@@ -233,11 +239,15 @@ def _parser() -> argparse.ArgumentParser:
     _hand_on(commands, "images", "make the images of --backend docker: build, list, remove", _images)
 
     found = commands.add_parser("releases", help="the etcd releases of this machine")
-    found.add_argument(
+    fetch = found.add_mutually_exclusive_group()
+    fetch.add_argument(
+        "--fetch-maintained", action="store_true", help="get one maintained release, unless this machine has one"
+    )
+    fetch.add_argument(
         "--fetch",
         nargs="*",
         metavar="VERSION",
-        help="get those that are missing: of the tests' releases (releases.toml), or of these: 3.6.5, or 3.6",
+        help="get those that are missing: of the tests' releases (releases.toml), or of these: 3.6.5, 3.6, latest",
     )
     found.add_argument("--brief", action="store_true", help="say only what is fetched, and what is missing")
     found.set_defaults(run=_releases)

@@ -11,6 +11,9 @@ import tomllib
 
 FILE = Path(__file__).with_name("releases.toml")
 OLDEST_TESTED_MINOR = (3, 4)
+OLDEST_MAINTAINED = (3, 5, 30)
+"""Older releases have membership bugs that the collection warns about or works around."""
+LATEST = "latest"
 
 
 def numbers(version: str) -> tuple[int, ...]:
@@ -41,13 +44,13 @@ def tested_minors() -> tuple[str, ...]:
 
 
 def exact(wanted: str) -> str:
-    """The newest version of the catalogue that is of this minor (``3.6``); an exact one as it is.
+    """The newest version of the catalogue that is of this minor (``3.6``) or of any (``latest``); an exact one as it is.
 
     Raises LookupError for a minor of which the catalogue has none.
     """
     if wanted.count(".") > 1:
         return wanted
-    fitting = [version for version in load() if minor(version) == wanted]
+    fitting = [version for version in load() if wanted in (minor(version), LATEST)]
     if not fitting:
         raise LookupError(f"no etcd {wanted} is in {FILE.name}; name a release in full, such as {wanted}.1")
     return max(fitting, key=numbers)

@@ -9,6 +9,7 @@ next one finds. A release appears in the cache whole, by one rename.
 
 from __future__ import annotations
 
+import os
 import threading
 import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -51,13 +52,48 @@ def fetch(versions: Sequence[str], tell: Callable[[Fetched], None]) -> None:
     """Fetches these versions, all at once, and tells of each as it ends; never raises for one that fails."""
     known = catalogue.load()
     with ThreadPoolExecutor(max(1, len(versions))) as pool:
-        for _ in pool.map(lambda version: tell(_fetch_or_say_why(version, known)), versions):
+        for _ in pool.map(lambda version: tell(_fetch_or_say_why(version, _sources(version, known))), versions):
             pass
 
 
-def _fetch_or_say_why(version: str, known: Mapping[str, Sequence[str]]) -> Fetched:
+def maintained() -> releases.Release | None:
+    """The default release of this machine, if it is maintained or the user selected it."""
+    if not releases.available():
+        return None
+    default = releases.find()
+    return default if os.environ.get(releases.OVERRIDE) or default.numbers >= catalogue.OLDEST_MAINTAINED else None
+
+
+def fetch_maintained() -> releases.Release:
+    """Fetches one maintained release, without root. Raises ReleaseMissing with the error of every source.
+
+    Downloads come first, because a build takes minutes: etcd's latest archive, then Debian's packages.
+    """
+    latest = catalogue.exact(catalogue.LATEST)
+    packaged = [
+        (version, source)
+        for version, sources in reversed(catalogue.load().items())
+        for source in sources
+        if source.startswith(debian_packages.SOURCE) and catalogue.numbers(version) >= catalogue.OLDEST_MAINTAINED
+    ]
+    problems = []
+    for version, source in ((latest, official_archive.SOURCE), *packaged, (latest, go_modules.SOURCE)):
+        problems.append(_fetch_or_say_why(version, [source]).problem)
+        # Debian may package a newer release than the catalogue lists.
+        if release := maintained():
+            return release
+    raise releases.ReleaseMissing(
+        f"cannot fetch a maintained etcd ({'; '.join(dict.fromkeys(problems))}); "
+        f"check the network connection, or set {releases.OVERRIDE} to an etcd binary"
+    )
+
+
+def _sources(version: str, known: Mapping[str, Sequence[str]]) -> Iterable[str]:
+    return dict.fromkeys((*known.get(version, OF_ANY_RELEASE), official_archive.SOURCE))
+
+
+def _fetch_or_say_why(version: str, sources: Iterable[str]) -> Fetched:
     started = time.monotonic()
-    sources = dict.fromkeys((*known.get(version, OF_ANY_RELEASE), official_archive.SOURCE))
     try:
         with cache.locked(f"etcd-{version}", SECONDS_FOR_ANOTHER):
             source, problem = _from_the_first_of(sources, version)

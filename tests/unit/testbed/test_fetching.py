@@ -347,3 +347,47 @@ class TestCommand:
         monkeypatch.setenv("CI", ci)
         assert main(["releases"]) == 1
         assert "--fetch gets them" in capsys.readouterr().err
+
+
+class TestMaintainedRelease:
+    @pytest.fixture
+    def offered(self, monkeypatch, tmp_path):
+        """The version that each source delivers. Any other source fails."""
+        versions = {}
+
+        def fetch_from(source, version):
+            if source not in versions:
+                raise FetchFailed("unreachable")
+            releases.CACHE.mkdir(parents=True, exist_ok=True)
+            if release_cache.keep(programs_of(versions[source], tmp_path / source / "bin"), source) != version:
+                raise FetchFailed("another version")
+
+        monkeypatch.setattr(catalogue, "load", lambda: {**KNOWN, "3.5.30": ("Debian forky",)})
+        monkeypatch.setattr(fetching, "_fetch_from", fetch_from)
+        return versions
+
+    @pytest.mark.parametrize(
+        ("sources", "fetched"),
+        [
+            ({"official archive": "3.7.3", "Debian forky": "3.5.30"}, "3.7.3"),
+            ({"Go modules": "3.7.3", "Debian forky": "3.5.30"}, "3.5.30"),
+            ({"Go modules": "3.7.3", "Debian forky": "3.6.20"}, "3.6.20"),
+            ({"Go modules": "3.7.3", "Debian trixie": "3.5.16"}, "3.7.3"),
+        ],
+    )
+    def test_one_release_is_fetched_once_and_downloads_come_first(self, offered, sources, fetched):
+        offered.update(sources)
+        assert main(["releases", "--fetch-maintained"]) == 0
+        offered["official archive"] = "3.7.3"
+        assert main(["releases", "--fetch-maintained"]) == 0
+        assert list(releases.available()) == [fetched]
+
+    def test_an_old_release_is_used_only_if_the_user_selects_it(self, offered, monkeypatch):
+        offered["Debian trixie"] = "3.5.16"
+        assert main(["releases", "--fetch", "3.5.16"]) == 0
+        assert main(["releases", "--fetch-maintained"]) != 0
+        monkeypatch.setenv(releases.OVERRIDE, str(releases.find().etcd))
+        assert main(["releases", "--fetch-maintained"]) == 0
+
+    def test_latest_is_the_newest_release_of_the_catalogue(self):
+        assert fetching.missing(["latest"]) == ["3.7.3"]
