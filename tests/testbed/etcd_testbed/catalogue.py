@@ -44,7 +44,7 @@ def tested_minors() -> tuple[str, ...]:
 
 
 def exact(wanted: str) -> str:
-    """The newest version of the catalogue that is of this minor (``3.6``) or of any (``latest``); an exact one as it is.
+    """The catalogue's newest version of a minor (``3.6``) or of all (``latest``); an exact version as it is.
 
     Raises LookupError for a minor of which the catalogue has none.
     """

@@ -94,7 +94,9 @@ class TestCatalogue:
         assert list(known) == sorted(known, key=catalogue.numbers)
         for sources in known.values():
             assert sources
-            assert all(source == go_modules.SOURCE or source.startswith(debian_packages.SOURCE) for source in sources)
+            assert all(
+                source in fetching.OF_ANY_RELEASE or source.startswith(debian_packages.SOURCE) for source in sources
+            )
 
     def test_a_minor_is_tested_from_the_line_of_its_first_release_on(self, monkeypatch):
         monkeypatch.setattr(catalogue, "load", lambda: {**KNOWN, "3.10.0": ()})
