@@ -1,0 +1,22 @@
+---
+# A cluster with TLS is deployed, a dead host is replaced under load, and a backup is restored after all data is lost.
+platforms:
+  - name: etcd1
+    groups: [initial, etcd]
+  - name: etcd2
+    groups: [initial, etcd]
+  - name: etcd3
+    groups: [initial]
+  - name: etcd4
+    groups: [etcd]
+driver:
+  name: docker
+  options:
+    kind: systemd
+provisioner:
+  inventory:
+    links:
+      group_vars: ../shared/role_tls_vars
+scenario:
+  # No idempotence step: converge destroys a member.
+  test_sequence: [destroy, create, converge, verify, destroy]
