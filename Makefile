@@ -41,14 +41,28 @@ drill: environment releases images ## Breaks a real cluster three ways, and lets
 	@.venv/bin/python -m tests.drill $(ARGS)
 
 .PHONY: test
-test: environment ## Everything that CI runs
-	@.venv/bin/python -m tests.run_all test
+test: environment ## What a change must pass: lint, unit tests, modules and main scenarios on one etcd [PART=unit]
+	@.venv/bin/python -m tests.run_all test $(PART)
+
+.PHONY: test-all
+test-all: environment ## Every test, on every supported etcd release [PART="lint molecule"]
+	@.venv/bin/python -m tests.run_all test-all $(PART)
 
 .PHONY: unit
 unit: environment ## Tests of the collection's parts, no cluster needed [ARGS="-k name"] [COVERAGE=1]
-	@$(PYTEST) tests/unit -q -n $(shell expr 3 \* $$(nproc) / 2) --dist worksteal $(if $(COVERAGE),--cov --cov-report=) $(ARGS)
+	@$(PYTEST) tests/unit -q -n $$(nproc) --dist worksteal $(if $(COVERAGE),--cov --cov-report=) $(ARGS)
 	@if [ "$(COVERAGE)" = 1 ]; then .venv/bin/coverage report; fi
 	@if [ -n "$(COVERAGE)" ]; then .venv/bin/coverage report --include='*/_membership/*' --fail-under=100; fi
+
+# One process: Hypothesis draws constants from the imported modules, so the order of the tests affects the examples.
+.PHONY: properties
+properties: environment ## The property tests alone [SEED=7 or SEED=random] [CORE_EXAMPLES=5000]
+	@seed=$(subst random,$$RANDOM,$(SEED)); [ -z "$$seed" ] || echo "SEED=$$seed"; \
+	PYTHONHASHSEED=0 $(PYTEST) tests/unit -q -m hypothesis $${seed:+--hypothesis-seed=$$seed} $(ARGS)
+
+.PHONY: interface
+interface: environment ## Adds new public names to the interface snapshot
+	@PYTHONPATH=.cache/collections .venv/bin/python -m tests.interface
 
 .PHONY: images
 images: environment ## Container images for the tests, where there is a Docker engine
@@ -62,9 +76,12 @@ molecule: environment releases images ## Scenarios on hosts in containers [SCENA
 kills: environment releases images ## A roll killed between any two tasks that may change something [HOP=3.6.16-3.7.3]
 	@QUORUM_ETCD_HOPS=$(or $(HOP),3.6.16-3.7.3) .venv/bin/python -m tests.scenarios role_killed
 
+# IMAGES= skips building the container images.
+IMAGES := images
+TESTS := tests/integration
 .PHONY: integration
-integration: environment releases images ## Modules and playbooks against real clusters [ARGS="-k name"]
-	@.venv/bin/python -m tests.phases $(ARGS)
+integration: environment releases $(IMAGES) ## Modules and playbooks against real clusters [TESTS=path ARGS="-k name"]
+	@.venv/bin/python -m tests.run_integration $(TESTS) $(ARGS)
 
 .PHONY: targets
 targets: environment releases ## Each module as ansible-test runs it: tests/integration/targets [TARGET=etcd_member]
@@ -75,7 +92,7 @@ compatibility: environment releases images ## Each ansible-core and Python, or o
 	@.venv/bin/python -m tests.compatibility "$(RELEASE)" $(PART)
 
 .PHONY: quick
-quick: environment releases ## The fast gates, all unit tests, and each promise once on the newest etcd: two minutes
+quick: environment ## Fast linters, unit tests, and one case of each fast module test
 	@.venv/bin/python -m tests.run_all quick
 
 .PHONY: bare
@@ -120,7 +137,7 @@ changelog: environment ## Writes CHANGELOG.md and .rst from changelogs/fragments
 	@.venv/bin/antsibull-changelog release --update-existing --refresh --reload-plugins
 
 .PHONY: release
-release: environment releases ## Builds a release, tries its artifact out, and makes the tag [VERSION=1.2.3]
+release: environment releases ## Runs test-all, builds a release, tries its artifact out, and makes the tag [VERSION=1.2.3]
 	@.venv/bin/python -m tests.release $(VERSION) $(if $(PUBLISH),--publish)
 
 .PHONY: home

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`make release VERSION=1.2.3`: the changelog, the artifact, the demo from what was installed of it, and the tag.
+"""`make release VERSION=1.2.3`: `make test-all`, the changelog, the artifact, the demo from it, and the tag.
 
 The test bed's wheel lies beside the artifact.
 
@@ -58,6 +58,12 @@ def require_ready(version: str, publish: bool, root: Path = ROOT) -> None:
         raise NotReady(f"this commit has no tag {version}; make it with: make release VERSION={version}")
     if not publish and git("tag", "--list", version, root=root):
         raise NotReady(f"the tag {version} is there already; take the next version")
+
+
+def require_all_tests(root: Path = ROOT) -> None:
+    """Raises NotReady unless every part of `make test-all` passes. With `CI` set, a missing program is a failure."""
+    if subprocess.run(["make", "test-all", "PART=", "CI=true"], cwd=root, check=False).returncode:
+        raise NotReady("make test-all failed; fix the failures above and run make release again")
 
 
 def write_version(version: str, root: Path = ROOT) -> None:
@@ -144,6 +150,7 @@ def main() -> int:
         require_ready(asked.version, asked.publish)
         ends = (matrix.end(0), matrix.end(-1))
         if not asked.publish:
+            require_all_tests()
             is_half_done = True
             write_version(asked.version)
             run(CHANGELOG)

@@ -1,59 +1,27 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`make test` and `make quick`: their commands one after the other, what each took, and one line of figures at the end.
+"""`python -m tests.run_all TIER [PART]...`: runs the steps of a tier in order, and reports their times and results.
 
 A step that fails does not keep the later ones from running, so that one run shows all there is to mend.
 """
 
 from __future__ import annotations
 
-import contextlib
 import os
 import re
-import signal
 import subprocess
 import sys
 import time
-from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
 from tests.benchmarks import suite
 from tests.benchmarks.suite import Part, ProcessorTime, StepRecord
+from tests.tiers import TIERS, Step
 
 ROOT = Path(__file__).resolve().parents[1]
 
-
-@dataclass(frozen=True)
-class Step:
-    """One command of the Makefile.
-
-    `optional`: it needs something that not every machine has, and says itself that it was left out.
-    """
-
-    name: str
-    arguments: tuple[str, ...] = ()
-    optional: bool = False
-
-
-RUNS = {
-    "test": (
-        Step("lint", ("GATE=test",)),
-        Step("unit", ("COVERAGE=core",)),
-        Step("integration"),
-        Step("targets"),
-        Step("molecule", optional=True),
-        Step("bare", optional=True),
-    ),
-    "quick": (
-        Step("lint", ("GATE=quick",)),
-        Step("unit", ("ARGS=-m 'not slow'",)),
-        Step("integration", ("ARGS=--quick",)),
-    ),
-}
-MEANWHILE = {"test": ("releases", "images")}
-"""What is made beside the first steps of a run: on a new machine it takes minutes, later nothing."""
 # A test, a gate, a scenario and what it took, as pytest and our own programs say it.
 DURATION_OF_A_TEST = re.compile(r"([\d.]+)s (?:call|setup|teardown) +(\S.*)")
 DURATION_OF_A_PART = re.compile(r"(?:ok|FAILED) +(\S+) +([\d.]+) s\b.*")
@@ -63,28 +31,21 @@ HEAD_OF_DURATIONS = re.compile(r"=+ slowest \d+ durations =+")
 
 @dataclass(frozen=True)
 class Tally:
-    """How many tests ended how; errors of fixtures and collection count as failed.
-
-    `rerun` is how many were run a second time.
-    """
+    """How many tests ended how; errors of fixtures and collection count as failed."""
 
     passed: int = 0
     failed: int = 0
     skipped: int = 0
-    rerun: int = 0
 
     def __add__(self, other: Tally) -> Tally:
         return Tally(
             self.passed + other.passed,
             self.failed + other.failed,
             self.skipped + other.skipped,
-            self.rerun + other.rerun,
         )
 
     def __str__(self) -> str:
-        rest = "".join(
-            f", {number} {what}" for number, what in ((self.skipped, "skipped"), (self.rerun, "rerun")) if number
-        )
+        rest = f", {self.skipped} skipped" if self.skipped else ""
         return f"{self.passed} passed, {self.failed} failed{rest}"
 
 
@@ -111,7 +72,6 @@ class Outcome:
             tally.passed,
             tally.failed,
             tally.skipped,
-            tally.rerun,
             self.busy,
             tuple(slowest),
         )
@@ -131,7 +91,6 @@ def tally_of(line: str) -> Tally | None:
         figures.get("passed", 0),
         figures.get("failed", 0) + figures.get("error", 0),
         figures.get("skipped", 0),
-        figures.get("rerun", 0),
     )
 
 
@@ -149,12 +108,12 @@ def take(step: Step) -> Outcome:
 
     Its runners may be several, each with a closing line.
     """
-    print(f"\n=== make {' '.join((step.name, *step.arguments))}", flush=True)
+    print(f"\n=== {step.name}", flush=True)
     started, processors = time.monotonic(), ProcessorTime.now()
     tally = Tally()
     parts = []
     failures = []
-    command = ["make", step.name, *step.arguments]
+    command = ["make", *step.command]
     environment = {
         **os.environ,
         "PYTEST_ADDOPTS": f"{os.environ.get('PYTEST_ADDOPTS', '')} --durations={suite.SLOWEST} --durations-min=1",
@@ -196,34 +155,15 @@ def verdict(outcome: Outcome) -> str:
         state = "ok"
     else:
         state = "left out" if outcome.step.optional else "FAILED"
-    return f"{state:8} make {outcome.step.name:12} {outcome.seconds:6.1f} s   {outcome.tally}"
+    return f"{state:8} {outcome.step.name:12} {outcome.seconds:6.1f} s   {outcome.tally}"
 
 
-@contextlib.contextmanager
-def made_meanwhile(targets: Sequence[str]) -> Iterator[None]:
-    """Begins what later steps need anyway, as a guest of the first ones: lint leaves processors idle.
-
-    Whatever fails here is tried again by the step that needs it, and told there.
-    """
-    command = ["nice", "make", f"--jobs={len(targets)}", *targets]
-    with subprocess.Popen(
-        command if targets else ["true"],
-        cwd=ROOT,
-        stdin=subprocess.DEVNULL,
-        stdout=subprocess.DEVNULL,
-        stderr=subprocess.DEVNULL,
-        start_new_session=True,
-    ) as making:
-        try:
-            yield
-        finally:
-            with contextlib.suppress(ProcessLookupError):
-                os.killpg(making.pid, signal.SIGTERM)
-
-
-def main(run: str = "test") -> int:
-    with made_meanwhile(MEANWHILE.get(run, ())):
-        outcomes = [take(step) for step in RUNS[run]]
+def main(run: str = "test", *parts: str) -> int:
+    steps = {step.name: step for step in TIERS[run]}
+    if unknown := [part for part in parts if part not in steps]:
+        print(f"error: make {run} has no part {', '.join(unknown)}; use one of: {', '.join(steps)}", file=sys.stderr)
+        return 2
+    outcomes = [take(steps[name]) for name in parts or steps]
     records = [outcome.record for outcome in outcomes]
     suite.save(run, records)
     print(f"\n=== make {run}: what it took")

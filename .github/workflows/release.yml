@@ -11,7 +11,11 @@ name: release
 permissions:
   contents: read
 jobs:
+  test-all:
+    uses: ./.github/workflows/test-all.yml
+
   publish:
+    needs: test-all
     runs-on: ubuntu-latest
     timeout-minutes: 30
     permissions:

@@ -8,26 +8,17 @@ name: test
   push:
     branches: [main]
   pull_request:
-  schedule:
-    # New releases of Ansible and of the tools break things without a change of ours.
-    - cron: "17 4 * * 1"
 permissions:
   contents: read
 jobs:
-  all:
+  test:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 40
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      # For the oldest and the newest ansible-core. sudo would hide them.
-      - uses: actions/setup-python@v6
-        with:
-          python-version: |
-            3.11
-            3.13
-      - run: sudo env "PATH=$PATH" "LD_LIBRARY_PATH=$LD_LIBRARY_PATH" CI=true .ci/run
+      - run: sudo env "PATH=$PATH" CI=true .ci/run
 
   pairs:
     name: ansible-core ${{ matrix.pair }}

@@ -18,7 +18,7 @@ from .figures import Target
 
 RECORD = Path("tests/output/suite.json")
 SLOWEST = 10
-MOST_SECONDS = {"test": 1200.0, "quick": 120.0}
+MOST_SECONDS = {"test": 900.0, "test-all": 7200.0, "quick": 120.0}
 """What the whole of a run may take on two ordinary cores."""
 PROCESSOR_TIMES = Path("/proc/stat")
 IDLE = (3, 4)
@@ -42,7 +42,6 @@ class StepRecord:
     passed: int
     failed: int
     skipped: int
-    rerun: int
     busy: float
     slowest: tuple[Part, ...]
 
@@ -78,16 +77,13 @@ def load() -> tuple[str, list[StepRecord]]:
 
 def table(steps: Sequence[StepRecord]) -> list[str]:
     """The steps and their slowest parts, in 80 columns."""
-    lines = [f"{'step':14}{'seconds':>9}{'tests':>7}{'second attempts':>17}{'processors used':>17}"]
+    lines = [f"{'step':14}{'seconds':>9}{'tests':>7}{'processors used':>17}"]
     for step in steps:
         tests = step.passed + step.failed
-        lines.append(f"{step.step:14}{step.seconds:9.0f}{tests:7}{step.rerun:17}{step.busy:17.0%}")
+        lines.append(f"{step.step:14}{step.seconds:9.0f}{tests:7}{step.busy:17.0%}")
     seconds = sum(step.seconds for step in steps)
     busy = sum(step.busy * step.seconds for step in steps) / seconds if seconds else 0.0
-    lines.append(
-        f"{'all':14}{seconds:9.0f}{sum(step.passed + step.failed for step in steps):7}"
-        f"{sum(step.rerun for step in steps):17}{busy:17.0%}"
-    )
+    lines.append(f"{'all':14}{seconds:9.0f}{sum(step.passed + step.failed for step in steps):7}{busy:17.0%}")
     parts = sorted(((part.seconds, step.step, part.name) for step in steps for part in step.slowest), reverse=True)[
         :SLOWEST
     ]

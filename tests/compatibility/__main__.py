@@ -48,7 +48,15 @@ def run_integration(environment: Mapping[str, str]) -> Ends:
         notes = Path(folder, "outcomes")
         notes.touch()
         ignored = [f"--ignore=tests/integration/{name}" for name in NOT_ABOUT_ETCD]
-        command = [sys.executable, "-m", "tests.phases", "-p", "tests.compatibility.outcomes", *ignored]
+        command = [
+            sys.executable,
+            "-m",
+            "tests.run_integration",
+            "tests/integration",
+            "-p",
+            "tests.compatibility.outcomes",
+            *ignored,
+        ]
         subprocess.run(command, env={**environment, NOTES: str(notes)}, check=False)
         told = [json.loads(line) for line in notes.read_text().splitlines()]
     return {line["test"]: line["outcome"] for line in told}

@@ -38,8 +38,8 @@ This table is about the modules. Hosts with each Python added and removed a memb
 from each ansible-core with each Python of the controller. `make compatibility` does this with all Pythons that it
 finds. "–" is a pair that ansible-core does not support.
 
-The role and the playbooks are tested on one ansible-core, and `make test` also has the oldest and the newest deploy a
-cluster.
+The role and the playbooks are tested on one ansible-core, and `make test-all` also has the oldest and the newest deploy
+a cluster.
 
 ansible-core 2.18 and 2.19 get no more fixes from their authors. They stay supported here while these runs pass, since
 they are the last that manage hosts with Python 3.8, such as Ubuntu 20.04.

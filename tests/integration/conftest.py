@@ -53,7 +53,7 @@ def is_quick(item: pytest.Item) -> bool:
     """Whether a test is one of `make quick`."""
     if HERE not in item.path.parents:
         return True
-    if item.get_closest_marker("slow") or item.get_closest_marker("measures_time"):
+    if item.get_closest_marker("slow"):
         return False
     parameters = getattr(item, "callspec", None)
     return parameters is None or parameters.params.get("version", newest_here()) in (None, newest_here())

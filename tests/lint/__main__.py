@@ -22,6 +22,7 @@ from . import package, sanity, site
 from .gate import COLLECTION, Finding, GateFailed, end_all, run
 
 SECONDS_BETWEEN_LOOKS = 0.5
+ANSIBLE_LINT = ("ansible-lint", "--offline", "--strict", "--nocolor", "-q")
 
 
 def command(*words: str | Path) -> Callable[[Path], None]:
@@ -37,8 +38,10 @@ def command(*words: str | Path) -> Callable[[Path], None]:
 GATES: dict[str, Callable[[Path], None]] = {
     "sanity": sanity.check,
     "sanity-ends": sanity.check_the_oldest_and_the_newest,
-    "types": command("mypy", COLLECTION / "plugins", "tests"),
-    "ansible-lint": command("ansible-lint", "--offline", "--strict", "--nocolor", "-q"),
+    "ansible-lint": command(*ANSIBLE_LINT),
+    # Most of the time goes into the syntax check of the test playbooks.
+    "ansible-lint-shipped": command(*ANSIBLE_LINT, "--exclude", "molecule", "tests"),
+    "types": command("mypy", COLLECTION / "plugins", "extensions/eda/plugins", "tests/testbed/etcd_testbed"),
     "documentation": command(
         *("antsibull-docs", "lint-collection-docs", "--plugin-docs", "--skip-rstcheck", "--check-extra-docs-refs"),
         *("--validate-collection-refs", "dependent", COLLECTION),
@@ -54,18 +57,13 @@ GATES: dict[str, Callable[[Path], None]] = {
     "shell": command("shellcheck", ".ci/run", ".ci/machine"),
 }
 QUICK = ("types", "oldest-python", "changelog", "ruff", "layout", "shell")
-LEFT_OUT = {"all": {"sanity-ends"}, "test": {"sanity"}}
-SETS = (*LEFT_OUT, "quick")
-"""What `make lint`, `make test` and `make quick` run: they differ in how many Pythons the sanity tests take, and
-whether they run at all.
-"""
-
-
-def gates_of(name: str) -> list[str]:
-    """The gates that a name on the command line means: its own, or those of a set."""
-    if name == "quick":
-        return list(QUICK)
-    return [gate for gate in GATES if gate not in LEFT_OUT[name]] if name in LEFT_OUT else [name]
+SETS = {
+    "quick": QUICK,
+    "test": ("ansible-lint-shipped", *QUICK, "package", "licenses"),
+    "test-all": tuple(gate for gate in GATES if gate not in ("sanity", "ansible-lint-shipped")),
+    "all": tuple(gate for gate in GATES if gate not in ("sanity-ends", "ansible-lint-shipped")),
+}
+"""The gates of each tier. `make lint` runs `all`, whose sanity tests use every installed Python."""
 
 
 def try_gate(name: str) -> Finding:
@@ -89,7 +87,7 @@ def main(chosen: list[str]) -> int:
             f"{', '.join(SETS)}"
         )
         return 2
-    return run_gates([gate for name in chosen or ["all"] for gate in gates_of(name)])
+    return run_gates([gate for name in chosen or ["all"] for gate in SETS.get(name, (name,))])
 
 
 def run_gates(chosen: list[str]) -> int:
@@ -99,7 +97,7 @@ def run_gates(chosen: list[str]) -> int:
         try:
             for finding in _as_they_end([workers.submit(try_gate, name) for name in chosen]):
                 print(
-                    f"{'ok    ' if finding.passed else 'FAILED'} {finding.gate:14} {finding.seconds:5.1f} s", flush=True
+                    f"{'ok    ' if finding.passed else 'FAILED'} {finding.gate:20} {finding.seconds:5.1f} s", flush=True
                 )
                 if not finding.passed:
                     failed.append(finding)

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`python -m tests.scenarios [NAME]...`"""
+"""`python -m tests.scenarios [--if-available] [NAME]...`"""
 
 from __future__ import annotations
 
@@ -22,11 +22,12 @@ from .side_by_side import run_side_by_side
 
 SIDE_BY_SIDE = -(-3 * (os.cpu_count() or 1) // 2)
 """Half of what a scenario takes is waiting."""
-MOST_RERUNS = SIDE_BY_SIDE
-"""When the machine stands still for a moment, it does so for all that run then."""
+IF_AVAILABLE = "--if-available"
+"""Unless `CI` is set, skip the named scenarios that this machine cannot run, instead of failing."""
 
 
-def main(wanted: Sequence[str]) -> int:
+def main(arguments: Sequence[str]) -> int:
+    wanted = [name for name in arguments if name != IF_AVAILABLE]
     known = load()
     names = [scenario.name for scenario in known]
     unknown = sorted(set(wanted) - set(names))
@@ -38,7 +39,7 @@ def main(wanted: Sequence[str]) -> int:
         scenario for scenario in known if (scenario.name in wanted if wanted else scenario.name not in ON_REQUEST)
     ]
     # Who asks for a scenario by name wants it run, and CI wants all of them.
-    when_left_out = 1 if wanted or os.environ.get("CI") else 0
+    when_left_out = 1 if (wanted and IF_AVAILABLE not in arguments) or os.environ.get("CI") else 0
     try:
         require_engine()
         without_release = without_their_release(chosen)
@@ -87,7 +88,6 @@ def leave_out(why: str, names: Sequence[str]) -> None:
 
 
 def run_all(scenarios: Sequence[Scenario]) -> int:
-    """Runs these, then once more, alone, those that failed in nothing but tests that measure time."""
     from .run import LOGS, Runner
 
     LOGS.mkdir(parents=True, exist_ok=True)
@@ -96,8 +96,6 @@ def run_all(scenarios: Sequence[Scenario]) -> int:
         signal.signal(number, lambda *_: runner.stop())
     with ansible_startup.kept_by_ansible():
         run_side_by_side(chains_of(scenarios), SIDE_BY_SIDE, lambda chain: runner.run_chain(chain, report.tell))
-        for scenario in report.due_again(MOST_RERUNS):
-            runner.run_chain((scenario,), report.tell)
     return report.close(len(scenarios))
 
 

@@ -42,12 +42,3 @@ class Outcome:
         tests = re.findall(r"^(?:FAILED|ERROR) \S+::.*", self._text, re.MULTILINE)
         tasks = re.findall(r"^(?:fatal|failed): \[.*", self._text, re.MULTILINE)
         return (tests[:1] or tasks[-1:] or ["its log tells no failed test or task"])[0][:MOST_CHARACTERS]
-
-    @property
-    def is_a_matter_of_time(self) -> bool:
-        """Whether it failed, and only in tests that measure time.
-
-        molecule/conftest.py prints the line where tests failed.
-        """
-        counted = re.findall(r"\[measures_time\] (\d+) of (\d+) failed", self._text)
-        return not self.passed and bool(counted) and all(of_time == failed != "0" for of_time, failed in counted)

@@ -9,7 +9,7 @@ import threading
 import time
 
 from ..benchmarks.suite import ProcessorTime
-from .catalogue import ROOT, Scenario
+from .catalogue import ROOT
 from .outcome import Outcome
 
 LAST_LINES = 60
@@ -24,18 +24,10 @@ class Report:
         self._processors = ProcessorTime.now()
         self._last: dict[str, Outcome] = {}
         self._seconds = 0.0
-        self._rerun: list[str] = []
 
     def tell(self, outcome: Outcome) -> None:
-        """Takes note of an outcome, the second one of a scenario in place of the first."""
         with self._lock:
-            remark = (
-                "at the second attempt"
-                if outcome.name in self._last
-                else f"on the hosts of {outcome.adopted}"
-                if outcome.adopted
-                else ""
-            )
+            remark = f"on the hosts of {outcome.adopted}" if outcome.adopted else ""
             self._last[outcome.name] = outcome
             self._seconds += outcome.seconds
             verdict = "ok" if outcome.passed else "FAILED"
@@ -50,22 +42,6 @@ class Report:
                     )
                 )
                 print(f"all of it: {outcome.log.relative_to(ROOT)}", flush=True)
-
-    def due_again(self, most: int) -> list[Scenario]:
-        """The scenarios to run once more: those that failed in nothing but tests that measure time, unless there are
-        more than a few of them.
-        """
-        due = [outcome.scenario for outcome in self._last.values() if outcome.is_a_matter_of_time]
-        if len(due) > most:
-            print(
-                f"more than {most} scenarios failed in tests that measure time: that is no coincidence, and none "
-                "is run again"
-            )
-            return []
-        self._rerun = [scenario.name for scenario in due]
-        if due:
-            print(f"run again, since only tests that measure time failed: {', '.join(self._rerun)}", flush=True)
-        return due
 
     def close(self, wanted: int) -> int:
         """Prints the figures of the whole run, and returns its exit code.
@@ -84,5 +60,5 @@ class Report:
         for outcome in self._last.values():
             if not outcome.passed:
                 print(f"failed: {outcome.name}: {outcome.reason}")
-        print(f"{passed} passed, {failed} failed" + (f", {len(self._rerun)} rerun" if self._rerun else ""))
+        print(f"{passed} passed, {failed} failed")
         return 1 if failed else 0

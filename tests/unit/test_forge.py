@@ -38,7 +38,7 @@ def test_each_ansible_core_is_tested_with_a_python_that_runs_it():
 
 
 def test_everything_is_run_with_pythons_for_the_oldest_and_the_newest_ansible_core():
-    steps = workflow("test")["jobs"]["all"]["steps"]
+    steps = workflow("test-all")["jobs"]["parts"]["steps"]
     (installed,) = [step["with"]["python-version"].split() for step in steps if "setup-python" in step.get("uses", "")]
     cores = list(CORES.values())
     assert all(set(installed) & set(pythons) for pythons in (cores[0], cores[-1]))

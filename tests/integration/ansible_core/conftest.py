@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The oldest and the newest ansible-core, which `make test` runs. `make compatibility` runs them all."""
+"""The oldest and the newest ansible-core, which `make test-all` runs. `make compatibility` runs them all."""
 
 from __future__ import annotations
 

@@ -61,6 +61,7 @@ def test_only_tests_of_that_release_run_and_each_end_is_noted(tmp_path, monkeypa
     (tmp_path / "test_some.py").write_text(
         "import pytest\n"
         "def test_any(): pass\n"
+        "@pytest.mark.several_releases\ndef test_of_an_upgrade(): pass\n"
         "@pytest.mark.etcd(version='3.4.23')\ndef test_of_another(): pass\n"
         "@pytest.mark.etcd(version='3.6')\ndef test_of_its_minor(): assert False\n"
         "@pytest.mark.parametrize('version', [None, '3.5.34'])\ndef test_of_some(version): pytest.skip('no piece')\n"
@@ -79,7 +80,7 @@ def test_only_tests_of_that_release_run_and_each_end_is_noted(tmp_path, monkeypa
 def test_the_ends_of_scenarios_are_read_from_what_is_printed(monkeypatch, tmp_path):
     printed = (
         "ok     default                    21.0 s\nFAILED role_host                   70.1 s\n| ok 1 s\n"
-        "molecule: left out: moves, partition\nok     role_host                  60.0 s at the second attempt\n"
+        "molecule: left out: moves, partition\nok     role_host                  60.0 s on the hosts of default\n"
     )
     (tmp_path / "printed").write_text(printed)
     monkeypatch.setattr(runs, "scenarios_command", lambda: ["cat", str(tmp_path / "printed")])

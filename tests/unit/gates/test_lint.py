@@ -137,7 +137,7 @@ def test_a_run_that_is_broken_off_leaves_no_tool_and_no_folder(tmp_path):
         "sleep 60')}; "
     )
     script = script.replace("echo $$ > started", f"echo $$ > {tmp_path}/new && mv {tmp_path}/new {tmp_path}/started")
-    script += "import signal, sys; signal.signal(signal.SIGTERM, signal.default_int_handler); sys.exit(lint.main([]))"
+    script += "import signal, sys; signal.signal(signal.SIGTERM, signal.default_int_handler); lint.main(['slow'])"
     environment = {**os.environ, "TMPDIR": str(tmp_path)}
     with subprocess.Popen(
         [sys.executable, "-c", script], cwd=ROOT, env=environment, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL
@@ -156,7 +156,7 @@ def test_one_failed_gate_fails_the_run(monkeypatch, capsys):
         raise GateFailed("what is wrong")
 
     monkeypatch.setattr(lint, "GATES", {"good": lambda _scratch: None, "bad": broken})
-    assert lint.main([]) == 1
+    assert lint.main(["good", "bad"]) == 1
     printed = capsys.readouterr().out
     assert "what is wrong" in printed
     assert printed.splitlines()[-1] == "1 passed, 1 failed"
@@ -164,7 +164,7 @@ def test_one_failed_gate_fails_the_run(monkeypatch, capsys):
 
 def test_a_gate_that_crashes_fails_and_the_others_still_run(monkeypatch, capsys):
     monkeypatch.setattr(lint, "GATES", {"bad": lambda scratch: {}[scratch], "good": lambda _scratch: None})
-    assert lint.main([]) == 1
+    assert lint.main(["good", "bad"]) == 1
     printed = capsys.readouterr().out
     assert "KeyError: " in printed
     assert printed.splitlines()[-1] == "1 passed, 1 failed"
@@ -195,5 +195,5 @@ def test_a_set_of_gates_is_run_by_its_name(monkeypatch):
     ran = []
     monkeypatch.setattr(lint, "run_gates", lambda chosen: ran.append(chosen) or 0)
     assert lint.main(["quick"]) == lint.main(["ruff"]) == lint.main([]) == 0
-    assert ran == [list(lint.QUICK), ["ruff"], [gate for gate in lint.GATES if gate != "sanity-ends"]]
+    assert ran == [list(lint.QUICK), ["ruff"], list(lint.SETS["all"])]
     assert lint.main(["no-such-gate"]) == 2

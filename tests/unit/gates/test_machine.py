@@ -155,7 +155,7 @@ def test_what_is_missing_is_installed_and_the_engine_started_and_stopped(machine
     (machine.folder / "etc" / "docker").mkdir(parents=True)
     (machine.folder / "etc" / "docker" / "daemon.json").write_text('{"mtu": 9000}')
 
-    first = machine.run()
+    first = machine.run("test-all")
 
     assert first.returncode == 0, first
     assert machine.installed == (
@@ -219,7 +219,6 @@ def test_a_machine_without_apt_is_told_what_it_lacks(machine):
 
     assert done.returncode == 1
     assert done.stderr.startswith(
-        "error: this machine lacks git mmdebstrap openssh-client chromium default-jre-headless curl prometheus "
-        "golang-go "
+        "error: this machine lacks git mmdebstrap openssh-client golang-go "
         "docker.io fuse-overlayfs iptables; install that, or run this"
     )

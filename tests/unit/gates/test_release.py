@@ -9,7 +9,16 @@ from pathlib import Path
 
 import pytest
 
-from tests.release import TESTBED, NotReady, galaxy, git, require_ready, require_version, write_version
+from tests.release import (
+    TESTBED,
+    NotReady,
+    galaxy,
+    git,
+    require_all_tests,
+    require_ready,
+    require_version,
+    write_version,
+)
 
 
 @pytest.fixture
@@ -66,3 +75,13 @@ def test_the_token_is_no_argument(monkeypatch):
         galaxy()
     monkeypatch.setenv("ANSIBLE_GALAXY_TOKEN", "secret")
     assert "secret" in galaxy().values()
+
+
+def test_a_release_requires_every_part_of_test_all(tmp_path, monkeypatch):
+    monkeypatch.setenv("PART", "lint")
+    monkeypatch.delenv("CI", raising=False)
+    (tmp_path / "Makefile").write_text('test-all:\n\ttest -z "$(PART)" -a -n "$$CI" -a -e green\n')
+    with pytest.raises(NotReady):
+        require_all_tests(tmp_path)
+    (tmp_path / "green").touch()
+    require_all_tests(tmp_path)

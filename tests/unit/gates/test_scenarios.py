@@ -1,15 +1,13 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`make molecule`: what runs beside what and on whose hosts, what gets a second attempt, and what is left out where a
+"""`make molecule`: what runs beside what and on whose hosts, and what is left out where a
 piece is missing. No Docker.
 """
 
 from __future__ import annotations
 
 import re
-import subprocess
-import sys
 import threading
 import time
 from pathlib import Path
@@ -21,14 +19,10 @@ from etcd_testbed.backend import BackendAbsent, BackendUnavailable
 from tests.run_all import Tally, tally_of
 from tests.scenarios import __main__ as command
 from tests.scenarios import catalogue, report
-from tests.scenarios.catalogue import CHAINS, ON_REQUEST, ROOT, SECONDS_OF, Scenario, chains_of, load
+from tests.scenarios.catalogue import CHAINS, ON_REQUEST, SECONDS_OF, Scenario, chains_of, load
 from tests.scenarios.outcome import Outcome
 from tests.scenarios.report import Report
 from tests.scenarios.side_by_side import run_side_by_side
-
-OF_TIME = "[measures_time] 1 of 1 failed\n"
-OF_TIME_AND_MORE = "[measures_time] 1 of 2 failed\n"
-NOT_A_TEST = "Idempotence test failed because of the following tasks\n"
 
 
 def scenario(name: str, kind: str = "node") -> Scenario:
@@ -78,7 +72,7 @@ class TestChains:
 
 class TestSideBySide:
     def test_as_many_as_asked_for_run_at_a_time_in_their_order(self):
-        begun, lock, met = [], threading.Lock(), threading.Barrier(2, timeout=10)
+        begun, lock, met = [], threading.Lock(), threading.Barrier(2, timeout=120)
 
         def work(name: str) -> None:
             with lock:
@@ -121,87 +115,6 @@ class Run:
 @pytest.fixture
 def run(tmp_path, monkeypatch) -> Run:
     return Run(tmp_path, monkeypatch)
-
-
-class TestSecondAttempts:
-    @pytest.mark.parametrize(
-        ("log", "is_due"),
-        [
-            (OF_TIME, True),
-            (OF_TIME_AND_MORE, False),
-            (NOT_A_TEST, False),
-            ("[measures_time] 0 of 3 failed\n", False),
-            ("killed\n", False),
-        ],
-        ids=[
-            "only tests that measure time",
-            "another one, too",
-            "no test at all",
-            "none that measures time",
-            "nothing said",
-        ],
-    )
-    def test_what_is_run_once_more(self, run, log, is_due):
-        run.ends("a", log)
-        run.ends("b")
-        assert [each.name for each in run.report.due_again(2)] == (["a"] if is_due else [])
-
-    def test_what_passes_then_has_passed_and_is_counted(self, run, capsys):
-        run.ends("a", OF_TIME)
-        run.ends("b")
-        assert run.report.due_again(2)
-        run.ends("a")
-        assert run.report.close(2) == 0
-        said = capsys.readouterr().out.splitlines()
-        assert said[-1] == "2 passed, 0 failed, 1 rerun"
-        assert any(line.startswith("ok     a") and line.endswith("at the second attempt") for line in said)
-
-    def test_what_fails_again_has_failed(self, run, capsys):
-        run.ends("a", OF_TIME)
-        run.report.due_again(2)
-        run.ends("a", OF_TIME)
-        assert run.report.close(1) == 1
-        assert capsys.readouterr().out.splitlines()[-1] == "0 passed, 1 failed, 1 rerun"
-
-    def test_more_than_a_few_are_no_coincidence(self, run, capsys):
-        for name in "abc":
-            run.ends(name, OF_TIME)
-        assert run.report.due_again(2) == []
-        assert run.report.close(3) == 1
-        assert capsys.readouterr().out.splitlines()[-1] == "0 passed, 3 failed"
-
-    @pytest.mark.slow
-    @pytest.mark.parametrize(
-        ("tests", "line"),
-        [
-            ("@pytest.mark.measures_time\ndef test_a(): assert False", "[measures_time] 1 of 1 failed"),
-            (
-                "@pytest.mark.measures_time\ndef test_a(): assert False\ndef test_b(): assert False",
-                "[measures_time] 1 of 2 failed",
-            ),
-            ("@pytest.mark.measures_time\ndef test_a(gone): pass", "[measures_time] 0 of 1 failed"),
-            ("def test_a(): pass", None),
-        ],
-        ids=["a test that measures time", "another one, too", "its fixture", "none"],
-    )
-    def test_the_verification_says_how_much_is_a_matter_of_time(self, tests, line, tmp_path):
-        (tmp_path / "test_scenario.py").write_text(f"import pytest\n{tests}\n")
-        conftest = "from molecule_conftest import pytest_terminal_summary\n"
-        (tmp_path / "conftest.py").write_text(conftest)
-        (tmp_path / "molecule_conftest.py").write_text((ROOT / "molecule" / "conftest.py").read_text())
-        command = [
-            sys.executable,
-            "-m",
-            "pytest",
-            "-c",
-            str(ROOT / "molecule" / "pytest.ini"),
-            f"--rootdir={tmp_path}",
-            "-p",
-            "no:cacheprovider",
-            str(tmp_path),
-        ]
-        done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, timeout=60, check=False)
-        assert [said for said in done.stdout.splitlines() if "[measures_time]" in said] == ([line] if line else [])
 
 
 class TestFigures:
@@ -252,6 +165,15 @@ def of_all() -> list[Scenario]:
 
 
 class TestLeftOut:
+    @pytest.mark.parametrize(("ci", "exit_code"), [("", 0), ("true", 1)])
+    def test_the_scenarios_of_a_tier_need_docker_only_on_ci(self, ci, exit_code, monkeypatch):
+        def absent():
+            raise BackendAbsent("no Docker engine")
+
+        monkeypatch.setattr(command, "require_engine", absent)
+        monkeypatch.setenv("CI", ci)
+        assert command.main([command.IF_AVAILABLE, "default"]) == exit_code
+
     @pytest.mark.parametrize(
         ("wanted", "ci", "exit_code"),
         [([], "", 0), ([], "true", 1), (["dead_member"], "", 1)],

@@ -1,0 +1,46 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Each job runs one part of `make test-all`.
+---
+name: test-all
+"on":
+  schedule:
+    - cron: "17 4 * * *"
+  workflow_dispatch:
+  workflow_call:
+permissions:
+  contents: read
+jobs:
+  parts:
+    name: ${{ matrix.part }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        part:
+          - lint
+          - unit
+          - properties
+          - modules
+          - testbed
+          - docker
+          - robustness
+          - ecosystem
+          - docs
+          - targets
+          - molecule
+          - kills
+          - bare
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      # For the oldest and the newest ansible-core. sudo would hide them.
+      - uses: actions/setup-python@v6
+        with:
+          python-version: |
+            3.11
+            3.13
+      - run: sudo env "PATH=$PATH" "LD_LIBRARY_PATH=$LD_LIBRARY_PATH" .ci/run test-all PART=${{ matrix.part }}

@@ -1,0 +1,99 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The steps of `make quick`, `make test` and `make test-all`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+
+
+@dataclass(frozen=True)
+class Step:
+    """A named part of a tier, and the arguments of `make` that run it.
+
+    An `optional` step needs Docker or root. Without them it reports that it was skipped, or fails if `CI` is set.
+    """
+
+    name: str
+    command: tuple[str, ...] = ()
+    optional: bool = False
+
+
+TOOLING_AND_DOCS = (
+    "gates",
+    "mutation",
+    "robustness",
+    "testbed",
+    "test_forge.py",
+    "test_guides.py",
+    "test_quorum_pictures.py",
+    "test_refusals_page.py",
+    "test_release_page.py",
+    "test_targets.py",
+)
+"""The paths in tests/unit that only `make test-all` runs."""
+
+INTEGRATION = {
+    "modules": ("client", "inventory_plugin", "modules", "role"),
+    "testbed": ("testbed", "test_differences.py"),
+    "docker": ("testbed_docker",),
+    "robustness": ("robustness",),
+    "ecosystem": ("ansible_core", "eda", "execution_environment", "monitoring"),
+    "docs": ("demo", "docs"),
+}
+"""The paths in tests/integration, by the part of `make test-all` that runs them."""
+
+SCENARIOS = ("default", "dead_member", "remove_leader", "role_lifecycle")
+"""The Molecule scenarios of `make test`."""
+
+ONE_RELEASE = "RELEASES=latest"
+
+
+def _prefixed(prefix: str, names: Iterable[str]) -> str:
+    return " ".join(prefix + name for name in names)
+
+
+def _integration(part: str, *variables: str, optional: bool = False) -> Step:
+    return Step(
+        part, ("integration", f"TESTS={_prefixed('tests/integration/', INTEGRATION[part])}", *variables), optional
+    )
+
+
+_COLLECTION_ONLY = _prefixed("--ignore=tests/unit/", TOOLING_AND_DOCS)
+
+# Coverage is measured without the property tests, so that it does not depend on their examples.
+TIERS = {
+    "quick": (
+        Step("lint", ("lint", "GATE=quick")),
+        Step("unit", ("unit", f"ARGS=-m 'not slow' {_COLLECTION_ONLY}")),
+        _integration("modules", ONE_RELEASE, "IMAGES=", "ARGS=--one-release --quick"),
+    ),
+    "test": (
+        Step("lint", ("lint", "GATE=test")),
+        Step("unit", ("unit", "COVERAGE=core", f"ARGS=-m 'not hypothesis' {_COLLECTION_ONLY}")),
+        Step("properties", ("properties", f"ARGS={_COLLECTION_ONLY}")),
+        _integration("modules", ONE_RELEASE, "IMAGES=", "ARGS=--one-release"),
+        Step("molecule", ("molecule", ONE_RELEASE, f"SCENARIO=--if-available {' '.join(SCENARIOS)}"), optional=True),
+    ),
+    "test-all": (
+        Step("lint", ("lint", "GATE=test-all")),
+        Step("unit", ("unit", "COVERAGE=core", "ARGS=-m 'not hypothesis'")),
+        Step("properties", ("properties", "SEED=random", "CORE_EXAMPLES=300")),
+        _integration("modules", "IMAGES="),
+        _integration("testbed"),
+        _integration("docker", "ARGS=-n 3", optional=True),
+        _integration("robustness"),
+        _integration("ecosystem", "ARGS=-n 3"),
+        _integration("docs", ONE_RELEASE, "IMAGES="),
+        Step("targets", ("targets",)),
+        Step("molecule", ("molecule",), optional=True),
+        Step(
+            "kills",
+            ("molecule", "SCENARIO=--if-available role_killed role_recover_killed", "QUORUM_ETCD_HOPS=3.6.16-3.7.3"),
+            optional=True,
+        ),
+        Step("bare", ("bare",), optional=True),
+    ),
+}

@@ -1,0 +1,35 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`make test-all` and its workflow omit no test."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import yaml
+
+from tests.scenarios.catalogue import ON_REQUEST
+from tests.tiers import TIERS
+
+ROOT = Path(__file__).resolve().parents[2]
+
+
+def values_of(variable):
+    words = [word for step in TIERS["test-all"] for word in step.command if word.startswith(f"{variable}=")]
+    return [value for word in words for value in word.partition("=")[2].split()]
+
+
+def test_every_integration_test_is_in_exactly_one_part():
+    files = (ROOT / "tests" / "integration").rglob("test_*.py")
+    assert sorted(values_of("TESTS")) == sorted({"/".join(file.relative_to(ROOT).parts[:3]) for file in files})
+
+
+def test_the_scenarios_that_run_only_on_request_are_requested():
+    assert set(ON_REQUEST) <= set(values_of("SCENARIO"))
+
+
+def test_the_scheduled_workflow_runs_every_part():
+    workflow = yaml.safe_load((ROOT / ".github" / "workflows" / "test-all.yml").read_text())
+    assert "schedule" in workflow["on"]
+    assert set(workflow["jobs"]["parts"]["strategy"]["matrix"]["part"]) == {step.name for step in TIERS["test-all"]}
