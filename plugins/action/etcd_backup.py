@@ -8,6 +8,7 @@ import os
 import typing as t
 
 from ansible.plugins.action import ActionBase
+from ansible.utils.display import Display
 from ansible_collections.quorum.etcd.plugins.module_utils._membership.snapshots import Retention
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import failure
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backups import (
@@ -15,6 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.backups im
     accept,
     arrival,
     remove_outdated,
+    unusable_records,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.exceptions import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.saved_snapshot import unusable
@@ -58,6 +60,8 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         keep, days = self._task.args.get("keep"), self._task.args.get("keep_days")
         retention = Retention(None if keep is None else int(keep), None if days is None else float(days))
         removed = remove_outdated(snapshot.path, snapshot.cluster_id, snapshot.revision, retention)
+        for warning in unusable_records(snapshot.path, retention):
+            Display().warning(warning)
         return {"snapshot": snapshot_data(snapshot), "removed": removed, "diff": _diff(snapshot.path)}
 
 

@@ -57,7 +57,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         began = said = time.monotonic()
         while True:
             tried = self._try(task_vars)
-            if self._task.check_mode and "refusal" in tried:
+            if self._task.check_mode and "refusal" in tried and tried["holder"]:
                 return _as_warning(tried)
             if not _is_in_progress(tried):
                 return tried

@@ -181,7 +181,7 @@ renewed:
 refusal:
   description: Why this run may not change the cluster, in the form that M(quorum.etcd.etcd_member) returns.
   type: dict
-  returned: when another run has the lease
+  returned: when another run has the lease, or the lease file is unreadable or has a newer format
   sample:
     code: run_in_progress
     message: "another run is changing this cluster: quorum.etcd.restart (play \"Restart the etcd members of the group

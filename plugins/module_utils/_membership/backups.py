@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
+from .refusal import FORMAT_TOO_NEW, RECORD_UNREADABLE
 from .sizes import size_text
 
 
@@ -31,6 +32,8 @@ def backup_problems(found: t.Iterable[HostBackups]) -> tuple[str, ...]:
 
 
 def _problem(one: HostBackups) -> str:
+    if one.error.startswith((FORMAT_TOO_NEW, RECORD_UNREADABLE)):
+        return f"The result of the last backup on {one.host} is unknown: {one.error}"
     if one.error:
         return f"The last backup on {one.host} failed: {one.error}"
     if not one.is_on:

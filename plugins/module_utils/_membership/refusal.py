@@ -74,6 +74,8 @@ NOT_A_SNAPSHOT = "not_a_snapshot"
 SNAPSHOT_DAMAGED = "snapshot_damaged"
 TOO_LITTLE_ROOM = "too_little_room"
 PATH_UNUSABLE = "path_unusable"
+FORMAT_TOO_NEW = "format_too_new"
+RECORD_UNREADABLE = "record_unreadable"
 
 # How long a refusal may be waited out.
 FINAL = "final"  # waiting changes nothing
@@ -152,6 +154,8 @@ CODES: t.Mapping[str, CodeRule] = {
     SNAPSHOT_DAMAGED: CodeRule(acceptable=False),
     TOO_LITTLE_ROOM: CodeRule(acceptable=False),
     PATH_UNUSABLE: CodeRule(acceptable=False),
+    FORMAT_TOO_NEW: CodeRule(acceptable=False),
+    RECORD_UNREADABLE: CodeRule(acceptable=False),
 }
 
 ACCEPTABLE: tuple[str, ...] = tuple(sorted(code for code, rule in CODES.items() if rule.acceptable))

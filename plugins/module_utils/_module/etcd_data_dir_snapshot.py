@@ -13,7 +13,7 @@ import typing as t
 from .._membership.snapshots import Snapshot
 from .._operations.data_dir_snapshot import StoppedMember, save_stopped_member
 from .._operations.saved_snapshot import read_snapshot
-from .._operations.snapshot_records import snapshot_data
+from .._operations.snapshot_records import record_warnings, snapshot_data
 from .results import Result
 
 
@@ -30,4 +30,5 @@ def provide_snapshot(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
         "changed": is_due,
         "snapshot": snapshot_data(snapshot) if snapshot else None,
         "diff": {"before": f"{path}\n" if exists else "", "after": f"{path}\n"},
+        "warnings": record_warnings(path),
     }

@@ -14,6 +14,7 @@ from .._membership import run_lease
 from .._membership.refusal import Refusal
 from .._membership.run_lease import Holder, Instant, Lease, holder_data, holder_of
 from .._operations.lease_file import DIRECTORY, Decision, LeaseProblem, change
+from .._operations.stored_format import warning_text
 
 if t.TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
@@ -60,11 +61,15 @@ def settle_lease(module: AnsibleModule) -> None:
         decision = change(params["directory"], params["name"], decide, module.check_mode)
     except LeaseProblem as problem:
         module.fail_json(msg=f"{problem}.")
-    if isinstance(decision, Refusal):
+    if isinstance(decision, Refusal) and params["state"] == "absent":
+        # There is nothing to release, and a failed cleanup would hide the result of the run.
+        module.warn(warning_text(decision))
+        module.exit_json(changed=False, holder=None)
+    elif isinstance(decision, Refusal):
         module.fail_json(
             msg=f"Refused ({decision.code}): {decision.message}. {decision.next_step}",
             refusal=_refusal_data(decision),
-            holder=holder_data(holders[0]),
+            holder=holder_data(holders[0]) if holders else None,
         )
     elif decision is None or decision.is_released:
         module.exit_json(changed=False, holder=None)

@@ -12,7 +12,7 @@ import typing as t
 
 from .._membership.model import hex_id
 from .._membership.snapshots import Retention, Snapshot
-from .._operations.backups import remove_outdated
+from .._operations.backups import remove_outdated, unusable_records
 from .._operations.endpoint_pool import EndpointPool
 from .._operations.saved_snapshot import read_snapshot
 from .._operations.snapshot import Taken, take_snapshot
@@ -32,16 +32,15 @@ def provide_snapshot(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
         with EndpointPool(connection_of(params)) as pool:
             taken = take_snapshot(pool, path, params["stall_timeout"], check_mode)
         snapshot = taken.snapshot
-    removed = remove_outdated(
-        path, *_history(snapshot, taken), Retention(params["keep"], params["keep_days"]), check_mode
-    )
+    retention = Retention(params["keep"], params["keep_days"])
+    removed = remove_outdated(path, *_history(snapshot, taken), retention, check_mode)
     return {
         "changed": bool(taken or removed),
         "snapshot": snapshot_data(snapshot) if snapshot else None,
         "removed": removed,
         **_speed(taken),
         "diff": {"before": _lines([path] * exists + removed), "after": _lines([path])},
-        "warnings": list(taken.warnings) if taken else [],
+        "warnings": [*(taken.warnings if taken else ()), *unusable_records(path, retention)],
     }
 
 

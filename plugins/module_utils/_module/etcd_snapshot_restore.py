@@ -17,6 +17,7 @@ from .._membership.restoration import too_new
 from .._operations.exceptions import Refused
 from .._operations.restore import Restoration, Restored, restore, separate_log, stage
 from .._operations.saved_snapshot import read_snapshot
+from .._operations.snapshot_records import record_warnings
 from .identity_options import peer_urls_of
 from .results import Result
 
@@ -68,6 +69,7 @@ def _result(wanted: Restoration, restored: Restored) -> Result:
         "authentication": wanted.snapshot.authentication,
         "kept": list(restored.kept),
         "diff": {"before": held if restored.changed else after, "after": after},
+        "warnings": record_warnings(wanted.snapshot.path),
     }
 
 

@@ -17,10 +17,20 @@ import time
 import typing as t
 
 from .._membership.snapshots import SECONDS_PER_DAY, Kept, Retention, Snapshot, outdated
+from .exceptions import Refused
 from .host_files import sync_directory
 from .saved_snapshot import read_snapshot, unusable
 from .snapshot import require_room
-from .snapshot_records import SUFFIX, abandoned_beside, kept_beside, remove, write_record
+from .snapshot_records import (
+    SUFFIX,
+    abandoned_beside,
+    kept_beside,
+    record_warnings,
+    recorded_beside,
+    remove,
+    require_replaceable,
+    write_record,
+)
 
 # What a snapshot is called while it is on its way.
 ON_ITS_WAY = "etcd-backup.db"
@@ -49,6 +59,16 @@ def remove_leftovers(folders: str) -> None:
         with contextlib.suppress(FileNotFoundError):
             if time.time() - os.path.getmtime(path) > SECONDS_PER_DAY:
                 shutil.rmtree(os.path.dirname(path), ignore_errors=True)
+
+
+def staging_path(directory: str) -> str:
+    """Where a scheduled backup is written first. Avoids files that an interrupted run of a newer release has left."""
+    for number in itertools.count(1):
+        path = os.path.join(directory, ON_ITS_WAY if number == 1 else f"{ON_ITS_WAY}.{number}")
+        with contextlib.suppress(Refused):
+            require_replaceable(path)
+            break
+    return path
 
 
 def accept(arrived: str, directory: str, told: t.Mapping[str, t.Any]) -> Snapshot:
@@ -105,3 +125,11 @@ def remove_outdated(
     except OSError as error:
         raise unusable(path, error) from error
     return paths
+
+
+def unusable_records(path: str, retention: Retention) -> list[str]:
+    """Warnings about the record of this snapshot, and about the records that retention skips. Raises Refused."""
+    try:
+        return record_warnings(path, *([] if retention == Retention() else recorded_beside(path)))
+    except OSError as error:
+        raise unusable(path, error) from error

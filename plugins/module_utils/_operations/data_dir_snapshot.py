@@ -31,7 +31,7 @@ from .lone_member import apply_log
 from .offline import read_directory_and_log
 from .saved_snapshot import described, unusable
 from .snapshot import growing_file, require_room
-from .snapshot_records import GROWING, time_text, write_record
+from .snapshot_records import GROWING, require_replaceable, time_text, write_record
 
 # In the data directory, since nothing else is on the same file system for certain.
 _WORK = "snapshot.work"
@@ -50,6 +50,7 @@ def save_stopped_member(member: StoppedMember, path: str, seconds: float, check:
     """Writes the snapshot to `path`, in place of what is there; with `check` it only looks. Raises Refused and
     EtcdError.
     """
+    require_replaceable(path)
     found, log = read_directory_and_log(member.data_dir, member.wal_dir)
     if found.in_use:
         raise Refused(data_in_use(member.data_dir))

@@ -14,7 +14,6 @@ from __future__ import annotations
 import contextlib
 import errno
 import fcntl
-import json
 import os
 import stat
 import time
@@ -22,6 +21,8 @@ import typing as t
 
 from .._membership.refusal import Refusal
 from .._membership.run_lease import Instant, Lease, lease_data, lease_of
+from .exceptions import Refused
+from .stored_format import StoredFormat
 
 # In memory, and lost when the host restarts.
 DIRECTORY = "/run/quorum-etcd"
@@ -30,6 +31,12 @@ _SUFFIX = ".lease"
 SECONDS_FOR_THE_LOCK = 10.0
 _PAUSE = 0.02
 _BOOT_ID = "/proc/sys/kernel/random/boot_id"
+_FORMAT = StoredFormat(
+    "lease",
+    version=1,
+    if_newer="Upgrade the collection. To stay on this release, delete the file on each host if no run is in progress.",
+    if_unreadable="Delete the file if no run is in progress, then run this again.",
+)
 
 Decision = t.Union[Lease, Refusal, None]
 
@@ -47,7 +54,10 @@ def now() -> Instant:
 def change(
     directory: str, name: str, decide: t.Callable[[Lease | None, Instant], Decision], check: bool = False
 ) -> Decision:
-    """Reads the lease, and writes the one that is decided upon; with `check` it only reads. Raises LeaseProblem."""
+    """Reads the lease, and writes the one that is decided upon; with `check` it only reads. Raises LeaseProblem.
+
+    Returns a refusal, without calling `decide`, if the lease is unreadable or has a newer format.
+    """
     try:
         if check and not os.path.lexists(directory):
             return decide(None, now())
@@ -56,6 +66,8 @@ def change(
             if isinstance(decision, Lease) and not check:
                 _write(folder, name, decision)
             return decision
+    except Refused as refused:
+        return refused.refusal
     except OSError as error:
         reason = os.strerror(error.errno or errno.EIO)
         raise LeaseProblem(
@@ -114,10 +126,7 @@ def _read(folder: int, directory: str, name: str) -> Lease | None:
     except FileNotFoundError:
         return None
     with os.fdopen(descriptor, "rb") as file:
-        try:
-            return lease_of(json.loads(file.read()))
-        except (KeyError, TypeError, ValueError) as error:
-            raise LeaseProblem(f"{path} is not a lease of this release. Remove it if no run is in progress") from error
+        return _FORMAT.decode(path, file.read(), lease_of)
 
 
 def _write(folder: int, name: str, lease: Lease) -> None:
@@ -126,5 +135,5 @@ def _write(folder: int, name: str, lease: Lease) -> None:
         os.unlink(beside, dir_fd=folder)
     flags = os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW | os.O_CLOEXEC
     with os.fdopen(os.open(beside, flags, 0o600, dir_fd=folder), "w", encoding="utf-8") as file:
-        json.dump(lease_data(lease), file)
+        file.write(_FORMAT.encode(lease_data(lease)))
     os.rename(beside, name + _SUFFIX, src_dir_fd=folder, dst_dir_fd=folder)

@@ -9,18 +9,25 @@ result.
 
 from __future__ import annotations
 
-import json
 import os
 import time
 import typing as t
 
+from .exceptions import Refused
 from .service import Runner, find_service
+from .stored_format import Fields, StoredFormat, field, warning_text
 
 LAST_RUN = "last_run.json"
 # systemd touches a file of this name whenever a persistent timer elapses (man systemd.timer, Persistent=).
 _STAMP = "/var/lib/systemd/timers/stamp-{}"
 # How long the unit of the role lets a run take.
 SECONDS_OF_A_RUN = 3600
+_FORMAT = StoredFormat(
+    "backup status file",
+    version=1,
+    if_newer="Upgrade the collection and run quorum.etcd.deploy. To stay on this release, delete the file.",
+    if_unreadable="Check the log of the backup service. The next scheduled backup replaces the file.",
+)
 
 
 def find_schedule(run: Runner, timer_file: str, directory: str, stamp: str = _STAMP) -> dict[str, t.Any]:
@@ -28,10 +35,14 @@ def find_schedule(run: Runner, timer_file: str, directory: str, stamp: str = _ST
     name = os.path.basename(timer_file)
     timer = find_service(run, name)
     began, ended = _changed_at(stamp.format(name)), _changed_at(os.path.join(directory, LAST_RUN))
+    try:
+        last_run = read_last_run(directory)
+    except Refused as refused:
+        last_run = {"error": warning_text(refused.refusal), "newest": None}
     return {
         "active": timer.state == "active" and timer.is_enabled and not timer.needs_reload,
         "late": began > ended and time.time() - began > SECONDS_OF_A_RUN,
-        **read_last_run(directory),
+        **last_run,
     }
 
 
@@ -43,19 +54,19 @@ def _changed_at(path: str) -> float:
 
 
 def read_last_run(directory: str) -> dict[str, t.Any]:
-    """Why the last run failed (`error`), and the `newest` backup; None for what there is not."""
-    try:
-        with open(os.path.join(directory, LAST_RUN), encoding="utf-8") as file:
-            found = json.load(file)
-        return {"error": found["error"], "newest": found["newest"]}
-    except (OSError, ValueError, LookupError, TypeError):
-        return {"error": None, "newest": None}
+    """Why the last run failed (`error`), and the `newest` backup; None for what there is not. Raises Refused."""
+    return _FORMAT.read(os.path.join(directory, LAST_RUN), _parse) or {"error": None, "newest": None}
+
+
+def _parse(fields: Fields) -> dict[str, t.Any]:
+    newest = field(fields, "newest", dict, nullable=True)
+    if newest is not None:
+        # The status and check playbooks display these two.
+        field(newest, "taken_at", str)
+        field(newest, "size", int)
+    return {"error": field(fields, "error", str, nullable=True), "newest": newest}
 
 
 def write_last_run(directory: str, error: str | None, newest: dict[str, t.Any] | None) -> None:
-    """Raises OSError."""
-    path = os.path.join(directory, LAST_RUN)
-    with open(f"{path}.new", "w", encoding="utf-8") as file:
-        json.dump({"error": error, "newest": newest}, file, indent=2)
-        file.write("\n")
-    os.rename(f"{path}.new", path)
+    """Raises Refused, OSError."""
+    _FORMAT.write(os.path.join(directory, LAST_RUN), {"error": error, "newest": newest}, 0o644)

@@ -28,7 +28,7 @@ from .exceptions import Refused
 from .host_files import sync_directory
 from .observe import observe
 from .saved_snapshot import CHECKSUM_BYTES, described, unusable
-from .snapshot_records import GROWING, time_text, write_record
+from .snapshot_records import GROWING, require_replaceable, time_text, write_record
 
 if t.TYPE_CHECKING:
     from .._client.endpoint import Endpoint
@@ -54,6 +54,7 @@ def take_snapshot(pool: EndpointPool, path: str, silence: float, check_mode: boo
 
     Raises Refused, EtcdError.
     """
+    require_replaceable(path)
     cluster = observe(pool)
     sources = sources_of(cluster)
     if isinstance(sources, Refusal):

@@ -10,7 +10,6 @@ from __future__ import annotations
 import calendar
 import contextlib
 import fcntl
-import json
 import os
 import time
 import typing as t
@@ -18,11 +17,22 @@ import typing as t
 from .._formats.database import NoDatabase, newest_meta
 from .._membership.model import Member, hex_id
 from .._membership.snapshots import Kept, Snapshot
+from .exceptions import Refused
+from .stored_format import Fields, StoredFormat, field, warning_text
 
 SUFFIX = ".json"
 # What a snapshot is called until it is whole.
 GROWING = ".partial"
 _TIME = "%Y-%m-%dT%H:%M:%SZ"
+_FORMAT = StoredFormat(
+    "backup record",
+    version=1,
+    if_newer="Upgrade the collection. This release can restore the snapshot, but does not replace or prune it.",
+    if_unreadable=(
+        "The snapshot can be restored without it, but is not pruned. Repair the record, or delete both files when you "
+        "no longer need the snapshot."
+    ),
+)
 
 
 class Record(t.NamedTuple):
@@ -74,16 +84,43 @@ def time_text(seconds: float) -> str:
     return time.strftime(_TIME, time.gmtime(seconds))
 
 
+def _seconds(text: str) -> int:
+    return calendar.timegm(time.strptime(text, _TIME))
+
+
 def read_record(path: str) -> Record | None:
-    """What is kept beside a snapshot; None where nothing usable is."""
+    """The record of a snapshot, or None if it is missing or unusable. `record_warnings` reports the latter."""
     try:
-        with open(path + SUFFIX, encoding="utf-8") as file:
-            fields = json.load(file)
-        told = {name: fields[name] for name in Record._fields}
-        told["members"] = _members(told["members"])
-        return Record(**told)
-    except (OSError, ValueError, LookupError, TypeError):
+        return _FORMAT.read(path + SUFFIX, _parse)
+    except Refused:
         return None
+
+
+def record_warnings(*paths: str) -> list[str]:
+    """One warning for each of these snapshots whose record is unreadable or has a newer format."""
+    warnings = []
+    for path in sorted(set(paths)):
+        try:
+            _FORMAT.read(path + SUFFIX, _parse)
+        except Refused as refused:
+            warnings.append(warning_text(refused.refusal))
+    return warnings
+
+
+def _parse(fields: Fields) -> Record:
+    record = Record(
+        sha256=field(fields, "sha256", str),
+        size=field(fields, "size", int),
+        revision=field(fields, "revision", int, nullable=True),
+        hash=field(fields, "hash", int, nullable=True),
+        cluster_id=field(fields, "cluster_id", str, nullable=True),
+        member=field(fields, "member", str, nullable=True),
+        taken_at=field(fields, "taken_at", str, nullable=True),
+        members=_members(field(fields, "members", list, nullable=True)),
+    )
+    if record.taken_at is not None:
+        _seconds(record.taken_at)  # Raises ValueError if retention could not use it.
+    return record
 
 
 def _members(found: t.Sequence[t.Mapping[str, t.Any]] | None) -> tuple[Member, ...] | None:
@@ -95,28 +132,26 @@ def _members(found: t.Sequence[t.Mapping[str, t.Any]] | None) -> tuple[Member, .
     )
 
 
+def require_replaceable(path: str) -> None:
+    """Raises Refused if the snapshot at this path has a record in a newer format."""
+    _FORMAT.require_replaceable(path + SUFFIX)
+
+
 def write_record(snapshot: Snapshot) -> None:
-    """Raises OSError."""
-    beside = snapshot.path + SUFFIX + ".new"
-    with contextlib.suppress(FileNotFoundError):
-        os.unlink(beside)
-    descriptor = os.open(beside, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
-    with os.fdopen(descriptor, "w", encoding="utf-8") as file:
-        json.dump(snapshot_data(snapshot), file, indent=2)
-        file.write("\n")
-        file.flush()
-        os.fsync(file.fileno())
-    os.rename(beside, snapshot.path + SUFFIX)
+    """Raises Refused, OSError."""
+    _FORMAT.write(snapshot.path + SUFFIX, snapshot_data(snapshot), 0o600)
+
+
+def recorded_beside(path: str) -> list[str]:
+    """The files in the directory of a path that have a record, usable or not. Raises OSError."""
+    directory = os.path.dirname(path) or "."
+    paths = (os.path.join(directory, name[: -len(SUFFIX)]) for name in os.listdir(directory) if name.endswith(SUFFIX))
+    return [one for one in paths if os.path.isfile(one)]
 
 
 def kept_beside(path: str, now: float) -> list[Kept]:
     """The snapshots in the directory of a path that have a record, and the size that it says. Raises OSError."""
-    directory = os.path.dirname(path) or "."
-    found = (
-        _kept(os.path.join(directory, name[: -len(SUFFIX)]), now)
-        for name in os.listdir(directory)
-        if name.endswith(SUFFIX)
-    )
+    found = (_kept(one, now) for one in recorded_beside(path))
     return [one for one in found if one]
 
 
@@ -125,7 +160,7 @@ def _kept(path: str, now: float) -> Kept | None:
     try:
         if record is None or os.path.getsize(path) != record.size:
             return None
-        taken_at = calendar.timegm(time.strptime(record.taken_at or "", _TIME))
+        taken_at = _seconds(record.taken_at or "")
     except (OSError, ValueError):
         return None
     return Kept(path, record.cluster_id or "", now - taken_at, record.revision)

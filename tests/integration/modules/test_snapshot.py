@@ -76,7 +76,7 @@ def test_a_snapshot_holds_all_that_was_acknowledged(cluster: Cluster, version: s
     assert version >= "3.6" or found["keys"] == told["totalKey"]
 
     assert names_in(tmp_path) == ["etcd.db", "etcd.db.json"]
-    assert json.loads((tmp_path / "etcd.db.json").read_text()) == found
+    assert json.loads((tmp_path / "etcd.db.json").read_text()) == {**found, "format_version": 1}
     assert {stat.S_IMODE(path.stat().st_mode) for path in tmp_path.iterdir()} == {0o600}
     assert verify(dest)["snapshot"] == found
 

@@ -75,7 +75,7 @@ def test_a_backup_is_beside_the_inventory_and_nobody_else_can_read_it(etcd_clust
 
     path, directory = Path(snapshot["path"]), tmp_path / "etcd-backups" / "orders"
     assert path.parent == directory
-    assert json.loads(path.with_name(f"{path.name}.json").read_text()) == snapshot
+    assert json.loads(path.with_name(f"{path.name}.json").read_text()) == {**snapshot, "format_version": 1}
     assert (snapshot["revision"], snapshot["size"]) == (2, path.stat().st_size)
     assert [stat.S_IMODE(one.stat().st_mode) for one in (directory, path)] == [0o700, 0o600]
     assert sorted(one.name for one in directory.iterdir()) == [path.name, f"{path.name}.json"]

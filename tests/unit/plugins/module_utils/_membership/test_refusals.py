@@ -109,6 +109,8 @@ FROM_ELSEWHERE = {
     "snapshot_damaged",
     "too_little_room",
     "path_unusable",
+    "format_too_new",
+    "record_unreadable",
     "would_replace_data",
     "quorum_alive",
     "quorum_can_return",

@@ -24,6 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.snapshot_r
 
 TAKEN_AT = "2026-12-18T03:02:11Z"
 TOLD = {"hash": 1, "cluster_id": "c1", "member": "n1", "taken_at": TAKEN_AT}
+NEWEST = {"size": 1, "taken_at": TAKEN_AT}
 TIMER = "LoadState=loaded\nActiveState={}\nUnitFileState=enabled\nMainPID=0\nNeedDaemonReload=no\n"
 YESTERDAY = time.time() - 25 * 3600
 
@@ -90,13 +91,13 @@ def stamp(tmp_path: Path) -> str:
 @pytest.mark.parametrize("state", ["active", "inactive"])
 @pytest.mark.parametrize("error", [None, "No room."])
 def test_a_host_tells_how_its_last_backup_ended(tmp_path: Path, stamp: str, state: str, error: str | None):
-    write_last_run(str(tmp_path), error, {"size": 1})
+    write_last_run(str(tmp_path), error, NEWEST)
     found = find_schedule(lambda _command: (0, TIMER.format(state), ""), "etcd-backup.timer", str(tmp_path), stamp)
-    assert found == {"active": state == "active", "late": False, "error": error, "newest": {"size": 1}}
+    assert found == {"active": state == "active", "late": False, "error": error, "newest": NEWEST}
 
 
 def test_a_backup_that_began_long_ago_and_left_no_result_is_late(tmp_path: Path, stamp: str):
-    (tmp_path / LAST_RUN).write_text(json.dumps("not what the program writes"))
+    (tmp_path / LAST_RUN).write_text(json.dumps({"error": None, "newest": None}))
     os.utime(tmp_path / LAST_RUN, (YESTERDAY - 60, YESTERDAY - 60))
     found = find_schedule(lambda _command: (1, "", ""), "etcd-backup.timer", str(tmp_path), stamp)
     assert found == {"active": False, "late": True, "error": None, "newest": None}

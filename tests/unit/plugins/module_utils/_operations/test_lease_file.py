@@ -110,21 +110,6 @@ def link_for_the_file(directory: Path, elsewhere: Path) -> None:
     (directory / "etcd.lease").symlink_to(elsewhere)
 
 
-def half_a_file(directory: Path, elsewhere: Path) -> None:
-    directory.mkdir(mode=0o700)
-    (directory / "etcd.lease").write_text('{"holder": {')
-
-
-def lease_of_another_release(directory: Path, elsewhere: Path) -> None:
-    directory.mkdir(mode=0o700)
-    (directory / "etcd.lease").write_text(json.dumps({"version": 2}))
-
-
-def list_for_a_lease(directory: Path, elsewhere: Path) -> None:
-    directory.mkdir(mode=0o700)
-    (directory / "etcd.lease").write_text("[]")
-
-
 @pytest.mark.parametrize(
     ("put", "says"),
     [
@@ -132,9 +117,6 @@ def list_for_a_lease(directory: Path, elsewhere: Path) -> None:
         (file_for_the_directory, "is not a directory. Remove it"),
         (directory_of_everybody, "others can write in"),
         (link_for_the_file, "Too many levels of symbolic links"),
-        (half_a_file, "is not a lease of this release. Remove it if no run is in progress"),
-        (lease_of_another_release, "is not a lease of this release"),
-        (list_for_a_lease, "is not a lease of this release"),
     ],
 )
 def test_what_is_no_lease_is_refused_and_left_alone(tmp_path, put, says):
@@ -145,6 +127,15 @@ def test_what_is_no_lease_is_refused_and_left_alone(tmp_path, put, says):
     assert says in str(caught.value)
     assert str(tmp_path / "leases") in str(caught.value)
     assert {path: path.read_text() if path.is_file() else "" for path in sorted(tmp_path.rglob("*"))} == before
+
+
+@pytest.mark.parametrize("content", ['{"holder": {', '{"version": 2}', "[]"])
+def test_unreadable_lease_is_refused_and_unchanged(tmp_path, content):
+    (tmp_path / "etcd.lease").write_text(content)
+    refused = taken_by(tmp_path, ME)
+    assert isinstance(refused, Refusal)
+    assert refused.code == "record_unreadable"
+    assert (tmp_path / "etcd.lease").read_text() == content
 
 
 def test_a_directory_of_another_user_is_refused(tmp_path, monkeypatch):
