@@ -15,6 +15,7 @@ description:
     is touched.
   - It knows the flags of etcd 3.4 to 3.7, and refuses settings that no release knows or that would override the role.
   - With O(release), it warns of settings that this release deprecates.
+  - It prints a deprecation warning for each variable that is given under a deprecated name.
 options:
   _input:
     description:
@@ -65,13 +66,19 @@ def option_problems(
 ) -> list[str]:
     """See DOCUMENTATION. Raises AnsibleFilterError for what is no dictionary."""
     # Imported here, since each worker of Ansible that needs one filter of a collection loads all of them.
-    from ansible_collections.quorum.etcd.plugins.module_utils._membership import role_options, settings
+    from ansible_collections.quorum.etcd.plugins.module_utils._membership import (
+        deprecated_names,
+        role_options,
+        settings,
+    )
 
     if not isinstance(options, t.Mapping):
         raise AnsibleFilterError(f"option_problems needs a dictionary of variables, not {options!r}")
     given = options.get(settings.SETTINGS)
     for deprecation in settings.deprecations(given, str(release or "")) if isinstance(given, t.Mapping) else ():
         Display().warning(deprecation)
+    for message in deprecated_names.deprecations(options):
+        Display().deprecated(message, version="10.0.0", collection_name="quorum.etcd")
     return [*role_options.problems(options, str(release or "")), *role_options.secret_problems(secrets or {}, options)]
 
 

@@ -25,9 +25,9 @@ options:
   certificates:
     description:
       - The certificates to check.
+      - Required, unless the deprecated options O(wanted) and O(hosts) are used instead.
     type: list
     elements: dict
-    required: true
     suboptions:
       certificate:
         description:
@@ -63,6 +63,48 @@ options:
             a client certificate for the name of a user.
         type: bool
         default: false
+  wanted:
+    description:
+      - Deprecated. Use M(quorum.etcd.etcd_certificate_plan) instead.
+      - The new certificates and CA bundles of a host. They are refused with V(untrusted_certificate) if this host and
+        O(hosts) would no longer trust each other. Only names and key identifiers are compared, not signatures.
+    type: dict
+    suboptions:
+      name:
+        description:
+          - Name of the host.
+        type: str
+        required: true
+      files:
+        description:
+          - The contents of V(server.crt), V(client.crt), V(peer.crt), V(ca.crt) and V(peer-ca.crt), in PEM form.
+          - Unchanged files can be left out. For a certificate that is not issued yet, give that of its CA.
+        type: dict
+        required: true
+  hosts:
+    description:
+      - Deprecated, together with O(wanted).
+      - The current certificates and CA bundles of the hosts of the cluster.
+    type: list
+    elements: dict
+    default: []
+    suboptions:
+      name:
+        description:
+          - Name of the host.
+        type: str
+        required: true
+      files:
+        description:
+          - The contents of V(server.crt), V(client.crt), V(peer.crt), V(ca.crt) and V(peer-ca.crt), in PEM form.
+          - A missing file is left out, or null.
+        type: dict
+        required: true
+      current:
+        description:
+          - Whether the member was started with these CA bundles, or does not run.
+        type: bool
+        default: true
 seealso:
   - module: quorum.etcd.etcd_certificate_plan
   - module: quorum.etcd.etcd_served_certificate
@@ -94,9 +136,18 @@ refusal:
     message: "files/n1.crt has expired 12 days ago: it must be valid now"
     arithmetic: {before: null, after: null}
     next_step: Nothing uses these files yet. Correct them first.
+error:
+  description: Which file cannot be read, in the form that M(quorum.etcd.etcd_member) returns.
+  type: dict
+  returned: when a file in O(wanted) or O(hosts) holds no certificate
+  sample:
+    code: tls_error
+    message: "server.crt of n1: it holds no certificate in PEM form"
+    next_step: Give a file of certificates in PEM form.
 """
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.quorum.etcd.plugins.module_utils._module.deprecation import DEPRECATED, require_either
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_certificate_check import check_certificates
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
 
@@ -113,15 +164,21 @@ CERTIFICATE = {
     },
     "anonymous": {"type": "bool", "default": False},
 }
+WANTED = {"name": {"type": "str", "required": True}, "files": {"type": "dict", "required": True}}
+HOST = {**WANTED, "current": {"type": "bool", "default": True}}
 
 
 def main() -> None:
     module = AnsibleModule(
         argument_spec={
-            "certificates": {"type": "list", "elements": "dict", "required": True, "options": CERTIFICATE},
+            "certificates": {"type": "list", "elements": "dict", "options": CERTIFICATE},
+            "wanted": {"type": "dict", "options": WANTED, **DEPRECATED},
+            "hosts": {"type": "list", "elements": "dict", "default": [], "options": HOST, **DEPRECATED},
         },
+        mutually_exclusive=[("certificates", "wanted"), ("certificates", "hosts")],
         supports_check_mode=True,
     )
+    require_either(module, "certificates", "wanted")
     run_module(module, lambda: check_certificates(module.params))
 
 

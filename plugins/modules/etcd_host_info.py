@@ -146,6 +146,10 @@ options:
         description:
           - The certificate of a CA, in PEM form. A certificate that another CA has signed is due.
         type: str
+      authority:
+        description:
+          - Deprecated name of O(certificates[].ca). The two are mutually exclusive.
+        type: str
       given:
         description:
           - The certificate that you provide for this host, in PEM form. Any other certificate is due. Of the options
@@ -663,7 +667,13 @@ def main() -> None:
             "settings": {"type": "dict", "default": {}},
             "files": {"type": "list", "elements": "path", "default": []},
             "read": {"type": "list", "elements": "path", "default": []},
-            "certificates": {"type": "list", "elements": "dict", "default": [], "options": CERTIFICATES},
+            "certificates": {
+                "type": "list",
+                "elements": "dict",
+                "default": [],
+                "options": CERTIFICATES,
+                "mutually_exclusive": [("ca", "authority")],
+            },
             "raft_files": {"type": "bool", "default": False},
             "expiry_files": {"type": "list", "elements": "path", "default": []},
             "expires_within_days": {"type": "float", "default": 30.0},

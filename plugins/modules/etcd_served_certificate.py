@@ -24,9 +24,9 @@ options:
   certificates:
     description:
       - The certificates to prove.
+      - Required, unless the deprecated options for a single certificate are used instead.
     type: list
     elements: dict
-    required: true
     suboptions:
       certificate:
         description:
@@ -55,6 +55,26 @@ options:
         type: list
         elements: str
         default: []
+  certificate:
+    description:
+      - Deprecated. Use O(certificates[].certificate) instead.
+    type: path
+  key:
+    description:
+      - Deprecated. Use O(certificates[].key) instead.
+    type: path
+  served_at:
+    description:
+      - Deprecated. Use O(certificates[].served_at) instead.
+    type: list
+    elements: str
+    default: []
+  accepted_by:
+    description:
+      - Deprecated. Use O(certificates[].accepted_by) instead.
+    type: list
+    elements: str
+    default: []
   request_timeout:
     description:
       - Seconds that one handshake may take.
@@ -116,6 +136,7 @@ error:
 """
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.quorum.etcd.plugins.module_utils._module.deprecation import DEPRECATED, require_either
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_served_certificate import prove_served
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
 
@@ -131,12 +152,19 @@ CERTIFICATE = {
 def main() -> None:
     module = AnsibleModule(
         argument_spec={
-            "certificates": {"type": "list", "elements": "dict", "required": True, "options": CERTIFICATE},
+            "certificates": {"type": "list", "elements": "dict", "options": CERTIFICATE},
+            "certificate": {"type": "path", **DEPRECATED},
+            "key": {"type": "path", "no_log": False, **DEPRECATED},
+            "served_at": {"type": "list", "elements": "str", "default": [], **DEPRECATED},
+            "accepted_by": {"type": "list", "elements": "str", "default": [], **DEPRECATED},
             "request_timeout": {"type": "float", "default": 5.0},
             "wait_timeout": {"type": "float", "default": 10.0},
         },
+        mutually_exclusive=[("certificates", old) for old in ("certificate", "key", "served_at", "accepted_by")],
+        required_by={"certificate": "key"},
         supports_check_mode=True,
     )
+    require_either(module, "certificates", "certificate")
     run_module(module, lambda: prove_served(module.params))
 
 

@@ -43,6 +43,7 @@ WITHOUT_CONNECTION = {
     "etcd_host_lease",
     "etcd_served_certificate",
     "evaluate",
+    "member_address_info",
     "show",
 }
 # Errors that users meet by these codes (the others of `errors` are turned into refusals or `server_error`).

@@ -401,6 +401,17 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
     "etcd_cluster_rotate_ca": [("maybe", NO_BOOLEAN)],
     "etcd_cluster_upgrade_take_snapshots": [("maybe", NO_BOOLEAN)],
     "etcd_cluster_keep_old_ca": [("maybe", NO_BOOLEAN)],
+    **{
+        old: [
+            ("maybe", NO_BOOLEAN),
+            ({old: "true", new: False}, f"{new}.*{old}"),
+            ({old: False, new: "true"}, f"{new}.*{old}"),
+        ]
+        for old, new in (
+            ("etcd_cluster_rotate_authorities", "etcd_cluster_rotate_ca"),
+            ("etcd_cluster_keep_old_authorities", "etcd_cluster_keep_old_ca"),
+        )
+    },
     "etcd_cluster_manage_firewall": [("maybe", NO_BOOLEAN)],
     RELEASE: [
         ("3.5", "etcd_cluster_upgrade_to is '3.5'. It must be a release with all three numbers"),
@@ -488,6 +499,8 @@ def test_the_defaults_are_right(complaints):
          "etcd_cluster_client_key": __file__},
         {RELEASE: "3.5.30", "etcd_cluster_packages": ["etcd-server=3.5.30*"]},
         {"etcd_cluster_downgrade_to": "3.6.16", "etcd_cluster_packages": ["etcd-server=3.6.16*"]},
+        {"etcd_cluster_rotate_authorities": "true", "etcd_cluster_keep_old_authorities": "yes"},
+        {"etcd_cluster_rotate_authorities": "true", "etcd_cluster_rotate_ca": True},
         {"etcd_cluster_service": "etcd@orders", "etcd_cluster_name": "my orders"},
         {"etcd_cluster_endpoints": ["10.0.0.9:2379", "https://etcd.example.org:2379/"]},
         {"etcd_cluster_accept": ["version_bug"], "etcd_cluster_members": ["n1", "n2"]},

@@ -67,6 +67,7 @@ class Certificate:
     common_name: str = ""
     usages: frozenset[str] | None = None
     is_ca: bool = False
+    first_alt_name: str = ""
 
 
 def read_certificate(pem: bytes) -> Certificate:
@@ -109,6 +110,7 @@ def read_der(content: bytes) -> Certificate:
         return Certificate(
             not_before=_time(fields, 0),
             not_after=_time(fields, 1),
+            first_alt_name=next(_alternative_names(extensions.get(_SUBJECT_ALT_NAME, b"")), ""),
             names=frozenset(_alternative_names(extensions.get(_SUBJECT_ALT_NAME, b""))),
             fingerprint=hashlib.sha256(content).hexdigest(),
             key_identifier=extensions.get(_SUBJECT_KEY_IDENTIFIER, b"").hex(),

@@ -14,7 +14,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass
 
-from . import settings, unit_settings
+from . import deprecated_names, settings, unit_settings
 from .masking import is_masked
 from .role_relations import RELATIONS
 from .role_values import CHECKS, names
@@ -101,6 +101,7 @@ def problems(options: t.Mapping[str, t.Any], release: str = "") -> tuple[str, ..
         if valid.issuperset(set(relation.of).union(*(_MADE_OF.get(name, ()) for name in relation.of)) & set(found))
         and set(relation.of) <= set(found)
     ]
+    related += deprecated_names.conflicts(options)
     in_settings: list[str] = []
     if settings.SETTINGS in valid:
         in_settings += settings.problems(options[settings.SETTINGS], release)

@@ -12,13 +12,17 @@ import typing as t
 
 from .._membership.certificate_problems import Use
 from .._membership.refusal import UNUSABLE_CERTIFICATE, Refusal
+from .._membership.trust import BUNDLE_OF, Chain, TlsFiles, refuse_cut_off
 from .._operations.certificate_files import find_problems
 from .._operations.exceptions import Refused
+from .etcd_certificate_plan import read_chain
 from .results import Result
 
 
 def check_certificates(params: t.Mapping[str, t.Any]) -> Result:
     """Says that the certificates can be used. Raises Refused with everything that is wrong."""
+    if params["wanted"] is not None:
+        return _check_trust(params)
     uses = [
         Use(
             certificate=one["certificate"],
@@ -36,3 +40,20 @@ def check_certificates(params: t.Mapping[str, t.Any]) -> Result:
             Refusal(UNUSABLE_CERTIFICATE, "; ".join(problems), "Nothing uses these files yet. Correct them first.")
         )
     return {"changed": False}
+
+
+def _check_trust(params: t.Mapping[str, t.Any]) -> Result:
+    """The check of the deprecated options `wanted` and `hosts`. Raises Refused, EtcdError."""
+    refusal = refuse_cut_off(_tls_files(params["wanted"]), [_tls_files(host) for host in params["hosts"]])
+    if refusal is not None:
+        raise Refused(refusal)
+    return {"changed": False}
+
+
+def _tls_files(host: t.Mapping[str, t.Any]) -> TlsFiles:
+    def chains(files: t.Container[str]) -> dict[str, Chain]:
+        return {
+            file: read_chain(host["name"], file, text) for file, text in host["files"].items() if text and file in files
+        }
+
+    return TlsFiles(host["name"], chains(BUNDLE_OF), chains(BUNDLE_OF.values()), host.get("current", True))

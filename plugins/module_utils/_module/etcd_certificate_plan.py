@@ -36,7 +36,7 @@ def plan_for_hosts(params: t.Mapping[str, t.Any]) -> Result:
     ca = private_cas(certificates, params["elsewhere"]) if params["private"] else given_cas(certificates)
     hosts = [_host(found) for found in params["hosts"]]
     intent = Intent(params["private"], params["renew"], params["keep_old_ca"])
-    plan = plan_certificates(ca, hosts, intent, _read)
+    plan = plan_certificates(ca, hosts, intent, read_chain)
     if isinstance(plan, Refusal):
         raise Refused(plan)
     return {"changed": False, "stage": ca.stage, **_data(plan, hosts, params["hosts"])}
@@ -101,7 +101,8 @@ def _kind(path: str) -> str:
     return kind if kind in CA_OF else path
 
 
-def _read(name: str, file: str, text: str) -> Chain:
+def read_chain(name: str, file: str, text: str) -> Chain:
+    """The certificates in the text of a host's file. Raises EtcdError."""
     try:
         return tuple(signed(one) for one in read_certificates(text.encode("utf-8")))
     except NoCertificate as problem:

@@ -31,6 +31,7 @@ from .._operations.service import (
     variables_in,
 )
 from .._operations.system_facts import has_group, has_user, packages_not_held
+from .deprecation import DEPRECATED
 
 if t.TYPE_CHECKING:
     from .._formats.database_content import DatabaseContent
@@ -43,6 +44,7 @@ CERTIFICATES: dict[str, dict[str, t.Any]] = {
     "renew_before_days": {"type": "float", "default": 30.0},
     "key": {"type": "path", "no_log": False},
     "ca": {"type": "str"},
+    "authority": {"type": "str", **DEPRECATED},
     "given": {"type": "str"},
     "given_key": {"type": "str", "no_log": False},
 }
@@ -97,7 +99,7 @@ def _certificate(one: t.Mapping[str, t.Any]) -> Result:
         names=tuple(one["names"]),
         renew_before_days=one["renew_before_days"],
         key=one["key"] or "",
-        ca=one["ca"] or "",
+        ca=one["ca"] or one["authority"] or "",
         given=one["given"] or "",
         given_key=one["given_key"] or "",
     )

@@ -15,15 +15,17 @@ from .results import Result
 
 def prove_served(params: t.Mapping[str, t.Any]) -> Result:
     """What the addresses serve. Raises EtcdError, InvalidEndpoint."""
+    # The deprecated options describe one certificate, with the same keys.
+    certificates = [params] if params["certificates"] is None else params["certificates"]
     proofs = [
         Proof(
             certificate=one["certificate"],
             key=one["key"],
-            ca_cert=one["ca_cert"] or "",
+            ca_cert=one.get("ca_cert") or "",
             served_at=tuple(one["served_at"]),
             accepted_by=tuple(one["accepted_by"]),
         )
-        for one in params["certificates"]
+        for one in certificates
     ]
     seen = prove(proofs, params["request_timeout"], params["wait_timeout"])
     return {

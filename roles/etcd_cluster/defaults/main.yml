@@ -41,9 +41,9 @@ etcd_cluster_restore_again: ""
 # From whose data the playbook `recover` makes a new cluster; without a name it only proposes one
 etcd_cluster_recover_from: ""
 
-# How far the playbook `rotate_certificates` goes
-etcd_cluster_rotate_ca: false
-etcd_cluster_keep_old_ca: false
+# How far the playbook `rotate_certificates` goes. The deprecated names are undefined, so that their use is noticed.
+etcd_cluster_rotate_ca: "{{ etcd_cluster_rotate_authorities | default(false) | bool }}"
+etcd_cluster_keep_old_ca: "{{ etcd_cluster_keep_old_authorities | default(false) | bool }}"
 
 # What the playbook `upgrade` may do besides
 etcd_cluster_upgrade_take_snapshots: true

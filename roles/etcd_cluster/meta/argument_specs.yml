@@ -33,7 +33,8 @@ argument_specs:
       etcd_cluster_address:
         description:
           - Address at which the other members and the clients reach the host.
-          - The default is C(ansible_host), or the name in the inventory, if that is an IPv4 or IPv6 address that is
+          - If it is not set, an existing member keeps its IP address while its host still has it.
+          - A new member gets C(ansible_host), or the name in the inventory, if that is an IPv4 or IPv6 address that is
             neither loopback nor link-local. Otherwise it is the address of the default route, IPv4 before IPv6, for
             which the role gathers facts if necessary.
           - If you set it to a name, also set O(etcd_cluster_listen_peer_urls) and O(etcd_cluster_listen_client_urls).
@@ -428,6 +429,15 @@ argument_specs:
     version_added: 0.1.0
     options: *options
 
+  preview:
+    short_description: Deprecated name of the entry point plan
+    description:
+      - Runs the entry point C(plan), with a deprecation warning.
+    author:
+      - The quorum.etcd founders (@quorum-etcd)
+    version_added: 0.1.0
+    options: *options
+
   status:
     short_description: Show the members of the cluster as a table
     description:
@@ -637,13 +647,21 @@ argument_specs:
         description:
           - Whether to replace the private CAs as well. Every member is restarted twice.
         type: bool
-        default: false
+        default: "{{ etcd_cluster_rotate_authorities | default(false) | bool }}"
       etcd_cluster_keep_old_ca:
         description:
           - Whether to stop before the old CAs are dropped, so that you can give your own clients certificates from the
             new CAs.
         type: bool
-        default: false
+        default: "{{ etcd_cluster_keep_old_authorities | default(false) | bool }}"
+      etcd_cluster_rotate_authorities:
+        description:
+          - Deprecated name of O(etcd_cluster_rotate_ca).
+        type: bool
+      etcd_cluster_keep_old_authorities:
+        description:
+          - Deprecated name of O(etcd_cluster_keep_old_ca).
+        type: bool
 
   remove:
     short_description: Remove a member

@@ -13,9 +13,7 @@
       {{ 'http' if etcd_cluster__member_now.client_urls | reject('match', '^https:') | length > 0 else 'https' }}
   block:
     - name: Gather the address of the host
-      ansible.builtin.setup:
-        gather_subset: ['!all', '!min', network]
-      when: not etcd_cluster_address
+      ansible.builtin.import_tasks: common/gather_address.yml
 
     - name: Stop if TLS is off
       ansible.builtin.fail:
@@ -28,6 +26,7 @@
     - name: Record the final addresses of the member
       ansible.builtin.set_fact:
         etcd_cluster__secure:
+          address: "{{ etcd_cluster_address }}"
           peer_urls: "{{ etcd_cluster_peer_urls }}"
           listen_peer_urls: "{{ etcd_cluster_listen_peer_urls }}"
           client_urls: "{{ etcd_cluster_client_urls }}"

@@ -1,6 +1,13 @@
 ---
 # The playbook `monitor`: the files that Prometheus and Grafana need, on the controller. Members are not asked, so a
 # dead one stays a target, and is missed.
+- name: Read the address of the existing member
+  ansible.builtin.import_tasks: common/read_address.yml
+  become: true
+  ignore_unreachable: true
+  # The files can be written without privileges on the hosts, from the addresses in the inventory.
+  ignore_errors: true # noqa: ignore-errors
+
 - name: Gather the address of the host
   ansible.builtin.setup:
     gather_subset: ['!all', '!min', network]

@@ -1,8 +1,6 @@
 ---
 - name: Gather the address of the host
-  ansible.builtin.setup:
-    gather_subset: ['!all', '!min', network]
-  when: not etcd_cluster_address
+  ansible.builtin.import_tasks: common/gather_address.yml
 
 - name: Check the options
   ansible.builtin.import_tasks: common/check_options.yml

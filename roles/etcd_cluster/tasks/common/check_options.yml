@@ -34,6 +34,7 @@
       {{ dict(etcd_cluster__names_of_options | zip(query('ansible.builtin.vars', *etcd_cluster__names_of_options)))
          | combine({'etcd_cluster_' ~ ('downgrade_to' if etcd_cluster__goes_down | default(false) else 'upgrade_to'):
                       etcd_cluster__wanted_release} if etcd_cluster__upgrade_to is defined else {},
+                   {'etcd_cluster__entry_point': etcd_cluster__entry_point | default('')},
                    {'etcd_cluster__all_settings': query('ansible.builtin.vars', 'etcd_cluster__all_settings')[0]}
                    if etcd_cluster_settings is mapping
                    else {}) }}

@@ -1,9 +1,7 @@
 ---
 # Unreachable hosts are left out.
 - name: Gather the address of the host
-  ansible.builtin.setup:
-    gather_subset: ['!all', '!min', network]
-  when: not etcd_cluster_address
+  ansible.builtin.import_tasks: common/gather_address.yml
   ignore_unreachable: true
 
 - name: Gather the etcd state of the host

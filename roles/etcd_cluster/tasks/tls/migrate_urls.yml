@@ -6,6 +6,7 @@
     etcd_cluster__serves_both: "{{ etcd_cluster__client_scheme == 'http' }}"
     etcd_cluster__peer: "{{ etcd_cluster__peer_scheme }}:"
     etcd_cluster__client: "{{ etcd_cluster__client_scheme }}:"
+    etcd_cluster_address: "{{ etcd_cluster__secure.address }}"
     etcd_cluster_peer_urls: >-
       {{ etcd_cluster__secure.peer_urls | map('regex_replace', '^https:', etcd_cluster__peer) | list }}
     etcd_cluster_listen_peer_urls: >-

@@ -2,9 +2,10 @@
 etcd_cluster__scheme: "{{ etcd_cluster_tls | bool | ternary('https', 'http') }}"
 # An IPv6 address in brackets. Ansible compiles a template anew each time that it is named, so each is named once.
 etcd_cluster__address: "{{ etcd_cluster_address | regex_replace('^(.*:.*)$', '[\\1]') }}"
-# What Ansible connects to; if that is a name or an address that others cannot use, the address of a default route.
+# The first IP address that others can use: the existing member's, the one Ansible connects to, a default route's.
 etcd_cluster__default_address: >-
-  {{ ([ansible_host | default(inventory_hostname)] | map('regex_replace', '^\[(.*)\]$', '\1') | list
+  {{ ([etcd_cluster__existing.address | default('', true), ansible_host | default(inventory_hostname)]
+      | map('regex_replace', '^\[(.*)\]$', '\1') | list
       + [(ansible_facts.default_ipv4 | default({})).address, (ansible_facts.default_ipv6 | default({})).address]
       | select('defined') | list)
      | select('match', etcd_cluster__is_ip) | reject('match', '(?i)^(127[.]|::1$|fe[89ab].:|.*%)')

@@ -1,0 +1,39 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The former names of role variables and entry points, which keep working."""
+
+from __future__ import annotations
+
+import typing as t
+
+VARIABLES = {
+    "etcd_cluster_rotate_authorities": "etcd_cluster_rotate_ca",
+    "etcd_cluster_keep_old_authorities": "etcd_cluster_keep_old_ca",
+}
+ENTRY_POINTS = {"preview": "plan"}
+# Not a variable of the user: a deprecated entry point sets it to its own name.
+ENTRY_POINT = "etcd_cluster__entry_point"
+
+
+def deprecations(options: t.Mapping[str, t.Any]) -> list[str]:
+    """A message for each deprecated name that these role variables use."""
+    used = [("variable", old, new) for old, new in VARIABLES.items() if old in options]
+    used += [("entry point", old, new) for old, new in ENTRY_POINTS.items() if options.get(ENTRY_POINT) == old]
+    return [f"The {kind} {old} is deprecated. Use {new} instead." for kind, old, new in used]
+
+
+def conflicts(options: t.Mapping[str, t.Any]) -> list[str]:
+    """A message for each variable that has another value under its deprecated name."""
+    return [
+        f"{new} is {options[new]}, but its deprecated name {old} is {options[old]}. Remove {old}."
+        for old, new in VARIABLES.items()
+        if old in options and new in options and _is_true(options[old]) != _is_true(options[new])
+    ]
+
+
+def _is_true(value: t.Any) -> bool:
+    """As Ansible's filter `bool` reads it: `-e name=true` gives a string."""
+    return str(value).lower() in ("true", "yes", "on", "1", "1.0")
