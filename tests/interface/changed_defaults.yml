@@ -1,0 +1,43 @@
+---
+# Defaults that deliberately differ from snapshot.json, which keeps the one that was released first.
+role etcd_cluster variable etcd_cluster_address:
+  default: "{{ etcd_cluster__default_address }}"
+  reason: One release used the default route, the next ansible_host. Existing members of both keep their address.
+role etcd_cluster variable etcd_cluster_ca_dir:
+  default: "{{ etcd_cluster__inventory_dirs[0] ~ '/etcd-ca/' ~ etcd_cluster_name
+    if etcd_cluster__inventory_dirs | length == 1 else '' }}"
+  reason: The releases agree for an inventory in one directory. Otherwise the first could keep the CA keys inside the
+    installed collection, which an upgrade deletes. The role now stops, and names the directories that hold earlier CAs.
+role etcd_cluster variable etcd_cluster_listen_client_urls:
+  default: "{{ ([etcd_cluster_client_urls] | flatten
+    + [etcd_cluster__scheme ~ '://' ~ etcd_cluster__loopback ~ ':' ~ etcd_cluster_client_port]) | unique }}"
+  reason: The releases agree for IPv4. The later one gives an IPv6 member the IPv6 loopback address, since its host may
+    have no IPv4.
+role etcd_cluster variable etcd_cluster_rotate_ca:
+  default: "{{ etcd_cluster_rotate_authorities | default(false) | bool }}"
+  reason: Still false, unless the deprecated name is set.
+role etcd_cluster variable etcd_cluster_keep_old_ca:
+  default: "{{ etcd_cluster_keep_old_authorities | default(false) | bool }}"
+  reason: Still false, unless the deprecated name is set.
+role etcd_cluster variable etcd_cluster_rotate_authorities:
+  default: null
+  reason: Undefined means false, and lets the role warn only when the deprecated name is used.
+role etcd_cluster variable etcd_cluster_keep_old_authorities:
+  default: null
+  reason: Undefined means false, and lets the role warn only when the deprecated name is used.
+testbed_program main command up argument --size:
+  default: null
+  reason: Still 3. The default moved from the parser to State.
+testbed_program main command up argument --timing:
+  default: null
+  reason: Still `default`. It is applied after parsing.
+testbed Cluster attribute wait_healthy parameter timeout: &longer_wait
+  default: 60.0
+  reason: Raised for slow machines. The wait still ends as soon as its condition holds.
+testbed Member attribute crash_while_joining parameter timeout: *longer_wait
+testbed Member attribute restart parameter timeout: *longer_wait
+testbed Member attribute start parameter timeout: *longer_wait
+testbed Member attribute stop parameter timeout: *longer_wait
+testbed Member attribute wait_end parameter timeout: *longer_wait
+testbed Member attribute wait_peer parameter timeout: *longer_wait
+testbed Member attribute wait_ready parameter timeout: *longer_wait
