@@ -19,3 +19,11 @@
       quorum.etcd.etcd_member:
         name: etcd3
         state: absent
+      register: removal
+
+    - name: Verify that leadership was transferred before the removal
+      ansible.builtin.assert:
+        that: removal.done | map(attribute='action') | list == expected
+        quiet: true
+      vars:
+        expected: "{{ ['move_leader', 'remove'] if removal is changed and not ansible_check_mode else [] }}"

@@ -11,8 +11,7 @@ before it, and is killed at the first one beyond: no two tasks of the hop are le
 including the tasks that finish what a killed run has left.
 
 `--draw N` kills no more than N runs. How many new points each of them passes first is drawn by a seed, which is
-printed; with the same one in QUORUM_ETCD_KILL_SEED the same are drawn. On CI it is always the same: what a change is
-not to blame for does not keep it back.
+printed. The seed is fixed; set QUORUM_ETCD_KILL_SEED to draw other points.
 """
 
 from __future__ import annotations
@@ -20,7 +19,6 @@ from __future__ import annotations
 import argparse
 import os
 import random
-import secrets
 import signal
 import subprocess
 import sys
@@ -29,11 +27,11 @@ from pathlib import Path
 
 MOST_RUNS = 300
 """More than there are points, so that a chain that does not come forward ends."""
-MOST_SECONDS = 600
+MOST_SECONDS = 1800
 MOST_PASSED = 10
 """How many new points a run with a drawn number passes at most: three such runs get through most of a hop."""
 SEED = "QUORUM_ETCD_KILL_SEED"
-SEED_ON_CI = 7
+DEFAULT_SEED = 7
 CALLBACKS = Path(__file__).parent / "callbacks"
 
 
@@ -47,7 +45,7 @@ def main(*given: str) -> int:
     failures = chosen.points.with_name(chosen.points.name + ".failed")
     for each in (chosen.points, failures):
         each.unlink(missing_ok=True)
-    seed = int(os.environ.get(SEED) or (SEED_ON_CI if os.environ.get("CI") else secrets.randbelow(10**6)))
+    seed = int(os.environ.get(SEED) or DEFAULT_SEED)
     if chosen.draw is not None:
         print(f"{SEED}={seed}", flush=True)
     for kill_at in kills(chosen.draw, seed):

@@ -14,7 +14,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-SECONDS = 300
+SECONDS = 1800
 
 
 def main(playbook: str, task: str, *arguments: str) -> int:

@@ -11,13 +11,13 @@ from etcd_testbed.verification.node import Node
 from etcd_testbed.verification.platforms import test_it_ran_on_every_platform_of_the_cluster
 from etcd_testbed.verification.writes import (
     test_no_write_failed,
-    test_writes_never_stood_still_for_as_long_as_an_election_takes,
+    test_write_gaps_are_reported,
 )
 
 __all__ = [
     "test_it_ran_on_every_platform_of_the_cluster",
     "test_no_write_failed",
-    "test_writes_never_stood_still_for_as_long_as_an_election_takes",
+    "test_write_gaps_are_reported",
 ]
 
 

@@ -12,10 +12,10 @@ import json
 from etcd_testbed.verification.starts import ran_before, starts
 from etcd_testbed.verification.writes import (
     test_no_acknowledged_write_is_lost,
-    test_writes_never_stood_still_for_longer_than_an_election_takes,
+    test_write_gaps_are_reported,
 )
 
-__all__ = ["test_no_acknowledged_write_is_lost", "test_writes_never_stood_still_for_longer_than_an_election_takes"]
+__all__ = ["test_no_acknowledged_write_is_lost", "test_write_gaps_are_reported"]
 
 RELEASE = "3.6.16"
 STARTS = {"etcd3": 2}

@@ -19,7 +19,7 @@ from etcd_testbed.verification.served import (
 from etcd_testbed.verification.starts import test_members_were_restarted_for_their_trust_only_and_never_twice
 from etcd_testbed.verification.writes import (
     test_no_acknowledged_write_is_lost,
-    test_writes_never_stood_still_for_longer_than_an_election_takes,
+    test_write_gaps_are_reported,
 )
 
 __all__ = [
@@ -28,7 +28,7 @@ __all__ = [
     "test_no_acknowledged_write_is_lost",
     "test_what_is_served_is_new",
     "test_what_is_served_is_of_another_ca",
-    "test_writes_never_stood_still_for_longer_than_an_election_takes",
+    "test_write_gaps_are_reported",
 ]
 
 

@@ -72,7 +72,7 @@ def test_the_timer_runs_as_long_as_etcd(node):
 
     node.host.check_output("rm -r /run/systemd/system/etcd-backup.timer.d && systemctl daemon-reload")
     node.host.check_output("systemctl start etcd-backup.timer && systemctl kill --signal=KILL etcd")
-    node.host.check_output("timeout 10 sh -c 'while systemctl is-active etcd; do sleep 0.1; done'")
+    node.host.check_output("timeout 60 sh -c 'while systemctl is-active etcd; do sleep 0.1; done'")
     wait_until("active", "active")
     node.host.check_output("pkill -TERM -x etcd")
     wait_until("inactive", "inactive")

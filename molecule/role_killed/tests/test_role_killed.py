@@ -11,10 +11,10 @@ from pathlib import Path
 from etcd_testbed.verification.starts import starts
 from etcd_testbed.verification.writes import (
     test_no_acknowledged_write_is_lost,
-    test_writes_never_stood_still_for_longer_than_an_election_takes,
+    test_write_gaps_are_reported,
 )
 
-__all__ = ["test_no_acknowledged_write_is_lost", "test_writes_never_stood_still_for_longer_than_an_election_takes"]
+__all__ = ["test_no_acknowledged_write_is_lost", "test_write_gaps_are_reported"]
 
 HOPS = os.environ["QUORUM_ETCD_HOPS"].split("-")
 

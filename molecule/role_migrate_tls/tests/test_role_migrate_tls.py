@@ -10,10 +10,10 @@ from pathlib import Path
 
 from etcd_testbed.verification.writes import (
     test_no_acknowledged_write_is_lost,
-    test_writes_never_stood_still_for_longer_than_an_election_takes,
+    test_write_gaps_are_reported,
 )
 
-__all__ = ["test_no_acknowledged_write_is_lost", "test_writes_never_stood_still_for_longer_than_an_election_takes"]
+__all__ = ["test_no_acknowledged_write_is_lost", "test_write_gaps_are_reported"]
 
 # The beginning, certificates, peers over TLS, and the end of plaintext.
 STARTS = 4

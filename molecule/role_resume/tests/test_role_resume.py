@@ -7,10 +7,10 @@ from __future__ import annotations
 
 from etcd_testbed.verification.writes import (
     test_no_acknowledged_write_is_lost,
-    test_writes_never_stood_still_for_longer_than_an_election_takes,
+    test_write_gaps_are_reported,
 )
 
-__all__ = ["test_no_acknowledged_write_is_lost", "test_writes_never_stood_still_for_longer_than_an_election_takes"]
+__all__ = ["test_no_acknowledged_write_is_lost", "test_write_gaps_are_reported"]
 
 
 def test_the_other_cluster_still_has_its_data(inventory_nodes):

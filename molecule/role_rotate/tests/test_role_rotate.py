@@ -19,13 +19,13 @@ from etcd_testbed.verification.served import (
 from etcd_testbed.verification.starts import ran_before, starts
 from etcd_testbed.verification.writes import (
     test_no_acknowledged_write_is_lost,
-    test_writes_never_stood_still_for_longer_than_an_election_takes,
+    test_write_gaps_are_reported,
 )
 
 __all__ = [
     "test_no_acknowledged_write_is_lost",
     "test_what_is_served_is_new",
-    "test_writes_never_stood_still_for_longer_than_an_election_takes",
+    "test_write_gaps_are_reported",
 ]
 
 

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from .cluster import Cluster
     from .member import Member
 
-SECONDS = 15.0
+SECONDS = waiting.DEADLINE_SECONDS
 TOKEN = "testbed"
 
 

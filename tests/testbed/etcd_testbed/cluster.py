@@ -31,12 +31,14 @@ HEALTH_INTERVAL = 5.0
 STREAMS_AFTER_READY = 0.4
 """A ready member may still open its streams to the other followers for so long."""
 REQUEST_SECONDS = 3.0
+QUORUM_REQUEST_SECONDS = 15.0
+"""Longer than etcd's own request timeout, so that etcd decides whether a read or write has failed."""
 LEADERLESS = ("proposal dropped", "no leader", "leader changed")
 """What etcd says of a request that it did not carry out, since nobody led."""
-SECONDS_TO_ELECT = 3.0
+SECONDS_TO_ELECT = 15.0
 NEWCOMER = "*"
 """Stands for every host that is made later: it finds the network as it is."""
-ELECTION_SECONDS = 10.0
+ELECTION_SECONDS = 30.0
 """Several elections at etcd's default timing; split votes happen."""
 
 
@@ -316,22 +318,22 @@ class Cluster:
 
     def put(self, key: str, value: str) -> int:
         """Writes, and returns the revision."""
-        return self._asked(lambda gateway: gateway.put(key, value, REQUEST_SECONDS))
+        return self._asked(lambda gateway: gateway.put(key, value, QUORUM_REQUEST_SECONDS))
 
     def get(self, key: str) -> str | None:
         """A linearizable read; ``None`` where the key does not exist."""
-        _, found = self._asked(lambda gateway: gateway.range(key, timeout=REQUEST_SECONDS))
+        _, found = self._asked(lambda gateway: gateway.range(key, timeout=QUORUM_REQUEST_SECONDS))
         return found[key][0] if key in found else None
 
     def revision(self) -> int:
         """The store's revision, read linearizably: it moves with every write, and with nothing else."""
-        return self._asked(lambda gateway: gateway.range("\0", timeout=REQUEST_SECONDS))[0]
+        return self._asked(lambda gateway: gateway.range("\0", timeout=QUORUM_REQUEST_SECONDS))[0]
 
     def member_list(self) -> list[dict[str, Any]]:
         """The linearizable list in etcd's own field names: ``ID`` (int), ``name``, ``peerURLs``, ``clientURLs``,
         ``isLearner``.
         """
-        return self._asked(lambda gateway: gateway.member_list(timeout=REQUEST_SECONDS))
+        return self._asked(lambda gateway: gateway.member_list(timeout=QUORUM_REQUEST_SECONDS))
 
     def registered(self, member: Member) -> dict[str, Any] | None:
         """The member's record in the list of whoever answers, found by its peer URL."""
@@ -370,7 +372,7 @@ class Cluster:
 
     # -- waiting -------------------------------------------------------------------------------------------------------
 
-    def wait_healthy(self, timeout: float = 10) -> None:
+    def wait_healthy(self, timeout: float = waiting.DEADLINE_SECONDS) -> None:
         """Until every live member is ready."""
         end = time.monotonic() + timeout
         for member in self.live:

@@ -20,8 +20,8 @@ if TYPE_CHECKING:
     from .backend import Conditions, Host
     from .cluster import Cluster, Way
 
-READY_SECONDS = 20.0
-STOP_SECONDS = 15.0
+READY_SECONDS = waiting.DEADLINE_SECONDS
+STOP_SECONDS = waiting.DEADLINE_SECONDS
 STOPPED = {"T", "t"}
 """The kernel's letters for a thread that stands still."""
 REQUEST_SECONDS = 2.0

@@ -13,6 +13,8 @@ from .gateway import GatewayError
 
 T = TypeVar("T")
 
+DEADLINE_SECONDS = 60.0
+"""Limit for a state that is expected to come. It detects a hang and does not measure speed."""
 POLL_SECONDS = 0.003
 LONGEST_POLL_SECONDS = 0.05
 """What has not come soon is looked for less and less often: each look costs the one that is looked at, too."""
@@ -23,7 +25,7 @@ class NotInTime(Exception):
     """A state did not come in its time; the text says what was waited for and what was last seen."""
 
 
-def until(what: str, look: Callable[[], str | None], timeout: float) -> None:
+def until(what: str, look: Callable[[], str | None], timeout: float = DEADLINE_SECONDS) -> None:
     """Looks again and again until ``look`` returns ``None``; otherwise it returns what it saw instead."""
     end = time.monotonic() + timeout
     pause = POLL_SECONDS
@@ -34,7 +36,7 @@ def until(what: str, look: Callable[[], str | None], timeout: float) -> None:
         pause = min(pause * GROWTH, LONGEST_POLL_SECONDS)
 
 
-def for_answer(what: str, ask: Callable[[], T], timeout: float) -> T:
+def for_answer(what: str, ask: Callable[[], T], timeout: float = DEADLINE_SECONDS) -> T:
     """Asks again and again until neither the network nor etcd refuses, as in an election."""
     answers: list[T] = []
 

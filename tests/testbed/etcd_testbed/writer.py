@@ -101,7 +101,7 @@ class Writer:
     """Puts ``rate`` keys a second, from ``with`` until :meth:`stop` or the end of ``with``.
 
     ``endpoints``: where it writes; by default the cluster's endpoints as they are now, since clients do not learn of
-    new members by themselves.
+    new members by themselves. ``deadline``: seconds after which a put is no longer retried and counts as failed.
     """
 
     def __init__(
@@ -110,7 +110,9 @@ class Writer:
         rate: float = 100,
         workers: int = WORKERS,
         endpoints: Sequence[str] | None = None,
+        deadline: float = DEADLINE_SECONDS,
     ) -> None:
+        self._deadline = deadline
         self._cluster = cluster
         self._rate = rate
         self._endpoints = list(endpoints or cluster.endpoints)
@@ -204,7 +206,7 @@ class Writer:
         """Tries until the deadline; returns at which endpoint to begin next time."""
         called = time.monotonic()
         for attempt in itertools.count(preferred):
-            left = due + DEADLINE_SECONDS - time.monotonic()
+            left = due + self._deadline - time.monotonic()
             if left <= 0:
                 seen.failed_at.append(due - self._began)
                 return attempt

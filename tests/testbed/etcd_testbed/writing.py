@@ -33,8 +33,8 @@ LOG = "writer.log"
 # Enough to see a gap that matters to a scenario, and little enough to leave the machine to it.
 KEYS_A_SECOND = 25.0
 LONGEST_SECONDS = 1800.0
-READY_SECONDS = 20.0
-JUDGE_SECONDS = 60.0
+READY_SECONDS = waiting.DEADLINE_SECONDS
+JUDGE_SECONDS = 3 * waiting.DEADLINE_SECONDS
 
 
 def start(folder: Path, connection: Mapping[str, Any]) -> None:
@@ -90,7 +90,8 @@ def run(folder: Path) -> None:
     stopping: list[int] = []
     signal.signal(signal.SIGTERM, lambda number, _frame: stopping.append(number))
     ends = time.monotonic() + LONGEST_SECONDS
-    with Writer(RemoteCluster(json.loads((folder / CONNECTION).read_text())), rate=KEYS_A_SECOND) as writer:
+    cluster = RemoteCluster(json.loads((folder / CONNECTION).read_text()))
+    with Writer(cluster, rate=KEYS_A_SECOND, deadline=waiting.DEADLINE_SECONDS) as writer:
         writer.wait_acknowledged()
         (folder / READY).write_text(str(os.getpid()))
         while not stopping and time.monotonic() < ends:

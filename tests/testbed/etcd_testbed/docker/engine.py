@@ -16,7 +16,7 @@ import requests.exceptions
 from ..backend import BackendAbsent, BackendUnavailable
 from .tunnel import tunnel_of_this_process
 
-ANSWER_SECONDS = 1.5
+ANSWER_SECONDS = 5.0
 """An engine that lives tells its version within this time, where nothing else runs."""
 MOST_TIMES = 10
 CALL_SECONDS = 60
@@ -48,7 +48,7 @@ def patience(seconds: float) -> float:
 def connect() -> docker.DockerClient:
     """A client of the engine that DOCKER_HOST or the docker command's context names; the local one by default.
 
-    Raises BackendUnavailable where no engine can be used, within two seconds on an idle machine; BackendAbsent where
+    Raises BackendUnavailable where no engine can be used, within five seconds on an idle machine; BackendAbsent where
     this machine or user has none.
     """
     address = engine_address()

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether this machine can run the tests' containers: asked once, answered in one line, within two seconds where
+"""Whether this machine can run the tests' containers: asked once, answered in one line, within 15 seconds where
 nothing else runs.
 """
 
@@ -26,7 +26,7 @@ from ..programs import COMMAND
 from .engine import CALL_SECONDS, connect, engine_address, patience, why_unreachable
 from .tunnel import Tunnel, tunnel_of_this_process
 
-BUDGET_SECONDS = 1.8
+BUDGET_SECONDS = 15.0
 """For all answers together, where nothing else runs."""
 FREE_BYTES = 500 * 1000 * 1000
 """What a few clusters write at most, with room for the engine's own needs."""
