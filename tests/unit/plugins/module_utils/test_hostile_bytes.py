@@ -157,11 +157,11 @@ def over_a_socket(talk: Callable[[socket.socket], object]) -> Callable[[bytes], 
 
 
 def http_answer(sock: socket.socket) -> object:
-    return HttpConnection(sock, "h:1", time.monotonic() + 5).exchange("GET", "/", {}).read(LARGEST_ANSWER)
+    return HttpConnection(sock, "h:1", time.monotonic() + 60).exchange("GET", "/", {}).read(LARGEST_ANSWER)
 
 
 def http_2_answer(sock: socket.socket) -> object:
-    call = Http2Call(sock, time.monotonic() + 5)
+    call = Http2Call(sock, time.monotonic() + 60)
     call.request([], b"")
     return [*call.content()]
 

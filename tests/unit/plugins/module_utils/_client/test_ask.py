@@ -5,14 +5,16 @@
 
 from __future__ import annotations
 
+import queue
 import threading
 import time
 from dataclasses import replace
 from types import SimpleNamespace
 from typing import Any
+from unittest import mock
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
+from ansible_collections.quorum.etcd.plugins.module_utils._client import ask, errors
 from ansible_collections.quorum.etcd.plugins.module_utils._client.addresses import InvalidEndpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._client.ask import ask_each
 from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Connection
@@ -28,7 +30,7 @@ def endpoint(name: str) -> Any:
 @pytest.mark.parametrize("count", [0, 1, 2, 9])
 def test_answers_come_in_the_order_of_the_endpoints(count):
     endpoints = [endpoint(str(number)) for number in range(count)]
-    answers = ask_each(endpoints, lambda asked: asked.url, 1)
+    answers = ask_each(endpoints, lambda asked: asked.url, 60)
     assert [(answer.endpoint.url, answer.value, answer.error) for answer in answers] == [
         (str(number), str(number), None) for number in range(count)
     ]
@@ -44,7 +46,7 @@ def test_an_error_is_an_answer(count):
             raise failure
         return asked.url
 
-    answers = ask_each(endpoints, question, 1)
+    answers = ask_each(endpoints, question, 60)
     assert answers[-1].error is failure
     assert answers[-1].value is None
     assert all(answer.error is None for answer in answers[:-1])
@@ -53,31 +55,44 @@ def test_an_error_is_an_answer(count):
 @pytest.mark.parametrize("count", [1, 3])
 def test_a_fault_is_no_answer(count):
     with pytest.raises(ZeroDivisionError):
-        ask_each([endpoint(str(number)) for number in range(count)], lambda _asked: 1 // 0, 1)
+        ask_each([endpoint(str(number)) for number in range(count)], lambda _asked: 1 // 0, 60)
 
 
 def test_one_endpoint_costs_no_thread():
-    (answer,) = ask_each([endpoint("a")], lambda _asked: threading.current_thread(), 1)
+    (answer,) = ask_each([endpoint("a")], lambda _asked: threading.current_thread(), 60)
     assert answer.value is threading.current_thread()
 
 
 def test_several_are_asked_at_once():
-    meeting = threading.Barrier(3, timeout=2)
-    answers = ask_each([endpoint(name) for name in "abc"], lambda _asked: meeting.wait(), 2)
+    meeting = threading.Barrier(3, timeout=60)
+    answers = ask_each([endpoint(name) for name in "abc"], lambda _asked: meeting.wait(), 60)
     assert {answer.value for answer in answers} == {0, 1, 2}
 
 
-@pytest.mark.measures_time
-def test_a_question_that_never_ends_is_a_timeout_of_that_endpoint():
+def test_a_question_that_never_ends_is_a_timeout_of_that_endpoint(monkeypatch):
     release = threading.Event()
-    began = time.monotonic()
-    first, second = ask_each(
-        [endpoint("http://hangs:1"), endpoint("b")],
-        lambda asked: asked.url if asked.url == "b" else release.wait(10),
-        0.2,
-    )
-    assert time.monotonic() - began < 1
+    answering = queue.SimpleQueue()
+    join = threading.Thread.join
+    limits = []
+
+    def question(asked):
+        if asked.url != "b":
+            return release.wait()
+        answering.put(threading.current_thread())
+        return asked.url
+
+    def time_out_after_the_answer(_thread, timeout):
+        if not limits:
+            join(answering.get())
+        limits.append(timeout)
+        clock.monotonic.return_value += timeout
+
+    clock = mock.Mock(**{"monotonic.return_value": 0.0})
+    monkeypatch.setattr(ask, "time", clock)
+    monkeypatch.setattr(threading.Thread, "join", time_out_after_the_answer)
+    first, second = ask_each([endpoint("http://hangs:1"), endpoint("b")], question, 60)
     release.set()
+    assert 60 <= sum(limits) < 61
     assert first.error is not None
     assert first.error.code == errors.TIMEOUT
     assert "http://hangs:1" in first.error.message
@@ -87,8 +102,8 @@ def test_a_question_that_never_ends_is_a_timeout_of_that_endpoint():
 def test_the_budget_holds_while_the_question_is_asked_only():
     endpoints = [endpoint("a"), endpoint("b")]
     began = time.monotonic()
-    answers = ask_each(endpoints, lambda asked: (asked.budget_ends or 0) - began, 5)
-    assert all(4.5 < (answer.value or 0) < 60 for answer in answers)
+    answers = ask_each(endpoints, lambda asked: (asked.budget_ends or 0) - began, 500)
+    assert all(499 < (answer.value or 0) < 501 + time.monotonic() - began for answer in answers)
     assert [asked.budget_ends for asked in endpoints] == [None, None]
 
 

@@ -5,10 +5,10 @@
 
 from __future__ import annotations
 
-import time
-
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client.hpack import BadHeaders, decode, encode
+
+from tests.unit.plugins.cpu_budget import cpu_budget
 
 EXAMPLES = {
     "C.2.1 literal": ("400a637573746f6d2d6b65790d637573746f6d2d686561646572", {"custom-key": "custom-header"}),
@@ -37,9 +37,8 @@ def test_what_has_a_long_code_is_left_out():
 
 
 def test_a_long_code_takes_no_long_time():
-    began = time.process_time()
-    assert decode(b"\0\1a\xff\x81\xff\x01" + b"\xff" * 32768) == {"a": ""}
-    assert time.process_time() - began < 1
+    with cpu_budget(steps=30_000_000):
+        assert decode(b"\0\1a\xff\x81\xff\x01" + b"\xff" * 32768) == {"a": ""}
 
 
 @pytest.mark.parametrize("block", ["40", "400a63", "4085", "7f", "0001610a61", "ffffffffffffffff"])

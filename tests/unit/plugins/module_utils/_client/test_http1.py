@@ -9,17 +9,19 @@ import contextlib
 import socket
 import threading
 import time
+from types import SimpleNamespace
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._client import tcp
 from ansible_collections.quorum.etcd.plugins.module_utils._client.http1 import HttpConnection, NotHttp
 
 
 @pytest.fixture
 def connected():
-    """Both ends of a connection; the client's waits ten seconds at most."""
+    """Both ends of a connection; the client's waits a minute at most."""
     ours, theirs = socket.socketpair()
     with ours, theirs:
-        yield HttpConnection(ours, "h:1", time.monotonic() + 10), theirs
+        yield HttpConnection(ours, "h:1", time.monotonic() + 60), theirs
 
 
 def answered(connected, *pieces: bytes, closes: bool = False):
@@ -135,22 +137,19 @@ def test_a_connection_that_ends_too_early(connected, kind):
         answered(connected, ENDED[kind], closes=True).read(1000)
 
 
-@pytest.mark.measures_time
-def test_a_body_that_drips_has_one_deadline(connected):
+def test_a_body_that_drips_has_one_deadline(connected, monkeypatch):
     connection, server = connected
-    connection.deadline = time.monotonic() + 0.2
-    is_over = threading.Event()
+    server.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: 1000\r\n\r\n")
+    connection.deadline = 600
+    now = 0
 
-    def drip() -> None:
-        server.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: 1000\r\n\r\n")
-        while not is_over.wait(0.03):
-            server.sendall(b"x")
+    def one_byte_a_minute() -> float:
+        nonlocal now
+        server.sendall(b"x")
+        now += 60
+        return now
 
-    dripping = threading.Thread(target=drip)
-    dripping.start()
-    began = time.monotonic()
+    monkeypatch.setattr(tcp, "time", SimpleNamespace(monotonic=one_byte_a_minute))
     with pytest.raises(socket.timeout):
         connection.exchange("GET", "/", {}).read(1000)
-    assert 0.15 < time.monotonic() - began < 0.6
-    is_over.set()
-    dripping.join()
+    assert now == 600

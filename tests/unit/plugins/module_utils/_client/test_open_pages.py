@@ -43,7 +43,7 @@ def serving(pages):
         def do_GET(self):
             status, text = pages.get(self.path.partition("?")[0], (404, "404 page not found\n"))
             if (status, text) == HANGS:
-                over.wait(10)
+                over.wait()
                 return
             self.send_response(status)
             self.send_header("Content-Length", str(len(text)))
@@ -64,7 +64,7 @@ def serving(pages):
         server.server_close()
 
 
-def health_of(pages, seconds=5.0):
+def health_of(pages, seconds=60.0):
     with serving(pages) as url:
         return open_health(url, Connection(), seconds), url
 
@@ -92,33 +92,33 @@ def test_a_healthy_member_of_a_release_that_tells_less():
     ],
 )
 def test_what_is_known_is_told_also_where_the_health_is_not(page, trouble):
-    health, _url = health_of({**LEADERLESS, "/health": page}, 2.0)
+    health, _url = health_of({**LEADERLESS, "/health": page}, 2.0 if page == HANGS else 60.0)
     assert health.version == "3.7.3"
     assert health.trouble.endswith(trouble)
 
 
 def test_who_is_no_etcd_tells_nothing():
     with serving({"/version": (200, "<html>")}) as url, pytest.raises(EtcdError) as caught:
-        open_health(url, Connection(), 5.0)
+        open_health(url, Connection(), 60.0)
     assert caught.value.code == errors.NOT_ETCD
 
 
 def test_figures():
     with serving(LEADERLESS) as url:
-        assert open_figures(url, Connection(), 5.0) == OpenFigures("3.7.0", 1 << 31, ("LeaseCheckpoint",))
+        assert open_figures(url, Connection(), 60.0) == OpenFigures("3.7.0", 1 << 31, ("LeaseCheckpoint",))
     with serving({"/version": (200, '{"etcdserver":"3.5.34","etcdcluster":"3.5.0"}')}) as url:
-        assert open_figures(url, Connection(), 5.0) == OpenFigures("3.5.0")
+        assert open_figures(url, Connection(), 60.0) == OpenFigures("3.5.0")
 
 
 @pytest.mark.parametrize("quota", ["+Inf", "NaN", "-1"])
 def test_a_quota_that_is_no_size_is_not_known(quota):
     with serving({**LEADERLESS, "/metrics": (200, f"etcd_server_quota_backend_bytes {quota}\n")}) as url:
-        assert open_figures(url, Connection(), 5.0).quota == 0
+        assert open_figures(url, Connection(), 60.0).quota == 0
 
 
 def test_json_without_a_bottom_is_not_etcds():
     with serving({"/version": (200, "[" * 100_000)}) as url, pytest.raises(EtcdError) as caught:
-        open_health(url, Connection(), 5.0)
+        open_health(url, Connection(), 60.0)
     assert caught.value.code == errors.NOT_ETCD
 
 
@@ -131,5 +131,5 @@ def test_who_refuses_connections():
     with serving({}) as url:
         pass
     with pytest.raises(EtcdError) as caught:
-        open_figures(url, Connection(), 5.0)
+        open_figures(url, Connection(), 60.0)
     assert caught.value.code == errors.CONNECTION_REFUSED

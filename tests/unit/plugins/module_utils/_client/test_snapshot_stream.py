@@ -11,14 +11,14 @@ import json
 import socket
 import ssl
 import threading
-import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+from types import SimpleNamespace
 
 import grpc
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
+from ansible_collections.quorum.etcd.plugins.module_utils._client import errors, grpc_stream, tcp
 from ansible_collections.quorum.etcd.plugins.module_utils._client.addresses import parse_endpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Blob, Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
@@ -27,13 +27,14 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.snapshot_strea
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import encode
 
 from etcd_testbed.certificates import ca_of_testbed
+from tests.unit.plugins.cpu_budget import cpu_budget
 
 MANY = 400
 PIECE = bytes(range(256)) * 128
 CHUNKED = b"HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nTransfer-Encoding: chunked\r\n\r\n"
 
 
-def received(url: str, transport: str = "auto", silence: float = 5, token: str | None = None) -> list[Blob]:
+def received(url: str, transport: str = "auto", silence: float = 60, token: str | None = None) -> list[Blob]:
     return [*open_stream(parse_endpoint(url), Connection(transport=transport), silence, token)]
 
 
@@ -73,10 +74,8 @@ def raw_server(*answers: bytes, stays: bool = False, secure=lambda plain: plain)
                     with secure(connection) as connection:
                         connection.recv(65536)
                         connection.sendall(answer)
-                        if stays:
-                            time.sleep(1)
-                            continue
-                        connection.shutdown(socket.SHUT_WR)
+                        if not stays:
+                            connection.shutdown(socket.SHUT_WR)
                         # Who closes before all was read resets the connection, and the answer may be lost.
                         while connection.recv(65536):
                             pass
@@ -120,16 +119,19 @@ def test_words_of_etcd_are_understood_at_the_start_and_in_the_middle(count):
     assert found.message == f"taking a snapshot at {url}: etcdserver: user name is empty"
 
 
-@pytest.mark.measures_time
-def test_a_member_that_falls_silent_is_given_up():
-    def answer(_context):
+def test_a_member_that_falls_silent_is_given_up(monkeypatch):
+    # Only a blocking read can time out, however long connecting takes.
+    for module in (grpc_stream, tcp):
+        monkeypatch.setattr(module, "time", SimpleNamespace(monotonic=lambda: 0.0))
+
+    def answer(context):
+        ended = threading.Event()
+        context.add_callback(ended.set)
         yield message(9)
-        time.sleep(1)
+        ended.wait(60)
 
     with grpc_server(answer) as url:
-        began = time.monotonic()
         found = failure(url, silence=0.3)
-        assert time.monotonic() - began < 0.9
     assert (found.code, found.message.partition(": ")[2]) == (errors.TIMEOUT, "nothing came for 0.3 seconds")
 
 
@@ -215,10 +217,10 @@ def test_a_large_message_that_goes_on_byte_by_byte_takes_no_long_time():
     slow_from = len(content) - 30_000
     frames = [frame(0, 0, content[at : min(at + 16384, slow_from)]) for at in range(0, slow_from, 16384)]
     frames += [frame(0, 0, content[at : at + 1]) for at in range(slow_from, len(content))]
-    with raw_server(b"".join([SETTINGS, *frames, frame(1, 5, encode_headers([("grpc-status", "0")]))])) as url:
-        began = time.process_time()
+    with raw_server(
+        b"".join([SETTINGS, *frames, frame(1, 5, encode_headers([("grpc-status", "0")]))])
+    ) as url, cpu_budget(steps=60_000_000):
         assert received(url, "grpc") == [Blob(blob, 0)]
-        assert time.process_time() - began < 2
 
 
 def test_the_gateway_is_asked_where_a_proxy_answers_over_http_2_with_a_page():

@@ -55,7 +55,7 @@ def test_an_endpoint_says_what_is_most_likely_and_which_two_ports_to_open(case):
     _, words, code = case
     with pytest.raises(EtcdError) as caught:
         open_socket.open_connection(
-            rpcs.STATUS, parse_endpoint("http://10.0.0.2:2380"), Connection(), time.monotonic() + 1
+            rpcs.STATUS, parse_endpoint("http://10.0.0.2:2380"), Connection(), time.monotonic() + 60
         )
     assert caught.value.message == f"asking the status of http://10.0.0.2:2380: {words}"
     assert caught.value.code == code

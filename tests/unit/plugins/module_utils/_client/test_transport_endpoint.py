@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import time
+from types import SimpleNamespace
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
@@ -48,6 +49,16 @@ def failed(code: str, call, *arguments: object) -> EtcdError:
 
 
 # -- the member list ---------------------------------------------------------------------------------------------------
+
+
+@pytest.fixture(autouse=True)
+def token_clock(monkeypatch):
+    """Tokens age only when the client sleeps, or when a test advances this clock."""
+    clock = SimpleNamespace(now=time.monotonic(), monotonic=lambda: clock.now)
+    clock.sleep = lambda seconds: setattr(clock, "now", clock.now + seconds)
+    for module in ("login", "tokens"):
+        monkeypatch.setattr(f"ansible_collections.quorum.etcd.plugins.module_utils._client.{module}.time", clock)
+    return clock
 
 
 def test_a_list_of_3_5_is_asked_for_linearizably():
@@ -238,7 +249,7 @@ def test_a_token_that_a_member_has_not_applied_yet_is_tried_again():
 def test_learners_that_refuse_the_same_token_share_the_next_one():
     login, learner, voter = learner_and_voter(["token-1", "token-2"])
     learner.status()
-    assert login.for_learner("token-1", time.monotonic() + 1) == "token-2"
+    assert login.for_learner("token-1", time.monotonic() + 60) == "token-2"
     assert voter.methods.count("Authenticate") == 2
 
 
@@ -251,16 +262,16 @@ def test_a_voter_that_gives_out_no_token_any_more_is_passed_over():
 
     login.add_voter("http://gone:2379", gone)
     login.add_voter("http://here:2379", lambda _deadline: "token-2")
-    assert login.for_learner("token-1", time.monotonic() + 1) == "token-2"
+    assert login.for_learner("token-1", time.monotonic() + 60) == "token-2"
 
 
-def test_who_waited_for_a_token_in_vain_is_late_and_needs_no_other():
+def test_who_waited_for_a_token_in_vain_is_late_and_needs_no_other(token_clock):
     """etcd refuses a token that it has not heard of when the time of the call is up."""
     login = Login()
     login.publish("token-1")
 
-    def waits(_call):
-        time.sleep(0.06)
+    def waits(call):
+        token_clock.now = call.deadline
         return refusal(errors.INVALID_TOKEN)
 
     behind = Scripted({"Status": waits, "Authenticate": {"token": "token-2"}})
@@ -295,8 +306,9 @@ def test_the_budget_of_a_question_goes_before_the_timeout_of_a_call():
     endpoint.move_leader(2, timeout=60)
     assert transport.asked[0].deadline == endpoint.budget_ends
     endpoint.budget_ends = None
+    before = time.monotonic()
     endpoint.move_leader(2)
-    assert 4 < transport.asked[1].deadline - time.monotonic() <= USER.request_timeout
+    assert before + USER.request_timeout <= transport.asked[1].deadline <= time.monotonic() + USER.request_timeout
 
 
 def test_closing_closes_the_transport():

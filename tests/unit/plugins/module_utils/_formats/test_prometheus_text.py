@@ -5,9 +5,9 @@
 
 from __future__ import annotations
 
-import time
-
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.prometheus_text import samples
+
+from tests.unit.plugins.cpu_budget import cpu_budget
 
 TEXT = rb"""# HELP etcd_server_quota_backend_bytes Current backend storage quota size in bytes.
 # TYPE etcd_server_quota_backend_bytes gauge
@@ -31,9 +31,8 @@ def test_only_the_metrics_that_are_asked_for_are_read():
 
 
 def test_labels_without_an_end_take_no_long_time():
-    began = time.process_time()
-    samples(b"a{" + b"x" * 2**20 + b"} 1\n" + (b"a{" + b"x" * 4000 + b"} 1\n") * 256, ("a",))
-    assert time.process_time() - began < 2
+    with cpu_budget(steps=60_000_000):
+        samples(b"a{" + b"x" * 2**20 + b"} 1\n" + (b"a{" + b"x" * 4000 + b"} 1\n") * 256, ("a",))
 
 
 def test_what_is_no_metric_gives_none():

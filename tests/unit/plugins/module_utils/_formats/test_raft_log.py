@@ -5,14 +5,14 @@
 
 from __future__ import annotations
 
-import time
-
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.crc32c import crc32c
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft_log import Damaged, RaftLog, V2Request, read_log
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import encode
 from hypothesis import given
 from hypothesis import strategies as st
+
+from tests.unit.plugins.cpu_budget import cpu_budget
 
 from .log_bytes import ATTRIBUTES, PUT, VERSION, LogBytes, named, v2
 
@@ -184,9 +184,8 @@ def test_a_log_that_never_goes_on_takes_no_long_time():
     log.entry(3002)
     log.segments[-1] += log.segments[-1][start:] * 20_000
     log.entry(3003)
-    began = time.process_time()
-    assert read(log).last_index == 3003
-    assert time.process_time() - began < 10
+    with cpu_budget(steps=300_000_000):
+        assert read(log).last_index == 3003
 
 
 def test_a_record_that_is_longer_than_any_is_not_waited_for():

@@ -8,7 +8,6 @@ tests.
 from __future__ import annotations
 
 import json
-import time
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.stored_members import (
@@ -28,6 +27,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._formats.stored_member
     members_in_v2,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import Malformed, encode
+
+from tests.unit.plugins.cpu_budget import cpu_budget
 
 VOTER = StoredMember(1, "n1", ("https://a:2380",), ("https://a:2379",))
 LEARNER = StoredMember(2, "", ("https://b:2380",), is_learner=True)
@@ -125,9 +126,8 @@ def test_a_change_that_etcd_passes_over_is_passed_over(kind, member):
 
 def test_thousands_of_changes_take_no_long_time():
     changes = [MemberChange(at, ADD, StoredMember(at, "", (f"https://{at}:2380",))) for at in range(10, 10_010)]
-    began = time.process_time()
-    assert len(applied(BEFORE, changes).present) == 10_002
-    assert time.process_time() - began < 2
+    with cpu_budget(steps=60_000_000):
+        assert len(applied(BEFORE, changes).present) == 10_002
 
 
 def test_a_peer_url_is_free_again_once_nobody_has_it():

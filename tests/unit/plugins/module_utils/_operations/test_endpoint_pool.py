@@ -7,49 +7,57 @@ silence.
 
 from __future__ import annotations
 
-import time
+import queue
+import threading
+from types import SimpleNamespace
 from typing import cast
+from unittest import mock
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Connection, Endpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import TIMEOUT, EtcdError
+from ansible_collections.quorum.etcd.plugins.module_utils._operations import endpoint_pool
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.endpoint_pool import EndpointPool, StatusInquiry
 
 URL = "http://127.0.0.1:2379"
+REQUEST_TIMEOUT = 60
 
 
-class Scripted:
-    """An endpoint that raises this `late` seconds after its time-out, or, if `late` is none, at once."""
+@pytest.fixture
+def clock(monkeypatch):
+    """A manual clock. `waits` records how long the inquiry was prepared to wait for each answer."""
+    manual = SimpleNamespace(now=0.0, waits=[], monotonic=lambda: manual.now)
 
-    def __init__(self, error: Exception, late: float | None) -> None:
-        self._error = error
-        self._late = late
+    class Answers(queue.SimpleQueue):
+        def get(self, timeout):
+            manual.waits.append(timeout)
+            return super().get()
 
-    def status(self, timeout: float) -> None:
-        if self._late is not None:
-            time.sleep(timeout + self._late)
-        raise self._error
+    monkeypatch.setattr(endpoint_pool, "time", manual)
+    monkeypatch.setattr(endpoint_pool, "queue", SimpleNamespace(SimpleQueue=Answers, Empty=queue.Empty))
+    return manual
 
 
-def inquiry_of(error: Exception, late: float | None = None) -> StatusInquiry:
-    connection = Connection(endpoints=(URL,), request_timeout=0.1)
-    inquiry = StatusInquiry(
-        EndpointPool(connection, lambda _url, _connection, _login: cast(Endpoint, Scripted(error, late)))
-    )
+def inquiry_of(effect: object, timeout: float = REQUEST_TIMEOUT) -> StatusInquiry:
+    """Asks an endpoint whose `status` raises or calls `effect`."""
+    endpoint = mock.Mock(**{"status.side_effect": effect})
+    inquiry = StatusInquiry(EndpointPool(Connection(endpoints=(URL,), request_timeout=timeout), lambda *_: endpoint))
     inquiry.ask(URL)
     return inquiry
 
 
-@pytest.mark.measures_time
-def test_an_endpoint_that_ran_out_of_time_says_itself_what_it_waited_for():
-    inquiry = inquiry_of(EtcdError(TIMEOUT, "connected, but the TLS handshake did not end in time", URL), late=0.05)
+def test_an_endpoint_that_ran_out_of_time_says_itself_what_it_waited_for(clock):
+    inquiry = inquiry_of(EtcdError(TIMEOUT, "connected, but the TLS handshake did not end in time", URL))
     assert inquiry.next_answer() == URL
     assert "TLS handshake" in inquiry.errors[URL].message
+    assert clock.waits[0] > REQUEST_TIMEOUT
 
 
 def test_an_endpoint_that_says_nothing_is_not_waited_for():
-    inquiry = inquiry_of(EtcdError(TIMEOUT, "far too late", URL), late=5)
+    release = threading.Event()
+    inquiry = inquiry_of(lambda timeout: release.wait(), timeout=0.1)
     assert inquiry.next_answer() is None
+    release.set()
     assert inquiry.errors[URL].message == f"{URL} did not answer in time"
 
 
@@ -58,8 +66,7 @@ def test_a_fault_of_the_asking_is_raised_and_is_no_silence():
         inquiry_of(ZeroDivisionError()).next_answer()
 
 
-@pytest.mark.measures_time
-def test_the_time_that_opening_an_endpoint_takes_is_not_taken_from_its_answer():
+def test_the_time_that_opening_an_endpoint_takes_is_not_taken_from_its_answer(clock):
     answer = object()
 
     class Prompt:
@@ -67,13 +74,14 @@ def test_the_time_that_opening_an_endpoint_takes_is_not_taken_from_its_answer():
             return answer
 
     def opened_late(_url: str, _connection: Connection, _login: object) -> Endpoint:
-        time.sleep(0.6)
+        clock.now += 2 * REQUEST_TIMEOUT
         return cast(Endpoint, Prompt())
 
-    inquiry = StatusInquiry(EndpointPool(Connection(endpoints=(URL,), request_timeout=0.1), opened_late))
+    inquiry = StatusInquiry(EndpointPool(Connection(endpoints=(URL,), request_timeout=REQUEST_TIMEOUT), opened_late))
     inquiry.ask(URL)
     assert inquiry.next_answer() == URL
     assert inquiry.statuses[URL] is answer
+    assert clock.waits[0] > REQUEST_TIMEOUT
 
 
 def test_an_endpoint_that_cannot_be_opened_is_told_as_its_answer():
