@@ -5,10 +5,15 @@
 
 from __future__ import annotations
 
+import importlib
+import pkgutil
+import socket
+import time
 from collections.abc import Callable, Iterator
 from typing import Any
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils import _client
 from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Connection, Endpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._client.open_endpoint import open_endpoint
 
@@ -33,7 +38,7 @@ def version(request: pytest.FixtureRequest) -> str:
 @pytest.fixture(scope="module")
 def cluster(version: str) -> Iterator[Cluster]:
     """Three voters without the strict check, shared by the tests of a file: who changes it puts it back."""
-    with Cluster(size=3, version=version, strict=False) as shared:
+    with Cluster(size=3, version=version, strict=False, timing="default") as shared:
         yield shared
 
 
@@ -59,7 +64,7 @@ def client(transport: str) -> Iterator[Open]:
     opened: list[Endpoint] = []
 
     def up(url: str, **options: object) -> Endpoint:
-        defaults: dict[str, Any] = {"transport": transport, "request_timeout": 10.0}
+        defaults: dict[str, Any] = {"transport": transport, "request_timeout": 30.0}
         endpoint = open_endpoint(url, Connection(**{**defaults, **options, "endpoints": (url,)}))
         opened.append(endpoint)
         return endpoint
@@ -67,3 +72,40 @@ def client(transport: str) -> Iterator[Open]:
     yield up
     for endpoint in opened:
         endpoint.close()
+
+
+class ManualClock:
+    """Replaces `time` in the client. Blocking calls still time out, but the time between them does not count."""
+
+    sleep = staticmethod(time.sleep)
+
+    def __init__(self) -> None:
+        self.now = 0.0
+
+    def monotonic(self) -> float:
+        return self.now
+
+
+@pytest.fixture
+def clock(monkeypatch: pytest.MonkeyPatch) -> ManualClock:
+    manual = ManualClock()
+    for found in pkgutil.iter_modules(_client.__path__, f"{_client.__name__}."):
+        module = importlib.import_module(found.name)
+        if hasattr(module, "time"):
+            monkeypatch.setattr(module, "time", manual)
+    return manual
+
+
+@pytest.fixture
+def socket_timeouts(monkeypatch: pytest.MonkeyPatch) -> list[float]:
+    """The timeouts that are set on sockets, in order."""
+    recorded: list[float] = []
+    settimeout = socket.socket.settimeout
+
+    def record(sock: socket.socket, seconds: float | None) -> None:
+        if seconds:
+            recorded.append(seconds)
+        settimeout(sock, seconds)
+
+    monkeypatch.setattr(socket.socket, "settimeout", record)
+    return recorded

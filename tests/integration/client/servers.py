@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import socket
 import ssl
 import threading
@@ -65,6 +66,21 @@ def server(answer: Answer, tls: ssl.SSLContext | None = None) -> Iterator[str]:
         finally:
             # Otherwise its thread would wait for connections as long as the process lasts.
             listener.shutdown(socket.SHUT_RDWR)
+
+
+@contextlib.contextmanager
+def hanging_until_all_are_asked(count: int) -> Iterator[list[str]]:
+    """URLs of servers that hang until each has a request, and then hang up. A sequential client blocks at the first."""
+    asked = [threading.Event() for _ in range(count)]
+
+    def answer(own: threading.Event, connection: socket.socket) -> None:
+        if connection.recv(65536):
+            own.set()
+            for event in asked:
+                event.wait()
+
+    with contextlib.ExitStack() as stack:
+        yield [f"http://{stack.enter_context(server(functools.partial(answer, own)))}" for own in asked]
 
 
 def _accept(listener: socket.socket, answer: Answer, tls: ssl.SSLContext | None) -> None:

@@ -109,26 +109,24 @@ def test_a_token_that_is_no_longer_known_is_renewed_once(guarded, client):
 
 @since(3, 5)
 def test_an_expired_token_is_renewed(version, client):
-    with Cluster(size=1, version=version, auth=True, flags={"auth_token_ttl": 1}) as cluster:
+    with Cluster(size=1, version=version, auth=True, flags={"auth_token_ttl": 2, "log_level": "debug"}) as cluster:
         endpoint = client(cluster.leader.client_url, **cluster.connection)
-        endpoint.lease_grant(LEASE, 30)
+        endpoint.lease_grant(LEASE, 600)
         token = endpoint._tokens.login.token
         # A use renews a token, so nobody uses it until it must be gone.
-        waiting.until("the token to expire", _after(datetime.timedelta(seconds=2.5)), 5)
+        waiting.until(
+            "the token to expire",
+            lambda: None if "deleted a simple token" in cluster.members[0].log_tail(200) else "not in the log",
+        )
         endpoint.lease_revoke(LEASE)
         assert endpoint._tokens.login.token != token
-
-
-def _after(duration: datetime.timedelta):
-    ends = datetime.datetime.now(datetime.timezone.utc) + duration
-    return lambda: None if datetime.datetime.now(datetime.timezone.utc) > ends else "too early"
 
 
 def test_without_quorum_older_releases_tell_their_status_to_anyone_and_so_to_us(version, client):
     with Cluster(size=3, version=version, auth=True, dead=2) as cluster:
         survivor = cluster.live[0]
         endpoint = client(survivor.client_url, **cluster.connection)
-        waiting.until("the survivor to see no leader", lambda: None if not _leader_id(endpoint) else "a leader", 5)
+        waiting.until("the survivor to see no leader", lambda: None if not _leader_id(endpoint) else "a leader")
         failed(errors.NO_LEADER, endpoint.member_list)
 
 
@@ -318,7 +316,7 @@ def test_a_server_certificate_that_serves_no_client(version, client, transport, 
         member = cluster.leader
         member.restart(wait=False, **_server_certificate_without_client_auth(tmp_path))
         over_grpc = client(member.client_url, **cluster.connection, transport="grpc")
-        waiting.until("the member to answer", _answers(over_grpc), 10)
+        waiting.until("the member to answer", _answers(over_grpc))
         endpoint = client(member.client_url, **cluster.connection)
         if transport == "gateway":
             error = failed(errors.TRANSPORT_UNAVAILABLE, endpoint.status)
@@ -346,7 +344,7 @@ def without_etcd3(monkeypatch):
 @since(3, 4)
 def test_a_gateway_that_is_switched_off(without_gateway, client, transport):
     url = without_gateway.members[0].client_url
-    waiting.until("the member to answer", _answers(client(url, transport="grpc")), 10)
+    waiting.until("the member to answer", _answers(client(url, transport="grpc")))
     endpoint = client(url)
     if transport == "gateway":
         error = failed(errors.TRANSPORT_UNAVAILABLE, endpoint.member_list)
@@ -358,7 +356,7 @@ def test_a_gateway_that_is_switched_off(without_gateway, client, transport):
 @since(3, 4)
 def test_neither_gateway_nor_etcd3(without_gateway, client, monkeypatch):
     url = without_gateway.members[0].client_url
-    waiting.until("the member to answer", _answers(client(url, transport="grpc")), 10)
+    waiting.until("the member to answer", _answers(client(url, transport="grpc")))
     monkeypatch.setitem(sys.modules, "etcd3", None)
     error = failed(errors.TRANSPORT_UNAVAILABLE, client(url, transport="auto").member_list)
     assert "--enable-grpc-gateway" in error.message

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import itertools
-import time
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
@@ -15,6 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._membership.model impo
 
 from etcd_testbed import waiting
 from etcd_testbed.releases import numbers
+from tests.integration.timing import NEVER
 
 from .suite import before, failed, has_hash_kv, since
 
@@ -38,7 +38,7 @@ def settled(cluster) -> None:
             else f"{statuses}"
         )
 
-    waiting.until("all members to have applied the same", look, 5)
+    waiting.until("all members to have applied the same", look)
 
 
 def refused(code: str, call, *arguments: object, **options: object) -> EtcdError:
@@ -199,7 +199,7 @@ def test_a_malformed_peer_url_is_refused_when_added(cluster, client):
 def test_leadership_moves_and_only_the_leader_moves_it(cluster, client):
     leader, target = cluster.leader, cluster.followers[0]
     client(leader.client_url).move_leader(target.member_id)
-    waiting.until("the target to lead", lambda: None if cluster.leader is target else cluster.leader.name, 3)
+    waiting.until("the target to lead", lambda: None if cluster.leader is target else cluster.leader.name)
     refused(errors.NOT_LEADER, client(leader.client_url).move_leader, target.member_id)
     if numbers(cluster.version) >= (3, 4):
         refused(errors.BAD_TRANSFEREE, client(target.client_url).move_leader, 5)
@@ -247,22 +247,20 @@ def test_a_learner_answers_for_itself_only_and_is_promoted_at_the_leader(bring, 
     settled(own)
     after = leader.member_promote(learner.member_id)
     assert [member.is_learner for member in after.members] == [False, False, False]
-    waiting.until("the learner to know", lambda: None if not endpoint.status().is_learner else "still a learner", 3)
+    waiting.until("the learner to know", lambda: None if not endpoint.status().is_learner else "still a learner")
     assert endpoint.member_list().members == after.members
 
 
-@pytest.mark.measures_time
 def test_without_quorum_reads_through_it_and_changes_fail_at_once(bring, client):
     own = bring(size=3, dead=2)
     alive = own.live[0]
-    endpoint = client(alive.client_url)
-    waiting.until("the survivor to see no leader", lambda: None if not alive.status()["leader"] else "a leader", 5)
+    endpoint = client(alive.client_url, request_timeout=NEVER)
+    waiting.until("the survivor to see no leader", lambda: None if not alive.status()["leader"] else "a leader")
     assert len(endpoint.member_list(linearizable=False).members) == 3
     status = endpoint.status()
     assert status.leader_id == 0
     if numbers(own.version) >= (3, 4):
         assert status.errors == ("etcdserver: no leader",)
-    began = time.monotonic()
     dead_id = next(
         member.member_id for member in endpoint.member_list(linearizable=False).members if member.name != alive.name
     )
@@ -272,7 +270,6 @@ def test_without_quorum_reads_through_it_and_changes_fail_at_once(bring, client)
     refused(errors.NO_LEADER, endpoint.member_add, [nowhere()], is_learner=False)
     refused(errors.NO_LEADER, endpoint.alarms)
     refused(errors.NO_LEADER, endpoint.lease_grant, LEASE, 10)
-    assert time.monotonic() - began < 2
 
 
 def test_the_strict_check_refuses_an_add_while_a_voter_is_down_and_to_remove_the_last_one(bring, client):

@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -15,6 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.ask import ask
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
 
 from etcd_testbed import waiting
+from tests.integration.timing import NEVER
 
 from . import servers
 from .suite import OLDEST_AND_NEWEST, failed
@@ -46,15 +46,12 @@ def version(request):
     return request.param
 
 
-@pytest.mark.measures_time
 @pytest.mark.parametrize("kind", NO_ETCD)
 def test_what_is_no_etcd_is_told_in_time(client, kind):
     answer, code = NO_ETCD[kind]
     with servers.server(answer) as address:
         url = f"http://{address}"
-        began = time.monotonic()
-        failed(code, client(url, request_timeout=PATIENCE).status)
-        assert time.monotonic() - began < PATIENCE + 0.3
+        failed(code, client(url, request_timeout=PATIENCE if code == errors.TIMEOUT else NEVER).status)
 
 
 def test_nobody_listens(client):
@@ -73,43 +70,46 @@ def test_a_host_without_a_name_in_the_dns(client, host):
     assert caught.value.sent is False or caught.value.code == errors.TIMEOUT
 
 
-@pytest.mark.measures_time
-def test_an_answer_that_drips_costs_one_timeout(client, transport):
-    with servers.server(servers.dripping) as address:
-        began = time.monotonic()
+def test_an_answer_that_drips_costs_one_timeout(client, transport, clock):
+    def drip(connection):
+        """Each byte comes well within the timeout, and the whole answer does not."""
+        connection.recv(65536)
+        connection.sendall(b"HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: 100000\r\n\r\n")
+        for _ in range(4):
+            clock.now += NEVER / 4
+            connection.sendall(b" ")
+        servers.silent(connection)
+
+    with servers.server(drip) as address:
         code = errors.TIMEOUT if transport == "gateway" else errors.NOT_ETCD
-        failed(code, client(f"http://{address}", request_timeout=PATIENCE).status)
-        assert time.monotonic() - began < PATIENCE + 0.3
+        failed(code, client(f"http://{address}", request_timeout=NEVER).status)
 
 
-@pytest.mark.measures_time
-def test_a_tls_handshake_that_hangs_costs_one_timeout(client):
+def test_a_tls_handshake_that_hangs_costs_one_timeout(client, clock, socket_timeouts):
     with servers.server(servers.silent) as address:
-        began = time.monotonic()
         error = failed(
             errors.TIMEOUT, client(f"https://{address}", request_timeout=PATIENCE, validate_certs=False).status
         )
         assert error.sent is False
-        assert time.monotonic() - began < PATIENCE + 0.3
+    assert max(socket_timeouts) == PATIENCE
 
 
-@pytest.mark.measures_time
-def test_all_endpoints_are_asked_at_once_and_the_bad_ones_cost_one_timeout(cluster, client):
-    dead = f"http://{servers.free_address()}"
-    with servers.server(servers.silent) as hanging, servers.server(servers.silent) as hanging_too, servers.server(
-        servers.dripping
-    ) as dripping:
-        bad = [dead, f"http://{hanging}", f"http://{hanging_too}", f"http://{dripping}"]
-        endpoints = [client(url, request_timeout=60.0) for url in (*bad, *cluster.endpoints)]
-        began = time.monotonic()
-        answers = ask_each(endpoints, lambda endpoint: (endpoint.status(), endpoint.member_list()), PATIENCE)
-        assert time.monotonic() - began < PATIENCE + 0.5
+def test_all_endpoints_are_asked_at_once(cluster, client):
+    with servers.hanging_until_all_are_asked(3) as hanging:
+        bad = [f"http://{servers.free_address()}", *hanging]
+        endpoints = [client(url, request_timeout=NEVER) for url in (*bad, *cluster.endpoints)]
+        answers = ask_each(endpoints, lambda endpoint: (endpoint.status(), endpoint.member_list()), NEVER)
     assert [answer.endpoint for answer in answers] == endpoints
-    codes = [answer.error.code for answer in answers if answer.error]
-    assert codes[:3] == [errors.CONNECTION_REFUSED, errors.TIMEOUT, errors.TIMEOUT]
-    assert len(codes) == 4
+    assert [answer.error and answer.error.code for answer in answers] == [errors.CONNECTION_REFUSED] * 4 + [None] * 3
     assert {answer.value[0].cluster_id for answer in answers if answer.value} == {cluster.leader.status()["cluster_id"]}
-    assert len([answer for answer in answers if answer.value]) == 3
+
+
+def test_the_timeout_of_a_question_overrides_that_of_its_endpoints(client):
+    with servers.server(servers.silent) as hanging, servers.server(servers.dripping) as dripping:
+        endpoints = [client(f"http://{address}", request_timeout=NEVER) for address in (hanging, dripping)]
+        silent, slow = ask_each(endpoints, lambda endpoint: endpoint.status(), PATIENCE)
+    assert silent.error.code == errors.TIMEOUT
+    assert slow.error.code in (errors.TIMEOUT, errors.NOT_ETCD)
 
 
 def _running_threads(pid: int) -> str | None:
@@ -118,17 +118,14 @@ def _running_threads(pid: int) -> str | None:
     return None if set(states) == {"T"} else f"{states}"
 
 
-@pytest.mark.measures_time
-def test_a_paused_member_costs_one_timeout_and_answers_again(cluster, client):
+def test_a_paused_member_costs_one_timeout_and_answers_again(cluster, client, clock):
     member = cluster.followers[0]
-    endpoint = client(member.client_url, request_timeout=PATIENCE)
+    endpoint = client(member.client_url, request_timeout=NEVER)
     endpoint.member_list()
     member.pause()
     try:
-        waiting.until("all threads to be stopped", lambda: _running_threads(member.pid), 5)
-        began = time.monotonic()
-        assert failed(errors.TIMEOUT, endpoint.status).sent is True
-        assert time.monotonic() - began < PATIENCE + 0.3
+        waiting.until("all threads to be stopped", lambda: _running_threads(member.pid))
+        assert failed(errors.TIMEOUT, endpoint.status, PATIENCE).sent is True
     finally:
         member.resume()
     assert endpoint.status().member_id == member.member_id
@@ -150,15 +147,15 @@ def test_a_change_on_a_connection_that_broke_is_not_sent_twice(cluster, client):
 def test_a_change_that_was_on_its_way_when_the_member_died_may_have_been_applied(bring, client):
     own = bring(size=3)
     member = own.followers[0]
-    endpoint = client(member.client_url, request_timeout=20.0)
+    endpoint = client(member.client_url, request_timeout=120.0)
     endpoint.status()
     member.pause()
-    waiting.until("all threads to be stopped", lambda: _running_threads(member.pid), 5)
+    waiting.until("all threads to be stopped", lambda: _running_threads(member.pid))
     with ThreadPoolExecutor() as pool:
         change = pool.submit(endpoint.member_remove, 5)
-        waiting.until("the request to have arrived", lambda: _nothing_to_read(member.client_url), 5)
+        waiting.until("the request to have arrived", lambda: _nothing_to_read(member.client_url))
         member.kill()
-        assert failed(errors.CONNECTION_REFUSED, change.result, 10).sent is True
+        assert failed(errors.CONNECTION_REFUSED, change.result).sent is True
 
 
 def _nothing_to_read(url: str) -> str | None:
@@ -172,4 +169,4 @@ def _nothing_to_read(url: str) -> str | None:
 def test_a_fault_of_the_question_is_raised(client):
     endpoints = [client(f"http://{servers.free_address()}") for _ in range(2)]
     with pytest.raises(ZeroDivisionError):
-        ask_each(endpoints, lambda _endpoint: 1 // 0, PATIENCE)
+        ask_each(endpoints, lambda _endpoint: 1 // 0, NEVER)

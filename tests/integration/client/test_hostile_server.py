@@ -30,6 +30,7 @@ from hypothesis import strategies as st
 
 from etcd_testbed.certificates import ca_of_testbed
 from tests.hostile import ANSWER, REFUSAL, altered, each_value_wrong, frame, searched
+from tests.integration.timing import NEVER
 from tests.peak_memory import ROOT, run_measured
 
 from . import servers
@@ -141,9 +142,9 @@ def opened(address: str, transport: str, user: str | None = None, patience: floa
         yield endpoint
 
 
-@pytest.mark.measures_time
 @pytest.mark.parametrize("transport", TRANSPORTS)
-def test_whatever_a_server_answers_a_call_ends_in_time_with_a_value_or_one_error(transport):
+def test_whatever_a_server_answers_a_call_ends_in_time_with_a_value_or_one_error(transport, socket_timeouts):
+    """Most endings go on forever, so a call without a deadline hangs."""
     played: list[tuple[bytes, str]] = []
 
     def answer(connection: socket.socket) -> None:
@@ -156,12 +157,12 @@ def test_whatever_a_server_answers_a_call_ends_in_time_with_a_value_or_one_error
             ANSWERS[transport], st.sampled_from([*ENDINGS]), st.sampled_from([*CALLS]), st.sampled_from([None, "root"])
         )
         def ends_well(content, ending, call, user):
+            socket_timeouts.clear()
             played.append((content, ending))
             with opened(address, transport, user) as endpoint:
-                began = time.monotonic()
                 with contextlib.suppress(EtcdError):
                     CALLS[call](endpoint)
-                assert time.monotonic() - began < PATIENCE + MARGIN
+                assert max(socket_timeouts, default=0) <= MARGIN
 
         ends_well()
 
@@ -215,7 +216,7 @@ def test_a_module_that_is_sent_more_than_it_can_hold_ends_in_one_error(flood):
 def test_an_answer_of_grpc_without_its_message_is_none():
     ended = frame(1, 5, encode_headers([(":status", "200"), ("grpc-status", "0")]))
     with servers.server(misbehaving("grpc", ended, "falls silent")) as address, opened(
-        address, "grpc", patience=10.0
+        address, "grpc", patience=NEVER
     ) as endpoint:
         failed(errors.NOT_ETCD, endpoint.status)
 
@@ -223,35 +224,30 @@ def test_an_answer_of_grpc_without_its_message_is_none():
 # -- TLS ---------------------------------------------------------------------------------------------------------------
 
 
-@pytest.mark.measures_time
-def test_finding_out_why_tls_failed_takes_no_more_time():
+def test_finding_out_why_tls_failed_takes_no_more_time(clock):
     connections = itertools.count()
 
     def answer(connection: socket.socket) -> None:
         connection.recv(65536)
         if next(connections):
-            time.sleep(0.8)
+            clock.now += NEVER - PATIENCE
             connection.sendall(b"HTTP/")
             servers.silent(connection)
 
-    connection = Connection(transport="gateway", validate_certs=False, request_timeout=1)
+    connection = Connection(transport="gateway", validate_certs=False, request_timeout=NEVER)
     with servers.server(answer) as address:
-        began = time.monotonic()
         failed(errors.TLS_ERROR, open_endpoint(f"https://{address}", connection).status)
-        assert time.monotonic() - began < 1.5
 
 
-@pytest.mark.measures_time
-def test_a_slow_handshake_leaves_less_time_for_the_answer():
+def test_a_slow_handshake_leaves_less_time_for_the_answer(clock):
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     ca_of_testbed().issue_cert("127.0.0.1").configure_cert(context)
 
     def answer(connection: socket.socket) -> None:
-        time.sleep(0.8)
+        connection.recv(1, socket.MSG_PEEK)
+        clock.now += NEVER - PATIENCE
         with context.wrap_socket(connection, server_side=True) as secured:
             servers.silent(secured)
 
     with servers.server(answer) as address:
-        began = time.monotonic()
-        assert look_at(f"https://{address}", "", "", timeout=1).problem == "it did not answer in time"
-        assert time.monotonic() - began < 1.5
+        assert look_at(f"https://{address}", "", "", timeout=NEVER).problem == "it did not answer in time"

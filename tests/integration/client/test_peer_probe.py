@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import ssl
-import time
 
 import pytest
 import trustme
@@ -80,7 +79,7 @@ def test_a_member_that_does_not_run(cluster):
         member.restart()
 
 
-def test_a_paused_member_takes_connections_and_that_is_noted(cluster):
+def test_a_paused_member_takes_connections_and_that_is_noted(cluster, clock):
     member = cluster.followers[0]
     member.pause()
     try:
@@ -139,12 +138,10 @@ def test_an_ssh_server():
         assert "SSH-2.0" in unreachable(f"http://{address}")
 
 
-@pytest.mark.measures_time
-def test_a_tls_handshake_that_hangs_costs_one_timeout(trusting):
+def test_a_tls_handshake_that_hangs_costs_one_timeout(trusting, clock, socket_timeouts):
     with servers.server(servers.silent) as address:
-        began = time.monotonic()
         assert "handshake" in unreachable(f"https://{address}", trusting, patience=PATIENCE)
-        assert time.monotonic() - began < PATIENCE + 0.3
+    assert max(socket_timeouts) == PATIENCE
 
 
 def test_an_address_that_is_none():

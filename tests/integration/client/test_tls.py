@@ -127,8 +127,8 @@ def test_validate_certs_false_takes_a_certificate_for_another_host(version, clie
     with Cluster(size=1, version=version, tls=True) as cluster:
         member, options = cluster.leader, cluster.connection
         member.restart(wait=False, cert_file=certificate, key_file=key)
-        endpoint = client(member.client_url, **options, validate_certs=False, request_timeout=0.5)
-        waiting.until("the member to answer", lambda: _trouble(endpoint), 10)
+        endpoint = client(member.client_url, **options, validate_certs=False, request_timeout=5)
+        waiting.until("the member to answer", lambda: _trouble(endpoint))
         assert "another host" in tls_failure(client(member.client_url, **options)).message
 
 

@@ -22,7 +22,7 @@ from etcd_testbed.filling import fill
 
 COLLECTION = Path(__file__).parents[3] / ".cache/collections/ansible_collections/quorum/etcd"
 SOURCE = runpy.run_path(str(COLLECTION / "extensions/eda/plugins/event_source/etcd_cluster.py"))
-SECONDS = 10.0
+SECONDS = 60.0
 INTERVAL = 0.1
 QUOTA = 16 * 1024 * 1024
 
@@ -65,7 +65,7 @@ class Told:
 def watching(**options: Any) -> Iterator[Told]:
     """The source runs as long as that."""
     told, loop = Told(), asyncio.new_event_loop()
-    task = loop.create_task(SOURCE["main"](told, {"interval": INTERVAL, "request_timeout": 0.5, **options}))
+    task = loop.create_task(SOURCE["main"](told, {"interval": INTERVAL, "request_timeout": 3, **options}))
     thread = threading.Thread(target=lambda: loop.run_until_complete(asyncio.wait([task])))
     thread.start()
     try:

@@ -164,7 +164,7 @@ def test_the_address_of_the_chat_is_shown_to_nobody(tmp_path: Path):
 
 @needs_java
 @pytest.mark.slow
-@pytest.mark.timeout(900)
+@pytest.mark.timeout(1800)
 def test_a_member_that_stays_down_is_replaced_once_a_person_has_approved_the_plan(site: WatchedSite):
     site.stop_etcd("n3")
     site.group("n1", "n2", "n4")

@@ -27,12 +27,12 @@ RULEBOOK = {
         }
     ],
 }
-SECONDS = 120
+SECONDS = 400
 """For Java to start on a busy machine."""
 
 
 # The first test that needs ansible-rulebook installs it.
-@pytest.mark.timeout(600)
+@pytest.mark.timeout(1800)
 @needs_java
 def test_somebody_is_woken_before_the_quorum_is_lost(tmp_path: Path):
     with Cluster(3) as cluster:

@@ -18,7 +18,7 @@ import yaml
 
 from tests.ansible_playbook import ansible_environment
 
-SECONDS = 60.0
+SECONDS = 300.0
 PLUGIN = "quorum.etcd.etcd_members"
 
 

@@ -28,3 +28,13 @@ def _no_settings_from_outside(monkeypatch: pytest.MonkeyPatch) -> None:
     for name in os.environ:
         if name.startswith("ETCDCTL_"):
             monkeypatch.delenv(name)
+
+
+@pytest.fixture(autouse=True)
+def _stable_leader(request: pytest.FixtureRequest) -> None:
+    """Clusters with several voters use etcd's default timing: with the fast one, a 300 ms stall causes an election."""
+    state: dict = {}
+    for mark in request.node.iter_markers("etcd"):
+        state = {**mark.kwargs, **state}
+    if state.get("size") != 1 and "timing" not in state:
+        request.node.add_marker(pytest.mark.etcd(timing="default"))

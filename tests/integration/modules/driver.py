@@ -28,7 +28,7 @@ from etcd_testbed import Cluster, Member, waiting
 MODULES = "ansible_collections.quorum.etcd.plugins.modules"
 
 # Tests are in no mood for the defaults of two minutes and one; what a case needs longer for, it says.
-PATIENCE = {"wait_timeout": 20, "stall_timeout": 10}
+PATIENCE = {"wait_timeout": 60, "stall_timeout": 10}
 # Where every member answers, a machine that stands still for some seconds is no finding.
 UNHURRIED = {"request_timeout": 15}
 
@@ -187,4 +187,4 @@ def wait_listening(url: str) -> None:
         with socket.socket() as probe:
             return os.strerror(code) if (code := probe.connect_ex((address.hostname, address.port))) else None
 
-    waiting.until(f"{url} to take connections", look, 10)
+    waiting.until(f"{url} to take connections", look)

@@ -16,7 +16,7 @@ from typing import Any
 from .driver import Run
 
 ROOT = Path(__file__).resolve().parents[3]
-SECONDS = 60
+SECONDS = 300
 
 
 class ModuleProcess:

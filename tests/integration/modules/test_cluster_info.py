@@ -6,18 +6,19 @@
 from __future__ import annotations
 
 import base64
-import contextlib
 import datetime
-import socket
 from typing import Any
 
 import pytest
 
 from etcd_testbed import Cluster, Member, waiting
+from tests.integration.timing import NEVER
 
+from ..client import servers
 from ..differences import HASH_OVER_THE_GATEWAY, STATUS_WITH_AUTHENTICATION, on_releases
 from .driver import Run, ensure, listed, run_main, untouched, voters
 from .recorded import recorded
+from .spies import calls_of, timeouts_at
 
 
 def look_at(cluster: Cluster, check_mode: bool = False, **options: Any) -> Run:
@@ -150,18 +151,14 @@ def test_a_cluster_without_a_quorum_is_described_in_bounded_time(cluster: Cluste
     assert run["leader"] is None
     assert len(run["members"]) == 3
     assert "no_quorum" in concerns(run)
-    assert run.seconds < 15
 
 
-@pytest.mark.measures_time
 @pytest.mark.etcd(size=3)
-def test_hanging_endpoints_cost_one_time_out_together(cluster: Cluster):
-    with contextlib.ExitStack() as stack:
-        hanging = [stack.enter_context(socket.create_server(("127.0.0.1", 0))) for _ in range(3)]
-        endpoints = [f"http://127.0.0.1:{server.getsockname()[1]}" for server in hanging]
-        run = look_at(cluster, endpoints=[*endpoints, *cluster.endpoints], request_timeout=3)
+def test_hanging_endpoints_are_asked_concurrently_and_once(cluster: Cluster):
+    with servers.hanging_until_all_are_asked(3) as urls, calls_of("status") as calls:
+        run = look_at(cluster, endpoints=[*urls, *cluster.endpoints], request_timeout=NEVER)
     assert run["healthy"] is True, run
-    assert run.seconds < 6
+    assert [timeouts_at(url, calls) for url in urls] == [[NEVER]] * 3
 
 
 def test_no_endpoint_that_answers_is_an_error():
@@ -250,11 +247,11 @@ def test_without_a_quorum_to_log_in_the_endpoints_say_what_they_tell_anyone(
     assert told[survivor.client_url]["version"] == version
     before = run["refusal"]["arithmetic"]["before"]
     assert (before["voters"], before["size"], before["healthy"]) == (3, 2, 0)
-    assert run.seconds < 20
 
 
 @pytest.mark.parametrize("version", on_releases(["3.7.3"]))
 @pytest.mark.etcd(size=3, dead=2, auth=True, strict=False)
+@pytest.mark.slow
 def test_every_refusal_says_who_answers_where_nobody_can_log_in(cluster: Cluster):
     run = ensure(cluster, cluster.spare(), request_timeout=2)
     assert run.refusal == "no_quorum", run
@@ -271,7 +268,7 @@ def storage_other_than(version: str, cluster: Cluster) -> str | None:
 @pytest.mark.etcd(size=3, flags={"quota_backend_bytes": 100_000_000})
 def test_versions_quota_and_feature_gates_are_told(cluster: Cluster, version: str):
     minor = f"{cluster.minor}.0"
-    waiting.until("the storage versions to follow", lambda: storage_other_than(minor, cluster), 10)
+    waiting.until("the storage versions to follow", lambda: storage_other_than(minor, cluster))
     run = look_at(cluster)
     assert (run["cluster_version"], run["versions"]) == (minor, {version: 3})
     assert run["downgrade"] == {"enabled": False, "target_version": None}

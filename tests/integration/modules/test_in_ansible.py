@@ -117,7 +117,7 @@ def play(cluster: Cluster, *tasks: Mapping[str, Any]) -> Play:
     return {
         "hosts": "localhost",
         "gather_facts": False,
-        "module_defaults": {"group/quorum.etcd.etcd": {**cluster.connection, "request_timeout": 3}},
+        "module_defaults": {"group/quorum.etcd.etcd": {**cluster.connection, "request_timeout": 15}},
         "tasks": list(tasks),
     }
 

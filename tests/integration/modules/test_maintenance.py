@@ -16,7 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._membership.versions i
 from etcd_testbed import Cluster, Member
 from etcd_testbed.filling import MIB, fill, fragment
 from etcd_testbed.gateway import GatewayError
-from etcd_testbed.writer import Writer
+from tests.integration.timing import under_writes
 
 from ..differences import HASH_OVER_THE_GATEWAY, oldest_and_newest
 from .driver import PATIENCE, Run, run_main
@@ -110,6 +110,7 @@ def test_leadership_away_from_a_member_goes_to_one_that_answers(cluster: Cluster
 
 
 @pytest.mark.etcd(size=3, dead=1, timing="default")
+@pytest.mark.slow
 def test_leadership_is_not_moved_to_a_member_that_does_not_answer(cluster: Cluster):
     (dead,) = (member for member in cluster.members if not member.is_running)
     before = cluster.leader.name
@@ -148,20 +149,16 @@ def test_each_member_is_defragmented_the_leader_last(cluster: Cluster, transport
     assert "per cent" in again["left_alone"][0]["reason"]
 
 
-@pytest.mark.measures_time
 @pytest.mark.etcd(size=3, timing="default")
-def test_no_acknowledged_write_is_lost_by_a_defragmentation(cluster: Cluster):
+@pytest.mark.slow
+def test_no_acknowledged_write_is_lost_by_a_defragmentation(cluster: Cluster, capsys):
     fragment(cluster, mebibytes=32)
-    with Writer(cluster, rate=50) as writer:
-        writer.wait_acknowledged(20)
+    with under_writes(cluster, capsys, "defragmentation"):
         assert defrag(cluster).done.count("defragment") == 3
-        writer.wait_acknowledged(20)
-        report = writer.stop()
-    assert (report.failed, report.lost, report.violations) == (0, 0, ()), report
-    assert report.longest_gap < 1, report
 
 
 @pytest.mark.etcd(size=3)
+@pytest.mark.slow
 def test_a_defragmentation_is_refused_while_a_member_is_missing(cluster: Cluster):
     fragment(cluster)
     cluster.followers[0].kill()

@@ -5,15 +5,14 @@
 
 from __future__ import annotations
 
-import threading
-import time
-
 import pytest
 
 from etcd_testbed import Cluster
+from tests.integration.timing import on_first_wait
 
 from ..differences import ADDITION_BESIDE_A_DEAD_VOTER
 from .driver import ensure, join, listed, untouched, voters, writable
+from .spies import calls_of
 
 # -- growing a healthy cluster -----------------------------------------------------------------------------------------
 
@@ -78,10 +77,12 @@ def test_a_cluster_that_has_just_started_is_waited_for(cluster: Cluster):
     """etcd itself refuses any addition until the voters have been connected for 5 s."""
     host = cluster.spare()
 
-    registered = ensure(cluster, host)
+    with calls_of("member_add") as calls:
+        registered = ensure(cluster, host)
 
     assert registered.done == ["add_learner"]
-    assert "cluster_unsettled" in registered.waited_for
+    # On a slow machine etcd's 5 s may have passed before the first request.
+    assert "cluster_unsettled" in registered.waited_for or [call.error for call in calls] == [None]
     assert listed(cluster)[host.name] == "unstarted learner"
 
 
@@ -331,27 +332,21 @@ def test_five_voters_with_two_dead_refuse_a_sixth(cluster: Cluster):
 def test_a_second_learner_waits_until_the_first_is_promoted(cluster: Cluster):
     (first,) = cluster.learners
     second = cluster.spare()
-    promotion = threading.Timer(4.0, lambda: cluster.leader.gateway.member_promote(first.member_id or 0))
-
-    promotion.start()
-    run = ensure(cluster, second)
-
-    promotion.join()
+    with on_first_wait(lambda: cluster.leader.gateway.member_promote(first.member_id or 0), "another_learner"):
+        run = ensure(cluster, second)
     assert run.done == ["add_learner"]
     assert "another_learner" in run.waited_for
     assert listed(cluster) == {**voters("etcd1", "etcd2", "etcd3", first), second.name: "unstarted learner"}
 
 
-@pytest.mark.measures_time
 @pytest.mark.etcd(size=3, learners=1)
 def test_a_second_learner_is_refused_when_the_first_stays_one(cluster: Cluster):
     (first,) = cluster.learners
-    began = time.monotonic()
     with untouched(cluster):
         run = ensure(cluster, cluster.spare(), wait_timeout=1)
     assert run.refusal == "another_learner"
     assert first.name in run.message
-    assert 1 <= time.monotonic() - began < 5
+    assert run.waited_for[-1] == "another_learner"
 
 
 @pytest.mark.etcd(size=3, unstarted=1)

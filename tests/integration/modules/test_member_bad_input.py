@@ -14,15 +14,18 @@ from typing import Any
 import pytest
 
 from etcd_testbed import Cluster
+from tests.integration.timing import NEVER
 
+from ..client import servers
 from ..differences import releases_of
 from .driver import ensure, untouched
+from .spies import calls_of, timeouts_at
 
 
 @pytest.fixture(scope="module", params=releases_of([]))
 def quiet(request: pytest.FixtureRequest) -> Iterator[Cluster]:
     """One cluster for all tests here, since none may change it: three voters."""
-    with Cluster(size=3, version=request.param) as cluster:
+    with Cluster(size=3, version=request.param, timing="default") as cluster:
         yield cluster
 
 
@@ -219,14 +222,21 @@ def test_no_endpoint_at_all_is_said_plainly(quiet: Cluster, endpoints: list[str]
     assert "fault of this module" not in run.message
 
 
-@pytest.mark.measures_time
 @pytest.mark.parametrize("transport", ["auto", "gateway", "grpc"])
 @pytest.mark.parametrize("state", ["present", "promoted", "absent"])
 def test_an_endpoint_where_nobody_listens_is_a_refused_connection(state: str, transport: str):
-    run = ensure(None, name="etcd1", state=state, endpoints=["http://127.0.0.1:1"], transport=transport)
+    address = servers.free_address()
+    run = ensure(
+        None,
+        name="etcd1",
+        state=state,
+        endpoints=[f"http://{address}"],
+        transport=transport,
+        request_timeout=NEVER,
+        wait_timeout=NEVER,
+    )
     assert run.error == "connection_refused", run
-    assert "127.0.0.1:1" in run.message
-    assert run.seconds < 5
+    assert address in run.message
 
 
 @pytest.mark.parametrize("transport", ["auto", "gateway", "grpc"])
@@ -238,10 +248,10 @@ def test_a_host_that_does_not_exist_is_named(transport: str):
         endpoints=["http://no-such-host.invalid:2379"],
         transport=transport,
         request_timeout=2,
+        wait_timeout=NEVER,
     )
     assert run.error in ("connection_refused", "timeout"), run
     assert "no-such-host.invalid" in run.message
-    assert run.seconds < 10
 
 
 @pytest.fixture
@@ -251,13 +261,13 @@ def silent() -> Iterator[str]:
         yield f"http://127.0.0.1:{server.getsockname()[1]}"
 
 
-@pytest.mark.measures_time
 @pytest.mark.parametrize("transport", ["auto", "gateway", "grpc"])
 def test_an_endpoint_that_never_answers_costs_one_time_out(silent: str, transport: str):
-    run = ensure(None, name="etcd1", state="absent", endpoints=[silent], transport=transport, request_timeout=1)
+    with calls_of("status") as calls:
+        run = ensure(None, name="etcd1", state="absent", endpoints=[silent], transport=transport, request_timeout=1)
     assert run.error == "timeout", run
     assert silent.removeprefix("http://") in run.message
-    assert run.seconds < 4
+    assert timeouts_at(silent, calls) == [1]
 
 
 class _Web(BaseHTTPRequestHandler):
@@ -302,11 +312,10 @@ def test_a_web_server_is_no_etcd(status: int, kind: str, body: bytes, transport:
             state="absent",
             endpoints=[f"http://127.0.0.1:{server.server_port}"],
             transport=transport,
-            request_timeout=5,
+            request_timeout=NEVER,
         )
         server.shutdown()
     assert run.error == "not_etcd", run
-    assert run.seconds < 12
 
 
 def test_a_port_of_another_protocol_is_no_etcd():
@@ -327,7 +336,7 @@ def test_a_port_of_another_protocol_is_no_etcd():
             state="absent",
             endpoints=[f"http://127.0.0.1:{server.getsockname()[1]}"],
             transport="gateway",
-            request_timeout=2,
+            request_timeout=NEVER,
         )
         server.shutdown(socket.SHUT_RDWR)
     assert run.error == "not_etcd", run

@@ -40,6 +40,7 @@ def test_the_same_goal_twice_at_once_is_reached_once(cluster: Cluster):
 
 
 @pytest.mark.etcd(size=1, strict=False)
+@pytest.mark.slow
 def test_of_three_hosts_that_join_at_once_one_is_registered_and_the_others_are_refused_in_time(cluster: Cluster):
     hosts = [cluster.spare() for _ in range(3)]
 
@@ -53,12 +54,11 @@ def test_of_three_hosts_that_join_at_once_one_is_registered_and_the_others_are_r
 
 
 @pytest.mark.slow
-@pytest.mark.timeout(180)
 @pytest.mark.etcd(size=1, strict=False)
 def test_three_hosts_that_join_at_once_all_become_voters_one_after_the_other(cluster: Cluster):
     """As Ansible's forks do it: each host registers, starts and promotes by itself."""
     hosts = [cluster.spare() for _ in range(3)]
-    waiting = {host.name: ModuleProcess("etcd_member", arguments_of(cluster, host, wait_timeout=60)) for host in hosts}
+    waiting = {host.name: ModuleProcess("etcd_member", arguments_of(cluster, host, wait_timeout=240)) for host in hosts}
     joining: dict[str, ModuleProcess] = {}
     most_unstarted = 0
 
@@ -72,7 +72,7 @@ def test_three_hosts_that_join_at_once_all_become_voters_one_after_the_other(clu
                 assert run.ok, run
                 host.start(environment=run["environment"])
                 joining[host.name] = ModuleProcess(
-                    "etcd_member", arguments_of(cluster, host, state="promoted", wait_timeout=60)
+                    "etcd_member", arguments_of(cluster, host, state="promoted", wait_timeout=240)
                 )
             if promoting and not promoting.is_running:
                 run = joining.pop(host.name).wait()
@@ -86,6 +86,7 @@ def test_three_hosts_that_join_at_once_all_become_voters_one_after_the_other(clu
 
 
 @pytest.mark.etcd(size=3, strict=False)
+@pytest.mark.slow
 def test_two_different_additions_at_once_never_leave_two_members_unstarted(cluster: Cluster):
     hosts = [cluster.spare() for _ in range(2)]
 
@@ -141,8 +142,8 @@ def test_a_promotion_and_a_removal_of_the_same_learner_at_once_end_in_one_of_bot
     (learner,) = cluster.learners
 
     promoted, removed = at_once(
-        arguments_of(cluster, learner, state="promoted", wait_timeout=5),
-        arguments_of(cluster, learner, state="absent", wait_timeout=5),
+        arguments_of(cluster, learner, state="promoted"),
+        arguments_of(cluster, learner, state="absent"),
     )
 
     assert removed.ok, removed

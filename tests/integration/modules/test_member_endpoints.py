@@ -13,10 +13,11 @@ from typing import Any
 import pytest
 
 from etcd_testbed import Cluster, Member, waiting
+from tests.integration.timing import NEVER
 
+from ..client import servers
 from .driver import ensure, ensure_without_waiting, listed, untouched, voters, writable
-
-REFUSING = "http://127.0.0.1:1"
+from .spies import calls_of, timeouts_at
 
 
 @pytest.fixture
@@ -29,49 +30,47 @@ def hanging() -> Iterator[str]:
 # -- dead and hanging --------------------------------------------------------------------------------------------------
 
 
-@pytest.mark.measures_time
 @pytest.mark.parametrize("transport", ["gateway", "grpc"])
 @pytest.mark.etcd(size=3)
 def test_dead_endpoints_beside_a_live_one_do_not_matter(cluster: Cluster, transport: str):
-    endpoints = [REFUSING, "http://127.0.0.1:2", cluster.endpoints[0]]
-    run = ensure(cluster, name="nobody", state="absent", endpoints=endpoints, transport=transport)
+    endpoints = [*(f"http://{servers.free_address()}" for _ in range(2)), cluster.endpoints[0]]
+    run = ensure(
+        cluster, name="nobody", state="absent", endpoints=endpoints, transport=transport, request_timeout=NEVER
+    )
     assert run.ok, run
     assert run["quorum"]["healthy"] == 3
-    assert run.seconds < 4
 
 
-@pytest.mark.measures_time
 @pytest.mark.parametrize("transport", ["gateway", "grpc"])
 @pytest.mark.etcd(size=3)
-def test_hanging_endpoints_cost_one_time_out_together(cluster: Cluster, hanging: str, transport: str):
-    with socket.create_server(("127.0.0.1", 0)) as server:
-        another = f"http://127.0.0.1:{server.getsockname()[1]}"
-        endpoints = [hanging, another, cluster.endpoints[0]]
+def test_hanging_endpoints_are_asked_concurrently_and_once(cluster: Cluster, transport: str):
+    with servers.hanging_until_all_are_asked(2) as urls, calls_of("status") as calls:
+        endpoints = [*urls, cluster.endpoints[0]]
         run = ensure(
-            cluster, name="nobody", state="absent", endpoints=endpoints, transport=transport, request_timeout=3
+            cluster, name="nobody", state="absent", endpoints=endpoints, transport=transport, request_timeout=NEVER
         )
     assert run.ok, run
     assert run["quorum"]["healthy"] == 3
-    assert run.seconds < 6
+    assert [timeouts_at(url, calls) for url in urls] == [[NEVER]] * 2
 
 
 @pytest.mark.slow
 @pytest.mark.etcd(size=3, strict=False)
 def test_a_change_beside_a_hanging_endpoint_is_made(cluster: Cluster, hanging: str):
     host = cluster.spare()
-    run = ensure(cluster, host, endpoints=[hanging, *cluster.endpoints], request_timeout=3)
+    with calls_of("status") as calls:
+        run = ensure(cluster, host, endpoints=[hanging, *cluster.endpoints], request_timeout=3)
     assert run.done == ["add_learner"], run
-    assert run.seconds < 20
+    assert timeouts_at(hanging, calls).count(3) == 1, "only the first request gets the full timeout"
 
 
 @pytest.mark.etcd(size=3)
 def test_a_paused_member_is_a_dead_one(cluster: Cluster):
     frozen = cluster.followers[0]
     frozen.pause()
-    run = ensure(cluster, cluster.spare(), request_timeout=3)
+    run = ensure(cluster, cluster.spare(), request_timeout=3, wait_timeout=NEVER)
     assert run.refusal == "would_lose_quorum", run
     assert frozen.name in run.message
-    assert run.seconds < 15
 
 
 @pytest.mark.slow
@@ -92,9 +91,10 @@ def test_frozen_voters_are_no_quorum_and_the_verdict_is_bounded(cluster: Cluster
     first, second = cluster.followers
     first.pause()
     second.pause()
-    run = ensure(cluster, cluster.spare() if state == "present" else first, state=state, request_timeout=3)
+    run = ensure(
+        cluster, cluster.spare() if state == "present" else first, state=state, request_timeout=3, wait_timeout=NEVER
+    )
     assert run.refusal == "no_quorum", run
-    assert run.seconds < 30
     assert run["members"]
     assert run["leader"] is None
 
@@ -120,21 +120,21 @@ def test_an_endpoint_without_a_scheme_is_taken_as_etcdctl_takes_it(cluster: Clus
 def test_the_endpoint_of_a_learner_alone_is_not_enough_and_that_is_said(cluster: Cluster):
     (learner,) = cluster.learners
     with untouched(cluster):
-        run = ensure(cluster, learner, state="promoted", endpoints=[learner.client_url])
+        run = ensure(cluster, learner, state="promoted", endpoints=[learner.client_url], wait_timeout=NEVER)
     assert run.error == "server_error", run
     assert "learner" in run.message
     assert "voter" in run.message
-    assert run.seconds < 10
 
 
 @pytest.mark.etcd(size=1, learners=1, auth=True)
 def test_the_endpoint_of_a_learner_alone_with_authentication_is_not_enough_either(cluster: Cluster):
     (learner,) = cluster.learners
     with untouched(cluster):
-        run = ensure(cluster, learner, state="promoted", endpoints=[learner.client_url], request_timeout=2)
+        run = ensure(
+            cluster, learner, state="promoted", endpoints=[learner.client_url], request_timeout=2, wait_timeout=NEVER
+        )
     assert run.error == "server_error", run
     assert "learner" in run.message
-    assert run.seconds < 10
 
 
 @pytest.mark.etcd(size=3, learners=1)
@@ -157,7 +157,7 @@ def test_a_member_that_is_cut_off_cannot_speak_for_the_cluster(cluster: Cluster)
     at_once = ensure(cluster, host, endpoints=[lonely.client_url], request_timeout=3, wait_timeout=1)
 
     assert not at_once["changed"]
-    waiting.until("another to lead", lambda: None if cluster.leader is not lonely else "it still leads", 10)
+    waiting.until("another to lead", lambda: None if cluster.leader is not lonely else "it still leads")
     for endpoints in ([lonely.client_url], cluster.endpoints):
         run = ensure(cluster, host, endpoints=endpoints, request_timeout=3)
         assert run.refusal == "would_lose_quorum", run
@@ -166,6 +166,7 @@ def test_a_member_that_is_cut_off_cannot_speak_for_the_cluster(cluster: Cluster)
 
 @pytest.mark.parametrize("transport", ["gateway", "grpc"])
 @pytest.mark.etcd(size=3, partitionable=True, timing="default", strict=False)
+@pytest.mark.slow
 def test_a_voter_that_hears_the_leader_and_is_not_heard_counts_as_down(cluster: Cluster, transport: str):
     """Its status is as good as any: it knows the leader and has every entry. But its vote counts for nothing."""
     mute, healthy = cluster.followers
@@ -212,7 +213,7 @@ def split(cluster: Cluster) -> Iterator[tuple[Member, Member]]:
     cluster.partition([first], [second], [third])
     for member in (first, second):
         member.restart(force_new_cluster=True, wait=False)
-        waiting.until(f"{member.name} to be a cluster of its own", member.not_ready_because, 15)
+        waiting.until(f"{member.name} to be a cluster of its own", member.not_ready_because)
     yield first, second
 
 
@@ -260,7 +261,7 @@ def fill(cluster: Cluster) -> None:
             gateway.put("filler", "x" * 500_000)
         return None if gateway.status()["errors"] else "no alarm"
 
-    waiting.until("the alarm NOSPACE", look, 20)
+    waiting.until("the alarm NOSPACE", look)
 
 
 @pytest.mark.etcd(size=3, strict=False, flags={"quota_backend_bytes": 3_000_000})

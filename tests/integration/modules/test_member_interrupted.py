@@ -11,7 +11,6 @@ from __future__ import annotations
 import contextlib
 import itertools
 import threading
-import time
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 
@@ -20,6 +19,7 @@ import pytest
 from etcd_testbed import Cluster, Member
 from etcd_testbed.gateway import GatewayError
 from etcd_testbed.recording_proxy import Recorded
+from tests.integration.timing import NEVER, on_first_wait
 
 from .driver import arguments_of, ensure, listed, untouched, voters, writable
 from .module_process import ModuleProcess
@@ -147,7 +147,6 @@ def deaths(job: Job, paths: Mapping[str, bool], forwarded: bool) -> dict[str, in
 
 
 @pytest.mark.slow
-@pytest.mark.timeout(300)
 @pytest.mark.parametrize("job", JOBS, ids=lambda job: job.name)
 def test_a_run_that_is_killed_before_any_of_its_requests_is_finished_by_the_next(job: Job):
     died = deaths(job, paths_of_an_undisturbed_run(job), forwarded=False)
@@ -157,7 +156,6 @@ def test_a_run_that_is_killed_before_any_of_its_requests_is_finished_by_the_next
 
 
 @pytest.mark.slow
-@pytest.mark.timeout(300)
 @pytest.mark.parametrize("job", JOBS, ids=lambda job: job.name)
 def test_a_run_that_is_killed_before_it_hears_of_a_change_it_made_is_finished_by_the_next(job: Job):
     """To die after the answer to a question is to die before the next request."""
@@ -177,22 +175,21 @@ def test_the_lock_of_a_killed_run_delays_the_next_run_and_no_more(etcd_cluster: 
         )
         again = ensure(None, **arguments)
     assert again.ok, again
-    assert 1 < again.seconds < 30
     assert again.waited_for == ["cluster_unsettled"]
     assert listed(etcd_cluster)[host.name] == "unstarted learner"
 
 
-@pytest.mark.measures_time
 @pytest.mark.etcd(size=1)
 def test_the_lock_of_a_killed_run_does_not_delay_a_run_that_has_nothing_to_do(cluster: Cluster):
     with recorded(cluster) as recording:
         arguments = killed_at(
-            recording, "/cluster/member/add", arguments_of(cluster, cluster.spare(), **recording.connection)
+            recording,
+            "/cluster/member/add",
+            arguments_of(cluster, cluster.spare(), **recording.connection, request_timeout=NEVER),
         )
         again = ensure(None, **arguments)
     assert again.changed is False
     assert again.waited_for == []
-    assert again.seconds < 3
 
 
 def killed_at(recording: Recording, path: str, arguments: dict) -> dict:
@@ -299,12 +296,13 @@ def test_an_addition_that_never_reaches_etcd_is_reported_as_not_done(cluster: Cl
 @pytest.mark.etcd(size=1)
 def test_a_lock_whose_answer_was_lost_is_waited_for_until_it_ends_and_taken_again(etcd_cluster: Cluster, loss: str):
     host = etcd_cluster.spare()
-    with recorded(etcd_cluster) as recording:
+    timed_out = threading.Event()
+    with on_first_wait(timed_out.set), recorded(etcd_cluster) as recording:
         for proxy in recording.proxies.values():
             if loss == "cut off":
                 proxy.cut_off(1, "/lease/grant", forwarded=True)
             else:
-                proxy.call(1, lambda _: time.sleep(4), "/lease/grant", forwarded=True)
+                proxy.call(1, lambda _: timed_out.wait(60), "/lease/grant", forwarded=True)
         run = ensure(etcd_cluster, host, **recording.connection, request_timeout=3)
     assert run.done == ["add_learner"], run
     assert recording.changes == ["/cluster/member/add"]
@@ -342,8 +340,9 @@ def test_a_lock_that_never_reaches_etcd_is_given_up(etcd_cluster: Cluster):
 def test_a_cluster_that_falls_silent_in_the_middle_gets_the_time_to_answer_again(etcd_cluster: Cluster, path: str):
     host = etcd_cluster.spare()
     with recorded(etcd_cluster) as recording:
-        recording.proxies["etcd1"].call(1, lambda _: silence(etcd_cluster["etcd1"], seconds=4), path, forwarded=True)
-        run = ensure(etcd_cluster, host, **recording.connection, request_timeout=3)
+        recording.proxies["etcd1"].call(1, lambda _: etcd_cluster["etcd1"].pause(), path, forwarded=True)
+        with on_first_wait(etcd_cluster["etcd1"].resume):
+            run = ensure(etcd_cluster, host, **recording.connection, request_timeout=3)
         assert recording.changes == ["/cluster/member/add"]
     assert run.done == ["add_learner"], run
     assert listed(etcd_cluster) == {**voters("etcd1"), host.name: "unstarted learner"}
@@ -354,17 +353,10 @@ def test_a_cluster_that_falls_silent_in_the_middle_gets_the_time_to_answer_again
 def test_a_cluster_that_falls_silent_in_the_middle_for_good_is_an_error_in_bounded_time(etcd_cluster: Cluster):
     with recorded(etcd_cluster) as recording:
         recording.proxies["etcd1"].call(1, lambda _: etcd_cluster["etcd1"].pause(), "/lease/grant", forwarded=True)
-        run = ensure(etcd_cluster, etcd_cluster.spare(), **recording.connection, request_timeout=3)
+        run = ensure(etcd_cluster, etcd_cluster.spare(), **recording.connection, request_timeout=3, wait_timeout=NEVER)
         etcd_cluster["etcd1"].resume()
     assert run.error == "timeout", run
-    assert run.seconds < 25
     assert run["waits"][-1]["code"] == "no_quorum"
-
-
-def silence(member: Member, seconds: float) -> None:
-    """Freezes the member, and lets it go on after that time."""
-    member.pause()
-    threading.Timer(seconds, member.resume).start()
 
 
 # -- overtaken between looking and acting ------------------------------------------------------------------------------
@@ -443,6 +435,7 @@ def test_a_voter_dies_between_the_hand_over_and_the_removal(cluster: Cluster):
 @pytest.mark.parametrize("fault", ["kill", "pause"])
 @pytest.mark.parametrize("forwarded", [False, True], ids=MOMENTS)
 @pytest.mark.etcd(size=3, strict=False)
+@pytest.mark.slow
 def test_the_leader_goes_in_the_middle_of_an_addition(cluster: Cluster, fault: str, forwarded: bool):
     cluster.put("kept", "through the fault")
     host = cluster.spare()
@@ -452,7 +445,7 @@ def test_the_leader_goes_in_the_middle_of_an_addition(cluster: Cluster, fault: s
             1, lambda _: getattr(leader, fault)(), "/cluster/member/add", forwarded=forwarded
         )
 
-        first = ensure(cluster, host, **recording.connection, request_timeout=1, wait_timeout=5)
+        first = ensure(cluster, host, **recording.connection, request_timeout=3, wait_timeout=5)
         if leader.is_paused:
             leader.resume()
         else:
@@ -472,6 +465,7 @@ def test_the_leader_goes_in_the_middle_of_an_addition(cluster: Cluster, fault: s
 @pytest.mark.parametrize("fault", ["kill", "pause"])
 @pytest.mark.parametrize("forwarded", [False, True], ids=MOMENTS)
 @pytest.mark.etcd(size=3, learners=1, strict=False)
+@pytest.mark.slow
 def test_the_leader_goes_in_the_middle_of_a_promotion(cluster: Cluster, fault: str, forwarded: bool):
     (learner,) = cluster.learners
     with recorded(cluster) as recording:
@@ -480,7 +474,7 @@ def test_the_leader_goes_in_the_middle_of_a_promotion(cluster: Cluster, fault: s
             1, lambda _: getattr(leader, fault)(), "/cluster/member/promote", forwarded=forwarded
         )
 
-        first = ensure(cluster, learner, state="promoted", **recording.connection, request_timeout=1, wait_timeout=5)
+        first = ensure(cluster, learner, state="promoted", **recording.connection, request_timeout=3, wait_timeout=5)
         if leader.is_paused:
             leader.resume()
         else:

@@ -5,16 +5,17 @@
 
 from __future__ import annotations
 
-import threading
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
 from etcd_testbed import Cluster
 from etcd_testbed.gateway import GatewayError
+from tests.integration.timing import NEVER, on_first_wait
 
 from ..differences import PROMOTION_AT_A_FOLLOWER_WITH_AUTHENTICATION, STORED_PROMOTION
 from .driver import ensure, join, listed, untouched, voters, writable
+from .spies import calls_of
 
 
 def write(cluster: Cluster, entries: int) -> None:
@@ -44,12 +45,8 @@ def test_a_learner_in_sync_is_promoted(cluster: Cluster):
 def test_a_learner_that_starts_late_is_waited_for(cluster: Cluster):
     learner = cluster.members[-1]
     environment = ensure(cluster, learner)["environment"]
-    start = threading.Timer(4.0, lambda: learner.start(environment=environment, wait=False))
-
-    start.start()
-    run = ensure(cluster, learner, state="promoted")
-
-    start.join()
+    with on_first_wait(lambda: learner.start(environment=environment, wait=False)):
+        run = ensure(cluster, learner, state="promoted")
     assert run.done == ["promote"], run
     assert run.waited_for[0] == "learner_not_started"
     assert listed(cluster) == voters("etcd1", learner)
@@ -67,7 +64,6 @@ def test_a_learner_is_promoted_by_its_name_alone_or_by_its_id_alone(cluster: Clu
     assert listed(cluster) == voters("etcd1", learner)
 
 
-@pytest.mark.measures_time
 @pytest.mark.differs(PROMOTION_AT_A_FOLLOWER_WITH_AUTHENTICATION)
 @pytest.mark.etcd(size=3, learners=1, auth=True)
 def test_a_promotion_goes_to_the_leader_also_when_only_a_follower_was_given(cluster: Cluster):
@@ -76,10 +72,11 @@ def test_a_promotion_goes_to_the_leader_also_when_only_a_follower_was_given(clus
     """
     (learner,) = cluster.learners
 
-    run = ensure(cluster, learner, state="promoted", endpoints=[cluster.followers[0].client_url])
+    with calls_of("member_promote") as calls:
+        run = ensure(cluster, learner, state="promoted", endpoints=[cluster.followers[0].client_url])
 
     assert run.done == ["promote"], run
-    assert run.seconds < 5
+    assert {call.url for call in calls} == {cluster.leader.client_url}
     assert listed(cluster) == voters("etcd1", "etcd2", "etcd3", learner)
 
 
@@ -146,13 +143,12 @@ def test_a_voter_that_never_started_is_not_taken_for_promoted(cluster: Cluster):
 # -- learners that must not get a vote ---------------------------------------------------------------------------------
 
 
-@pytest.mark.measures_time
 @pytest.mark.etcd(size=3, unstarted_learners=1)
 def test_a_learner_that_never_started_is_not_promoted(cluster: Cluster):
     with untouched(cluster):
         run = ensure(cluster, cluster.members[-1], state="promoted", wait_timeout=1)
     assert run.refusal == "learner_not_started"
-    assert 1 <= run.seconds < 5
+    assert run.waited_for[-1] == "learner_not_started"
     assert run["done"] == []
 
 
@@ -194,7 +190,6 @@ def test_a_learner_that_does_not_answer_is_not_promoted_on_an_idle_cluster(clust
         run = ensure(cluster, learner, state="promoted", wait_timeout=2, request_timeout=3)
     assert run.refusal == "learner_not_live"
     assert learner.name in run.message
-    assert run.seconds < 15
     assert writable(cluster)
 
 
@@ -222,11 +217,10 @@ def test_a_learner_that_stands_still_is_reported_as_stalled(cluster: Cluster):
     write(cluster, 1500)
 
     with untouched(cluster):
-        run = ensure(cluster, learner, state="promoted", stall_timeout=2)
+        run = ensure(cluster, learner, state="promoted", stall_timeout=2, wait_timeout=NEVER)
 
     assert run.refusal == "learner_stalled"
     assert "per cent" in run.message
-    assert 2 <= run.seconds < 15
     learner.heal()
     assert ensure(cluster, learner, state="promoted").done == ["promote"]
 

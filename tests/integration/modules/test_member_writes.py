@@ -5,106 +5,76 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-
 import pytest
 
-from etcd_testbed import Cluster, waiting
-from etcd_testbed.writer import Report, Writer
+from etcd_testbed import Cluster, Member, waiting
+from etcd_testbed.writer import WORKERS, Writer
+from tests.integration.timing import under_writes
 
-from .driver import ensure, join, listed, run_main, voters
+from .driver import UNHURRIED, ensure, join, listed, run_main, voters
 
-ELECTION_TIMEOUT = 1.0
-"""Seconds, etcd's default: a longer gap means that the cluster was without a leader."""
 RATE = 50
-pytestmark = pytest.mark.measures_time
-Judge = Callable[[Report], None]
 
 
-@pytest.fixture
-def unharmed(etcd_cluster: Cluster) -> Judge:
-    """Judges a writer's report: nothing failed, nothing was lost, and nobody had to elect a leader.
-
-    A busy machine has gaps of its own; those that the writer meets before anything changes are forgiven.
-    """
-    with Writer(etcd_cluster, rate=RATE) as before:
-        before.wait_acknowledged(RATE)
-    usual = before.stop().longest_gap
-
-    def judge(report: Report) -> None:
-        assert report.failed == 0, report
-        assert report.lost == 0, report
-        assert report.violations == (), report
-        assert report.longest_gap < ELECTION_TIMEOUT + usual, (report, usual)
-        assert report.acknowledged > RATE / 2
-
-    return judge
+def join_as_learner(cluster: Cluster, writer: Writer) -> Member:
+    """Adds a member, and verifies that writes are acknowledged while it is registered but not started."""
+    host = cluster.spare()
+    assert ensure(cluster, host, **UNHURRIED).done == ["add_learner"]
+    writer.wait_acknowledged(WORKERS + 1)  # more than can have been in flight
+    return join(cluster, host)
 
 
 @pytest.mark.etcd(size=1, timing="default")
-def test_growing_from_one_voter_to_two_stops_no_write(cluster: Cluster, unharmed: Judge):
+def test_growing_from_one_voter_to_two_stops_no_write(cluster: Cluster, capsys):
     """As a voter it would stop them for eight to nine seconds on 3.5."""
-    with Writer(cluster, rate=RATE) as writer:
-        writer.wait_acknowledged(20)
-        host = join(cluster)
-        writer.wait_acknowledged(20)
-        unharmed(writer.stop())
+    with under_writes(cluster, capsys, "1 to 2 voters") as writer:
+        host = join_as_learner(cluster, writer)
     assert listed(cluster) == voters("etcd1", host)
 
 
 @pytest.mark.slow
 @pytest.mark.etcd(size=1, timing="default")
-def test_growing_from_one_voter_to_three_stops_no_write(cluster: Cluster, unharmed: Judge):
-    with Writer(cluster, rate=RATE) as writer:
-        hosts = [join(cluster), join(cluster)]
-        writer.wait_acknowledged(20)
-        unharmed(writer.stop())
+def test_growing_from_one_voter_to_three_stops_no_write(cluster: Cluster, capsys):
+    with under_writes(cluster, capsys, "1 to 3 voters") as writer:
+        hosts = [join_as_learner(cluster, writer), join_as_learner(cluster, writer)]
     assert listed(cluster) == voters("etcd1", *hosts)
 
 
 @pytest.mark.slow
 @pytest.mark.etcd(size=3, timing="default")
-def test_removing_the_leader_stops_no_write(cluster: Cluster, unharmed: Judge):
+def test_removing_the_leader_stops_no_write(cluster: Cluster, capsys):
     """Removed as it is, it would take an election of one to two seconds."""
     leader = cluster.leader
-    with Writer(cluster, rate=RATE) as writer:
-        writer.wait_acknowledged(20)
+    with under_writes(cluster, capsys, "removing the leader"):
         assert ensure(cluster, leader, state="absent").done == ["move_leader", "remove"]
-        writer.wait_acknowledged(20)
-        unharmed(writer.stop())
     assert leader.name not in listed(cluster)
 
 
 @pytest.mark.slow
 @pytest.mark.etcd(size=3, timing="default")
-def test_removing_a_follower_stops_no_write(cluster: Cluster, unharmed: Judge):
-    with Writer(cluster, rate=RATE) as writer:
+def test_removing_a_follower_stops_no_write(cluster: Cluster, capsys):
+    with under_writes(cluster, capsys, "removing a follower"):
         assert ensure(cluster, cluster.followers[0], state="absent").done == ["remove"]
-        writer.wait_acknowledged(20)
-        unharmed(writer.stop())
 
 
 @pytest.mark.slow
 @pytest.mark.etcd(size=3, dead=1, timing="default")
-def test_replacing_a_dead_member_stops_no_write(cluster: Cluster, unharmed: Judge):
+def test_replacing_a_dead_member_stops_no_write(cluster: Cluster, capsys):
     (dead,) = (member for member in cluster.members if not member.is_running)
-    with Writer(cluster, rate=RATE) as writer:
+    with under_writes(cluster, capsys, "replacing a dead member") as writer:
         assert ensure(cluster, dead, state="absent").done == ["remove"]
-        host = join(cluster)
-        writer.wait_acknowledged(20)
-        unharmed(writer.stop())
+        host = join_as_learner(cluster, writer)
     assert host.name in listed(cluster)
     assert dead.name not in listed(cluster)
 
 
 @pytest.mark.slow
-@pytest.mark.timeout(180)
 @pytest.mark.etcd(size=1, timing="default")
-def test_growing_to_five_and_shrinking_to_one_stops_no_write(etcd_cluster: Cluster, unharmed: Judge):
+def test_growing_to_five_and_shrinking_to_one_stops_no_write(etcd_cluster: Cluster, capsys):
     cluster = etcd_cluster
-    with Writer(cluster, rate=RATE) as writer:
+    with under_writes(cluster, capsys, "1 to 5 to 1 voters") as writer:
         for _ in range(4):
-            join(cluster)
+            join_as_learner(cluster, writer)
         assert len(listed(cluster)) == 5
         seen = run_main("etcd_cluster_info", {**cluster.connection, "hash": True})
         assert seen["hash"]["consistent"] is True, seen["hash"]
@@ -112,20 +82,19 @@ def test_growing_to_five_and_shrinking_to_one_stops_no_write(etcd_cluster: Clust
             # The writer knows the first member only, so that one stays.
             victim = next(member for member in reversed(cluster.members) if member.name in listed(cluster))
             assert ensure(cluster, victim, state="absent").ok
-        writer.wait_acknowledged(20)
-        unharmed(writer.stop())
     assert listed(cluster) == voters("etcd1")
 
 
 @pytest.mark.etcd(size=1, timing="default")
+@pytest.mark.slow
 def test_the_writer_sees_an_addition_that_does_stop_writes(etcd_cluster: Cluster):
     """The same measurement convicts what our default avoids: a voter that is added and never starts."""
     host = etcd_cluster.spare()
     with Writer(etcd_cluster, rate=RATE) as writer:
         writer.wait_acknowledged(20)
-        run = ensure(etcd_cluster, host, learner=False, accept=["would_lose_quorum"], request_timeout=1)
+        run = ensure(etcd_cluster, host, learner=False, accept=["would_lose_quorum"], request_timeout=3)
         assert run.done == ["add_voter"], run
         written = writer.acknowledged
         with pytest.raises(waiting.NotInTime):
-            writer.wait_acknowledged(20, timeout=1.5)
-        assert writer.acknowledged - written < 20
+            writer.wait_acknowledged(WORKERS + 1, timeout=1.5)
+        assert writer.acknowledged - written <= WORKERS, "only writes that were in flight"

@@ -7,7 +7,6 @@ not proven.
 
 from __future__ import annotations
 
-import contextlib
 import datetime
 import getpass
 import grp
@@ -15,6 +14,7 @@ import json
 import os
 import ssl
 import stat
+import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -32,13 +32,12 @@ from tests.hostile import ANSWER
 
 from ..client import servers
 from .driver import run_main
-from .module_process import ModuleProcess
 
 PASSWORD = "a-password-that-nobody-may-read"
 KEY = "-----BEGIN\nthe key that nobody is to see\nEND-----\n"
 TELLING = (PASSWORD.encode(), b"nobody is to see")
 NOBODY_LISTENS = {"endpoints": ["http://127.0.0.1:1"], "username": "operator"}
-USER = {"username": "operator", "password": PASSWORD, "request_timeout": 1}
+USER = {"username": "operator", "password": PASSWORD, "request_timeout": 30}
 
 
 def command_lines() -> set[bytes]:
@@ -61,13 +60,13 @@ def holding_secrets(folder: Path) -> list[str]:
 
 
 @pytest.mark.slow
-@pytest.mark.measures_time
-def test_no_secret_is_in_a_command_line_or_in_a_file_that_is_left(tmp_path: Path):
+def test_no_secret_is_in_a_command_line_or_in_a_file_that_is_left(tmp_path: Path, tmp_path_factory):
     """Among the files is the log of Ansible with all that it prints at its most talkative."""
     mine = {"owner": getpass.getuser(), "group": grp.getgrgid(os.getegid()).gr_name}
     key = str(tmp_path / "peer.key")
+    unreachable = {"endpoints": [f"http://{servers.free_address()}"], "username": "operator"}
     tasks = [
-        {"quorum.etcd.etcd_cluster_info": {**NOBODY_LISTENS, "password": "{{ password }}"}, "ignore_errors": True},
+        {"quorum.etcd.etcd_cluster_info": {**unreachable, "password": "{{ password }}"}, "ignore_errors": True},
         {"quorum.etcd.etcd_host_files": {"files": [{"path": key, **mine}], "secrets": {key: "{{ key }}"}}},
     ]
     play = {"hosts": "localhost", "gather_facts": False, "vars_files": ["vault.yml"], "tasks": tasks}
@@ -77,14 +76,20 @@ def test_no_secret_is_in_a_command_line_or_in_a_file_that_is_left(tmp_path: Path
     environment = {"TMPDIR": str(tmp_path / "tmp"), "ANSIBLE_LOG_PATH": str(tmp_path / "ansible.log")}
     (tmp_path / "tmp").mkdir()
 
+    # Polling can miss a short process, so the interpreter also records all command lines when a module starts.
+    python = tmp_path_factory.mktemp("interpreter") / "python"
+    python.write_text(f'#!/bin/sh\ncat /proc/[0-9]*/cmdline >> "$0.seen" 2> /dev/null\nexec "{sys.executable}" "$@"\n')
+    python.chmod(0o700)
+    arguments += ["-e", f"ansible_python_interpreter={python}"]
     seen: set[bytes] = set()
     with ThreadPoolExecutor() as pool:
         playing = pool.submit(run, arguments, tmp_path, environment)
         while not playing.done():
             seen |= command_lines()
-            time.sleep(0.02)
+            time.sleep(0.1)
 
     assert [task.outcome for task in playing.result()] == ["failed", "ok"]
+    seen.add(python.with_suffix(".seen").read_bytes())
     for module in (b"etcd_cluster_info", b"etcd_host_files"):
         assert any(module in line for line in seen), "it was never seen to run"
     assert not [line for line in seen if any(secret in line for secret in TELLING)]
@@ -106,25 +111,30 @@ def test_no_secret_is_in_the_log_of_the_host(log_of_the_host: list[str], module:
     assert not [secret for secret in TELLING if secret.decode() in str(log_of_the_host)]
 
 
-@pytest.mark.measures_time
 @pytest.mark.etcd(size=1)
-def test_a_snapshot_is_private_from_its_first_byte_on(etcd_cluster: Cluster, tmp_path: Path):
-    for number in range(16):
-        etcd_cluster.put(f"key{number}", "x" * 1_000_000)
+def test_a_snapshot_is_private_from_its_first_byte_on(etcd_cluster: Cluster, tmp_path: Path, monkeypatch):
+    modes: dict[str, set[int]] = {}
+    os_open = os.open
+
+    def record_modes() -> None:
+        for path in tmp_path.iterdir():
+            modes.setdefault(path.name, set()).add(stat.S_IMODE(path.stat().st_mode))
+
+    def open_and_record(*arguments: Any, **options: Any) -> int:
+        descriptor = os_open(*arguments, **options)
+        record_modes()
+        return descriptor
+
     before = os.umask(0)
     try:
-        taking = ModuleProcess("etcd_snapshot", {**etcd_cluster.connection, "dest": str(tmp_path / "etcd.db")})
+        with monkeypatch.context() as patched:
+            patched.setattr(os, "open", open_and_record)
+            taken = run_main("etcd_snapshot", {**etcd_cluster.connection, "dest": str(tmp_path / "etcd.db")})
     finally:
         os.umask(before)
-    modes: dict[str, set[int]] = {}
-    while taking.is_running:
-        for path in tmp_path.iterdir():
-            with contextlib.suppress(FileNotFoundError):  # it has got another name meanwhile
-                modes.setdefault(path.name, set()).add(stat.S_IMODE(path.stat().st_mode))
-    taken = taking.wait()
-    assert taken is not None
+    record_modes()
     assert taken.changed
-    assert f"etcd.db{GROWING}" in modes, "it was never seen to grow"
+    assert f"etcd.db{GROWING}" in modes
     assert set().union(*modes.values()) == {0o600}
 
 

@@ -33,7 +33,7 @@ HEALTHY_MINUTES = 10
 MINUTES = 120
 MEGABYTE = 2**20
 MEGABYTES = 10
-SECONDS = 30
+SECONDS = 120
 
 pytestmark = needs_prometheus
 

@@ -26,7 +26,7 @@ from .programs import PROMETHEUS, needs_prometheus
 
 DASHBOARD = Path(__file__).parents[3] / "roles" / "etcd_cluster" / "files" / "etcd-dashboard.json"
 PORTS = Ports()
-SECONDS = 30
+SECONDS = 120
 SERVER = {
     "global": {"scrape_interval": "200ms", "scrape_timeout": "200ms", "evaluation_interval": "200ms"},
     "rule_files": ["etcd-alerts.yml"],

@@ -16,7 +16,7 @@ from tests.robustness.composer.template import Kind, read_template
 from tests.robustness.composer.timeline import batches
 
 
-@pytest.mark.timeout(400)
+@pytest.mark.timeout(1800)
 def test_clients_come_and_go_under_faults_and_every_assertion_that_is_met_holds(tmp_path):
     """One timeline in which drivers run side by side, and one in which they are killed."""
     template = read_template(MEMBERSHIP)

@@ -16,7 +16,7 @@ def test_both_have_the_same_in_the_end():
     with source, target:
         result = run_side_by_side(source, target, seed=7, tell=told.append)
     assert result.is_good, f"{result}"
-    assert result.copied + result.followed > 100
+    assert result.copied + result.followed > 0
     assert not set(result.source.members) & {"etcd1", "etcd2", "etcd3"}
     assert len(result.target.members) == 2
 

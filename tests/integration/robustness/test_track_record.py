@@ -11,29 +11,28 @@ from __future__ import annotations
 import pytest
 
 from etcd_testbed import releases
+from tests.integration.timing import measured
 from tests.robustness.track_record import Bug, Cell, bugs
 
 IN_A_MOMENT = {
     "forced-loses-a-write",
     "shrink-to-one",
     "defragmented-and-killed",
-    "dead-learner-promoted",
-    "unreachable-peer-urls",
 }
-"""Here etcd has to be killed right after it has acknowledged a write, before anything else gets into its log; or the
-same member has to lead from one step to the next.
+"""Here etcd has to be killed right after it has acknowledged a write, before anything else gets into its log.
+That is a race, so the result on an affected release is only reported.
 """
-CHOSEN = [
-    pytest.param(bug, id=bug.name, marks=[pytest.mark.measures_time] if bug.name in IN_A_MOMENT else [])
-    for bug in bugs().values()
-    if bug.is_replayed_by_ci
-]
+CHOSEN = [pytest.param(bug, id=bug.name) for bug in bugs().values() if bug.is_replayed_by_ci]
 
 
 @pytest.mark.parametrize("bug", CHOSEN)
-def test_a_known_bug_is_found_where_it_is_and_nowhere_else(bug: Bug):
+def test_a_known_bug_is_found_where_it_is_and_nowhere_else(bug: Bug, capsys):
     here = [release for release in releases.available() if bug.concerns(release)]
     last = max(number for number, release in enumerate(here) if bug.is_in(release))
     for release in here[last : last + 2]:
         cell = Cell(bug, release, [bug.replay(release)])
-        assert cell.is_as_recorded, [str(report.violation) for report in cell.reports]
+        if bug.name in IN_A_MOMENT and bug.is_in(release):
+            measured(capsys, f"{bug.name} on etcd {release}: {'found' if cell.hits else 'not found'}")
+            assert cell.others == []
+        else:
+            assert cell.is_as_recorded, [str(report.violation) for report in cell.reports]

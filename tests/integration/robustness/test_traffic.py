@@ -31,7 +31,7 @@ def wait_acknowledged(traffic: Traffic, count: int) -> None:
     """Until so many more operations were acknowledged."""
     goal = traffic.acknowledged + count
     waiting.until(
-        f"{count} operations", lambda: None if traffic.acknowledged >= goal else f"{traffic.acknowledged} of {goal}", 20
+        f"{count} operations", lambda: None if traffic.acknowledged >= goal else f"{traffic.acknowledged} of {goal}"
     )
 
 
@@ -56,7 +56,7 @@ def test_drivers_go_on_through_kill_pause_and_partition():
         cluster.leader.cut_off()
         wait_acknowledged(traffic, 50)
         cluster.heal()
-        waiting.until("an operation of each kind", lambda: kinds_missing(traffic), 20)
+        waiting.until("an operation of each kind", lambda: kinds_missing(traffic))
         history = traffic.stop()
     # A leader that stood still may revoke leases that others have kept alive since (etcd issue 15247).
     assert {violation.property for violation in check(history)} <= {LEASES}
@@ -118,7 +118,7 @@ def test_serializable_reads_under_a_partition_are_no_linearizable_ones():
             later = {(one.member, one.kind, one.outcome) for one in traffic.operations[count:]}
             return None if (lonely.name, "serializable read", "acknowledged") in later else f"{len(later)} others"
 
-        waiting.until(f"a read of what {lonely.name} still has", look, 20)
+        waiting.until(f"a read of what {lonely.name} still has", look)
         cluster.heal()
         history = traffic.stop()
     assert check(history) == []
@@ -138,7 +138,7 @@ def _go():
         pytest.skip(str(missing))
 
 
-@pytest.mark.timeout(600)
+@pytest.mark.timeout(1800)
 @pytest.mark.usefixtures("_go")
 def test_a_checker_that_others_wrote_is_of_the_same_opinion():
     with Cluster(3) as cluster, Traffic(cluster, rate=400) as traffic:
@@ -166,7 +166,7 @@ def test_a_driver_is_a_program_that_needs_endpoints_only(tmp_path):
             "ETCDCTL_KEY": connection["client_key"],
             "ETCDCTL_USER": f"{connection['username']}:{connection['password']}",
             "TRAFFIC_HISTORY": str(noted),
-            "TRAFFIC_SECONDS": "60",
+            "TRAFFIC_SECONDS": "600",
         }
         drivers = [subprocess.Popen([*program, "drive"], cwd=ROOT, env=environment) for _ in range(2)]
 
@@ -175,7 +175,7 @@ def test_a_driver_is_a_program_that_needs_endpoints_only(tmp_path):
             writes = Counter(one.driver for one in operations if one.changed)
             return None if len(writes) == 2 and min(writes.values()) > 20 else f"{dict(writes)}"
 
-        waiting.until("twenty writes of each driver", look, 40)
+        waiting.until("twenty writes of each driver", look)
         for driver in drivers:
             driver.terminate()
         assert [driver.wait(30) for driver in drivers] == [0, 0]

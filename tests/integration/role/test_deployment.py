@@ -8,13 +8,15 @@ gates.
 from __future__ import annotations
 
 import socket
-import threading
+import time
 from pathlib import Path
+from unittest import mock
 
 import pytest
 
 from etcd_testbed import Cluster, Member
 from tests.integration.modules.driver import Run, run_main, untouched
+from tests.integration.timing import NEVER, on_first_wait
 
 QUICK = {"wait_timeout": 3, "request_timeout": 3}
 
@@ -52,7 +54,7 @@ def gate(cluster: Cluster, state: str, member: Member | None = None, **options) 
         "etcd_gate",
         {
             **cluster.connection,
-            "wait_timeout": 10,
+            "wait_timeout": 60,
             "state": state,
             **({"name": member.name} if member else {}),
             **options,
@@ -274,12 +276,13 @@ def test_an_address_that_takes_connections_rules_out_a_bootstrap(etcd_cluster):
 @pytest.mark.etcd(size=1, tls=True)
 def test_members_that_cannot_be_asked_are_told_from_members_that_are_silent(etcd_cluster):
     (member,) = etcd_cluster.members
-    run = run_main("etcd_cluster_plan", {**QUICK, "endpoints": [member.client_url], "hosts": [found(member)]})
+    run = run_main(
+        "etcd_cluster_plan", {"wait_timeout": NEVER, "endpoints": [member.client_url], "hosts": [found(member)]}
+    )
     assert run.error == "tls_error"
-    assert run.seconds < QUICK["wait_timeout"]
 
 
-@pytest.mark.etcd(size=3)
+@pytest.mark.etcd(size=3, timing="default")
 def test_a_member_is_rebuilt_on_its_own_host_also_while_it_leads(etcd_cluster):
     leader = etcd_cluster.leader
     with untouched(etcd_cluster):
@@ -310,12 +313,9 @@ def test_the_second_of_three_may_not_be_stopped(etcd_cluster):
 def test_a_member_that_comes_back_is_waited_for(etcd_cluster):
     follower = etcd_cluster.followers[0]
     follower.kill()
-    returning = threading.Timer(1.0, lambda: follower.restart(wait=False))
-    returning.start()
-    run = gate(etcd_cluster, "running", follower)
-    returning.join()
+    with on_first_wait(lambda: follower.restart(wait=False)):
+        run = gate(etcd_cluster, "running", follower)
     assert run.ok, run
-    assert run.seconds >= 0.9
     assert run["version"] == follower.status()["version"]
 
 
@@ -323,10 +323,16 @@ def test_a_member_that_comes_back_is_waited_for(etcd_cluster):
 def test_a_cluster_that_does_not_answer_yet_is_waited_for(etcd_cluster):
     (member,) = etcd_cluster.members
     member.kill()
-    returning = threading.Timer(1.0, lambda: member.restart(wait=False))
-    returning.start()
-    run = gate(etcd_cluster, "running")
-    returning.join()
+    sleep = time.sleep
+    pending = [member]
+
+    def restart_at_the_first_pause(seconds):
+        if pending:
+            pending.pop().restart(wait=False)
+        sleep(seconds)
+
+    with mock.patch.object(time, "sleep", restart_at_the_first_pause):
+        run = gate(etcd_cluster, "running")
     assert run.ok, run
     assert run["version"] is None
 

@@ -13,11 +13,10 @@ import pytest
 
 from etcd_testbed import Cluster, Member, waiting
 from etcd_testbed.member import MemberExited
-from etcd_testbed.verification.writes import ELECTION_TIMEOUT
-from etcd_testbed.writer import ATTEMPT_SECONDS, Writer
 from tests.integration.modules.driver import Run, run_main, untouched, writable
 from tests.integration.role.test_deployment import found, moves, plan
 from tests.integration.role.test_upgrade import cluster_version, upgraded, wait_for_cluster_version
+from tests.integration.timing import under_writes
 
 NEWEST, MIDDLE, OLDEST = "3.7.3", "3.6.16", "3.5.34"
 
@@ -47,7 +46,6 @@ def risen(cluster: Cluster) -> Cluster:
     waiting.until(
         "the storage version",
         lambda: None if storage_versions(cluster) == {f"{minor}.0"} else str(storage_versions(cluster)),
-        15,
     )
     return cluster
 
@@ -64,12 +62,12 @@ def rolled(cluster: Cluster, release: str) -> None:
 # The whole way, and back
 
 
-@pytest.mark.measures_time
-def test_from_3_7_to_3_5_and_up_again_under_load_ids_and_data_are_kept():
+@pytest.mark.slow
+def test_from_3_7_to_3_5_and_up_again_under_load_ids_and_data_are_kept(capsys):
     with Cluster(3, version=NEWEST, timing="default", flags={"snapshot_count": 10}) as cluster:
         cluster.put("before", "the downgrade")
         ids = {record["name"]: record["ID"] for record in cluster.member_list()}
-        with Writer(cluster) as writer:
+        with under_writes(cluster, capsys, "3.7 to 3.5 and back", rate=100):
             for release in (MIDDLE, OLDEST):
                 rolled(cluster, release)
                 assert downgrade(cluster, "finished", release).ok
@@ -79,9 +77,6 @@ def test_from_3_7_to_3_5_and_up_again_under_load_ids_and_data_are_kept():
                 for member in [*cluster.followers, cluster.leader]:
                     upgraded(cluster, member, release)
                 wait_for_cluster_version(cluster.leader, release.rpartition(".")[0] + ".0")
-            report = writer.stop()
-        assert (report.lost, report.failed, report.violations) == (0, 0, ())
-        assert report.longest_gap <= ELECTION_TIMEOUT + ATTEMPT_SECONDS, report
         assert {record["name"]: record["ID"] for record in cluster.member_list()} == ids
         assert cluster.get("before") == "the downgrade"
 
@@ -135,7 +130,7 @@ def test_a_release_that_etcd_cannot_go_down_to_is_refused(etcd_cluster, release,
     assert words in run.message
 
 
-@pytest.mark.etcd(size=3, version=NEWEST)
+@pytest.mark.etcd(size=3, version=NEWEST, timing="default")
 def test_an_older_program_that_was_put_on_a_host_by_hand_is_started_only_on_data_that_were_lowered(etcd_cluster):
     risen(etcd_cluster)
     replaced, *others = etcd_cluster.followers + [etcd_cluster.leader]

@@ -64,8 +64,7 @@ def actions(ended: TaskEnded, key: str = "done") -> list[str]:
     return [step["action"] for step in ended.result[key]]
 
 
-@pytest.mark.timeout(300)
-@pytest.mark.etcd(size=3, flags={"quota_backend_bytes": 16 * MIB})
+@pytest.mark.etcd(size=3, flags={"quota_backend_bytes": 16 * MIB}, timing="default")
 def test_a_full_cluster_takes_writes_again_and_has_lost_none(etcd_cluster: Cluster, tmp_path: Path):
     maintenance = Maintenance(etcd_cluster, tmp_path)
     with Writer(etcd_cluster, rate=25) as writer:
@@ -84,7 +83,6 @@ def test_a_full_cluster_takes_writes_again_and_has_lost_none(etcd_cluster: Clust
     assert (report.lost, report.violations) == (0, ()), report
 
 
-@pytest.mark.timeout(300)
 @pytest.mark.etcd(size=3, timing="default")
 def test_what_is_worth_it_is_defragmented_once_and_the_leader_last(etcd_cluster: Cluster, tmp_path: Path):
     fragment(etcd_cluster)

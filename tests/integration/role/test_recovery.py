@@ -71,7 +71,7 @@ def test_a_lost_quorum_comes_back_and_the_old_cluster_cannot_touch_the_new_one(e
     assert save(cluster, survivor, tmp_path / "saved.db").changed
     restore(new, new, tmp_path / "saved.db")
     start(new)
-    cluster.wait_healthy(20)
+    cluster.wait_healthy()
     assert cluster.get("key") == "acknowledged"
     after = plan(cluster, new, survivor=survivor.name)
     assert (after["action"], after.changed) == ("nothing", False)
@@ -107,7 +107,7 @@ def test_a_run_that_was_killed_while_it_replaced_the_data_goes_on_from_the_new_o
         restore(cluster.members, cluster.members, tmp_path / "second.db")
         assert plan(cluster, cluster.members, survivor=survivor.name)["action"] == "start"
         start(cluster.members)
-        cluster.wait_healthy(20)
+        cluster.wait_healthy()
         assert cluster.get("key") == "acknowledged"
         assert len(cluster.member_list()) == 3
 

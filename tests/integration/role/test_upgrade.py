@@ -13,10 +13,9 @@ import urllib.request
 import pytest
 
 from etcd_testbed import Cluster, Member, releases, waiting
-from etcd_testbed.verification.writes import ELECTION_TIMEOUT
-from etcd_testbed.writer import ATTEMPT_SECONDS, Writer
 from tests.integration.modules.driver import Run, ensure, join, run_main, untouched, writable
 from tests.integration.role.test_deployment import found, gate, plan
+from tests.integration.timing import under_writes
 
 OLD = "3.4"
 NEW = "3.5"
@@ -37,7 +36,7 @@ def write(cluster: Cluster) -> None:
         late = [one for one in files if one["stored_index"] < one["last_change_index"]]
         return f"it is not in {late}" if late else None
 
-    waiting.until("the write to be in every database", look, 10)
+    waiting.until("the write to be in every database", look)
 
 
 def newest(minor: str) -> str:
@@ -63,7 +62,6 @@ def wait_for_cluster_version(member: Member, version: str) -> None:
     waiting.until(
         f"the cluster to be {version}",
         lambda: None if cluster_version(member) == version else cluster_version(member),
-        15,
     )
 
 
@@ -222,7 +220,7 @@ def wait_for_due_snapshots(cluster: Cluster, expected: set[str], release: str = 
         due = {one["name"] for one in plan_upgrade(cluster, release, take_snapshots=True)["snapshots"]}
         return None if due == expected else f"due are {due}"
 
-    waiting.until(f"only {expected} to be due", look, 10)
+    waiting.until(f"only {expected} to be due", look)
 
 
 @pytest.mark.etcd(size=3, version="3.5.34", timing="default")
@@ -274,23 +272,20 @@ def climbed(cluster: Cluster, release: str) -> list[str]:
             done.append("upgrade")
 
 
-@pytest.mark.measures_time
-def test_from_3_4_to_3_7_through_all_minors_under_load_no_write_is_lost():
+@pytest.mark.slow
+def test_from_3_4_to_3_7_through_all_minors_under_load_no_write_is_lost(capsys):
     with Cluster(3, version="3.4.23", timing="default") as cluster:
         cluster.put("before", "the upgrades")
         cluster.leader.gateway.get("/health", 1.0)
-        with Writer(cluster) as writer:
+        with under_writes(cluster, capsys, "3.4 to 3.7", rate=100):
             moves = []
             for release in ("3.5.34", "3.6.16", "3.7.3"):
                 moves.append(climbed(cluster, release))
                 wait_for_cluster_version(cluster.leader, release.rpartition(".")[0] + ".0")
-            report = writer.stop()
         # Looks at /health of 3.4 are in the way of 3.6. The snapshots behind them, one after the other under load, may
         # be behind what 3.5 writes of its own as well.
         assert moves[:2] == [["upgrade"] * 3, ["snapshot"] * 3 + ["upgrade"] * 3]
         assert moves[2][-3:] == ["upgrade"] * 3
-        assert (report.lost, report.failed, report.violations) == (0, 0, ())
-        assert report.longest_gap <= ELECTION_TIMEOUT + ATTEMPT_SECONDS, report
         assert cluster.get("before") == "the upgrades"
 
 
@@ -381,7 +376,7 @@ def test_nobody_joins_while_a_downgrade_is_on(etcd_cluster, release):
     assert plan_upgrade(etcd_cluster, "3.6.17").refusal == "downgrade_in_progress"
 
 
-@pytest.mark.etcd(size=3, version="3.6.16")
+@pytest.mark.etcd(size=3, version="3.6.16", timing="default")
 def test_neither_deploy_nor_replace_adds_a_member_while_a_downgrade_is_on(etcd_cluster):
     wait_for_cluster_version(etcd_cluster.leader, "3.6.0")
     hosts = [found(member, release="3.6.16") for member in etcd_cluster.members]

@@ -91,7 +91,7 @@ def test_a_restart_without_quorum_returns_when_the_member_talks_to_its_peers(ver
     with Cluster(3, dead=2, version=version) as cluster:
         (survivor,) = cluster.live
         survivor.restart()
-        waiting.until("its list", lambda: None if len(survivor.own_list()) == 3 else "it is not there", 10)
+        waiting.until("its list", lambda: None if len(survivor.own_list()) == 3 else "it is not there")
         with pytest.raises(TimeoutError):
             survivor.gateway.status(timeout=0.3)
 
@@ -162,11 +162,11 @@ def test_members_that_exchanged_their_addresses_do_not_hear_each_other(version):
     with Cluster(3, version=version) as cluster:
         witness, exchanged = cluster.leader, cluster.followers
         exchange_and_restart(exchanged)
-        waiting.for_answer("a write by the witness and one of them", lambda: cluster.put("key", "value"), 10)
+        waiting.for_answer("a write by the witness and one of them", lambda: cluster.put("key", "value"))
         witness.kill()
         wait_leaderless(exchanged)
         exchange_and_restart(exchanged)
-        assert waiting.for_answer("both to find each other", lambda: cluster.get("key"), 10) == "value"
+        assert waiting.for_answer("both to find each other", lambda: cluster.get("key")) == "value"
 
 
 def exchange_and_restart(members: list[Member]) -> None:
@@ -182,7 +182,7 @@ def wait_leaderless(members: list[Member]) -> None:
     def look() -> str | None:
         return ", ".join(member.name for member in members if member.follows_a_leader()) or None
 
-    waiting.until("none of them to have a leader", look, 10)
+    waiting.until("none of them to have a leader", look)
 
 
 @NEWEST
@@ -198,7 +198,7 @@ def test_a_joiner_that_ends_before_it_uses_its_snapshot_joins_when_it_starts_aga
         assert len(list(files.glob("*.snap"))) == recorded
         cluster.put("key", "value")
         joiner.restart()
-        waiting.until("it to catch up", lambda: None if value_at(joiner) == "value" else "it has not", 5)
+        waiting.until("it to catch up", lambda: None if value_at(joiner) == "value" else "it has not")
 
 
 @NEWEST
@@ -229,7 +229,7 @@ def test_a_member_whose_clock_is_decades_behind_takes_no_certificate(version):
         with pytest.raises(OSError, match=r"certificate|EOF|reset|Broken pipe"):
             member.status()
         why = "certificate has expired or is not yet valid"
-        waiting.until("the reason in its log", lambda: None if why in member.log.read_text() else "it is not there", 10)
+        waiting.until("the reason in its log", lambda: None if why in member.log.read_text() else "it is not there")
 
 
 def test_who_learns_late_that_etcd_ended_does_not_take_it_for_the_end_of_the_next(monkeypatch):
@@ -247,7 +247,7 @@ def test_who_learns_late_that_etcd_ended_does_not_take_it_for_the_end_of_the_nex
         (member,) = cluster.members
         monkeypatch.setattr(Session, "exit_code", ask_and_be_late)
         os.kill(member.pid or 0, signal.SIGKILL)
-        client = pool.submit(lambda: waiting.until("its end", lambda: "it runs" if member.is_running else None, 5))
+        client = pool.submit(lambda: waiting.until("its end", lambda: "it runs" if member.is_running else None))
         has_learned.wait()
 
         member.restart(wait=False)
@@ -263,7 +263,7 @@ def test_a_member_that_is_cut_off_loses_the_leader_and_still_serves_its_clients(
         cluster.put("key", "old")
         leader = cluster.leader
         leader.cut_off()
-        waiting.until("the old leader to step down", lambda: "it leads" if leader.status()["leader"] else None, 5)
+        waiting.until("the old leader to step down", lambda: "it leads" if leader.status()["leader"] else None)
         cluster.put("key", "new")
         assert leader.gateway.range("key", serializable=True)[1]["key"][0] == "old"
         with pytest.raises((GatewayError, OSError)):
@@ -278,7 +278,7 @@ def test_a_follower_to_which_nothing_gets_through_misses_its_leader():
     with Cluster(3, partitionable=True) as cluster:
         deaf = cluster.followers[0]
         deaf.cut_off("to")
-        waiting.until("the deaf one to miss its leader", lambda: "it has one" if deaf.status()["leader"] else None, 5)
+        waiting.until("the deaf one to miss its leader", lambda: "it has one" if deaf.status()["leader"] else None)
         deaf.heal()
         cluster.wait_healthy()
 
@@ -287,11 +287,9 @@ def test_a_leader_from_which_nothing_gets_through_is_replaced_and_hears_of_it():
     with Cluster(3, partitionable=True) as cluster:
         mute = cluster.leader
         mute.cut_off("from")
-        waiting.until("another leader", lambda: "the mute one leads" if cluster.leader is mute else None, 5)
+        waiting.until("another leader", lambda: "the mute one leads" if cluster.leader is mute else None)
         heir = cluster.leader.member_id
-        waiting.until(
-            "the mute one to follow it", lambda: None if mute.status()["leader"] == heir else "it does not", 5
-        )
+        waiting.until("the mute one to follow it", lambda: None if mute.status()["leader"] == heir else "it does not")
 
 
 @NEWEST
@@ -313,16 +311,14 @@ def test_on_slow_links_a_write_takes_one_way_to_a_follower_and_back(version):
         cluster.degrade_links(Conditions(delay=0.06, jitter=0.01))
         assert seconds_of_a_put(cluster) >= 0.12
         cluster.heal()
-        waiting.until(
-            "writes to be fast again", lambda: None if seconds_of_a_put(cluster) < 0.06 else "they are slow", 5
-        )
+        waiting.until("writes to be fast again", lambda: None if seconds_of_a_put(cluster) < 0.06 else "they are slow")
 
 
 def test_on_lossy_links_some_writes_wait_until_tcp_sends_again():
     with Cluster(3, dead=1, partitionable=True, timing="default") as cluster:
         cluster.degrade_links(Conditions(loss=0.3, seed=1))
         waiting.until(
-            "a write that waited", lambda: None if seconds_of_a_put(cluster) >= RETRANSMISSION_SECONDS else "none", 10
+            "a write that waited", lambda: None if seconds_of_a_put(cluster) >= RETRANSMISSION_SECONDS else "none"
         )
 
 
@@ -333,11 +329,10 @@ def test_members_whose_connections_break_make_new_ones():
         waiting.until(
             "connections to break",
             lambda: None if "lost TCP streaming connection" in follower.log.read_text() else "none did",
-            5,
         )
         cluster.put("key", "value")
         follower.heal()
-        waiting.until("the write to arrive", lambda: None if value_at(follower) == "value" else "it has not", 5)
+        waiting.until("the write to arrive", lambda: None if value_at(follower) == "value" else "it has not")
 
 
 def seconds_of_a_put(cluster: Cluster) -> float:
@@ -368,7 +363,7 @@ def test_who_joins_finds_the_network_as_it_is_and_can_be_cut_off_like_the_others
         time.sleep(0.1)
         assert value_at(spare) is None
         spare.heal()
-        waiting.until("the newcomer to catch up", lambda: None if value_at(spare) == "value" else "it has not", 5)
+        waiting.until("the newcomer to catch up", lambda: None if value_at(spare) == "value" else "it has not")
 
 
 def test_a_dead_member_of_a_partitionable_cluster_refuses_connections():
@@ -409,7 +404,6 @@ def test_a_spare_starts_with_the_environment_it_is_given():
             lambda: (
                 None if "by-another-name" in {record["name"] for record in cluster.member_list()} else "not in the list"
             ),
-            5,
         )
 
 
@@ -473,7 +467,7 @@ def test_two_members_can_have_one_name(version):
             "ETCD_INITIAL_CLUSTER": f"any-other={voter.peer_url},{voter.name}={spare.peer_url}",
             "ETCD_INITIAL_CLUSTER_STATE": "existing",
         })  # fmt: skip
-        waiting.until("both to have told it", lambda: named_once(cluster, voter.name), 5)
+        waiting.until("both to have told it", lambda: named_once(cluster, voter.name))
 
 
 def named_once(cluster: Cluster, name: str) -> str | None:
@@ -504,12 +498,9 @@ def test_faults_that_make_no_sense_are_refused():
         spare.stop()
 
 
-@pytest.mark.measures_time
 def test_waiting_ends_in_time_and_tells_what_it_saw():
     with Cluster(3) as cluster:
         cluster.leader.pause()
         cluster.followers[0].pause()
-        began = time.monotonic()
-        with pytest.raises(waiting.NotInTime, match=r"waited .* to be ready; last saw"):
+        with pytest.raises(waiting.NotInTime, match=r"waited (1|0[.0-9]*) s for .* to be ready; last saw"):
             cluster.wait_healthy(timeout=1)
-        assert time.monotonic() - began < 4

@@ -27,7 +27,7 @@ from tests.release import build_wheel
 
 PROJECT = Path(__file__).resolve().parents[2] / "testbed"
 EXTRAS = ("docker", "testinfra")
-SECONDS = 60.0
+SECONDS = 300.0
 PYTEST = "python -m pytest -p no:cacheprovider"
 PIP = (sys.executable, "-m", "pip", "--isolated", "--quiet", "--disable-pip-version-check")
 

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import os
-import time
 from collections.abc import Iterator
 
 import pytest
@@ -72,12 +71,10 @@ def test_a_cut_connection_hides_whether_etcd_did_it(forwarded, etcd_cluster, pro
 @pytest.mark.parametrize("forwarded", [False, True])
 def test_a_hanging_endpoint_never_answers(forwarded, etcd_cluster, proxy):
     proxy.hang(forwarded=forwarded)
-    began = time.monotonic()
     with pytest.raises(TimeoutError):
         Gateway(proxy.url).put("key", "value", timeout=0.3)
-    assert time.monotonic() - began >= 0.3
     if forwarded:
-        waiting.until("the write", lambda: None if etcd_cluster.get("key") == "value" else "it is not there", 10)
+        waiting.until("the write", lambda: None if etcd_cluster.get("key") == "value" else "it is not there")
     else:
         assert etcd_cluster.get("key") is None
 
@@ -103,16 +100,13 @@ def test_a_dead_member_behind_it_shows_as_a_closed_connection(etcd_cluster, prox
         Gateway(proxy.url).status()
 
 
-@pytest.mark.measures_time
 def test_closing_frees_hanging_clients_at_once(etcd_cluster):
-    threads = len(os.listdir("/proc/self/task"))
+    threads = set(os.listdir("/proc/self/task"))
     with RecordingProxy(etcd_cluster.endpoints[0]) as recording:
         recording.hang()
         with pytest.raises(TimeoutError):
             Gateway(recording.url).status(timeout=0.1)
-        began = time.monotonic()
-    assert time.monotonic() - began < 1
-    assert len(os.listdir("/proc/self/task")) <= threads + 1
+    waiting.until("its threads to end", lambda: " ".join(set(os.listdir("/proc/self/task")) - threads) or None)
 
 
 def test_only_plain_http_can_be_recorded():

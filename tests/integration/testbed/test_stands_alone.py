@@ -17,7 +17,7 @@ import etcd_testbed as testbed
 from etcd_testbed import releases
 
 NAME = "etcd_anywhere"
-SECONDS = 30.0
+SECONDS = 300.0
 
 
 @pytest.fixture

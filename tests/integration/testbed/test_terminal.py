@@ -19,7 +19,7 @@ from etcd_testbed import releases, waiting
 from etcd_testbed.ports import PORTS
 
 ROOT = Path(__file__).resolve().parents[3]
-SECONDS = 60.0
+SECONDS = 180.0
 
 
 @pytest.fixture
@@ -140,11 +140,9 @@ def test_what_a_test_can_do_to_a_member_the_terminal_can_do(testbed):
     assert role_of(leader, testbed) == "paused"
     assert testbed("resume", leader).returncode == 0
     assert testbed("cut-off", leader).returncode == 0
-    waiting.until(
-        "it to miss the others", lambda: seen if (seen := role_of(leader, testbed)) != "no leader" else None, 10
-    )
+    waiting.until("it to miss the others", lambda: seen if (seen := role_of(leader, testbed)) != "no leader" else None)
     assert testbed("heal").stdout == "healed etcd1, etcd2, etcd3\n"
-    waiting.until("it to follow", lambda: seen if (seen := role_of(leader, testbed)) == "no leader" else None, 10)
+    waiting.until("it to follow", lambda: seen if (seen := role_of(leader, testbed)) == "no leader" else None)
 
     assert testbed("stop", leader).stdout == f"stopped {leader}\n"
     refused = testbed("pause", leader)

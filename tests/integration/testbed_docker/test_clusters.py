@@ -16,7 +16,7 @@ from etcd_testbed.docker.ownership import RUN, run_id
 from etcd_testbed.docker.preflight import engine_for_clusters
 
 pytestmark = pytest.mark.usefixtures("engine")
-SECONDS = 15
+SECONDS = 60
 
 
 def addresses(cluster: Cluster) -> set[str]:

@@ -63,7 +63,7 @@ def start(engine, tmp_path: Path) -> Iterator[Callable[[str], Container]]:
 
 
 @pytest.mark.slow
-@pytest.mark.timeout(600)
+@pytest.mark.timeout(1800)
 def test_the_checker_is_silent_until_all_members_serve_and_then_a_driver_runs(start, tmp_path):
     def signals() -> str | None:
         told = tmp_path / "assertions.jsonl"

@@ -19,7 +19,7 @@ COLUMNS = 80
 
 
 @pytest.mark.slow
-@pytest.mark.timeout(900)
+@pytest.mark.timeout(1800)
 def test_the_drill_mends_every_case_itself_and_nothing_is_lost(engine):
     """With the settings that it gives to an operator, and in 80 columns."""
     done = subprocess.run([*DRILL, "--mend"], cwd=ROOT, capture_output=True, text=True, check=False)

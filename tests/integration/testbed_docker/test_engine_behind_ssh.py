@@ -28,7 +28,7 @@ from etcd_testbed.docker.tunnel import ENGINE_SOCKET
 from etcd_testbed.images.recipe import image_name
 from etcd_testbed.ports import PORTS, is_free
 
-SECONDS = 10
+SECONDS = 60
 
 
 @pytest.fixture
@@ -97,7 +97,7 @@ def ansible(inventory: Path, *arguments: str) -> str:
     return ended.stdout
 
 
-@pytest.mark.timeout(600)
+@pytest.mark.timeout(1800)
 def test_playbooks_reach_hosts_there_through_that_machine_alone(hosts, engine):
     described = yaml.safe_load(hosts.read_text())["all"]
     [endpoint] = described["vars"]["etcd_connection"]["endpoints"]

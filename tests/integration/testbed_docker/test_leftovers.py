@@ -33,7 +33,7 @@ from etcd_testbed.docker.ownership import (
 )
 from etcd_testbed.images import recipe
 
-SECONDS = 30
+SECONDS = 120
 PROGRAM = """
 import sys
 from etcd_testbed import Cluster, session

@@ -53,7 +53,7 @@ mv etcd.new etcd
 """A program says that it is a release of the minor before, and is another file than the one that runs."""
 LOWER = """
 etcdctl downgrade enable 3.5
-timeout 30 sh -c 'until etcdctl endpoint status --write-out json | grep --quiet storageVersion...3[.]5; do :; done'
+timeout 120 sh -c 'until etcdctl endpoint status --write-out json | grep -q storageVersion...3[.]5; do sleep 1; done'
 """
 """Etcd lowers the data for that program."""
 PIN = "printf 'Package: etcd-*\\nPin: version %s-1\\nPin-Priority: -1\\n' $1 > /etc/apt/preferences.d/etcd"
@@ -192,18 +192,28 @@ def host(engine, tmp_path: Path) -> Iterator[AptHost]:
         lab.destroy(scenario)
 
 
-@pytest.mark.slow
-@pytest.mark.timeout(600)
-def test_packages_go_up_and_down_and_what_cannot_be_staged_stops_before_any_restart(host):
+@pytest.fixture
+def deployed(host: AptHost) -> AptHost:
+    """The host with the old release running, one key, and a locally modified configuration file."""
     host.root(PACKAGES, host.programs, TOO_LARGE, ANOTHER)
     host.plays("deploy", release=f"={OLD}*")
     assert host.root("etcdctl put before upgrade") == "OK"
     host.root(f"echo '{OWN_DEFAULTS}' >> /etc/default/etcd")
+    return host
 
-    refuses_packages(host)
-    refuses_an_archive_without_room(host)
-    goes_up_and_down(host)
-    restarts_a_program_that_was_replaced_by_hand(host)
+
+@pytest.mark.slow
+@pytest.mark.timeout(1800)
+def test_a_release_that_cannot_be_staged_stops_before_any_restart(deployed):
+    refuses_packages(deployed)
+    refuses_an_archive_without_room(deployed)
+
+
+@pytest.mark.slow
+@pytest.mark.timeout(1800)
+def test_packages_go_up_and_down(deployed):
+    goes_up_and_down(deployed)
+    restarts_a_program_that_was_replaced_by_hand(deployed)
 
 
 def refuses_packages(host: AptHost) -> None:

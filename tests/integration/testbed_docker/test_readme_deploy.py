@@ -61,7 +61,7 @@ def members_seen(folder: Path) -> list[int]:
 
 
 @pytest.mark.slow
-@pytest.mark.timeout(600)
+@pytest.mark.timeout(1800)
 def test_the_readme_deploys_a_cluster_and_its_plan_does_not(folder):
     plan, command = [command for command in commands() if command.startswith(DEPLOY)]
 

@@ -47,7 +47,7 @@ def terminal(engine, tmp_path: Path) -> Iterator[Callable[[str], str]]:
     run(DOWN)
 
 
-@pytest.mark.timeout(600)
+@pytest.mark.timeout(1800)
 def test_three_members_one_of_them_dead_and_an_idle_host_for_playbooks(terminal):
     made = terminal(UP)
     assert re.findall(r"^  (\w+) +(etcd|idle) ", made, re.MULTILINE) == [
