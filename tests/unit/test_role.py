@@ -24,9 +24,11 @@ ROLE = Path(__file__).resolve().parents[2] / "roles" / "etcd_cluster"
 DEFAULTS = yaml.safe_load((ROLE / "defaults" / "main.yml").read_text())
 SPECS = yaml.safe_load((ROLE / "meta" / "argument_specs.yml").read_text())["argument_specs"]
 OPTIONS = {name: option for spec in SPECS.values() for name, option in spec["options"].items()}
+DEPRECATED = ("etcd_cluster_rotate_authorities", "etcd_cluster_keep_old_authorities")
 ENTRY_POINTS = {
     "main": "deploy",
     "plan": "plan",
+    "preview": "plan",
     "status": "status",
     "check": "check",
     "backup": "backup",
@@ -54,7 +56,7 @@ TYPES = {"str": str, "int": int, "bool": bool, "list": list, "dict": dict}
 
 
 def test_every_default_is_specified_and_the_reverse():
-    assert {name for name, option in OPTIONS.items() if not option.get("required")} == set(DEFAULTS)
+    assert {name for name, option in OPTIONS.items() if not option.get("required")} == {*DEFAULTS, *DEPRECATED}
     assert set(DEFAULTS) - set(SPECS["main"]["options"]) == {
         "etcd_cluster_members",
         "etcd_cluster_monitoring_dir",
@@ -159,7 +161,7 @@ def test_a_default_has_its_type_unless_it_is_a_template(name):
 
 def test_the_readme_lists_every_variable_with_its_type():
     rows = dict(re.findall(r"^\| `(\w+)` \| (\w+) \|", (ROLE / "README.md").read_text(), re.MULTILINE))
-    assert rows == {name: option["type"] for name, option in OPTIONS.items()}
+    assert rows == {name: option["type"] for name, option in OPTIONS.items() if name not in DEPRECATED}
 
 
 def test_secrets_are_marked():

@@ -8,6 +8,7 @@ from __future__ import annotations
 import functools
 import ssl
 import time
+import warnings
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from types import TracebackType
 from typing import Any, Literal, TypeVar
@@ -269,6 +270,12 @@ class Cluster:
         """Who issued the certificates."""
         return certificates.ca_of_testbed()
 
+    @property
+    def authority(self) -> trustme.CA:
+        """The deprecated name of `ca`."""
+        warnings.warn("Cluster.authority is deprecated. Use Cluster.ca instead.", FutureWarning, stacklevel=2)
+        return self.ca
+
     def gateway_of(self, url: str, keeps_alive: bool = False) -> Gateway:
         """The test bed's own client of one URL of this cluster, client's or peer's."""
         return Gateway(url, self.minor, lambda: self._tls_context, self._log_in, keeps_alive)
@@ -473,9 +480,16 @@ class Cluster:
                         member.ready_at = None
         self._links = links
 
-    def environment_of(self, host: Host) -> dict[str, str]:
+    def environment_of(self, member: Member | Host | None = None, host: Host | None = None) -> dict[str, str]:
         """What a member starts with but for who it is: addresses, disk, timing, certificates."""
-        return startup.environment_of(self, host)
+        if member is not None and host is not None:
+            warnings.warn(
+                "environment_of(member, host) is deprecated. Pass only the host.", FutureWarning, stacklevel=2
+            )
+        given = member if host is None else host
+        if given is None or isinstance(given, Member):
+            raise TypeError("environment_of() needs a host")
+        return startup.environment_of(self, given)
 
 
 def _links_of_newcomers(names: Iterable[str], links: Mapping[Link, Conditions]) -> dict[Link, Conditions]:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import argparse
 import os
 import sys
+import warnings
 from collections.abc import Sequence
 
 import docker
@@ -30,6 +31,7 @@ def parsed(arguments: Sequence[str] | None) -> argparse.Namespace:
     commands = parser.add_subparsers(dest="command", required=True)
     build = commands.add_parser("build", help="make what is missing; an unchanged image costs nothing")
     build.add_argument("--kind", action="append", choices=KINDS, help="repeat for more (default: all)")
+    build.add_argument("--suite", action="append", choices=("bookworm", "trixie"), help="deprecated, has no effect")
     build.add_argument("--refresh", action="store_true", help="make them anew, also from an unchanged recipe")
     build.add_argument(
         "--if-engine",
@@ -38,7 +40,10 @@ def parsed(arguments: Sequence[str] | None) -> argparse.Namespace:
     )
     commands.add_parser("list", help="the images that the tests use, and whether the engine has them")
     commands.add_parser("remove", help="remove the images of this project")
-    return parser.parse_args(arguments)
+    wanted = parser.parse_args(arguments)
+    if getattr(wanted, "suite", None):
+        warnings.warn("--suite is deprecated: the same images serve every etcd release.", FutureWarning, stacklevel=1)
+    return wanted
 
 
 def build(client: docker.DockerClient, wanted: argparse.Namespace) -> None:
