@@ -15,8 +15,8 @@ import pytest
 
 MARKS = (
     "differs(DIFFERENCE, ...): what etcd answers depends on its release; rows of tests.integration.differences",
-    "measures_time: fails where the machine stands still for a moment; runs beside few others, and may run twice",
-    "several_releases: starts more than one etcd release, so only `make test-all` runs it",
+    "expensive: an integration test that needs tens of seconds of CPU time; only `make test-all` runs it",
+    "several_releases: starts etcd releases that its marks and parameters do not name",
     "slow: takes seconds, for etcd's health interval, a time-out or a program; `make quick` leaves it out",
 )
 

@@ -68,13 +68,13 @@ TIERS = {
     "quick": (
         Step("lint", ("lint", "GATE=quick")),
         Step("unit", ("unit", f"ARGS=-m 'not slow' {_COLLECTION_ONLY}")),
-        _integration("modules", ONE_RELEASE, "IMAGES=", "ARGS=--one-release --quick"),
+        _integration("modules", ONE_RELEASE, "IMAGES=", "ARGS=--one-release --quick -m 'not expensive'"),
     ),
     "test": (
         Step("lint", ("lint", "GATE=test")),
         Step("unit", ("unit", "COVERAGE=core", f"ARGS=-m 'not hypothesis' {_COLLECTION_ONLY}")),
         Step("properties", ("properties", f"ARGS={_COLLECTION_ONLY}")),
-        _integration("modules", ONE_RELEASE, "IMAGES=", "ARGS=--one-release"),
+        _integration("modules", ONE_RELEASE, "IMAGES=", "ARGS=--one-release -m 'not expensive'"),
         Step("molecule", ("molecule", ONE_RELEASE, f"SCENARIO=--if-available {' '.join(SCENARIOS)}"), optional=True),
     ),
     "test-all": (

@@ -67,6 +67,7 @@
 - name: Restore the backup
   ansible.builtin.import_playbook: quorum.etcd.restore
   vars:
+    etcd_cluster_forget: etcd
     etcd_cluster_restore_from: >-
       {{ lookup('ansible.builtin.fileglob',
                 lookup('ansible.builtin.env', 'MOLECULE_EPHEMERAL_DIRECTORY') ~ '/lab/backups/*.db') }}

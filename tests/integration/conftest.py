@@ -1,24 +1,17 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What all tests on real clusters have in common: etcd comes before the tests, and `--quick` chooses those that prove
-each promise once.
-"""
+"""Shared by the tests on real clusters. `--quick` selects one case of each fast test."""
 
 from __future__ import annotations
 
-import os
 import syslog
 from pathlib import Path
 
 import pytest
 
-from etcd_testbed import session
-
 from .differences import newest_here
 
-NICENESS = 10
-"""How much the tests stand back behind the etcds that they have started, which on a real host share it with nobody."""
 HERE = Path(__file__).parent
 NOT_QUICK = ("demo", "docs", "robustness", "testbed", "testbed_docker")
 """Folders that `make quick` leaves out: what is not the collection itself, or runs whole playbooks."""
@@ -65,13 +58,6 @@ def is_first_of_its_function(item: pytest.Item, seen: set[str]) -> bool:
     is_first = function not in seen
     seen.add(function)
     return is_first or HERE not in item.path.parents
-
-
-@pytest.fixture(scope="session", autouse=True)
-def _etcd_comes_first() -> None:
-    # The supervisor is there before the tests stand back, so what it starts does not.
-    session.current()
-    os.nice(NICENESS)
 
 
 @pytest.fixture

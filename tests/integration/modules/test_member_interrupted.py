@@ -148,6 +148,7 @@ def deaths(job: Job, paths: Mapping[str, bool], forwarded: bool) -> dict[str, in
 
 @pytest.mark.slow
 @pytest.mark.parametrize("job", JOBS, ids=lambda job: job.name)
+@pytest.mark.expensive
 def test_a_run_that_is_killed_before_any_of_its_requests_is_finished_by_the_next(job: Job):
     died = deaths(job, paths_of_an_undisturbed_run(job), forwarded=False)
     assert min(died.values()) >= 1, died

@@ -94,6 +94,7 @@ def leave_out(controller: Controller) -> None:
     (controller.pki / "server.crt").unlink()
 
 
+@pytest.mark.expensive
 def test_cas_are_created_for_their_owner_alone_and_a_run_that_was_killed_is_finished(controller):
     controller.variables["etcd_cluster_ca_passphrase"] = PASSPHRASE
     killed = controller.run(killed_at="Create the requests of the CAs")
@@ -109,6 +110,7 @@ def test_cas_are_created_for_their_owner_alone_and_a_run_that_was_killed_is_fini
     assert [mode(path) for path in (controller.ca, *controller.ca.glob("*.key"))] == ["0o700", "0o600", "0o600"]
 
 
+@pytest.mark.expensive
 def test_a_passphrase_encrypts_keys_that_are_there_and_every_run_then_needs_it(later):
     leave_out(later)
     later.ca.chmod(0o755)
@@ -134,6 +136,7 @@ def test_a_passphrase_encrypts_keys_that_are_there_and_every_run_then_needs_it(l
         assert {name for name, text in contents(later.folder).items() if before.get(name) != text} <= {"inventory.yml"}
 
 
+@pytest.mark.expensive
 def test_keys_that_are_encrypted_with_ansible_vault_sign_and_are_decrypted_in_no_file(later):
     leave_out(later)
     password = later.folder / "vault-password"
@@ -151,6 +154,7 @@ def test_keys_that_are_encrypted_with_ansible_vault_sign_and_are_decrypted_in_no
     assert contents(later.ca) == before
 
 
+@pytest.mark.expensive
 def test_a_controller_without_the_collection_is_told_before_anything_is_changed(later):
     """The collection is hidden by an empty one of its name, in a place that Ansible searches first."""
     later.ca.chmod(0o755)
@@ -196,6 +200,7 @@ def test_where_the_inventory_is_in_no_one_place_a_directory_has_to_be_named(cont
     assert all(source in run.failures[0] for source in given if "," not in source)
 
 
+@pytest.mark.expensive
 def test_cas_of_running_members_are_found_where_they_were_and_no_others_are_created(later):
     [failure] = later.run(etcd_cluster_ca_dir=str(later.folder / "elsewhere")).failures
     assert "ca_lost" in failure

@@ -63,6 +63,7 @@ def rolled(cluster: Cluster, release: str) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.several_releases
 def test_from_3_7_to_3_5_and_up_again_under_load_ids_and_data_are_kept(capsys):
     with Cluster(3, version=NEWEST, timing="default", flags={"snapshot_count": 10}) as cluster:
         cluster.put("before", "the downgrade")
@@ -131,6 +132,7 @@ def test_a_release_that_etcd_cannot_go_down_to_is_refused(etcd_cluster, release,
 
 
 @pytest.mark.etcd(size=3, version=NEWEST, timing="default")
+@pytest.mark.several_releases
 def test_an_older_program_that_was_put_on_a_host_by_hand_is_started_only_on_data_that_were_lowered(etcd_cluster):
     risen(etcd_cluster)
     replaced, *others = etcd_cluster.followers + [etcd_cluster.leader]
@@ -191,6 +193,7 @@ def test_a_learner_that_died_stands_in_the_way(etcd_cluster):
 
 
 @pytest.mark.etcd(size=3, version=NEWEST, timing="default")
+@pytest.mark.several_releases
 def test_half_way_it_can_be_cancelled_and_goes_on_in_either_direction(etcd_cluster):
     cluster = etcd_cluster
     downgrade(cluster)

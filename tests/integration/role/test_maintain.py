@@ -65,6 +65,7 @@ def actions(ended: TaskEnded, key: str = "done") -> list[str]:
 
 
 @pytest.mark.etcd(size=3, flags={"quota_backend_bytes": 16 * MIB}, timing="default")
+@pytest.mark.expensive
 def test_a_full_cluster_takes_writes_again_and_has_lost_none(etcd_cluster: Cluster, tmp_path: Path):
     maintenance = Maintenance(etcd_cluster, tmp_path)
     with Writer(etcd_cluster, rate=25) as writer:
@@ -84,6 +85,7 @@ def test_a_full_cluster_takes_writes_again_and_has_lost_none(etcd_cluster: Clust
 
 
 @pytest.mark.etcd(size=3, timing="default")
+@pytest.mark.expensive
 def test_what_is_worth_it_is_defragmented_once_and_the_leader_last(etcd_cluster: Cluster, tmp_path: Path):
     fragment(etcd_cluster)
     maintenance = Maintenance(etcd_cluster, tmp_path)

@@ -48,6 +48,7 @@ def switched_on(member: Member) -> set[str]:
 
 
 @pytest.mark.parametrize("settings", WRITTEN.values(), ids=list(WRITTEN))
+@pytest.mark.several_releases
 def test_checks_for_corruption_stay_on_from_3_5_to_3_7(settings):
     with Cluster(1, version=WAY[0]) as cluster:
         [member] = cluster.members

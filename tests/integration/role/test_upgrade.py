@@ -127,6 +127,7 @@ def test_case_51_a_cluster_of_two_is_upgraded_only_with_consent(etcd_cluster):
         pytest.param({"size": 2, "learners": 1}, "another_learner", id="a learner waits for its vote"),
     ],
 )
+@pytest.mark.several_releases
 def test_case_51_nobody_is_upgraded_while_a_member_is_missing(state, code):
     # With etcd's own timings: on a busy machine, those of the test bed have a leader lose its office now and then.
     with Cluster(version=OLD, timing="default", **state) as cluster:
@@ -135,6 +136,7 @@ def test_case_51_nobody_is_upgraded_while_a_member_is_missing(state, code):
 
 
 @pytest.mark.etcd(size=1, version=OLD)
+@pytest.mark.several_releases
 def test_case_51_nobody_is_upgraded_while_an_alarm_is_on(etcd_cluster):
     (member,) = etcd_cluster.members
     member.gateway.call(
@@ -159,6 +161,7 @@ def test_case_51_hosts_that_are_not_exactly_the_members_are_pointed_to_deploy(et
 
 
 @pytest.mark.parametrize("size", [1, 3, 4])
+@pytest.mark.several_releases
 def test_case_52_members_go_one_by_one_the_leader_last_and_what_was_broken_off_goes_on(size):
     """A new plan before each member, as a run makes it that was killed after each.
 
@@ -273,6 +276,7 @@ def climbed(cluster: Cluster, release: str) -> list[str]:
 
 
 @pytest.mark.slow
+@pytest.mark.several_releases
 def test_from_3_4_to_3_7_through_all_minors_under_load_no_write_is_lost(capsys):
     with Cluster(3, version="3.4.23", timing="default") as cluster:
         cluster.put("before", "the upgrades")

@@ -18,6 +18,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint impor
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
 from ansible_collections.quorum.etcd.plugins.module_utils._operations import snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.exceptions import Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.saved_snapshot import read_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.snapshot import Taken, take_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.snapshot_records import GROWING
 
@@ -159,3 +160,9 @@ def test_nothing_is_asked_for_where_there_is_no_room(taking, monkeypatch, tmp_pa
     assert refused.value.refusal.code == "too_little_room"
     assert f"needs {len(DATABASE)} bytes in {tmp_path}, and 512 are free" in str(refused.value)
     assert not os.listdir(tmp_path)
+
+
+def test_a_missing_snapshot_is_refused(tmp_path):
+    with pytest.raises(Refused) as refused:
+        read_snapshot(str(tmp_path / "absent.db"))
+    assert refused.value.refusal.code == "snapshot_missing"
