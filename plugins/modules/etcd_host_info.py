@@ -603,7 +603,7 @@ backups:
       returned: always
       sample: false
     error:
-      description: Why the last one failed. Null if it did not.
+      description: Why the last backup failed, or why C(last_run.json) cannot be read. Null otherwise.
       type: str
       returned: always
       sample: null
