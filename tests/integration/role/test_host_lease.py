@@ -36,13 +36,15 @@ class Lab:
         self.folder = folder
         self.leases = folder / "leases"
         self.moved = folder / "moved"
+        self.resume = folder / "resume"
 
     def start(
-        self, *arguments: str, ttl: int = 60, wait_timeout: int = 0, seconds: float = 0, remembers: bool = False
+        self, *arguments: str, ttl: int = 60, wait_timeout: int = 0, pauses: bool = False, remembers: bool = False
     ) -> subprocess.Popen:
         """Starts a run: it takes the lease, works, renews the lease, makes its move, and releases the lease.
 
         One that remembers tells the renewal what taking the lease has returned.
+        One that pauses waits for the file `resume` before the renewal.
         """
         lease = {"name": "etcd", "directory": str(self.leases), "ttl": ttl}
         last = {"last": "{{ taken }}"} if remembers else {}
@@ -60,7 +62,7 @@ class Lab:
                             "quorum.etcd.etcd_host_lease": {**lease, **patience},
                             "register": "taken",
                         },
-                        {"name": WORKING, "ansible.builtin.command": f"sleep {seconds}"},
+                        {"name": WORKING, "ansible.builtin.wait_for": {"path": str(self.resume)}, "when": pauses},
                         {"name": "Renew", "quorum.etcd.etcd_host_lease": {**lease, **last, "state": "renewed"}},
                         {"name": "Move", "ansible.builtin.shell": f"echo moved >> {self.moved}"},
                     ],
@@ -68,7 +70,7 @@ class Lab:
                 }
             ],
         }
-        playbook = self.folder / f"roll-{ttl}-{wait_timeout}-{seconds}-{remembers}.yml"
+        playbook = self.folder / f"roll-{ttl}-{wait_timeout}-{pauses}-{remembers}.yml"
         playbook.write_text(yaml.safe_dump([play]))
         return subprocess.Popen(
             [str(Path(sys.executable).with_name("ansible-playbook")), str(playbook), *self._common(), *arguments],
@@ -97,7 +99,7 @@ class Lab:
     @contextlib.contextmanager
     def in_progress(self, **options: Any) -> Iterator[subprocess.Popen]:
         """A run that has taken the lease and works; killed at the end."""
-        process = self.start(seconds=60, **options)
+        process = self.start(pauses=True, **options)
         try:
             self.until_taken_by(getpass.getuser())
             yield process
@@ -228,10 +230,11 @@ def test_a_run_waits_no_longer_than_it_may(lab):
 
 
 def test_a_run_whose_lease_was_taken_stops_before_its_move_and_leaves_the_lease_alone(lab):
-    process = lab.start(seconds=5, ttl=1)
+    process = lab.start(pauses=True, ttl=1)
     lab.until_taken_by(getpass.getuser())
     time.sleep(1)
     lab.held_elsewhere()
+    lab.resume.touch()
     said, _none = process.communicate(timeout=60)
 
     assert process.returncode == 2
@@ -244,9 +247,11 @@ def test_a_run_whose_lease_was_taken_stops_before_its_move_and_leaves_the_lease_
 @pytest.mark.parametrize(("ttl", "asked_again"), [(600, False), (1, True)])
 def test_a_host_that_was_asked_just_before_is_not_asked_again(lab, ttl, asked_again):
     """What another run would have left there shows whether it was asked."""
-    process = lab.start(ttl=ttl, seconds=2, remembers=True)
-    lab.until_taken_by(getpass.getuser())
+    process = lab.start(ttl=ttl, pauses=True, remembers=True)
+    next(line for line in process.stdout if WORKING in line)
     lab.held_elsewhere_whatever_is_there()
+    time.sleep(1)  # The short lease expires.
+    lab.resume.touch()
     said, _none = process.communicate(timeout=60)
     assert ("Refused (lease_lost)" in said) is asked_again, said
     assert lab.moved.exists() is not asked_again
