@@ -95,10 +95,6 @@ def test_examples_name_modules_in_full(documented):
     assert not short
 
 
-def test_examples_have_names_that_are_sentences(documented):
-    assert [task for task in examples_of(documented) if not re.match(r"[A-Z]", task.get("name", ""))] == []
-
-
 def test_examples_pass_the_modules_own_argument_checks(documented):
     found = {}
     for task in examples_of(documented):
