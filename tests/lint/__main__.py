@@ -59,7 +59,7 @@ GATES: dict[str, Callable[[Path], None]] = {
 QUICK = ("types", "oldest-python", "changelog", "ruff", "layout", "shell")
 SETS = {
     "quick": QUICK,
-    "test": ("ansible-lint-shipped", *QUICK, "package", "licenses"),
+    "test": ("ansible-lint-shipped", *QUICK, "documentation", "package", "licenses"),
     "test-all": tuple(gate for gate in GATES if gate not in ("sanity", "ansible-lint-shipped")),
     "all": tuple(gate for gate in GATES if gate not in ("sanity-ends", "ansible-lint-shipped")),
 }

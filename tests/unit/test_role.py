@@ -141,7 +141,11 @@ def test_a_variable_stands_in_one_file():
 
 @pytest.mark.parametrize("name", DEFAULTS)
 def test_a_default_is_the_one_that_the_specification_says(name):
-    assert OPTIONS[name].get("default", "no default") == DEFAULTS[name]
+    default = DEFAULTS[name]
+    if OPTIONS[name]["type"] == "bool":
+        # antsibull-docs rejects a template as the default of a boolean.
+        default = rendered(default, None, NOT_GATHERED)
+    assert OPTIONS[name].get("default", "no default") == default
 
 
 @pytest.mark.parametrize("name", OPTIONS)

@@ -647,13 +647,13 @@ argument_specs:
         description:
           - Whether to replace the private CAs as well. Every member is restarted twice.
         type: bool
-        default: "{{ etcd_cluster_rotate_authorities | default(false) | bool }}"
+        default: false
       etcd_cluster_keep_old_ca:
         description:
           - Whether to stop before the old CAs are dropped, so that you can give your own clients certificates from the
             new CAs.
         type: bool
-        default: "{{ etcd_cluster_keep_old_authorities | default(false) | bool }}"
+        default: false
       etcd_cluster_rotate_authorities:
         description:
           - Deprecated name of O(etcd_cluster_rotate_ca).
