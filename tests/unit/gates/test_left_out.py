@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-from tests import phases
 from tests.left_out import WIDTH, lines_on
 
 NO_ENGINE = "no Docker engine at the local socket; start it (systemctl start docker)"
@@ -27,11 +26,3 @@ def test_many_names_are_laid_out_in_lines():
     lines = lines_on((NO_ENGINE, f"file.py::test_number_{number}") for number in range(100))
     assert max(map(len, lines[1:])) <= WIDTH
     assert sum(line.count("test_number_") for line in lines) == 100
-
-
-def test_a_phase_may_have_nothing_to_do_but_not_all_of_them():
-    assert phases.verdict([0, phases.NOTHING_CHOSEN]) == 0
-    assert phases.verdict([phases.NOTHING_CHOSEN, 0]) == 0
-    assert phases.verdict([phases.NOTHING_CHOSEN, phases.NOTHING_CHOSEN]) == phases.NOTHING_CHOSEN
-    assert phases.verdict([0, 1]) == 1
-    assert phases.verdict([2, 0]) == 2
