@@ -4,8 +4,8 @@
 """`make bare`: on a machine with git, make and Python alone, and as an ordinary user, the commands of a clean clone do
 what they say.
 
-As root CI itself does all that from a clean clone. Of the quick tests those are left out that run no program of the
-machine but Python and etcd, which are what they are anywhere.
+As root CI itself does all that from a clean clone. The unit tests of the collection are omitted, because they do not
+depend on the machine.
 
 The first command sets itself up from the package mirrors. All others have no network, so whatever else they tried to
 fetch would fail them.
@@ -35,9 +35,6 @@ COMMANDS = ("make demo", "make quick", "make molecule", "make images")
 SAME_ANYWHERE = (
     "tests/unit/plugins",
     "tests/unit/test_*.py",
-    "tests/integration/client",
-    "tests/integration/inventory_plugin",
-    "tests/integration/role",
 )
 ONLINE = 1
 SECONDS = 900.0

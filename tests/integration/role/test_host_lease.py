@@ -150,7 +150,7 @@ def lab(tmp_path):
 def test_a_run_takes_the_lease_moves_and_releases_it_and_changes_nothing_else(lab):
     code, said = lab.run()
     assert code == 0, said
-    assert "changed=2" in said  # the two commands
+    assert "changed=1" in said  # the move
     assert lab.lease["is_released"]
     assert lab.lease["holder"]["play"] == "Roll over the members"
 

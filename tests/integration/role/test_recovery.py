@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import os
+import shutil
 from pathlib import Path
 from typing import Any
 
@@ -112,6 +114,7 @@ def test_a_run_that_was_killed_while_it_replaced_the_data_goes_on_from_the_new_o
         assert len(cluster.member_list()) == 3
 
 
+@pytest.mark.skipif("CI" not in os.environ and not shutil.which("ssh"), reason="needs an SSH client")
 def test_where_no_host_can_be_reached_the_playbook_fails(tmp_path):
     hosts = tmp_path / "hosts.yml"
     hosts.write_text("{etcd: {hosts: {n1: {ansible_host: 127.0.0.1, ansible_port: 1}}}}")

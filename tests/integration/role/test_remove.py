@@ -35,7 +35,16 @@ def test_a_member_that_the_cluster_knows_by_another_name_is_left_alone(
     shared = {"etcd_cluster_tls": False, "etcd_cluster_allow_plaintext": True, "etcd_cluster_service": "etcd-of-nobody"}
     (tmp_path / "hosts.yml").write_text(yaml.safe_dump({"etcd": {"hosts": hosts, "vars": shared}}))
     inventory = f"--inventory={tmp_path / 'hosts.yml'}"
-    ended = run(["quorum.etcd.remove", inventory, "--extra-vars=etcd_cluster_member=n2", *arguments], tmp_path)
+    play = {
+        "hosts": "etcd",
+        "gather_facts": False,
+        # The default directory needs root.
+        "module_defaults": {"quorum.etcd.etcd_host_lease": {"directory": str(tmp_path / "leases")}},
+        "tasks": [{"ansible.builtin.include_role": {"name": "quorum.etcd.etcd_cluster", "tasks_from": "remove"}}],
+    }
+    playbook = tmp_path / "remove.yml"
+    playbook.write_text(yaml.safe_dump([play]))
+    ended = run([str(playbook), inventory, "--extra-vars=etcd_cluster_member=n2", *arguments], tmp_path)
     (failure,) = {task.result["msg"] for task in ended if task.outcome == "failed"}
     assert failure.startswith("The cluster has no member n2, but the host of that name belongs to the member etcd2")
     assert len(etcd_cluster.leader.gateway.member_list()) == 3

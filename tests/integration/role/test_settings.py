@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import os
 import re
 from unittest import mock
 
@@ -13,7 +12,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._membership.environment import environment_of
 from ansible_collections.quorum.etcd.plugins.module_utils._membership.settings import problems
 
-from etcd_testbed import Cluster, releases
+from etcd_testbed import Cluster
 from etcd_testbed.member import Member
 from tests.integration.modules.driver import MODULES, run_main
 
@@ -34,11 +33,6 @@ WRITTEN = {
         "snapshot-count": 1,
     },
 }
-
-pytestmark = pytest.mark.skipif(
-    "CI" not in os.environ and not set(WAY) <= set(releases.available()),
-    reason=f"needs etcd {', '.join(WAY)} (make releases)",
-)
 
 
 def switched_on(member: Member) -> set[str]:
