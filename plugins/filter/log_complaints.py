@@ -13,8 +13,8 @@ author:
 description:
   - Finds the last errors and warnings of an etcd that ended, without the warnings that every etcd prints when it
     starts.
-  - It reads the JSON of etcd 3.5 and newer, and the lines of older releases. It ignores other lines, such as those of
-    systemd.
+  - It reads the JSON and console formats of etcd 3.5 and newer, the format of older releases, and the panics and fatal
+    errors of Go. It ignores other lines, such as those of systemd.
 options:
   _input:
     description:
@@ -51,40 +51,17 @@ _value:
   sample: ["discovery failed: member count is unequal"]
 """
 
-import json
-import re
 import typing as t
 
 from ansible.errors import AnsibleFilterError
-
-# etcd 3.4 and older: `2026-11-20 18:14:38.637118 E | etcdserver: ...`, with C, E or W for what is worth reading.
-_OLD_FORM = re.compile(r"^.* [CEW] \| (?P<message>.*)$")
-_HARMLESS_LEVELS = ("info", "debug")
-# It warns of its own settings at every start (etcd server/embed/config.go).
-_HARMLESS_CALLER = "embed/"
+from ansible_collections.quorum.etcd.plugins.module_utils._membership.etcd_log import complaints
 
 
 def log_complaints(lines: t.Sequence[str], most: int = 4) -> list[str]:
     """The last `most` different complaints in these lines, the oldest first."""
     if isinstance(lines, str) or not isinstance(lines, t.Sequence):
         raise AnsibleFilterError(f"log_complaints takes the lines of a log, and was given {type(lines).__name__}")
-    complaints = dict.fromkeys(complaint for complaint in map(_complaint, lines) if complaint)
-    return list(complaints)[-most:]
-
-
-def _complaint(line: str) -> str:
-    old = _OLD_FORM.match(line)
-    if old:
-        return old.group("message")
-    try:
-        entry = json.loads(line)
-    except ValueError:
-        return ""
-    if not isinstance(entry, dict) or entry.get("level") in (None, *_HARMLESS_LEVELS):
-        return ""
-    if str(entry.get("caller", "")).startswith(_HARMLESS_CALLER):
-        return ""
-    return ": ".join(str(part) for part in (entry.get("msg"), entry.get("error")) if part)
+    return complaints(lines)[-most:]
 
 
 class FilterModule:

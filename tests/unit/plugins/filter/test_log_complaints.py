@@ -59,3 +59,8 @@ def test_what_is_no_entry_of_a_log_is_left_out(line: str):
 def test_a_text_is_not_taken_for_lines():
     with pytest.raises(AnsibleFilterError, match="lines of a log"):
         log_complaints(SYSTEMD)
+
+
+def test_panics_are_kept():
+    logged = json.dumps({"level": "panic", "caller": "embed/etcd.go:1", "msg": "failed"})
+    assert log_complaints([USUAL, logged, "panic: failed", "goroutine 1 [running]:"]) == ["failed", "panic: failed"]
