@@ -13,6 +13,7 @@ from . import refusal as codes
 from . import versions
 from .identity import Identity, owner_of_any
 from .leadership import without_nospace
+from .likely_members import suggestion
 from .model import CORRUPT, Cluster, Member, hex_id
 from .peer_urls import addresses, are_loopback
 from .projection import project
@@ -97,6 +98,7 @@ def nothing_to_add(cluster: Cluster, identity: Identity) -> Refusal:
     return Refusal(
         codes.MEMBER_NOT_FOUND,
         f"{identity} is not a member, and {why}",
+        f"{suggestion(cluster, identity)}"
         "Give the peer_urls of the member to add, without a member_id; or a name or id that is in the list: "
         f"{_listing(cluster)}.",
     )
@@ -270,6 +272,7 @@ def nothing_to_promote(cluster: Cluster, identity: Identity) -> Refusal:
     return Refusal(
         codes.MEMBER_NOT_FOUND,
         f"cannot promote {identity}: it is not a member",
+        f"{suggestion(cluster, identity)}"
         f"Register it first (state: present) and start it. Members: {_listing(cluster)}.",
         before=quorum_of(cluster),
     )

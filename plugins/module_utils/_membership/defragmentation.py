@@ -15,7 +15,9 @@ from __future__ import annotations
 import typing as t
 
 from . import refusal as codes
+from .identity import Identity
 from .leadership import is_catching_up, why_unfit, without_nospace
+from .likely_members import suggestion
 from .model import Cluster, Member, Status
 from .plan import Plan, Verdict
 from .preconditions import can_be_changed
@@ -169,6 +171,7 @@ def _no_such_member(cluster: Cluster, names: t.Sequence[str]) -> Refusal | None:
     return Refusal(
         codes.MEMBER_NOT_FOUND,
         f"no member is named {' or '.join(unknown)}",
+        f"{suggestion(cluster, Identity(','.join(unknown)))}"
         f"Give names of members: {', '.join(sorted(name for name in known if name))}.",
         before=quorum_of(cluster),
     )

@@ -11,6 +11,7 @@ from dataclasses import replace
 
 from . import refusal as codes
 from .identity import Identity
+from .likely_members import suggestion
 from .model import Cluster, Member, hex_id
 from .quorum import Quorum, is_healthy, quorum_of, unhealthy_reason
 from .quorum_refusals import unhealthy_words
@@ -88,6 +89,6 @@ def no_such_member(cluster: Cluster, identity: Identity) -> Refusal:
     return Refusal(
         codes.MEMBER_NOT_FOUND,
         f"{identity} is not a member",
-        f"Give the name of a member: {names}.",
+        f"{suggestion(cluster, identity)}Give the name of a member: {names}.",
         before=quorum_of(cluster),
     )

@@ -104,7 +104,7 @@ def _plan_promoted(cluster: Cluster, goal: Goal, target: Member | None) -> Verdi
 
 def _plan_absent(cluster: Cluster, goal: Goal, target: Member | None) -> Verdict:
     if target is None:
-        return Plan(warnings=plan_warnings.unnamed_warnings(cluster, goal.identity))
+        return Plan(warnings=plan_warnings.absence_warnings(cluster, goal.identity))
     remove = Step(REMOVE, target.member_id, target.name, target.peer_urls)
     warnings = (
         *plan_warnings.removal_warnings(cluster, remove, target),

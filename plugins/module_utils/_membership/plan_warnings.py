@@ -11,6 +11,7 @@ import typing as t
 
 from . import versions
 from .identity import Identity
+from .likely_members import suggestion
 from .model import Cluster, Member
 from .projection import project
 from .quorum import quorum_of, unhealthy_reason
@@ -78,6 +79,15 @@ def leadership_warnings(cluster: Cluster, target: Member) -> tuple[str, ...]:
     return (
         f"The leader {target.label} does not answer, so leadership cannot be moved: writes stop until an election.",
     )
+
+
+def absence_warnings(cluster: Cluster, identity: Identity) -> tuple[str, ...]:
+    """Warns when a removal matches no member but may have been meant for one."""
+    likely = suggestion(cluster, identity)
+    if not likely:
+        return unnamed_warnings(cluster, identity)
+    next_step = "Give the exact name, or pass the ID as member_id to quorum.etcd.etcd_member."
+    return (f"No member matches {identity}, so nothing was removed. {likely}{next_step}",)
 
 
 def unnamed_warnings(cluster: Cluster, identity: Identity) -> tuple[str, ...]:

@@ -64,5 +64,9 @@ def member_ids_of(text: str | None) -> tuple[int, ...]:
         return member_id_readings(text)
     except InvalidMemberIDError as problem:
         raise Refused(
-            Refusal(codes.AMBIGUOUS_IDENTITY, str(problem), "Correct member_id; nothing was sent to etcd.")
+            Refusal(
+                codes.AMBIGUOUS_IDENTITY,
+                str(problem),
+                "Correct member_id, or use the name option for a member name; nothing was sent to etcd.",
+            )
         ) from problem
