@@ -15,6 +15,8 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 from ansible_collections.quorum.etcd.plugins.filter.settings_as_environment import settings_as_environment
 
+from tests.parsed_options import with_options
+
 try:
     from ansible.template import trust_as_template
 except ImportError:  # before 2.19 every text was one that may be expanded
@@ -208,9 +210,9 @@ def test_every_internal_variable_is_read():
 def test_the_interpreter_for_the_cas_does_not_name_the_variable_that_it_is_given_to():
     """ansible-core 2.18 resolves every variable that a template names, and would go round in circles."""
     text = INTERNAL["etcd_cluster__ca_python"]
-    assert "ansible_python_interpreter" not in text.replace("hostvars[etcd_cluster_ca_host].", "hostvars.", 1).replace(
-        "hostvars.ansible_python_interpreter", ""
-    )
+    assert "ansible_python_interpreter" not in text.replace(
+        "hostvars[etcd_cluster__options.ca_host].", "hostvars.", 1
+    ).replace("hostvars.ansible_python_interpreter", "")
 
 
 # -- where a member is -------------------------------------------------------------------------------------------------
@@ -227,7 +229,7 @@ def rendered(expression: str, ansible_host: str | None, facts: dict | str, **var
     known = {"ansible_facts": {} if facts == NOT_GATHERED else facts}
     named = {} if ansible_host is None else {"ansible_host": ansible_host}
     everything = {**DEFAULTS, **INTERNAL, **host, **known, **named, **variables}
-    return Templar(loader=DataLoader(), variables=trusted(everything)).template(trusted(expression))
+    return Templar(loader=DataLoader(), variables=with_options(trusted(everything))).template(trusted(expression))
 
 
 def trusted(value: Any) -> Any:

@@ -272,8 +272,9 @@ def known_to(version: Version | None) -> tuple[str, ...]:
 
 
 def flag_name(key: t.Any) -> str:
-    """The name of the flag that is meant: `--Snapshot_Count` is `snapshot-count`."""
-    return str(key).strip().strip("-").lower().replace("_", "-")
+    """The name of the flag that is meant: `--Snapshot_Count` and `ETCD_SNAPSHOT_COUNT` are `snapshot-count`."""
+    name = str(key).strip().strip("-").lower().replace("_", "-")
+    return name[len("etcd-") :] if name.startswith("etcd-") else name
 
 
 def newest_name(name: str) -> str:

@@ -3,20 +3,17 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What is wrong with the variables of the role, each by itself and beside the others.
-
-Ansible has already compared them with the types and choices of the role's argument specification. It lets text pass as
-a list or a dictionary, which the role could not use.
-"""
+"""What is wrong with the variables of the role, each by itself and beside the others."""
 
 from __future__ import annotations
 
 import typing as t
 from dataclasses import dataclass
 
-from . import deprecated_names, settings, unit_settings
+from . import deprecated_names, role_parser, settings, unit_settings
 from .masking import is_masked
 from .role_relations import RELATIONS
+from .role_types import QUOTE_IT
 from .role_values import CHECKS, names
 
 LISTS = names(
@@ -28,7 +25,6 @@ LISTS = names(
 )
 # Not a variable of the user: the settings with those of the preset.
 ALL_SETTINGS = "etcd_cluster__all_settings"
-DICTIONARIES = frozenset((settings.SETTINGS, unit_settings.UNIT_SETTINGS))
 # Whose defaults are made of other variables. If one of these is wrong, it alone is named.
 _MADE_OF: t.Mapping[str, tuple[str, ...]] = {
     "etcd_cluster_ca_dir": ("etcd_cluster_name",),
@@ -55,6 +51,7 @@ class Secret:
 
     of: tuple[str, ...]
     words: tuple[str, ...]
+    may_be_number: bool = False
 
 
 SECRETS: t.Mapping[str, Secret] = {
@@ -62,17 +59,23 @@ SECRETS: t.Mapping[str, Secret] = {
         ("etcd_cluster_member_name", "etcd_cluster_peer_urls", "etcd_cluster_client_urls", "etcd_cluster_upgrade_to"),
         ("existing",),
     ),
+    # Existing CA keys may be encrypted with a number.
     "etcd_cluster_ca_passphrase": Secret(
-        (), ("passphrase", "-----BEGIN CERTIFICATE-----", "-----END CERTIFICATE REQUEST-----")
+        (), ("passphrase", "-----BEGIN CERTIFICATE-----", "-----END CERTIFICATE REQUEST-----"), may_be_number=True
     ),
 }
 
 
 def secret_problems(secrets: t.Mapping[str, t.Any], options: t.Mapping[str, t.Any]) -> tuple[str, ...]:
-    """Which secrets of the role Ansible would replace with asterisks in what the role reads, in sentences."""
+    """Which secrets are not text, and which Ansible would mask in results that the role reads."""
     found: list[str] = []
     for name, secret in SECRETS.items():
-        given = str(secrets.get(name) or "")
+        value = secrets.get(name)
+        is_number = isinstance(value, (int, float)) and value not in (False, True)
+        if not (value is None or isinstance(value, str) or (is_number and secret.may_be_number)):
+            found.append(f"{name} is not text, so Ansible may have changed it: YAML reads 0123 as 83. {QUOTE_IT}")
+            continue
+        given = str(value or "")
         places = [variable for variable in secret.of if is_masked(options.get(variable), given)]
         if is_masked(secret.words, given):
             places.append("a word that the role reads")
@@ -92,7 +95,14 @@ def problems(options: t.Mapping[str, t.Any], release: str = "") -> tuple[str, ..
 
     A variable that is not given is not checked.
     """
-    found = {name: _problems_of(name, value) for name, value in options.items()}
+    parsed = role_parser.parse(options, lambda name, _parsed: options[name])
+    return typed_problems({**options, **parsed.values}, parsed.errors, release)
+
+
+def typed_problems(options: t.Mapping[str, t.Any], errors: t.Mapping[str, str], release: str = "") -> tuple[str, ...]:
+    """The problems of parsed variables, together with the `errors` of those that could not be parsed."""
+    found = {name: _problems_of(name, value) for name, value in options.items() if name not in errors}
+    found.update({name: (error,) for name, error in errors.items()})
     valid = {name for name, wrong in found.items() if not wrong}
     of_its_own = [name for name in found if valid.issuperset(set(_MADE_OF.get(name, ())) & set(found))]
     related = [
@@ -101,7 +111,7 @@ def problems(options: t.Mapping[str, t.Any], release: str = "") -> tuple[str, ..
         if valid.issuperset(set(relation.of).union(*(_MADE_OF.get(name, ()) for name in relation.of)) & set(found))
         and set(relation.of) <= set(found)
     ]
-    related += deprecated_names.conflicts(options)
+    related += deprecated_names.conflicts({name: options[name] for name in valid})
     in_settings: list[str] = []
     if settings.SETTINGS in valid:
         in_settings += settings.problems(options[settings.SETTINGS], release)
@@ -114,9 +124,6 @@ def problems(options: t.Mapping[str, t.Any], release: str = "") -> tuple[str, ..
 
 
 def _problems_of(name: str, value: t.Any) -> tuple[str, ...]:
-    if name in DICTIONARIES:
-        is_dictionary = isinstance(value, t.Mapping)
-        return () if is_dictionary else (f"{name} is {value!r}. It must be a dictionary of settings.",)
     if name in LISTS:
         return _problems_of_list(name, value)
     check = CHECKS.get(name)
@@ -125,8 +132,6 @@ def _problems_of(name: str, value: t.Any) -> tuple[str, ...]:
 
 
 def _problems_of_list(name: str, value: t.Any) -> tuple[str, ...]:
-    if not isinstance(value, (list, tuple)):
-        return (f"{name} is {value!r}. It must be a list, for example [{value}].",)
     if not value and name in _NEVER_EMPTY:
         return (f"{name} is empty. Give at least one, or leave it out.",)
     twice = sorted({str(one) for one in value if value.count(one) > 1})

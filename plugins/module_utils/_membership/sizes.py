@@ -3,9 +3,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Sizes in words."""
+"""Formats and parses sizes."""
 
 from __future__ import annotations
+
+import re
+from fractions import Fraction
 
 _UNITS = ("B", "kB", "MB", "GB", "TB")
 
@@ -17,3 +20,12 @@ def size_text(number: int) -> str:
         size, unit = size / 1000, unit + 1
     digits = 0 if unit == 0 or size >= 99.95 else 1
     return f"{size:.{digits}f} {_UNITS[unit]}"
+
+
+def parse_size(text: str) -> int | None:
+    """The bytes in `8GiB`, `8Gi` or `500 MB`. None for other text, including `8G`, which could be decimal or binary."""
+    match = re.fullmatch(r"([0-9]+(?:[.][0-9]+)?) *(?:b|([kmgt])(ib?|b))", text.lower())
+    if not match:
+        return None
+    power = "kmgt".index(match[2]) + 1 if match[2] else 0
+    return int(Fraction(match[1]) * (1000 if match[3] == "b" else 1024) ** power)

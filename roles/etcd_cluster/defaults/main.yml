@@ -42,8 +42,10 @@ etcd_cluster_restore_again: ""
 etcd_cluster_recover_from: ""
 
 # How far the playbook `rotate_certificates` goes. The deprecated names are undefined, so that their use is noticed.
-etcd_cluster_rotate_ca: "{{ etcd_cluster_rotate_authorities | default(false) | bool }}"
-etcd_cluster_keep_old_ca: "{{ etcd_cluster_keep_old_authorities | default(false) | bool }}"
+etcd_cluster_rotate_ca: "{{ etcd_cluster_rotate_authorities | default(false) | string | trim | lower
+  in etcd_cluster__true }}"
+etcd_cluster_keep_old_ca: "{{ etcd_cluster_keep_old_authorities | default(false) | string | trim | lower
+  in etcd_cluster__true }}"
 
 # What the playbook `upgrade` may do besides
 etcd_cluster_upgrade_take_snapshots: true

@@ -1,6 +1,11 @@
 ---
 # The playbook `backup`: a snapshot of the cluster, on the controller. It works with unreachable hosts, and without a
 # quorum.
+- name: Check the options
+  ansible.builtin.import_tasks: common/check_options.yml
+  vars:
+    etcd_cluster__entry_point: backup
+
 - name: Back up the cluster
   module_defaults:
     group/quorum.etcd.etcd: "{{ etcd_cluster__connection }}"

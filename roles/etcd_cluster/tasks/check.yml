@@ -1,5 +1,10 @@
 ---
 # The playbook `check`: for monitoring. It ends well, or it fails with everything on which somebody has to act.
+- name: Check the options
+  ansible.builtin.import_tasks: common/check_options.yml
+  vars:
+    etcd_cluster__entry_point: check
+
 - name: Check the etcd cluster of the group
   module_defaults:
     group/quorum.etcd.etcd: "{{ etcd_cluster__connection }}"
@@ -21,7 +26,9 @@
     # Of a member that is not healthy the query has told everything.
     - name: Shake hands with the healthy members
       ansible.builtin.import_tasks: tls/prove_handshakes.yml
-      when: etcd_cluster_tls | bool and etcd_cluster_member_name in etcd_cluster__proven_hosts | map(attribute='name')
+      when: >-
+        etcd_cluster__options.tls
+        and etcd_cluster__options.member_name in etcd_cluster__proven_hosts | map(attribute='name')
       vars:
         etcd_cluster__collects_failures: true
         etcd_cluster__proven_hosts: >-
@@ -39,7 +46,7 @@
           {{ etcd_cluster__status
              | quorum.etcd.cluster_findings(
                  etcd_cluster__reached | map(attribute='etcd_cluster__found') | list,
-                 groups[etcd_cluster_group]
+                 groups[etcd_cluster__options.group]
                    | reject('in', etcd_cluster__reached | map(attribute='inventory_hostname') | list) | list,
                  etcd_cluster__reached | selectattr('etcd_cluster__handshakes', 'defined')
                    | map(attribute='etcd_cluster__handshakes') | list) }}

@@ -1,5 +1,10 @@
 ---
 # The playbook `deploy`. The other entry points are made of the same parts.
+- name: Check the options
+  ansible.builtin.import_tasks: common/check_options.yml
+  vars:
+    etcd_cluster__entry_point: main
+
 - name: Deploy and maintain one etcd cluster on the hosts of the group
   any_errors_fatal: true
   module_defaults:
@@ -7,7 +12,7 @@
   vars:
     etcd_cluster__due_certificates: "{{ (etcd_cluster__certificate_plan | default({})).due | default([]) }}"
   block:
-    - name: Check the options, and gather the state of the hosts
+    - name: Take the lease, and gather the state of the hosts
       ansible.builtin.import_tasks: common/check_and_gather.yml
 
     - name: Replace the certificates that nobody accepts
@@ -18,7 +23,7 @@
 
     - name: Open the ports in the firewall
       ansible.builtin.include_tasks: install/open_firewall.yml
-      when: etcd_cluster_manage_firewall | bool
+      when: etcd_cluster__options.manage_firewall
 
     - name: Show which certificates are replaced first
       ansible.builtin.import_tasks: tls/show_cut_off.yml

@@ -1,20 +1,15 @@
 ---
 # The playbook `maintain`: makes room where a database is full, disarms alarms whose cause is gone, and defragments what
 # is worth it, one member at a time, the leader last.
+- name: Check the options
+  ansible.builtin.import_tasks: common/check_options.yml
+  vars:
+    etcd_cluster__entry_point: maintain
+
 - name: Maintain the databases of the members
   module_defaults:
     group/quorum.etcd.etcd: "{{ etcd_cluster__connection }}"
   block:
-    - name: Check the options
-      ansible.builtin.import_tasks: common/check_named_options.yml
-      vars:
-        etcd_cluster__checked:
-          - etcd_cluster_defrag_threshold
-          - etcd_cluster_defrag_min_size
-          - etcd_cluster_accept
-          - etcd_cluster_wait_timeout
-          - etcd_cluster_service
-
     - name: Gather the state of the reachable hosts
       ansible.builtin.import_tasks: common/gather_reachable.yml
 
@@ -36,9 +31,9 @@
     - name: Make room where a database is full, and disarm the alarms
       quorum.etcd.etcd_alarm:
         state: absent
-        compact: "{{ etcd_cluster_compact }}"
-        accept: "{{ etcd_cluster_accept }}"
-        wait_timeout: "{{ etcd_cluster_wait_timeout }}"
+        compact: "{{ etcd_cluster__options.compact }}"
+        accept: "{{ etcd_cluster__options.accept }}"
+        wait_timeout: "{{ etcd_cluster__options.wait_timeout }}"
       register: etcd_cluster__alarms
       diff: true
       run_once: true
@@ -50,10 +45,10 @@
     # How much is free after a compaction is known only then, so check mode stops before it.
     - name: Defragment the members that are worth it
       quorum.etcd.etcd_defrag:
-        threshold: "{{ etcd_cluster_defrag_threshold }}"
-        min_size: "{{ etcd_cluster_defrag_min_size }}"
-        accept: "{{ etcd_cluster_accept }}"
-        wait_timeout: "{{ etcd_cluster_wait_timeout }}"
+        threshold: "{{ etcd_cluster__options.defrag_threshold }}"
+        min_size: "{{ etcd_cluster__options.defrag_min_size }}"
+        accept: "{{ etcd_cluster__options.accept }}"
+        wait_timeout: "{{ etcd_cluster__options.wait_timeout }}"
       diff: true
       run_once: true
       delegate_to: "{{ etcd_cluster__query_host }}"

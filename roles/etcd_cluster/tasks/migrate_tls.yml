@@ -1,6 +1,12 @@
 ---
 # The playbook `migrate_tls`: brings TLS to a running cluster. Every member is restarted twice, since all of them need
 # certificates before the first one can be reached over TLS alone. Clients may use both ways until `deploy` closes http.
+- name: Check the options
+  ansible.builtin.import_tasks: common/check_options.yml
+  vars:
+    etcd_cluster__entry_point: migrate_tls
+    etcd_cluster__overrides: {allow_plaintext: true}
+
 - name: Migrate a cluster to TLS
   any_errors_fatal: true
   module_defaults:
@@ -8,17 +14,15 @@
   vars:
     # A member that uses https already stays there.
     etcd_cluster__member_now: >-
-      {{ etcd_cluster__now.members | selectattr('name', 'eq', etcd_cluster_member_name) | first | default({}) }}
+      {{ etcd_cluster__now.members | selectattr('name', 'eq', etcd_cluster__options.member_name) | first
+         | default({}) }}
     etcd_cluster__client_scheme: >-
       {{ 'http' if etcd_cluster__member_now.client_urls | reject('match', '^https:') | length > 0 else 'https' }}
   block:
-    - name: Gather the address of the host
-      ansible.builtin.import_tasks: common/gather_address.yml
-
     - name: Stop if TLS is off
       ansible.builtin.fail:
         msg: etcd_cluster_tls is false. Set it to true in the inventory, leave it there, and run this again.
-      when: not etcd_cluster_tls | bool
+      when: not etcd_cluster__options.tls
 
     - name: Take the lease of the cluster
       ansible.builtin.import_tasks: common/take_lease.yml
@@ -26,11 +30,11 @@
     - name: Record the final addresses of the member
       ansible.builtin.set_fact:
         etcd_cluster__secure:
-          address: "{{ etcd_cluster_address }}"
-          peer_urls: "{{ etcd_cluster_peer_urls }}"
-          listen_peer_urls: "{{ etcd_cluster_listen_peer_urls }}"
-          client_urls: "{{ etcd_cluster_client_urls }}"
-          listen_client_urls: "{{ etcd_cluster_listen_client_urls }}"
+          address: "{{ etcd_cluster__options.address }}"
+          peer_urls: "{{ etcd_cluster__options.peer_urls }}"
+          listen_peer_urls: "{{ etcd_cluster__options.listen_peer_urls }}"
+          client_urls: "{{ etcd_cluster__options.client_urls }}"
+          listen_client_urls: "{{ etcd_cluster__options.listen_client_urls }}"
 
     - name: Gather the etcd state of the host
       ansible.builtin.import_tasks: common/gather.yml
@@ -47,7 +51,7 @@
     - name: Stop if a host of the group has no running member
       ansible.builtin.fail:
         msg: >-
-          {{ etcd_cluster_member_name }} is not a member that has started. First run quorum.etcd.deploy with
+          {{ etcd_cluster__options.member_name }} is not a member that has started. First run quorum.etcd.deploy with
           -e etcd_cluster_tls=false -e etcd_cluster_allow_plaintext=true.
       when: etcd_cluster__member_now.client_urls | default([]) | length == 0
 

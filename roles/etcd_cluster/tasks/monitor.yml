@@ -1,36 +1,21 @@
 ---
 # The playbook `monitor`: the files that Prometheus and Grafana need, on the controller. Members are not asked, so a
 # dead one stays a target, and is missed.
-- name: Read the address of the existing member
-  ansible.builtin.import_tasks: common/read_address.yml
-  become: true
-  ignore_unreachable: true
-  # The files can be written without privileges on the hosts, from the addresses in the inventory.
-  ignore_errors: true # noqa: ignore-errors
-
-- name: Gather the address of the host
-  ansible.builtin.setup:
-    gather_subset: ['!all', '!min', network]
-  when: not etcd_cluster_address
-  ignore_unreachable: true
-
 - name: Check the options
-  ansible.builtin.import_tasks: common/check_named_options.yml
+  ansible.builtin.import_tasks: common/check_options.yml
+  become: true
   vars:
-    etcd_cluster__checked:
-      - etcd_cluster_name
-      - etcd_cluster_address
-      - etcd_cluster_client_urls
-      - etcd_cluster_metrics_urls
-      - etcd_cluster_monitoring_dir
+    etcd_cluster__entry_point: monitor
 
 - name: Record where the metrics of the member are
   ansible.builtin.set_fact:
     etcd_cluster__scraped:
-      name: "{{ etcd_cluster_member_name }}"
-      address: "{{ etcd_cluster__address }}"
-      metrics_urls: "{{ etcd_cluster_metrics_urls }}"
-      client_urls: "{{ etcd_cluster_client_urls }}"
+      name: "{{ etcd_cluster__options.member_name }}"
+      address: >-
+        {{ '[' ~ etcd_cluster__options.address ~ ']' if ':' in etcd_cluster__options.address
+           else etcd_cluster__options.address }}
+      metrics_urls: "{{ etcd_cluster__options.metrics_urls }}"
+      client_urls: "{{ etcd_cluster__options.client_urls }}"
 
 - name: Write the files
   run_once: true
@@ -44,36 +29,38 @@
         msg: >-
           Set etcd_cluster_monitoring_dir to a directory on the controller. There is no default, since the inventory is
           not in one file or directory.
-      when: not etcd_cluster_monitoring_dir
+      when: not etcd_cluster__options.monitoring_dir
 
     - name: Stop if members would be left out
       ansible.builtin.fail:
         msg: >-
-          {{ etcd_cluster__left_out_of_targets | join(', ') }} of the group {{ etcd_cluster_group }} take no part in
+          {{ etcd_cluster__left_out_of_targets | join(', ') }} of the group
+          {{ etcd_cluster__options.group }} take no part in
           this run, and Prometheus would no longer know them. Run this without --limit.
       when: etcd_cluster__left_out_of_targets | length > 0
       vars:
-        etcd_cluster__left_out_of_targets: "{{ groups[etcd_cluster_group] | difference(ansible_play_hosts_all) }}"
+        etcd_cluster__left_out_of_targets: >-
+          {{ groups[etcd_cluster__options.group] | difference(ansible_play_hosts_all) }}
 
     - name: Create the directory
       ansible.builtin.file:
-        path: "{{ etcd_cluster_monitoring_dir }}"
+        path: "{{ etcd_cluster__options.monitoring_dir }}"
         state: directory
         mode: "0755"
 
     - name: Write the targets of the cluster
       ansible.builtin.copy:
-        dest: "{{ etcd_cluster_monitoring_dir }}/targets-{{ etcd_cluster_name }}.json"
+        dest: "{{ etcd_cluster__options.monitoring_dir }}/targets-{{ etcd_cluster__options.name }}.json"
         content: "{{ etcd_cluster__targets | to_nice_json }}\n"
         mode: "0644"
       vars:
         etcd_cluster__targets: >-
-          {{ groups[etcd_cluster_group] | map('extract', hostvars, 'etcd_cluster__scraped') | select('defined')
-             | quorum.etcd.prometheus_targets(etcd_cluster_name) }}
+          {{ groups[etcd_cluster__options.group] | map('extract', hostvars, 'etcd_cluster__scraped') | select('defined')
+             | quorum.etcd.prometheus_targets(etcd_cluster__options.name) }}
 
     - name: Write the alert rules and the dashboard
       ansible.builtin.copy:
         src: "{{ item }}"
-        dest: "{{ etcd_cluster_monitoring_dir }}/{{ item }}"
+        dest: "{{ etcd_cluster__options.monitoring_dir }}/{{ item }}"
         mode: "0644"
       loop: [etcd-alerts.yml, etcd-dashboard.json]

@@ -1,5 +1,10 @@
 ---
 # The playbook `plan`: what `deploy` would do, and nothing else.
+- name: Check the options
+  ansible.builtin.import_tasks: common/check_options.yml
+  vars:
+    etcd_cluster__entry_point: "{{ etcd_cluster__alias | default('plan') }}"
+
 - name: Plan the etcd cluster of the group
   any_errors_fatal: true
   module_defaults:
@@ -8,7 +13,7 @@
     etcd_cluster__due_certificates: "{{ (etcd_cluster__certificate_plan | default({})).due | default([]) }}"
     etcd_cluster__only_shows: true
   block:
-    - name: Check the options, and gather the state of the hosts
+    - name: Take the lease, and gather the state of the hosts
       ansible.builtin.import_tasks: common/check_and_gather.yml
 
     - name: Show which certificates are replaced first

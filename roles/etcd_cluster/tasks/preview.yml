@@ -3,4 +3,4 @@
 - name: Plan the etcd cluster of the group
   ansible.builtin.import_tasks: plan.yml
   vars:
-    etcd_cluster__entry_point: preview
+    etcd_cluster__alias: preview

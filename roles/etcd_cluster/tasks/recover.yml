@@ -8,8 +8,8 @@
 - name: Stop if no host can be reached
   ansible.builtin.fail:
     msg: >-
-      None of the hosts of the group {{ etcd_cluster_group }} can be reached. Check the network, and the login of
-      Ansible (ansible {{ etcd_cluster_group }} -m ping), then run this again.
+      None of the hosts of the group can be reached. Check the network, and the login of
+      Ansible (ansible {{ ansible_play_hosts_all | join(',') }} -m ping), then run this again.
   when: >-
     ansible_play_hosts_all | map('extract', hostvars) | rejectattr('etcd_cluster__reply.unreachable', 'defined') | list
     | length == 0
@@ -20,19 +20,25 @@
   ansible.builtin.meta: end_host
   when: etcd_cluster__reply.unreachable | default(false)
 
+- name: Check the options
+  ansible.builtin.import_tasks: common/check_options.yml
+  vars:
+    etcd_cluster__entry_point: recover
+    etcd_cluster__left_out: &unreachable >-
+      {{ ansible_play_hosts_all | map('extract', hostvars)
+         | selectattr('etcd_cluster__reply.unreachable', 'defined') | map(attribute='inventory_hostname') | list }}
+
 - name: Recover the cluster from the data of one host
   any_errors_fatal: true
   module_defaults:
     group/quorum.etcd.etcd: "{{ etcd_cluster__connection }}"
   vars:
-    etcd_cluster__left_out: >-
-      {{ groups[etcd_cluster_group] | map('extract', hostvars)
-         | selectattr('etcd_cluster__reply.unreachable', 'defined') | map(attribute='inventory_hostname') | list }}
+    etcd_cluster__left_out: *unreachable
     etcd_cluster__due_certificates: "{{ (etcd_cluster__certificate_plan | default({})).due | default([]) }}"
     # Without the user's consent nothing is changed.
-    etcd_cluster__only_shows: "{{ ansible_check_mode or not etcd_cluster_recover_from }}"
+    etcd_cluster__only_shows: "{{ ansible_check_mode or not etcd_cluster__options.recover_from }}"
   block:
-    - name: Check the options, and gather the state of the hosts
+    - name: Take the lease, and gather the state of the hosts
       ansible.builtin.import_tasks: common/check_and_gather.yml
 
     - name: Plan the recovery

@@ -1,5 +1,10 @@
 ---
 # The playbook `restart`: one member at a time, the leader last, each only while the others have a quorum.
+- name: Check the options
+  ansible.builtin.import_tasks: common/check_options.yml
+  vars:
+    etcd_cluster__entry_point: restart
+
 - name: Restart the members one at a time
   any_errors_fatal: true
   module_defaults:
@@ -7,14 +12,14 @@
   vars:
     etcd_cluster__installs_certificates: false
     etcd_cluster__restarted: >-
-      {{ etcd_cluster__found_hosts | selectattr('name', 'in', etcd_cluster_members)
-         | list if etcd_cluster_members else etcd_cluster__found_hosts }}
+      {{ etcd_cluster__found_hosts | selectattr('name', 'in', etcd_cluster__options.members)
+         | list if etcd_cluster__options.members else etcd_cluster__found_hosts }}
     etcd_cluster__planned_hosts: >-
       {{ etcd_cluster__restarted | map('combine', {'outdated': ['requested']}) | list
          + etcd_cluster__found_hosts | rejectattr('name', 'in', etcd_cluster__restarted | map(attribute='name'))
            | map('combine', {'outdated': []}) | list }}
   block:
-    - name: Check the options, and gather the state of the hosts
+    - name: Take the lease, and gather the state of the hosts
       ansible.builtin.import_tasks: common/check_and_gather.yml
 
     - name: Check that the members would get back in
@@ -24,12 +29,13 @@
       ansible.builtin.fail:
         msg: >-
           etcd_cluster_members names {{ etcd_cluster__unknown_members | join(', ') }}, and the members of the group
-          {{ etcd_cluster_group }} are {{ etcd_cluster__found_hosts | map(attribute='name') | sort | join(', ') }}.
+          {{ etcd_cluster__options.group }} are {{ etcd_cluster__found_hosts | map(attribute='name') | sort
+          | join(', ') }}.
       when: etcd_cluster__unknown_members | length > 0
       run_once: true
       vars:
         etcd_cluster__unknown_members: >-
-          {{ etcd_cluster_members | difference(etcd_cluster__found_hosts | map(attribute='name')) }}
+          {{ etcd_cluster__options.members | difference(etcd_cluster__found_hosts | map(attribute='name')) }}
 
     - name: Plan the restarts
       ansible.builtin.import_tasks: common/plan_restarts.yml
@@ -38,7 +44,7 @@
     - name: Write the settings for a program that was replaced
       ansible.builtin.include_tasks: install/settings_for_release.yml
       when:
-        - etcd_cluster_member_name in etcd_cluster__plan.restart
+        - etcd_cluster__options.member_name in etcd_cluster__plan.restart
         - "'etcd' in etcd_cluster__found.host.outdated"
         - etcd_cluster__is_configured
 
@@ -48,7 +54,7 @@
 
     - name: Prove that the members can shake hands
       ansible.builtin.import_tasks: tls/prove_handshakes.yml
-      when: etcd_cluster_tls | bool and not ansible_check_mode
+      when: etcd_cluster__options.tls and not ansible_check_mode
   always:
     - name: Release the lease of the cluster
       ansible.builtin.import_tasks: common/release_lease.yml

@@ -1,5 +1,10 @@
 ---
 # The playbook `restore`: a new cluster from a snapshot, on the hosts of the group.
+- name: Check the options
+  ansible.builtin.import_tasks: common/check_options.yml
+  vars:
+    etcd_cluster__entry_point: restore
+
 - name: Restore the cluster from a snapshot
   any_errors_fatal: true
   module_defaults:
@@ -9,12 +14,12 @@
     etcd_cluster__snapshot_file: "{{ etcd_cluster__verified_file.snapshot.path }}"
     etcd_cluster__restored_snapshot: "{{ etcd_cluster__verified_file.snapshot }}"
   block:
-    - name: Check the options, and gather the state of the hosts
+    - name: Take the lease, and gather the state of the hosts
       ansible.builtin.import_tasks: common/check_and_gather.yml
 
     - name: Verify the snapshot
       quorum.etcd.etcd_snapshot:
-        dest: "{{ etcd_cluster_restore_from }}"
+        dest: "{{ etcd_cluster__options.restore_from }}"
         state: verified
       register: etcd_cluster__verified_file
       run_once: true
@@ -25,7 +30,7 @@
 
     - name: Open the ports in the firewall
       ansible.builtin.include_tasks: install/open_firewall.yml
-      when: etcd_cluster_manage_firewall | bool
+      when: etcd_cluster__options.manage_firewall
 
     - name: Plan
       ansible.builtin.import_tasks: common/plan_cluster.yml
@@ -34,10 +39,9 @@
     - name: Take a backup of the cluster that is replaced
       ansible.builtin.include_tasks: common/take_backup.yml
       vars:
-        etcd_cluster_backup_keep: 1000000
-        etcd_cluster_backup_keep_days: 0
+        etcd_cluster__keeps_all_backups: true
       when:
-        - etcd_cluster_backup_before_change | bool
+        - etcd_cluster__options.backup_before_change
         - etcd_cluster__plan.restore | length > 0
         - etcd_cluster__plan.quorum is not none
         - etcd_cluster__plan.quorum.healthy >= etcd_cluster__plan.quorum.size

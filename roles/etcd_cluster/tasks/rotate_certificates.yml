@@ -1,28 +1,33 @@
 ---
 # The playbook `rotate_certificates`: new keys and certificates for every host now, and new CAs with
 # etcd_cluster_rotate_ca.
+- name: Check the options
+  ansible.builtin.import_tasks: common/check_options.yml
+  vars:
+    etcd_cluster__entry_point: rotate_certificates
+
 - name: Renew the certificates
   any_errors_fatal: true
   module_defaults:
     group/quorum.etcd.etcd: "{{ etcd_cluster__connection }}"
   vars:
-    etcd_cluster__renew: "{{ 'ca' if etcd_cluster_rotate_ca | bool else 'all' }}"
+    etcd_cluster__renew: "{{ 'ca' if etcd_cluster__options.rotate_ca else 'all' }}"
     # All are healthy by then, also those that were not when the plan was made.
     etcd_cluster__rolling: "{{ (etcd_cluster__certificate_plan | default({})).rolling | default([]) }}"
   block:
     - name: Stop if there are no certificates to renew
       ansible.builtin.fail:
         msg: The members run without TLS (etcd_cluster_tls is false), so there are no certificates to renew.
-      when: not etcd_cluster_tls | bool
+      when: not etcd_cluster__options.tls
 
     - name: Stop if the CAs are not private
       ansible.builtin.fail:
         msg: >-
           The role can only replace private CAs, and these certificates are given. Replace their CAs in three runs, as
           the guide says.
-      when: etcd_cluster__is_given and etcd_cluster_rotate_ca | bool
+      when: etcd_cluster__is_given and etcd_cluster__options.rotate_ca
 
-    - name: Check the options, and gather the state of the hosts
+    - name: Take the lease, and gather the state of the hosts
       ansible.builtin.import_tasks: common/check_and_gather.yml
 
     # The plan has every restart that there is going to be, so that what cannot be done is refused before anything
@@ -37,13 +42,13 @@
         msg: >-
           {{ etcd_cluster__plan.unlisted | map(attribute='name') | join(', ') }} has no host in the group, so it would
           not get the new CAs. Put its host into the group, or remove the member.
-      when: etcd_cluster_rotate_ca | bool and etcd_cluster__plan.unlisted | length > 0
+      when: etcd_cluster__options.rotate_ca and etcd_cluster__plan.unlisted | length > 0
       run_once: true
 
     - name: Wait until all members are healthy
       quorum.etcd.etcd_gate:
         state: running
-        wait_timeout: "{{ etcd_cluster_wait_timeout }}"
+        wait_timeout: "{{ etcd_cluster__options.wait_timeout }}"
       run_once: true
       delegate_to: "{{ etcd_cluster__query_host }}"
 
@@ -57,7 +62,7 @@
     - name: Back up the cluster before the change
       ansible.builtin.include_tasks: common/take_backup.yml
       when: >-
-        etcd_cluster_rotate_ca | bool and etcd_cluster_backup_before_change | bool
+        etcd_cluster__options.rotate_ca and etcd_cluster__options.backup_before_change
         and etcd_cluster__certificate_plan.text | length > 0
 
     - name: Protect the private CAs
@@ -66,7 +71,7 @@
 
     - name: Replace the CAs
       ansible.builtin.include_tasks: tls/rotate_ca.yml
-      when: etcd_cluster_rotate_ca | bool and not ansible_check_mode
+      when: etcd_cluster__options.rotate_ca and not ansible_check_mode
 
     - name: Roll out the given CAs
       ansible.builtin.include_tasks: tls/roll_out_bundles.yml
@@ -74,7 +79,7 @@
 
     - name: Renew the certificates of one host at a time
       ansible.builtin.include_tasks: tls/renew_hosts.yml
-      when: not etcd_cluster_rotate_ca | bool and not ansible_check_mode
+      when: not etcd_cluster__options.rotate_ca and not ansible_check_mode
 
     - name: Prove that the members can shake hands
       ansible.builtin.import_tasks: tls/prove_handshakes.yml
@@ -84,7 +89,7 @@
       quorum.etcd.show:
         text: "{{ etcd_cluster__backup_text }}"
       run_once: true
-      when: etcd_cluster_rotate_ca | bool and etcd_cluster__backup is defined
+      when: etcd_cluster__options.rotate_ca and etcd_cluster__backup is defined
   always:
     - name: Release the lease of the cluster
       ansible.builtin.import_tasks: common/release_lease.yml

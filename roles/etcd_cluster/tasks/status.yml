@@ -1,5 +1,10 @@
 ---
 # The playbook `status`: a table of the members. It works with unreachable hosts, and without a quorum.
+- name: Check the options
+  ansible.builtin.import_tasks: common/check_options.yml
+  vars:
+    etcd_cluster__entry_point: status
+
 - name: Show the members
   module_defaults:
     group/quorum.etcd.etcd: "{{ etcd_cluster__connection }}"

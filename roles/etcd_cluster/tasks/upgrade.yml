@@ -1,16 +1,21 @@
 ---
 # The playbook `upgrade`: one member at a time, the leader last, each only while the others have a quorum.
+- name: Check the options
+  ansible.builtin.import_tasks: common/check_options.yml
+  vars:
+    etcd_cluster__entry_point: upgrade
+
 - name: Upgrade the members one at a time
   any_errors_fatal: true
   module_defaults:
     group/quorum.etcd.etcd: "{{ etcd_cluster__connection }}"
   vars:
     etcd_cluster__installs_certificates: false
-    etcd_cluster__upgrade_to: "{{ etcd_cluster_upgrade_to }}"
-    etcd_cluster__takes_snapshots: "{{ etcd_cluster_upgrade_take_snapshots }}"
-    etcd_cluster__reads_raft_files: "{{ etcd_cluster_upgrade_to is match('3[.][567][.]') }}"
+    etcd_cluster__upgrade_to: "{{ etcd_cluster__options.upgrade_to }}"
+    etcd_cluster__takes_snapshots: "{{ etcd_cluster__options.upgrade_take_snapshots }}"
+    etcd_cluster__reads_raft_files: "{{ etcd_cluster__options.upgrade_to is match('3[.][567][.]') }}"
   block:
-    - name: Check the options, and gather the state of the hosts
+    - name: Take the lease, and gather the state of the hosts
       ansible.builtin.import_tasks: common/check_and_gather.yml
 
     - name: Check that the members would get back in
@@ -26,16 +31,16 @@
     - name: Check the installed release
       ansible.builtin.include_tasks: install/check_release.yml
       when:
-        - etcd_cluster_install_from == 'present'
-        - etcd_cluster_member_name in etcd_cluster__plan.upgrade
+        - etcd_cluster__options.install_from == 'present'
+        - etcd_cluster__options.member_name in etcd_cluster__plan.upgrade
 
     # From here to the first restart everything is brought to the hosts, so that a member's turn is its restart.
     - name: Stage the new release
       ansible.builtin.include_tasks: install/stage.yml
       when:
         - not ansible_check_mode
-        - etcd_cluster_install_from != 'present'
-        - etcd_cluster_member_name in etcd_cluster__plan.upgrade
+        - etcd_cluster__options.install_from != 'present'
+        - etcd_cluster__options.member_name in etcd_cluster__plan.upgrade
         - etcd_cluster__found.version is not quorum.etcd.same_release(etcd_cluster__upgrade_to)
 
     # Staging takes its time, and so does a backup. Included: an imported task that is skipped would take the place of
@@ -46,7 +51,7 @@
 
     - name: Back up the cluster before the change
       ansible.builtin.include_tasks: common/take_backup.yml
-      when: etcd_cluster_backup_before_change | bool and etcd_cluster__plan.plan | length > 0
+      when: etcd_cluster__options.backup_before_change and etcd_cluster__plan.plan | length > 0
 
     - name: Make the moves of the plan, and verify the result
       when: etcd_cluster__plan.plan | length > 0 and not ansible_check_mode
@@ -70,7 +75,7 @@
 
     - name: Prove that the members can shake hands
       ansible.builtin.import_tasks: tls/prove_handshakes.yml
-      when: etcd_cluster_tls | bool and not ansible_check_mode
+      when: etcd_cluster__options.tls and not ansible_check_mode
 
     - name: Show that there is nothing left to do
       quorum.etcd.show:

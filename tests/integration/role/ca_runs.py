@@ -16,6 +16,7 @@ from typing import Any
 import yaml
 
 from tests.ansible_playbook import PlaybookRun, TaskEnded, TaskStarted
+from tests.parsed_options import PARSE_OPTIONS
 
 PARTS = (
     "tls/read_ca",
@@ -30,7 +31,8 @@ TO_THE_CERTIFICATES = [
         "hosts": "etcd",
         "gather_facts": False,
         "any_errors_fatal": True,
-        "tasks": [
+        "tasks": [PARSE_OPTIONS]
+        + [
             {
                 "name": "The role",
                 "ansible.builtin.include_role": {"name": "quorum.etcd.etcd_cluster", "tasks_from": f"{part}.yml"},

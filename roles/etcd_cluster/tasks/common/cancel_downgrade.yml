@@ -13,7 +13,7 @@
     - name: Cancel the downgrade, and wait until no member says that one is on
       quorum.etcd.etcd_downgrade:
         state: cancelled
-        wait_timeout: "{{ etcd_cluster_wait_timeout }}"
+        wait_timeout: "{{ etcd_cluster__options.wait_timeout }}"
       register: etcd_cluster__cancelled
       run_once: true
       delegate_to: "{{ etcd_cluster__query_host }}"

@@ -11,8 +11,8 @@
 - name: Write the settings and the unit
   ansible.builtin.import_tasks: install/settings_and_unit.yml
   vars:
-    etcd_cluster__all_settings: "{{ etcd_cluster__given.evaluated.etcd_cluster__all_settings }}"
-    etcd_cluster__unit_mark: "{{ etcd_cluster__given.evaluated.etcd_cluster__unit_mark }}"
+    etcd_cluster__all_settings: "{{ etcd_cluster__options.evaluated.etcd_cluster__all_settings }}"
+    etcd_cluster__unit_mark: "{{ etcd_cluster__options.evaluated.etcd_cluster__unit_mark }}"
   when: not ansible_check_mode or etcd_cluster__is_configured
 
 - name: Enable the unit, install etcd, make the moves of the plan, and schedule backups
@@ -24,13 +24,13 @@
 
 - name: Prove that the members can shake hands
   ansible.builtin.import_tasks: tls/prove_handshakes.yml
-  when: etcd_cluster_tls | bool and not ansible_check_mode
+  when: etcd_cluster__options.tls and not ansible_check_mode
 
 # A restored cluster has the users of its snapshot, and authentication as it was there.
 - name: Enable authentication
   ansible.builtin.include_tasks: common/enable_authentication.yml
   when:
-    - etcd_cluster_root_password | length > 0
+    - etcd_cluster__root_password | length > 0
     - etcd_cluster__restored_snapshot is not defined
     - not ansible_check_mode
   run_once: true

@@ -1,10 +1,4 @@
 ---
-- name: Gather the address of the host
-  ansible.builtin.import_tasks: common/gather_address.yml
-
-- name: Check the options
-  ansible.builtin.import_tasks: common/check_options.yml
-
 - name: Take the lease of the cluster
   ansible.builtin.import_tasks: common/take_lease.yml
 
@@ -14,19 +8,17 @@
 
 - name: Read the CAs
   ansible.builtin.import_tasks: tls/read_ca.yml
-  when: etcd_cluster_tls | bool
+  when: etcd_cluster__options.tls
 
 - name: Gather the etcd state of the host
   ansible.builtin.import_tasks: common/gather.yml
   vars:
-    etcd_cluster_peer_urls: "{{ etcd_cluster__given.evaluated.etcd_cluster_peer_urls }}"
-    etcd_cluster_client_urls: "{{ etcd_cluster__given.evaluated.etcd_cluster_client_urls }}"
-    etcd_cluster__all_settings: "{{ etcd_cluster__given.evaluated.etcd_cluster__all_settings }}"
-    etcd_cluster__unit_mark: "{{ etcd_cluster__given.evaluated.etcd_cluster__unit_mark }}"
+    etcd_cluster__all_settings: "{{ etcd_cluster__options.evaluated.etcd_cluster__all_settings }}"
+    etcd_cluster__unit_mark: "{{ etcd_cluster__options.evaluated.etcd_cluster__unit_mark }}"
 
 - name: Read the logs that a new member of a newer release would have to read
   ansible.builtin.include_tasks: common/gather.yml
-  when: etcd_cluster__reads_raft_files | bool and etcd_cluster__found.host.raft_files is none
+  when: etcd_cluster__reads_raft_files and etcd_cluster__found.host.raft_files is none
 
 - name: Check the settings for the release of the host
   ansible.builtin.import_tasks: common/check_settings.yml
@@ -36,7 +28,7 @@
 
 - name: Plan the certificates
   ansible.builtin.import_tasks: tls/plan_certificates.yml
-  when: etcd_cluster_tls | bool
+  when: etcd_cluster__options.tls
 
 - name: Check that certificates can be signed
   ansible.builtin.import_tasks: tls/check_ca.yml

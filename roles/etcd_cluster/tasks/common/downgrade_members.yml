@@ -8,10 +8,10 @@
   vars:
     etcd_cluster__installs_certificates: false
     # The release to install, whichever way it goes.
-    etcd_cluster__upgrade_to: "{{ etcd_cluster_downgrade_to }}"
+    etcd_cluster__upgrade_to: "{{ etcd_cluster__options.downgrade_to }}"
     etcd_cluster__goes_down: true
   block:
-    - name: Check the options, and gather the state of the hosts
+    - name: Take the lease, and gather the state of the hosts
       ansible.builtin.import_tasks: common/check_and_gather.yml
 
     - name: Check that the members would get back in
@@ -27,15 +27,15 @@
     - name: Check the installed release
       ansible.builtin.include_tasks: install/check_release.yml
       when:
-        - etcd_cluster_install_from == 'present'
-        - etcd_cluster_member_name in etcd_cluster__plan.downgrade
+        - etcd_cluster__options.install_from == 'present'
+        - etcd_cluster__options.member_name in etcd_cluster__plan.downgrade
 
     - name: Stage the older release
       ansible.builtin.include_tasks: install/stage.yml
       when:
         - not ansible_check_mode
-        - etcd_cluster_install_from != 'present'
-        - etcd_cluster_member_name in etcd_cluster__plan.downgrade
+        - etcd_cluster__options.install_from != 'present'
+        - etcd_cluster__options.member_name in etcd_cluster__plan.downgrade
         - etcd_cluster__found.version is not quorum.etcd.same_release(etcd_cluster__upgrade_to)
 
     # Staging takes its time, and so does a backup. Included: an imported task that is skipped would take the place of
@@ -46,7 +46,7 @@
 
     - name: Back up the cluster before the change
       ansible.builtin.include_tasks: common/take_backup.yml
-      when: etcd_cluster_backup_before_change | bool and etcd_cluster__plan.plan | length > 0
+      when: etcd_cluster__options.backup_before_change and etcd_cluster__plan.plan | length > 0
 
     - name: Make the moves of the plan, and verify the result
       when: etcd_cluster__plan.plan | length > 0 and not ansible_check_mode
@@ -68,15 +68,15 @@
     - name: Wait until etcd has ended the downgrade
       quorum.etcd.etcd_downgrade:
         state: finished
-        release: "{{ etcd_cluster_downgrade_to }}"
-        wait_timeout: "{{ etcd_cluster_wait_timeout }}"
+        release: "{{ etcd_cluster__options.downgrade_to }}"
+        wait_timeout: "{{ etcd_cluster__options.wait_timeout }}"
       run_once: true
       delegate_to: "{{ etcd_cluster__query_host }}"
       when: not ansible_check_mode
 
     - name: Prove that the members can shake hands
       ansible.builtin.import_tasks: tls/prove_handshakes.yml
-      when: etcd_cluster_tls | bool and not ansible_check_mode
+      when: etcd_cluster__options.tls and not ansible_check_mode
 
     - name: Show that there is nothing left to do
       quorum.etcd.show:

@@ -3,8 +3,8 @@
 # before them, in common/plan_authentication.yml.
 - name: Enable authentication
   quorum.etcd.etcd_authentication:
-    root_password: "{{ etcd_cluster_root_password }}"
-    accept: "{{ etcd_cluster_accept }}"
-    wait_timeout: "{{ etcd_cluster_wait_timeout }}"
+    root_password: "{{ etcd_cluster__root_password }}"
+    accept: "{{ etcd_cluster__options.accept }}"
+    wait_timeout: "{{ etcd_cluster__options.wait_timeout }}"
   run_once: true
   delegate_to: "{{ etcd_cluster__query_host }}"

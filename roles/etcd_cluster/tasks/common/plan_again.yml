@@ -10,7 +10,8 @@
 - name: Stop if the members still do not answer
   ansible.builtin.fail:
     msg: >-
-      The members were started and do not answer yet. Look at their logs (journalctl --unit {{ etcd_cluster_service }}),
+      The members were started
+      and do not answer yet. Look at their logs (journalctl --unit {{ etcd_cluster__options.service }}),
       then run this again.
   when: not etcd_cluster__plan.complete
 

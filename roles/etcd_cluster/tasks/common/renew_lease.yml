@@ -3,7 +3,7 @@
 # right after they were.
 - name: Renew the lease of this run
   quorum.etcd.etcd_host_lease:
-    name: "{{ etcd_cluster_service }}"
+    name: "{{ etcd_cluster__options.service }}"
     state: renewed
     ttl: "{{ etcd_cluster__lease_ttl }}"
     last: "{{ etcd_cluster__lease | default({}) }}"

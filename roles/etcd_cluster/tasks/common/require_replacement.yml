@@ -8,7 +8,7 @@
   vars:
     etcd_cluster__also_removed: >-
       {{ etcd_cluster__plan.plan | selectattr('action', 'eq', 'remove') | map(attribute='member.name')
-         | reject('eq', etcd_cluster_member) | list }}
+         | reject('eq', etcd_cluster__options.member) | list }}
     # Members that are only started again take nobody's place.
     etcd_cluster__new_hosts: >-
       {{ etcd_cluster__plan.bootstrap
@@ -19,6 +19,7 @@
            ~ ' members into the group, or remove these members first.' if etcd_cluster__also_removed else '' }}
       - >-
         {{ '' if etcd_cluster__new_hosts or not etcd_cluster__plan.complete
-           else 'The group ' ~ etcd_cluster_group ~ ' has no new host that could take the place of '
-           ~ etcd_cluster_member ~ '. Add it to the group first. If an earlier run has brought one in already, run'
+           else 'The group ' ~ etcd_cluster__options.group ~ ' has no new host that could take the place of '
+           ~ etcd_cluster__options.member
+           ~ '. Add it to the group first. If an earlier run has brought one in already, run'
            ~ ' quorum.etcd.remove.' }}

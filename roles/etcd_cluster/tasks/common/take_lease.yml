@@ -3,9 +3,9 @@
 # mode takes nothing; it warns of a run in progress.
 - name: Take the lease of the cluster on the first host
   quorum.etcd.etcd_host_lease:
-    name: "{{ etcd_cluster_service }}"
+    name: "{{ etcd_cluster__options.service }}"
     ttl: "{{ etcd_cluster__lease_ttl }}"
-    wait_timeout: "{{ etcd_cluster_wait_for_run }}"
+    wait_timeout: "{{ etcd_cluster__options.wait_for_run }}"
   register: etcd_cluster__lease
   check_mode: "{{ etcd_cluster__only_shows }}"
   run_once: true
@@ -13,9 +13,9 @@
 
 - name: Take it on every host
   quorum.etcd.etcd_host_lease:
-    name: "{{ etcd_cluster_service }}"
+    name: "{{ etcd_cluster__options.service }}"
     ttl: "{{ etcd_cluster__lease_ttl }}"
-    wait_timeout: "{{ etcd_cluster_wait_for_run }}"
+    wait_timeout: "{{ etcd_cluster__options.wait_for_run }}"
     last: "{{ etcd_cluster__lease }}"
   register: etcd_cluster__lease
   when: not etcd_cluster__only_shows and not etcd_cluster__is_unreachable

@@ -9,7 +9,7 @@
         timeout: 30
   rescue:
     - name: Read the log of etcd
-      ansible.builtin.command: journalctl --unit {{ etcd_cluster_service }} --lines 40 --output cat --no-pager
+      ansible.builtin.command: journalctl --unit {{ etcd_cluster__options.service }} --lines 40 --output cat --no-pager
       register: etcd_cluster__log
       changed_when: false
       failed_when: false
@@ -21,7 +21,7 @@
           {{ 'Its member was removed from the cluster, which runs elsewhere. Set etcd_cluster_endpoints to client URLs'
              ~ ' at which that cluster answers.'
              if etcd_cluster__log.stdout | default('') is search('permanently removed')
-             else 'Look at the whole log: journalctl --unit ' ~ etcd_cluster_service ~ '.' }}
+             else 'Look at the whole log: journalctl --unit ' ~ etcd_cluster__options.service ~ '.' }}
           The last errors in it: {{ etcd_cluster__complaints | default(['none'], true) | join('; ') }}
       vars:
         etcd_cluster__complaints: "{{ etcd_cluster__log.stdout_lines | default([]) | quorum.etcd.log_complaints }}"
@@ -31,7 +31,7 @@
   when: etcd_cluster__other_hosts | length > 0
   vars:
     etcd_cluster__other_hosts: "{{ etcd_cluster__host_of.values() | reject('eq', inventory_hostname) | list }}"
-    etcd_cluster__advertised: "{{ etcd_cluster_peer_urls | first }}"
+    etcd_cluster__advertised: "{{ etcd_cluster__options.peer_urls | first }}"
   block:
     - name: Check that another host reaches etcd
       ansible.builtin.wait_for:
@@ -47,6 +47,6 @@
           etcd of {{ inventory_hostname }} listens, but {{ etcd_cluster__other_hosts | first }} does not reach it at
           {{ etcd_cluster__advertised }}. Most likely a firewall is in the way. Let it accept TCP connections to port
           {{ etcd_cluster__advertised | urlsplit('port') }} from the other members, and to port
-          {{ etcd_cluster_client_urls | first | urlsplit('port') }} from clients. For firewalld and ufw,
+          {{ etcd_cluster__options.client_urls | first | urlsplit('port') }} from clients. For firewalld and ufw,
           etcd_cluster_manage_firewall does that. If etcd has ended since, its log says why: journalctl --unit
-          {{ etcd_cluster_service }}.
+          {{ etcd_cluster__options.service }}.

@@ -1,7 +1,7 @@
 ---
 - name: Stop etcd before its data is deleted
   ansible.builtin.systemd_service:
-    name: "{{ etcd_cluster_service }}"
+    name: "{{ etcd_cluster__options.service }}"
     state: stopped
 
 - name: Record that the host has to become a member again
@@ -12,6 +12,6 @@
   ansible.builtin.file:
     path: "{{ etcd_cluster__one }}"
     state: absent
-  loop: "{{ [etcd_cluster_data_dir ~ '/member', etcd_cluster__log_dir] }}"
+  loop: "{{ [etcd_cluster__options.data_dir ~ '/member', etcd_cluster__log_dir] }}"
   loop_control:
     loop_var: etcd_cluster__one

@@ -1,9 +1,9 @@
 ---
 - name: Gather the release that was installed
   quorum.etcd.etcd_host_info:
-    name: "{{ etcd_cluster_member_name }}"
-    peer_urls: "{{ etcd_cluster_peer_urls }}"
-    data_dir: "{{ etcd_cluster_data_dir }}"
+    name: "{{ etcd_cluster__options.member_name }}"
+    peer_urls: "{{ etcd_cluster__options.peer_urls }}"
+    data_dir: "{{ etcd_cluster__options.data_dir }}"
     program: "{{ etcd_cluster__program }}"
   register: etcd_cluster__installed
 

@@ -1,7 +1,7 @@
 ---
 - name: Enable the unit
   ansible.builtin.systemd_service:
-    name: "{{ etcd_cluster_service }}"
+    name: "{{ etcd_cluster__options.service }}"
     enabled: true
     daemon_reload: true
   register: etcd_cluster__enabled

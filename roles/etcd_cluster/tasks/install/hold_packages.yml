@@ -2,10 +2,10 @@
 # An upgrade of the distribution runs on all hosts in the same night, and would restart all members at once.
 - name: Gather which packages are not on hold
   quorum.etcd.etcd_host_info:
-    name: "{{ etcd_cluster_member_name }}"
-    peer_urls: "{{ etcd_cluster_peer_urls }}"
-    data_dir: "{{ etcd_cluster_data_dir }}"
-    packages: "{{ etcd_cluster_packages }}"
+    name: "{{ etcd_cluster__options.member_name }}"
+    peer_urls: "{{ etcd_cluster__options.peer_urls }}"
+    data_dir: "{{ etcd_cluster__options.data_dir }}"
+    packages: "{{ etcd_cluster__options.packages }}"
   register: etcd_cluster__installed
 
 - name: Hold the packages

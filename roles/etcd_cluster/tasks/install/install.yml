@@ -3,4 +3,4 @@
   ansible.builtin.import_tasks: install/gather_package_manager.yml
 
 - name: Install etcd
-  ansible.builtin.include_tasks: install/from_{{ etcd_cluster_install_from }}.yml
+  ansible.builtin.include_tasks: install/from_{{ etcd_cluster__options.install_from }}.yml

@@ -14,7 +14,8 @@
     etcd_cluster__has_firewalld: "{{ etcd_cluster__firewalls.results[0].rc == 0 }}"
     etcd_cluster__has_ufw: "{{ etcd_cluster__firewalls.results[1].stdout | default('') is search('Status: active') }}"
     etcd_cluster__ports: >-
-      {{ (etcd_cluster_listen_peer_urls + etcd_cluster_listen_client_urls + etcd_cluster_metrics_urls)
+      {{ (etcd_cluster__options.listen_peer_urls + etcd_cluster__options.listen_client_urls
+         + etcd_cluster__options.metrics_urls)
          | reject('match', '^https?://(127[.]|\[::1\])') | map('regex_replace', '^.*:([0-9]+)/?$', '\1') | unique
          | list }}
   block:

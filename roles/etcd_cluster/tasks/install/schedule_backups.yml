@@ -3,13 +3,13 @@
 - name: Install what takes backups on the host
   quorum.etcd.etcd_host_files:
     directories:
-      - path: "{{ etcd_cluster_backup_host_dir }}"
-        owner: "{{ etcd_cluster_system_user }}"
-        group: "{{ etcd_cluster_system_group }}"
+      - path: "{{ etcd_cluster__options.backup_host_dir }}"
+        owner: "{{ etcd_cluster__options.system_user }}"
+        group: "{{ etcd_cluster__options.system_group }}"
         mode: "0700"
     files: >-
       {{ etcd_cluster__backup_files
-         + [{'path': etcd_cluster__backup_settings_file, 'owner': etcd_cluster_system_user, 'mode': '0600'}] }}
+         + [{'path': etcd_cluster__backup_settings_file, 'owner': etcd_cluster__options.system_user, 'mode': '0600'}] }}
     secrets: "{{ {etcd_cluster__backup_settings_file: etcd_cluster__backup_settings_text} }}"
 
 - name: Start the timer of the backups

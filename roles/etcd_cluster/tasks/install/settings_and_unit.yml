@@ -11,8 +11,8 @@
         content: "{{ lookup('ansible.builtin.template', 'etcd.service.j2') }}"
     # Where needrestart is installed, it restarts services after an upgrade of a library: all members in one night.
     etcd_cluster__needs_no_restart:
-      - path: "{{ etcd_cluster__needrestart | dirname }}/conf.d/quorum-etcd-{{ etcd_cluster_service }}.conf"
+      - path: "{{ etcd_cluster__needrestart | dirname }}/conf.d/quorum-etcd-{{ etcd_cluster__options.service }}.conf"
         content: "{{ lookup('ansible.builtin.template', 'needrestart.conf.j2') }}"
     etcd_cluster__needrestart_files: >-
       {{ etcd_cluster__needs_no_restart
-         if etcd_cluster_hold_packages | bool and etcd_cluster__found.files[etcd_cluster__needrestart] else [] }}
+         if etcd_cluster__options.hold_packages and etcd_cluster__found.files[etcd_cluster__needrestart] else [] }}

@@ -5,4 +5,4 @@
   ansible.builtin.import_tasks: install/gather_package_manager.yml
 
 - name: Stage the new release
-  ansible.builtin.include_tasks: install/stage_{{ etcd_cluster_install_from }}.yml
+  ansible.builtin.include_tasks: install/stage_{{ etcd_cluster__options.install_from }}.yml

@@ -3,19 +3,19 @@
 # temporary files has one name, so that each run finds what a killed one has left.
 - name: Find the directory of the programs
   ansible.builtin.stat:
-    path: "{{ etcd_cluster_program_dir }}"
+    path: "{{ etcd_cluster__options.program_dir }}"
   register: etcd_cluster__program_dir_found
   when: etcd_cluster__found.version is none
 
 # One that is there stays as it is.
 - name: Create the directory of the programs
   quorum.etcd.etcd_host_files:
-    directories: [{path: "{{ etcd_cluster_program_dir }}"}]
+    directories: [{path: "{{ etcd_cluster__options.program_dir }}"}]
   when: etcd_cluster__found.version is none and not etcd_cluster__program_dir_found.stat.exists
 
 - name: Unpack the release beside the programs, and check it
   vars:
-    etcd_cluster__archive_is_remote: "{{ etcd_cluster_archive is match('^(https?|ftp)://') }}"
+    etcd_cluster__archive_is_remote: "{{ etcd_cluster__options.archive is match('^(https?|ftp)://') }}"
   block:
     # A killed run may have left something there.
     - name: Create an empty directory for the archive and its contents
@@ -26,7 +26,7 @@
 
     - name: Copy the archive to the host
       ansible.builtin.copy:
-        src: "{{ etcd_cluster_archive }}"
+        src: "{{ etcd_cluster__options.archive }}"
         dest: "{{ etcd_cluster__archive_file }}"
         owner: root
         group: root
@@ -36,9 +36,11 @@
     # Of a copied file, which is in its place, it only verifies the checksum.
     - name: Fetch the archive, and verify its checksum
       ansible.builtin.get_url:
-        url: "{{ etcd_cluster_archive if etcd_cluster__archive_is_remote else 'file://' ~ etcd_cluster__archive_file }}"
+        url: >-
+          {{ etcd_cluster__options.archive if etcd_cluster__archive_is_remote
+             else 'file://' ~ etcd_cluster__archive_file }}
         dest: "{{ etcd_cluster__archive_file }}"
-        checksum: "{{ etcd_cluster_archive_checksum }}"
+        checksum: "{{ etcd_cluster__options.archive_checksum }}"
         owner: root
         group: root
         mode: "0600"

@@ -4,7 +4,7 @@
 - name: Download the packages, and check the program in them
   when: ansible_facts.pkg_mgr == 'apt'
   vars:
-    etcd_cluster__holds_packages: "{{ etcd_cluster_hold_packages | bool }}"
+    etcd_cluster__holds_packages: "{{ etcd_cluster__options.hold_packages }}"
   block:
     - name: Remove what a killed run has left
       ansible.builtin.file:
@@ -32,7 +32,8 @@
         argv: >-
           {{ ['apt-get', '--download-only', '--yes', '--no-install-recommends', 'install']
              + (['--allow-change-held-packages'] if etcd_cluster__holds_packages else [])
-             + (['--allow-downgrades'] if etcd_cluster__goes_down | default(false) else []) + etcd_cluster_packages }}
+             + (['--allow-downgrades'] if etcd_cluster__goes_down | default(false)
+             else []) + etcd_cluster__options.packages }}
       environment:
         APT_CONFIG: "{{ etcd_cluster__apt_config }}"
         DEBIAN_FRONTEND: noninteractive
@@ -42,7 +43,7 @@
     # apt-get takes a version that it is asked for whatever the pins say. What installs it obeys them.
     - name: Check that no pin forbids them
       ansible.builtin.apt:
-        name: "{{ etcd_cluster_packages }}"
+        name: "{{ etcd_cluster__options.packages }}"
         state: present
         install_recommends: false
         allow_change_held_packages: "{{ etcd_cluster__holds_packages }}"
@@ -77,7 +78,7 @@
     - name: List the programs in them
       ansible.builtin.command:
         argv: [find, "{{ etcd_cluster__unpacked_dir }}",
-               -path, "{{ etcd_cluster__unpacked_dir }}{{ etcd_cluster_program_dir }}/*", -printf, '%f\n']
+               -path, "{{ etcd_cluster__unpacked_dir }}{{ etcd_cluster__options.program_dir }}/*", -printf, '%f\n']
       register: etcd_cluster__staged
       changed_when: false
 

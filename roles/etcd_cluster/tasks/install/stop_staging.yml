@@ -15,14 +15,14 @@
 
     - name: Find out how much room there is
       ansible.builtin.command:
-        argv: [df, --block-size=1, --output=avail, "{{ etcd_cluster_program_dir }}"]
+        argv: [df, --block-size=1, --output=avail, "{{ etcd_cluster__options.program_dir }}"]
       register: etcd_cluster__room
       changed_when: false
       when: etcd_cluster__is_full
 
     - name: Find out how large the archive is
       ansible.builtin.stat:
-        path: "{{ query('ansible.builtin.first_found', [etcd_cluster_archive]) | first }}"
+        path: "{{ query('ansible.builtin.first_found', [etcd_cluster__options.archive]) | first }}"
         get_checksum: false
       register: etcd_cluster__archive_found
       delegate_to: localhost
@@ -30,8 +30,8 @@
       vars:
         ansible_python_interpreter: "{{ ansible_playbook_python }}"
       when:
-        - etcd_cluster__is_full and etcd_cluster_install_from == 'archive'
-        - etcd_cluster_archive is not match('^(https?|ftp)://')
+        - etcd_cluster__is_full and etcd_cluster__options.install_from == 'archive'
+        - etcd_cluster__options.archive is not match('^(https?|ftp)://')
 
     - name: Stop, since the release cannot be staged
       ansible.builtin.fail:
@@ -43,6 +43,7 @@
         etcd_cluster__pin_words: >-
           (Most likely a pin of apt forbids this version. Look at apt-cache policy and /etc/apt/preferences.d.)
         etcd_cluster__room_words: >-
-          ({{ etcd_cluster__room.stdout_lines | last | int | human_readable }} are free in {{ etcd_cluster_program_dir
+          ({{ etcd_cluster__room.stdout_lines | last | int | human_readable }} are free in
+          {{ etcd_cluster__options.program_dir
           }}{{ ', and the archive alone has ' ~ etcd_cluster__archive_found.stat.size | human_readable
                if etcd_cluster__archive_found is not skipped else '' }}.)

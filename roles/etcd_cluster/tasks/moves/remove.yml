@@ -6,7 +6,7 @@
   quorum.etcd.etcd_member:
     member_id: "{{ '0x' ~ etcd_cluster__move.member.id }}"
     state: absent
-    accept: "{{ etcd_cluster_accept }}"
-    wait_timeout: "{{ etcd_cluster_wait_timeout }}"
+    accept: "{{ etcd_cluster__options.accept }}"
+    wait_timeout: "{{ etcd_cluster__options.wait_timeout }}"
   run_once: true
   delegate_to: "{{ etcd_cluster__query_host }}"

@@ -7,13 +7,13 @@
 - name: Restart {{ etcd_cluster__move.member.name }}
   quorum.etcd.etcd_restart:
     name: "{{ etcd_cluster__move.member.name }}"
-    service: "{{ etcd_cluster_service }}"
+    service: "{{ etcd_cluster__options.service }}"
     run_id: "{{ etcd_cluster__lease.holder.run_id }}"
     wait_for_return: "{{ etcd_cluster__new_addresses | length == 0 }}"
-    accept: "{{ etcd_cluster_accept }}"
-    wait_timeout: "{{ etcd_cluster_wait_timeout }}"
+    accept: "{{ etcd_cluster__options.accept }}"
+    wait_timeout: "{{ etcd_cluster__options.wait_timeout }}"
   register: etcd_cluster__restart
-  when: etcd_cluster_member_name == etcd_cluster__move.member.name
+  when: etcd_cluster__options.member_name == etcd_cluster__move.member.name
   vars:
     etcd_cluster__new_addresses: >-
       {{ etcd_cluster__plan.sequence | selectattr('action', 'eq', 'update_peer_urls')

@@ -9,8 +9,8 @@
     name: "{{ etcd_cluster__move.member.name }}"
     peer_urls: "{{ etcd_cluster__move.member.peer_urls }}"
     release: "{{ etcd_cluster__joiner.release or omit }}"
-    accept: "{{ etcd_cluster_accept + ['raft_files_unread'] }}"
-    wait_timeout: "{{ etcd_cluster_wait_timeout }}"
+    accept: "{{ etcd_cluster__options.accept + ['raft_files_unread'] }}"
+    wait_timeout: "{{ etcd_cluster__options.wait_timeout }}"
   register: etcd_cluster__joining
   vars:
     etcd_cluster__joiner: >-
@@ -23,22 +23,22 @@
     src: first_start.env.j2
     dest: "{{ etcd_cluster__first_start_file }}"
     owner: root
-    group: "{{ etcd_cluster_system_group }}"
+    group: "{{ etcd_cluster__options.system_group }}"
     mode: "0640"
   vars:
     etcd_cluster__first_start: "{{ etcd_cluster__joining.environment }}"
-  when: etcd_cluster_member_name == etcd_cluster__move.member.name
+  when: etcd_cluster__options.member_name == etcd_cluster__move.member.name
 
 # Without waiting: it is ready when it has caught up. The next move waits for that, and says how far it is.
 - name: Start {{ etcd_cluster__move.member.name }}
   ansible.builtin.systemd_service:
-    name: "{{ etcd_cluster_service }}"
+    name: "{{ etcd_cluster__options.service }}"
     state: restarted
     no_block: true
-  when: etcd_cluster_member_name == etcd_cluster__move.member.name
+  when: etcd_cluster__options.member_name == etcd_cluster__move.member.name
 
 - name: Wait until etcd listens
   ansible.builtin.include_tasks: common/wait_until_listening.yml
   vars:
-    etcd_cluster__peer_url: "{{ etcd_cluster_listen_peer_urls | first }}"
-  when: etcd_cluster_member_name == etcd_cluster__move.member.name
+    etcd_cluster__peer_url: "{{ etcd_cluster__options.listen_peer_urls | first }}"
+  when: etcd_cluster__options.member_name == etcd_cluster__move.member.name

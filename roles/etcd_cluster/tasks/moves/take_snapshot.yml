@@ -10,24 +10,24 @@
     src: first_start.env.j2
     dest: "{{ etcd_cluster__first_start_file }}"
     owner: root
-    group: "{{ etcd_cluster_system_group }}"
+    group: "{{ etcd_cluster__options.system_group }}"
     mode: "0640"
   vars:
     etcd_cluster__first_start: {ETCD_SNAPSHOT_COUNT: "{{ etcd_cluster__due_snapshot.snapshot_count }}"}
-  when: etcd_cluster_member_name == etcd_cluster__move.member.name
+  when: etcd_cluster__options.member_name == etcd_cluster__move.member.name
 
 - name: Restart it
   ansible.builtin.import_tasks: moves/restart.yml
 
 - name: Prove the snapshot of {{ etcd_cluster__move.member.name }}
-  when: etcd_cluster_member_name == etcd_cluster__move.member.name
+  when: etcd_cluster__options.member_name == etcd_cluster__move.member.name
   block:
     - name: Wait for the snapshot of {{ etcd_cluster__move.member.name }}
       quorum.etcd.etcd_host_info:
-        name: "{{ etcd_cluster_member_name }}"
-        peer_urls: "{{ etcd_cluster_peer_urls }}"
-        data_dir: "{{ etcd_cluster_data_dir }}"
-        wal_dir: "{{ etcd_cluster__log_dir if etcd_cluster_wal_dir else omit }}"
+        name: "{{ etcd_cluster__options.member_name }}"
+        peer_urls: "{{ etcd_cluster__options.peer_urls }}"
+        data_dir: "{{ etcd_cluster__options.data_dir }}"
+        wal_dir: "{{ etcd_cluster__log_dir if etcd_cluster__options.wal_dir else omit }}"
         raft_files: true
       register: etcd_cluster__snapshot
       until: etcd_cluster__snapshot.host.raft_files.snapshot_index >= etcd_cluster__due_snapshot.entry
@@ -40,4 +40,4 @@
           {{ etcd_cluster__move.member.name }} was restarted and has taken no snapshot that holds entry
           {{ etcd_cluster__due_snapshot.entry }} of its log. As long as the log holds this entry, etcd
           {{ etcd_cluster__upgrade_to }} must not start with it. No member was upgraded. Look at its log (journalctl
-          --unit {{ etcd_cluster_service }}), then run this again.
+          --unit {{ etcd_cluster__options.service }}), then run this again.

@@ -4,7 +4,7 @@
 
 - name: Install the new release and its settings for {{ etcd_cluster__move.member.name }}
   ansible.builtin.include_tasks: install/place_release.yml
-  when: etcd_cluster_member_name == etcd_cluster__move.member.name
+  when: etcd_cluster__options.member_name == etcd_cluster__move.member.name
 
 # It renews the lease first: the packages of a distribution take their time.
 - name: Restart it
@@ -16,7 +16,7 @@
     msg: >-
       {{ etcd_cluster__move.member.name }} was restarted and runs etcd {{ etcd_cluster__restart.version }}, although
       {{ etcd_cluster__program }} is etcd {{ etcd_cluster__upgrade_to }}. Check which program its unit starts: systemctl
-      cat {{ etcd_cluster_service }}.
+      cat {{ etcd_cluster__options.service }}.
   when:
-    - etcd_cluster_member_name == etcd_cluster__move.member.name
+    - etcd_cluster__options.member_name == etcd_cluster__move.member.name
     - etcd_cluster__restart.version is not quorum.etcd.same_release(etcd_cluster__upgrade_to)

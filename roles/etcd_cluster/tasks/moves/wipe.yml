@@ -4,4 +4,4 @@
 
 - name: Wipe the stale data of {{ etcd_cluster__move.member.name }}
   ansible.builtin.include_tasks: common/wipe_data.yml
-  when: etcd_cluster_member_name == etcd_cluster__move.member.name
+  when: etcd_cluster__options.member_name == etcd_cluster__move.member.name

@@ -4,7 +4,7 @@
     msg: >-
       etcd_cluster_backup_dir is empty. Set it to a directory on the controller, in which what
       {{ etcd_cluster__recovery.survivor }} has is saved before anything else.
-  when: not etcd_cluster_backup_dir
+  when: not etcd_cluster__options.backup_dir
   run_once: true
 
 # From here on no member of the old cluster runs on a host of the group, and none can come back beside the new one.
@@ -13,7 +13,7 @@
 
 - name: Stop etcd
   ansible.builtin.systemd_service:
-    name: "{{ etcd_cluster_service }}"
+    name: "{{ etcd_cluster__options.service }}"
     state: stopped
   when: etcd_cluster__found.service.known
 
@@ -33,7 +33,7 @@
 
 - name: Save to the controller all that is left on {{ etcd_cluster__recovery.survivor }}
   quorum.etcd.etcd_backup:
-    dest: "{{ etcd_cluster_backup_dir }}"
+    dest: "{{ etcd_cluster__options.backup_dir }}"
     data_dir: "{{ etcd_cluster__survivor.etcd_cluster__left_in.data_dir }}"
     wal_dir: "{{ etcd_cluster__survivor.etcd_cluster__left_in.wal_dir or omit }}"
     program: "{{ etcd_cluster__survivor.etcd_cluster__left_in.program }}"
@@ -49,11 +49,11 @@
     etcd_cluster__snapshot_file: "{{ etcd_cluster__saved.snapshot.path }}"
     etcd_cluster__restored_snapshot: "{{ etcd_cluster__saved.snapshot }}"
     # Who consents to recover gives up what is left of the old cluster.
-    etcd_cluster_forget: "{{ etcd_cluster_name }}"
+    etcd_cluster__forget: "{{ etcd_cluster__options.name }}"
   block:
     - name: Open the ports in the firewall
       ansible.builtin.include_tasks: install/open_firewall.yml
-      when: etcd_cluster_manage_firewall | bool
+      when: etcd_cluster__options.manage_firewall
 
     - name: Plan the new cluster
       ansible.builtin.include_tasks: common/plan_cluster.yml

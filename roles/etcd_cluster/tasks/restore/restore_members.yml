@@ -9,9 +9,9 @@
   module_defaults:
     quorum.etcd.etcd_snapshot_restore:
       snapshot: "{{ etcd_cluster__copied_snapshot }}"
-      data_dir: "{{ etcd_cluster_data_dir }}"
-      wal_dir: "{{ etcd_cluster__log_dir if etcd_cluster_wal_dir else omit }}"
-      name: "{{ etcd_cluster_member_name }}"
+      data_dir: "{{ etcd_cluster__options.data_dir }}"
+      wal_dir: "{{ etcd_cluster__log_dir if etcd_cluster__options.wal_dir else omit }}"
+      name: "{{ etcd_cluster__options.member_name }}"
       initial_cluster: >-
         {{ dict(etcd_cluster__found_hosts | map(attribute='name')
                 | zip(etcd_cluster__found_hosts | map(attribute='peer_urls'))) }}
@@ -29,7 +29,7 @@
     # Members that run write to the same disk. The copy and the data made of it are on it together for a while.
     - name: Find out how much room the data directory has
       ansible.builtin.command:
-        argv: [df, --block-size=1, --output=avail, "{{ etcd_cluster_data_dir }}"]
+        argv: [df, --block-size=1, --output=avail, "{{ etcd_cluster__options.data_dir }}"]
       register: etcd_cluster__data_room
       changed_when: false
       when: etcd_cluster__old_copy.stat.size | default(0) != etcd_cluster__restored_snapshot.size
@@ -37,7 +37,8 @@
     - name: Stop if there is too little room
       ansible.builtin.fail:
         msg: >-
-          {{ etcd_cluster_data_dir }} on {{ inventory_hostname }} has too little room: the snapshot and the new data
+          {{ etcd_cluster__options.data_dir }} on {{ inventory_hostname }} has too little room: the snapshot
+          and the new data
           need {{ etcd_cluster__needed_room | int | human_readable }}, and
           {{ etcd_cluster__data_room.stdout_lines | last | int | human_readable }} are free there.
       when:
@@ -66,7 +67,7 @@
     # From here on the old cluster is gone. What is left to do to its data is to rename directories.
     - name: Stop etcd
       ansible.builtin.systemd_service:
-        name: "{{ etcd_cluster_service }}"
+        name: "{{ etcd_cluster__options.service }}"
         state: stopped
       when: not etcd_cluster__staged_data.was_in_place
 

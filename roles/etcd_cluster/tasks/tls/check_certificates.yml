@@ -14,4 +14,4 @@
         key: "{{ etcd_cluster__leaf_dir }}/client.key"
         ca_cert: "{{ etcd_cluster__pki }}/ca.crt"
         usages: [clientAuth]
-        anonymous: "{{ etcd_cluster_root_password | length > 0 }}"
+        anonymous: "{{ etcd_cluster__root_password | length > 0 }}"

@@ -2,7 +2,7 @@
 # In etcd_cluster__new_ca_dir.
 - name: Create private CAs
   run_once: true
-  delegate_to: "{{ etcd_cluster_ca_host }}"
+  delegate_to: "{{ etcd_cluster__options.ca_host }}"
   become: "{{ not etcd_cluster__ca_is_local }}"
   vars:
     ansible_python_interpreter: "{{ etcd_cluster__ca_python }}"
@@ -18,7 +18,7 @@
     - name: Have git ignore the CAs
       ansible.builtin.copy:
         content: "*\n"
-        dest: "{{ etcd_cluster_ca_dir }}/.gitignore"
+        dest: "{{ etcd_cluster__options.ca_dir }}/.gitignore"
         mode: "0644"
       when: not etcd_cluster__ca.exists
 
@@ -27,10 +27,10 @@
         path: "{{ etcd_cluster__new_ca_dir }}/{{ etcd_cluster__one }}.key"
         type: ECC
         curve: secp256r1
-        passphrase: "{{ etcd_cluster_ca_passphrase or omit }}"
-        cipher: "{{ 'auto' if etcd_cluster_ca_passphrase else omit }}"
+        passphrase: "{{ etcd_cluster__ca_passphrase or omit }}"
+        cipher: "{{ 'auto' if etcd_cluster__ca_passphrase else omit }}"
         # The older format derives the key from the passphrase too easily.
-        format: "{{ 'pkcs8' if etcd_cluster_ca_passphrase else omit }}"
+        format: "{{ 'pkcs8' if etcd_cluster__ca_passphrase else omit }}"
         format_mismatch: convert
         mode: "{{ etcd_cluster__ca.access.key }}"
         group: "{{ etcd_cluster__ca.access.group or omit }}"
@@ -41,9 +41,9 @@
     - name: Create the requests of the CAs
       community.crypto.openssl_csr_pipe:
         privatekey_path: "{{ etcd_cluster__new_ca_dir }}/{{ etcd_cluster__one }}.key"
-        privatekey_passphrase: "{{ etcd_cluster_ca_passphrase or omit }}"
-        organization_name: "{{ etcd_cluster_name }}"
-        common_name: "{{ etcd_cluster_name }} {{ etcd_cluster__one }}"
+        privatekey_passphrase: "{{ etcd_cluster__ca_passphrase or omit }}"
+        organization_name: "{{ etcd_cluster__options.name }}"
+        common_name: "{{ etcd_cluster__options.name }} {{ etcd_cluster__one }}"
         use_common_name_for_san: false
         basic_constraints: ['CA:TRUE']
         basic_constraints_critical: true
@@ -61,9 +61,9 @@
         provider: selfsigned
         csr_content: "{{ etcd_cluster__ca_requests.results[etcd_cluster__number].csr }}"
         privatekey_path: "{{ etcd_cluster__new_ca_dir }}/{{ etcd_cluster__one }}.key"
-        privatekey_passphrase: "{{ etcd_cluster_ca_passphrase or omit }}"
+        privatekey_passphrase: "{{ etcd_cluster__ca_passphrase or omit }}"
         selfsigned_not_before: -10m
-        selfsigned_not_after: "+{{ etcd_cluster_ca_days }}d"
+        selfsigned_not_after: "+{{ etcd_cluster__options.ca_days }}d"
         selfsigned_create_subject_key_identifier: always_create
         mode: "0644"
       loop: "{{ etcd_cluster__cas }}"

@@ -5,11 +5,12 @@
 # One rename is the whole step, so it is either done or not.
 - name: Move the new CAs to {{ etcd_cluster__to }}
   ansible.builtin.command:
-    argv: [mv, "{{ etcd_cluster_ca_dir }}/{{ etcd_cluster__from }}", "{{ etcd_cluster_ca_dir }}/{{ etcd_cluster__to }}"]
-    removes: "{{ etcd_cluster_ca_dir }}/{{ etcd_cluster__from }}"
-    creates: "{{ etcd_cluster_ca_dir }}/{{ etcd_cluster__to }}"
+    argv: [mv, "{{ etcd_cluster__options.ca_dir }}/{{ etcd_cluster__from }}", "{{ etcd_cluster__options.ca_dir }}/{{
+      etcd_cluster__to }}"]
+    removes: "{{ etcd_cluster__options.ca_dir }}/{{ etcd_cluster__from }}"
+    creates: "{{ etcd_cluster__options.ca_dir }}/{{ etcd_cluster__to }}"
   run_once: true
-  delegate_to: "{{ etcd_cluster_ca_host }}"
+  delegate_to: "{{ etcd_cluster__options.ca_host }}"
   become: "{{ not etcd_cluster__ca_is_local }}"
   vars:
     ansible_python_interpreter: "{{ etcd_cluster__ca_python }}"

@@ -6,7 +6,7 @@
     - name: Create the private CAs
       ansible.builtin.include_tasks: tls/create_ca.yml
       vars:
-        etcd_cluster__new_ca_dir: "{{ etcd_cluster_ca_dir }}"
+        etcd_cluster__new_ca_dir: "{{ etcd_cluster__options.ca_dir }}"
 
     - name: Read the CAs
       ansible.builtin.include_tasks: tls/read_ca.yml

@@ -2,12 +2,12 @@
 # Everything is created where the CAs are. The keys of the CAs never leave that place; a host gets its own keys over the
 # connection of Ansible.
 - name: Issue the certificates of this host
-  delegate_to: "{{ etcd_cluster_ca_host }}"
+  delegate_to: "{{ etcd_cluster__options.ca_host }}"
   become: "{{ not etcd_cluster__ca_is_local }}"
   vars:
     ansible_python_interpreter: "{{ etcd_cluster__ca_python }}"
     etcd_cluster__signer: "{{ etcd_cluster__ca.signers[etcd_cluster__one.ca] }}"
-    etcd_cluster__signing_key: "{{ etcd_cluster_ca_dir }}/{{ etcd_cluster__signer }}.key"
+    etcd_cluster__signing_key: "{{ etcd_cluster__options.ca_dir }}/{{ etcd_cluster__signer }}.key"
     etcd_cluster__key_is: "{{ etcd_cluster__ca['keys'][etcd_cluster__signer] }}"
   block:
     - name: Create the keys of this host
@@ -24,7 +24,7 @@
     - name: Create the requests of this host
       community.crypto.openssl_csr_pipe:
         privatekey_content: "{{ etcd_cluster__keys.results[etcd_cluster__number].privatekey }}"
-        organization_name: "{{ etcd_cluster_name }}"
+        organization_name: "{{ etcd_cluster__options.name }}"
         organizational_unit_name: "{{ etcd_cluster__one.kind }}"
         subject_alt_name: "{{ etcd_cluster__one.alt_names or omit }}"
         use_common_name_for_san: false
@@ -45,15 +45,15 @@
       community.crypto.x509_certificate_pipe:
         provider: ownca
         csr_content: "{{ etcd_cluster__requests.results[etcd_cluster__number].csr }}"
-        ownca_path: "{{ etcd_cluster_ca_dir }}/{{ etcd_cluster__signer }}.crt"
+        ownca_path: "{{ etcd_cluster__options.ca_dir }}/{{ etcd_cluster__signer }}.crt"
         ownca_privatekey_path: "{{ omit if etcd_cluster__key_is == 'vault' else etcd_cluster__signing_key }}"
         ownca_privatekey_content: >-
           {{ lookup('ansible.builtin.file', etcd_cluster__signing_key, rstrip=false) if etcd_cluster__key_is == 'vault'
              else omit }}
         ownca_privatekey_passphrase: >-
-          {{ etcd_cluster_ca_passphrase if etcd_cluster__key_is == 'passphrase' else omit }}
+          {{ etcd_cluster__ca_passphrase if etcd_cluster__key_is == 'passphrase' else omit }}
         ownca_not_before: -10m
-        ownca_not_after: "+{{ etcd_cluster_certificate_days }}d"
+        ownca_not_after: "+{{ etcd_cluster__options.certificate_days }}d"
         ownca_create_authority_key_identifier: true
       loop: "{{ etcd_cluster__certificates }}"
       loop_control:

@@ -5,7 +5,7 @@
     hosts: "{{ etcd_cluster__reached | map(attribute='etcd_cluster__found') | list }}"
     private: "{{ etcd_cluster__is_private_ca }}"
     renew: "{{ etcd_cluster__renew | default('due') }}"
-    keep_old_ca: "{{ etcd_cluster_keep_old_ca }}"
+    keep_old_ca: "{{ etcd_cluster__options.keep_old_ca }}"
     elsewhere: "{{ etcd_cluster__ca.elsewhere }}"
   register: etcd_cluster__certificate_plan
   run_once: true

@@ -9,7 +9,7 @@
   loop_control:
     loop_var: etcd_cluster__one
   run_once: true
-  delegate_to: "{{ etcd_cluster_ca_host }}"
+  delegate_to: "{{ etcd_cluster__options.ca_host }}"
   become: "{{ not etcd_cluster__ca_is_local }}"
   vars:
     ansible_python_interpreter: "{{ etcd_cluster__ca_python }}"

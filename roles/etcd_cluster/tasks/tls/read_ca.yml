@@ -1,14 +1,15 @@
 ---
 - name: Read the CAs
   quorum.etcd.etcd_ca_info:
-    path: "{{ etcd_cluster_ca_dir if etcd_cluster__is_private_ca else omit }}"
+    path: "{{ etcd_cluster__options.ca_dir if etcd_cluster__is_private_ca else omit }}"
     former_paths: "{{ etcd_cluster__former_ca_dirs }}"
-    passphrase: "{{ etcd_cluster_ca_passphrase or omit }}"
+    passphrase: "{{ etcd_cluster__ca_passphrase or omit }}"
     files: >-
-      {{ omit if etcd_cluster__is_private_ca else {'ca': etcd_cluster_ca_cert, 'peer_ca': etcd_cluster_peer_ca_cert} }}
+      {{ omit if etcd_cluster__is_private_ca
+         else {'ca': etcd_cluster__options.ca_cert, 'peer_ca': etcd_cluster__options.peer_ca_cert} }}
   register: etcd_cluster__ca
   run_once: true
-  delegate_to: "{{ etcd_cluster_ca_host if etcd_cluster__is_private_ca else 'localhost' }}"
+  delegate_to: "{{ etcd_cluster__options.ca_host if etcd_cluster__is_private_ca else 'localhost' }}"
   become: "{{ not etcd_cluster__ca_is_local }}"
   vars:
     ansible_python_interpreter: "{{ etcd_cluster__ca_python }}"

@@ -14,8 +14,8 @@
       - certificate: "{{ etcd_cluster__staged_pki }}/client.crt"
         key: "{{ etcd_cluster__staged_pki }}/client.key"
         accepted_by: "{{ etcd_cluster__own_client_urls }}"
-    request_timeout: "{{ etcd_cluster_request_timeout }}"
-  when: etcd_cluster_member_name == etcd_cluster__turn
+    request_timeout: "{{ etcd_cluster__options.request_timeout }}"
+  when: etcd_cluster__options.member_name == etcd_cluster__turn
   vars: &urls
     # Members reach each other at their peer URLs. At its client URLs a host reaches at least itself. A member that is
     # not healthy cannot prove anything.
@@ -28,7 +28,7 @@
 
 - name: Install the new certificates of {{ etcd_cluster__turn }}
   ansible.builtin.include_tasks: tls/use_staged_certificates.yml
-  when: etcd_cluster_member_name == etcd_cluster__turn
+  when: etcd_cluster__options.member_name == etcd_cluster__turn
 
 - name: Prove that the new certificates are served by {{ etcd_cluster__turn }}
   quorum.etcd.etcd_served_certificate:
@@ -47,6 +47,6 @@
       - certificate: "{{ etcd_cluster__pki }}/client.crt"
         key: "{{ etcd_cluster__pki }}/client.key"
         accepted_by: "{{ etcd_cluster__own_client_urls }}"
-    request_timeout: "{{ etcd_cluster_request_timeout }}"
-  when: etcd_cluster_member_name == etcd_cluster__turn
+    request_timeout: "{{ etcd_cluster__options.request_timeout }}"
+  when: etcd_cluster__options.member_name == etcd_cluster__turn
   vars: *urls

@@ -4,11 +4,11 @@
   when: etcd_cluster__host_certificates.installs_ca or etcd_cluster__installs_leaves
   vars:
     etcd_cluster__installs_leaves: >-
-      {{ etcd_cluster__host_certificates.renews and etcd_cluster_member_name not in etcd_cluster__rolling }}
+      {{ etcd_cluster__host_certificates.renews and etcd_cluster__options.member_name not in etcd_cluster__rolling }}
 
 - name: Create and stage the certificates
   ansible.builtin.include_tasks: tls/stage_certificates.yml
-  when: etcd_cluster_member_name in etcd_cluster__rolling
+  when: etcd_cluster__options.member_name in etcd_cluster__rolling
 
 - name: Renew one host at a time
   ansible.builtin.include_tasks: tls/renew_host.yml

@@ -6,7 +6,7 @@
 # which is the same. The keys of the old CAs end here.
 - name: Replace the old CAs
   run_once: true
-  delegate_to: "{{ etcd_cluster_ca_host }}"
+  delegate_to: "{{ etcd_cluster__options.ca_host }}"
   become: "{{ not etcd_cluster__ca_is_local }}"
   vars:
     ansible_python_interpreter: "{{ etcd_cluster__ca_python }}"
@@ -14,8 +14,8 @@
     - name: Copy the new CAs over the old ones
       ansible.builtin.copy:
         remote_src: true
-        src: "{{ etcd_cluster_ca_dir }}/new-signing/{{ etcd_cluster__one }}"
-        dest: "{{ etcd_cluster_ca_dir }}/{{ etcd_cluster__one }}"
+        src: "{{ etcd_cluster__options.ca_dir }}/new-signing/{{ etcd_cluster__one }}"
+        dest: "{{ etcd_cluster__options.ca_dir }}/{{ etcd_cluster__one }}"
         mode: preserve
       loop: [ca.key, peer-ca.key, ca.crt, peer-ca.crt]
       loop_control:
@@ -24,7 +24,7 @@
 
     - name: Remove the directory of the new CAs
       ansible.builtin.file:
-        path: "{{ etcd_cluster_ca_dir }}/new-signing"
+        path: "{{ etcd_cluster__options.ca_dir }}/new-signing"
         state: absent
 
 - name: Read the CAs again

@@ -2,7 +2,7 @@
 # Nobody accepts a certificate that has expired, or that does not belong to its key. Where no member has a better one,
 # nobody can query the cluster before this. etcd reads the new ones at the next connection.
 - name: Replace the certificates of members that nobody accepts
-  when: etcd_cluster_member_name in etcd_cluster__certificate_plan.unusable
+  when: etcd_cluster__options.member_name in etcd_cluster__certificate_plan.unusable
   block:
     - name: Install the CA bundles
       ansible.builtin.include_tasks: tls/install_bundles.yml

@@ -6,7 +6,7 @@
       {{ etcd_cluster__not_valid | join(', ') }} on {{ inventory_hostname }} cannot be used: it has expired, or does not
       belong to its key. A member that is restarted with it does not get back into the cluster. Run quorum.etcd.deploy
       first, which replaces it; with etcd_cluster_certificates=given provide another one before.
-  when: etcd_cluster_tls | bool and etcd_cluster__found.host.running and etcd_cluster__not_valid | length > 0
+  when: etcd_cluster__options.tls and etcd_cluster__found.host.running and etcd_cluster__not_valid | length > 0
   vars:
     etcd_cluster__not_valid: >-
       {{ etcd_cluster__found.certificates | rejectattr('usable') | map(attribute='path')

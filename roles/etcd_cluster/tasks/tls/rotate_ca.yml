@@ -21,13 +21,13 @@
 
 - name: Replace the old CAs
   ansible.builtin.include_tasks: tls/replace_old_ca.yml
-  when: etcd_cluster__ca.stage == 'new_ca_signs' and not etcd_cluster_keep_old_ca | bool
+  when: etcd_cluster__ca.stage == 'new_ca_signs' and not etcd_cluster__options.keep_old_ca
 
 - name: Show how to go on
   quorum.etcd.show:
     text: >-
       Both the old and the new CAs are trusted, and the new CAs sign. Give your own clients certificates of the new CAs
-      ({{ etcd_cluster_ca_dir }}/new-signing), then run this again without etcd_cluster_keep_old_ca.
+      ({{ etcd_cluster__options.ca_dir }}/new-signing), then run this again without etcd_cluster_keep_old_ca.
   run_once: true
   when: etcd_cluster__ca.stage == 'new_ca_signs'
 

@@ -1,10 +1,10 @@
 ---
 # Certificates: the names that they are made for, the CAs, and where everything is kept.
-etcd_cluster__is_private_ca: "{{ etcd_cluster_tls | bool and etcd_cluster_certificates == 'private_ca' }}"
-etcd_cluster__is_given: "{{ etcd_cluster_tls | bool and etcd_cluster_certificates == 'given' }}"
+etcd_cluster__is_private_ca: "{{ etcd_cluster__options.tls and etcd_cluster__options.certificates == 'private_ca' }}"
+etcd_cluster__is_given: "{{ etcd_cluster__options.tls and etcd_cluster__options.certificates == 'given' }}"
 etcd_cluster__names: >-
-  {{ ([etcd_cluster_address, inventory_hostname, 'localhost', '127.0.0.1', '::1']
-      + etcd_cluster__peer_names + etcd_cluster__server_names + etcd_cluster_certificate_names) | unique }}
+  {{ ([etcd_cluster__options.address, inventory_hostname, 'localhost', '127.0.0.1', '::1']
+      + etcd_cluster__peer_names + etcd_cluster__server_names + etcd_cluster__options.certificate_names) | unique }}
 etcd_cluster__is_ip: '^([0-9]+[.][0-9]+[.][0-9]+[.][0-9]+|.*:.*)$'
 etcd_cluster__alt_names: >-
   {{ (etcd_cluster__names | select('match', etcd_cluster__is_ip) | map('regex_replace', '^', 'IP:') | list)
@@ -15,34 +15,26 @@ etcd_cluster__certificates:
   - {kind: peer, ca: peer-ca, alt_names: "{{ etcd_cluster__alt_names }}", usage: [serverAuth, clientAuth]}
   - {kind: client, ca: ca, alt_names: [], usage: [clientAuth]}
 etcd_cluster__cas: [ca, peer-ca]
-# Of a host that is in no file it is None, which the templates of some releases of ansible-core turn into a text.
-etcd_cluster__inventory_dirs: >-
-  {{ groups[etcd_cluster_group] | default([]) | map('extract', hostvars, 'inventory_dir') | map('default', '', true)
-     | select('match', '/') | unique | list }}
-# Ansible takes every file below an inventory that is a directory for an inventory: a backup does not belong there.
-etcd_cluster__beside_inventory: >-
-  {{ etcd_cluster__inventory_dirs[0] | dirname if etcd_cluster__inventory_dirs[0] in ansible_inventory_sources
-     else etcd_cluster__inventory_dirs[0] }}
 # Where the CAs of earlier releases were if etcd_cluster_ca_dir was not set.
 etcd_cluster__former_ca_dirs: >-
   {{ (etcd_cluster__inventory_dirs + [playbook_dir, playbook_dir ~ '/None']) | unique
-     | map('regex_replace', '$', '/etcd-ca/' ~ etcd_cluster_name) | list }}
+     | map('regex_replace', '$', '/etcd-ca/' ~ etcd_cluster__options.name) | list }}
 etcd_cluster__keys_to_encrypt: >-
   {{ etcd_cluster__ca['keys'] | dict2items | selectattr('value', 'eq', 'plain') | map(attribute='key') | list
-     if etcd_cluster_ca_passphrase else [] }}
+     if etcd_cluster__ca_passphrase else [] }}
 etcd_cluster__exposes_ca_keys: >-
   {{ etcd_cluster__is_private_ca and (etcd_cluster__ca.exposed + etcd_cluster__keys_to_encrypt) | length > 0 }}
-etcd_cluster__ca_is_local: "{{ etcd_cluster_ca_host in ['localhost', '127.0.0.1'] or etcd_cluster__is_given }}"
+etcd_cluster__ca_is_local: "{{ etcd_cluster__options.ca_host in ['localhost', '127.0.0.1'] or etcd_cluster__is_given }}"
 # Even of an explicit localhost Ansible may discover another interpreter than its own. Tasks set the variable to this,
 # so it must not name it itself: ansible-core 2.18 would go round in circles.
 etcd_cluster__ca_python: >-
   {{ ansible_playbook_python if etcd_cluster__ca_is_local else
-     hostvars[etcd_cluster_ca_host].ansible_python_interpreter | default('auto') }}
+     hostvars[etcd_cluster__options.ca_host].ansible_python_interpreter | default('auto') }}
 etcd_cluster__bundle_files: ["{{ etcd_cluster__pki }}/ca.crt", "{{ etcd_cluster__pki }}/peer-ca.crt"]
 etcd_cluster__leaf_names: [server.key, server.crt, peer.key, peer.crt, client.key, client.crt]
 etcd_cluster__certificate_files: >-
   {{ etcd_cluster__bundle_files + etcd_cluster__leaf_names | map('regex_replace', '^', etcd_cluster__pki ~ '/') | list
-     if etcd_cluster_tls | bool else [] }}
+     if etcd_cluster__options.tls else [] }}
 
 # Keys and certificates as they are written below etcd_cluster__leaf_dir, each key right before its certificate.
 etcd_cluster__leaf_dir: "{{ etcd_cluster__pki }}"
@@ -50,13 +42,13 @@ etcd_cluster__leaf_certificates: >-
   {{ etcd_cluster__given_certificates if etcd_cluster__is_given
      else etcd_cluster__signed.results | map(attribute='certificate') | list }}
 etcd_cluster__leaf_files:
-  - {path: "{{ etcd_cluster__leaf_dir }}/server.key", owner: "{{ etcd_cluster_system_user }}", mode: "0600"}
+  - {path: "{{ etcd_cluster__leaf_dir }}/server.key", owner: "{{ etcd_cluster__options.system_user }}", mode: "0600"}
   - path: "{{ etcd_cluster__leaf_dir }}/server.crt"
-    owner: "{{ etcd_cluster_system_user }}"
+    owner: "{{ etcd_cluster__options.system_user }}"
     content: "{{ etcd_cluster__leaf_certificates[0] }}"
-  - {path: "{{ etcd_cluster__leaf_dir }}/peer.key", owner: "{{ etcd_cluster_system_user }}", mode: "0600"}
+  - {path: "{{ etcd_cluster__leaf_dir }}/peer.key", owner: "{{ etcd_cluster__options.system_user }}", mode: "0600"}
   - path: "{{ etcd_cluster__leaf_dir }}/peer.crt"
-    owner: "{{ etcd_cluster_system_user }}"
+    owner: "{{ etcd_cluster__options.system_user }}"
     content: "{{ etcd_cluster__leaf_certificates[1] }}"
   - {path: "{{ etcd_cluster__leaf_dir }}/client.key", mode: "0600"}
   - path: "{{ etcd_cluster__leaf_dir }}/client.crt"
@@ -70,13 +62,14 @@ etcd_cluster__bundles:
   - {path: "{{ etcd_cluster__pki }}/peer-ca.crt", content: "{{ etcd_cluster__ca.bundles['peer-ca'] }}"}
 # What a certificate has to be for: the names at which its member is reached now, and after its next start.
 etcd_cluster__server_names: >-
-  {{ (etcd_cluster_client_urls + etcd_cluster__own_member.client_urls) | map('urlsplit', 'hostname') | unique }}
+  {{ (etcd_cluster__options.client_urls + etcd_cluster__own_member.client_urls) | map('urlsplit', 'hostname')
+     | unique }}
 etcd_cluster__peer_names: >-
-  {{ (etcd_cluster_peer_urls + etcd_cluster__own_member.peer_urls) | map('urlsplit', 'hostname') | unique }}
+  {{ (etcd_cluster__options.peer_urls + etcd_cluster__own_member.peer_urls) | map('urlsplit', 'hostname') | unique }}
 # What etcd_certificate_plan says of this host; nothing without TLS.
 etcd_cluster__host_certificates: >-
   {{ (etcd_cluster__certificate_plan | default({})).hosts | default([])
-     | selectattr('name', 'eq', etcd_cluster_member_name) | first
+     | selectattr('name', 'eq', etcd_cluster__options.member_name) | first
      | default({'installs_ca': false, 'renews': false, 'due': false}) }}
 # Members that prove their new certificates one after the other. One that is cut off or down cannot.
 etcd_cluster__rolling: >-
@@ -84,7 +77,8 @@ etcd_cluster__rolling: >-
      | list }}
 # The host's member with the addresses at which it is reached now, once the cluster has answered.
 etcd_cluster__own_member: >-
-  {{ (etcd_cluster__plan | default({})).members | default([]) | selectattr('name', 'eq', etcd_cluster_member_name)
+  {{ (etcd_cluster__plan | default({})).members | default([])
+     | selectattr('name', 'eq', etcd_cluster__options.member_name)
      | first | default({'peer_urls': [], 'client_urls': []}) }}
 # Whether certificates have to be replaced before anybody can query the cluster.
 etcd_cluster__is_cut_off: "{{ (etcd_cluster__certificate_plan | default({})).cut_off | default('') | length > 0 }}"

@@ -1,19 +1,6 @@
 ---
-etcd_cluster__scheme: "{{ etcd_cluster_tls | bool | ternary('https', 'http') }}"
-# An IPv6 address in brackets. Ansible compiles a template anew each time that it is named, so each is named once.
-etcd_cluster__address: "{{ etcd_cluster_address | regex_replace('^(.*:.*)$', '[\\1]') }}"
-# The first IP address that others can use: the existing member's, the one Ansible connects to, a default route's.
-etcd_cluster__default_address: >-
-  {{ ([etcd_cluster__existing.address | default('', true), ansible_host | default(inventory_hostname)]
-      | map('regex_replace', '^\[(.*)\]$', '\1') | list
-      + [(ansible_facts.default_ipv4 | default({})).address, (ansible_facts.default_ipv6 | default({})).address]
-      | select('defined') | list)
-     | select('match', etcd_cluster__is_ip) | reject('match', '(?i)^(127[.]|::1$|fe[89ab].:|.*%)')
-     | first | default('') }}
-etcd_cluster__loopback: >-
-  {{ '[::1]' if ':' in etcd_cluster_address else 'localhost' if etcd_cluster_address == 'localhost' else '127.0.0.1' }}
-etcd_cluster__program: "{{ etcd_cluster_program_dir }}/etcd"
-etcd_cluster__archive_dir: "{{ etcd_cluster_program_dir }}/.quorum-etcd"
+etcd_cluster__program: "{{ etcd_cluster__options.program_dir }}/etcd"
+etcd_cluster__archive_dir: "{{ etcd_cluster__options.program_dir }}/.quorum-etcd"
 etcd_cluster__archive_file: "{{ etcd_cluster__archive_dir }}/archive.tar.gz"
 etcd_cluster__unpacked_dir: "{{ etcd_cluster__archive_dir }}/unpacked"
 etcd_cluster__packages_dir: "{{ etcd_cluster__archive_dir }}/packages"
@@ -21,34 +8,39 @@ etcd_cluster__apt_config: "{{ etcd_cluster__archive_dir }}/apt.conf"
 # By these it is seen that a killed run has left what it staged.
 etcd_cluster__staged_release_files: ["{{ etcd_cluster__archive_file }}", "{{ etcd_cluster__apt_config }}"]
 etcd_cluster__needrestart: /etc/needrestart/needrestart.conf
-etcd_cluster__held_packages: "{{ etcd_cluster_packages if etcd_cluster_install_from == 'package' else [] }}"
-etcd_cluster__pki: "{{ etcd_cluster_config_dir }}/pki"
+etcd_cluster__held_packages: >-
+  {{ etcd_cluster__options.packages if etcd_cluster__options.install_from == 'package' else [] }}
+etcd_cluster__pki: "{{ etcd_cluster__options.config_dir }}/pki"
 etcd_cluster__staged_pki: "{{ etcd_cluster__pki }}/new"
-etcd_cluster__unit_file: /etc/systemd/system/{{ etcd_cluster_service }}.service
-etcd_cluster__owned: {owner: "{{ etcd_cluster_system_user }}", group: "{{ etcd_cluster_system_group }}", mode: "0700"}
+etcd_cluster__unit_file: /etc/systemd/system/{{ etcd_cluster__options.service }}.service
+etcd_cluster__owned: {owner: "{{ etcd_cluster__options.system_user }}", group: "{{ etcd_cluster__options.system_group
+  }}", mode: "0700"}
 # Debian's package takes /var/lib/etcd from everybody but its owner (postinst: chmod 700), whoever that is by then.
 etcd_cluster__directories: >-
   {{ ([{'path': '/var/lib/etcd'} | combine(etcd_cluster__owned)]
-      if etcd_cluster_install_from == 'package' and etcd_cluster__disks | select('match', '/var/lib/etcd/') else [])
-     + [{'path': etcd_cluster_config_dir, 'group': etcd_cluster_system_group},
-      {'path': etcd_cluster_data_dir} | combine(etcd_cluster__owned)]
-     + ([{'path': etcd_cluster_wal_dir} | combine(etcd_cluster__owned)] if etcd_cluster_wal_dir else [])
-     + ([{'path': etcd_cluster__pki, 'group': etcd_cluster_system_group}] if etcd_cluster_tls | bool else []) }}
+      if etcd_cluster__options.install_from == 'package' and etcd_cluster__disks | select('match', '/var/lib/etcd/')
+      else [])
+     + [{'path': etcd_cluster__options.config_dir, 'group': etcd_cluster__options.system_group},
+      {'path': etcd_cluster__options.data_dir} | combine(etcd_cluster__owned)]
+     + ([{'path': etcd_cluster__options.wal_dir} | combine(etcd_cluster__owned)] if etcd_cluster__options.wal_dir
+     else [])
+     + ([{'path': etcd_cluster__pki, 'group': etcd_cluster__options.system_group}] if etcd_cluster__options.tls
+     else []) }}
 # etcd creates a log beside its place and renames it to there, which is why it cannot be the mount point of a disk.
-etcd_cluster__log_dir: "{{ etcd_cluster_wal_dir or etcd_cluster_data_dir ~ '/member' }}/wal"
-etcd_cluster__disks: "{{ [etcd_cluster_data_dir, etcd_cluster_wal_dir] | select | unique | list }}"
+etcd_cluster__log_dir: "{{ etcd_cluster__options.wal_dir or etcd_cluster__options.data_dir ~ '/member' }}/wal"
+etcd_cluster__disks: "{{ [etcd_cluster__options.data_dir, etcd_cluster__options.wal_dir] | select | unique | list }}"
 etcd_cluster__read_by_etcd_alone: >-
-  {{ [etcd_cluster_data_dir ~ '/member'] + ([etcd_cluster__log_dir] if etcd_cluster_wal_dir else [])
-     + ([etcd_cluster__pki ~ '/server.key', etcd_cluster__pki ~ '/peer.key'] if etcd_cluster_tls | bool else []) }}
+  {{ [etcd_cluster__options.data_dir ~ '/member'] + ([etcd_cluster__log_dir] if etcd_cluster__options.wal_dir else [])
+     + ([etcd_cluster__pki ~ '/server.key', etcd_cluster__pki ~ '/peer.key'] if etcd_cluster__options.tls else []) }}
 
 # Two files of settings: those that a member always runs with, and those of its first start. The unit deletes the second
 # file when the member is ready for the first time, so no later change of the membership touches a file that it needs.
-etcd_cluster__settings_file: "{{ etcd_cluster_config_dir }}/etcd.env"
-etcd_cluster__first_start_file: "{{ etcd_cluster_config_dir }}/first_start.env"
-etcd_cluster__unfinished_file: "{{ etcd_cluster_config_dir }}/unfinished"
+etcd_cluster__settings_file: "{{ etcd_cluster__options.config_dir }}/etcd.env"
+etcd_cluster__first_start_file: "{{ etcd_cluster__options.config_dir }}/first_start.env"
+etcd_cluster__unfinished_file: "{{ etcd_cluster__options.config_dir }}/unfinished"
 etcd_cluster__unfinished:
   path: "{{ etcd_cluster__unfinished_file }}"
-  content: "The etcd of this host has yet to become a member of {{ etcd_cluster_name }}.\n"
+  content: "The etcd of this host has yet to become a member of {{ etcd_cluster__options.name }}.\n"
 # A host that is configured, has no data and not this file, has lost its data. The unit deletes it when etcd is ready.
 etcd_cluster__unfinished_files: >-
   {{ [etcd_cluster__unfinished] if etcd_cluster__found.host.data_dir.state in ['absent', 'empty'] else [] }}
@@ -62,12 +54,12 @@ etcd_cluster__presets:
           auto-compaction-retention: 1h}
 
 etcd_cluster__own_settings:
-  name: "{{ etcd_cluster_member_name }}"
-  data-dir: "{{ etcd_cluster_data_dir }}"
-  listen-peer-urls: "{{ etcd_cluster_listen_peer_urls | join(',') }}"
-  listen-client-urls: "{{ etcd_cluster_listen_client_urls | join(',') }}"
-  advertise-client-urls: "{{ etcd_cluster_client_urls | join(',') }}"
-  initial-advertise-peer-urls: "{{ etcd_cluster_peer_urls | join(',') }}"
+  name: "{{ etcd_cluster__options.member_name }}"
+  data-dir: "{{ etcd_cluster__options.data_dir }}"
+  listen-peer-urls: "{{ etcd_cluster__options.listen_peer_urls | join(',') }}"
+  listen-client-urls: "{{ etcd_cluster__options.listen_client_urls | join(',') }}"
+  advertise-client-urls: "{{ etcd_cluster__options.client_urls | join(',') }}"
+  initial-advertise-peer-urls: "{{ etcd_cluster__options.peer_urls | join(',') }}"
   # Whatever starts a member that lost its data, it must not create a cluster of its own.
   initial-cluster-state: existing
 
@@ -83,11 +75,12 @@ etcd_cluster__tls_settings:
 
 etcd_cluster__all_settings: >-
   {{ etcd_cluster__own_settings
-     | combine({'wal-dir': etcd_cluster__log_dir} if etcd_cluster_wal_dir else {},
-               {'listen-metrics-urls': etcd_cluster_metrics_urls | join(',')} if etcd_cluster_metrics_urls else {},
-               etcd_cluster__tls_settings if etcd_cluster_tls | bool else {},
-               etcd_cluster__presets[etcd_cluster_preset],
-               etcd_cluster_settings) }}
+     | combine({'wal-dir': etcd_cluster__log_dir} if etcd_cluster__options.wal_dir else {},
+               {'listen-metrics-urls': etcd_cluster__options.metrics_urls | join(',')}
+               if etcd_cluster__options.metrics_urls else {},
+               etcd_cluster__tls_settings if etcd_cluster__options.tls else {},
+               etcd_cluster__presets[etcd_cluster__options.preset],
+               etcd_cluster__options.settings) }}
 
 # Only the section [Service] is about the process: systemd follows a change of the others without a restart.
 etcd_cluster__unit_mark: >-
@@ -102,10 +95,10 @@ etcd_cluster__settings_release: "{{ (etcd_cluster__found | default({})).version 
 # started with. The first stands in the unit itself, since systemd may start a process with a unit that it read before.
 etcd_cluster__settings_environment: >-
   {{ etcd_cluster__all_settings | quorum.etcd.settings_as_environment(etcd_cluster__settings_release)
-     | combine(etcd_cluster__trust_mark if etcd_cluster_tls | bool else {}) }}
+     | combine(etcd_cluster__trust_mark if etcd_cluster__options.tls else {}) }}
 etcd_cluster__marks: >-
   {{ {'QUORUM_ETCD_UNIT': etcd_cluster__unit_mark}
-     | combine(etcd_cluster__trust_mark if etcd_cluster_tls | bool else {}) }}
+     | combine(etcd_cluster__trust_mark if etcd_cluster__options.tls else {}) }}
 etcd_cluster__trust_mark: {QUORUM_ETCD_TRUST: "{{ (etcd_cluster__ca | default({})).trust_mark | default('') }}"}
 # A process keeps the CA bundles that it was started with, where nothing installs others.
 etcd_cluster__kept_trust_mark: >-
@@ -116,5 +109,5 @@ etcd_cluster__kept_trust_mark: >-
 etcd_cluster__settings:
   path: "{{ etcd_cluster__settings_file }}"
   content: "{{ lookup('ansible.builtin.template', 'etcd.env.j2') }}"
-  group: "{{ etcd_cluster_system_group }}"
+  group: "{{ etcd_cluster__options.system_group }}"
   mode: "0640"

@@ -1,0 +1,30 @@
+---
+# Only this file and the defaults read public variables. Everything else reads etcd_cluster__options.
+
+# The parser checks the secrets but does not return them, so that no task result contains them.
+etcd_cluster__root_password: "{{ etcd_cluster_root_password | default('', true) | string }}"
+etcd_cluster__ca_passphrase: "{{ etcd_cluster_ca_passphrase | default('', true) | string }}"
+
+# Parts of the defaults. The parser evaluates them with parsed values, Ansible's argument validation with raw ones.
+etcd_cluster__true: ["true", "t", "yes", "y", "on", "1", "1.0"]
+etcd_cluster__scheme: "{{ 'https' if etcd_cluster_tls | string | trim | lower in etcd_cluster__true else 'http' }}"
+# An IPv6 address in brackets. Ansible compiles a template anew each time that it is named, so each is named once.
+etcd_cluster__address: "{{ etcd_cluster_address | regex_replace('^(.*:.*)$', '[\\1]') }}"
+# The first IP address that others can use: the existing member's, the one Ansible connects to, a default route's.
+etcd_cluster__default_address: >-
+  {{ ([etcd_cluster__options.default_address | default('', true), ansible_host | default(inventory_hostname)]
+      | map('regex_replace', '^\[(.*)\]$', '\1') | list
+      + [(ansible_facts.default_ipv4 | default({})).address, (ansible_facts.default_ipv6 | default({})).address]
+      | select('defined') | list)
+     | select('match', etcd_cluster__is_ip) | reject('match', '(?i)^(127[.]|::1$|fe[89ab].:|.*%)')
+     | first | default('') }}
+etcd_cluster__loopback: >-
+  {{ '[::1]' if ':' in etcd_cluster_address else 'localhost' if etcd_cluster_address == 'localhost' else '127.0.0.1' }}
+# Of a host that is in no file it is None, which the templates of some releases of ansible-core turn into a text.
+etcd_cluster__inventory_dirs: >-
+  {{ groups[etcd_cluster_group | string | trim] | default([]) | map('extract', hostvars, 'inventory_dir')
+     | map('default', '', true) | select('match', '/') | unique | list }}
+# Ansible takes every file below an inventory that is a directory for an inventory: a backup does not belong there.
+etcd_cluster__beside_inventory: >-
+  {{ etcd_cluster__inventory_dirs[0] | dirname if etcd_cluster__inventory_dirs[0] in ansible_inventory_sources
+     else etcd_cluster__inventory_dirs[0] }}

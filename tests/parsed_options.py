@@ -1,0 +1,32 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`etcd_cluster__options` for tests that run or render only a part of the role."""
+
+from __future__ import annotations
+
+from ansible.errors import AnsibleError
+from ansible.parsing.dataloader import DataLoader
+from ansible.template import Templar
+from ansible_collections.quorum.etcd.plugins.module_utils._membership import role_parser
+
+PARSE_OPTIONS = {
+    "name": "Parse the options",
+    "ansible.builtin.include_role": {"name": "quorum.etcd.etcd_cluster", "tasks_from": "common/check_options.yml"},
+    "vars": {"etcd_cluster__entry_point": "status"},
+}
+"""A task that parses all variables. As `status`, it accepts temporary directories and hosts outside the group."""
+
+
+def with_options(variables):
+    """The variables, whose templates must be trusted, together with their parsed values."""
+
+    def read(name, values):
+        try:
+            return Templar(loader=DataLoader(), variables={**variables, **values}).template(variables[name])
+        except AnsibleError as error:
+            raise role_parser.EvaluationError(str(error)) from error
+
+    values = role_parser.parse(variables, read).values
+    options = {name.removeprefix(role_parser.PREFIX): value for name, value in values.items()}
+    return {**variables, "etcd_cluster__options": options}
