@@ -57,6 +57,15 @@ options:
       - The run that has the lease of the host, as M(quorum.etcd.etcd_host_lease) returns it in C(holder.run_id). If
         another run has taken the lease by the time that the member can be stopped, the module does not restart it.
     type: str
+  change_record:
+    description:
+      - The record of a change that M(quorum.etcd.member_change) has staged. Its files become live right before the
+        restart.
+      - If the member does not return healthy, the module restores the previous files, restarts and verifies the member,
+        and fails with the code V(rolled_back), V(rollback_failed) or V(rollback_unsafe). A member that is still
+        starting is not rolled back.
+      - With O(wait_for_return=false), the change stays open until it is committed.
+    type: path
 seealso:
   - module: quorum.etcd.etcd_gate
   - module: quorum.etcd.etcd_host_lease
@@ -155,7 +164,7 @@ error:
   sample:
     code: restart_failed
     message: "restart etcd: it is not ready after 120 s"
-    next_step: "Look at the log of etcd on this host: journalctl --unit etcd."
+    next_step: "The full log is on this host: journalctl --unit etcd."
 """
 
 from ansible.module_utils.basic import AnsibleModule
@@ -176,6 +185,7 @@ def main() -> None:
             "service": {"type": "str", "default": "etcd"},
             "wait_for_return": {"type": "bool", "default": True},
             "run_id": {"type": "str"},
+            "change_record": {"type": "path"},
             **ACCEPT,
             **CONNECTION,
             **WAIT,

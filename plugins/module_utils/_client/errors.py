@@ -18,6 +18,10 @@ NOT_ETCD = "not_etcd"
 TRANSPORT_UNAVAILABLE = "transport_unavailable"
 SERVER_ERROR = "server_error"
 RESTART_FAILED = "restart_failed"
+PREFLIGHT_FAILED = "preflight_failed"
+ROLLED_BACK = "rolled_back"
+ROLLBACK_FAILED = "rollback_failed"
+ROLLBACK_UNSAFE = "rollback_unsafe"
 
 PUBLIC_CODES = frozenset(
     (
@@ -31,6 +35,10 @@ PUBLIC_CODES = frozenset(
         TRANSPORT_UNAVAILABLE,
         SERVER_ERROR,
         RESTART_FAILED,
+        PREFLIGHT_FAILED,
+        ROLLED_BACK,
+        ROLLBACK_FAILED,
+        ROLLBACK_UNSAFE,
     )
 )
 

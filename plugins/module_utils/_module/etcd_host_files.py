@@ -60,18 +60,24 @@ OPTIONS: dict[str, t.Any] = {
 def bring_host_files(module: AnsibleModule) -> None:
     """Exits with what was other than wanted, or fails with what stands in the way."""
     try:
-        module.exit_json(**_settled(module.params, module.check_mode))
+        module.exit_json(**settled(module.params, module.check_mode))
     except HostFileProblem as problem:
         module.fail_json(msg=f"{problem}.")
 
 
-def _settled(params: t.Mapping[str, t.Any], check: bool) -> Result:
+def wanted_files(params: t.Mapping[str, t.Any]) -> tuple[list[Directory], list[File], list[Rename]]:
+    """Raises HostFileProblem."""
     secrets = params["secrets"]
     directories = [Directory(one["path"], _access(one), one["exclusive"]) for one in params["directories"]]
     files = [_file(one, secrets) for one in params["files"]]
     for path in sorted({*secrets} - {file.path for file in files}):
         raise HostFileProblem(f"{path} is among the secrets and not among the files. Name it in both")
-    differences = settle(directories, files, check, [Rename(**one) for one in params["renames"]])
+    return directories, files, [Rename(**one) for one in params["renames"]]
+
+
+def settled(params: t.Mapping[str, t.Any], check: bool) -> Result:
+    directories, files, renames = wanted_files(params)
+    differences = settle(directories, files, check, renames)
     paths = list(dict.fromkeys(difference.path for difference in differences))
     return {"changed": bool(paths), "changed_paths": paths, "diff": [_diff(difference) for difference in differences]}
 

@@ -7,56 +7,65 @@
 
 from __future__ import annotations
 
+import contextlib
 import typing as t
 
 from .._membership.identity import Identity
 from .._membership.plan import STOPPABLE, Goal
-from .._membership.refusal import Refusal
-from .._membership.run_lease import lost
+from .._operations.activation import Activation
 from .._operations.endpoint_pool import EndpointPool
-from .._operations.exceptions import Refused
-from .._operations.lease_file import DIRECTORY, LeaseProblem, change
-from .._operations.restart import Patience, restart, restart_unit, running_member
+from .._operations.exceptions import ApplyFailed
+from .._operations.restart import Patience, restart, roll_back, running_member
+from .._operations.staged_files import STAGED, Change
+from .._operations.unit_control import restart_unit
 from .arguments import connection_of
 from .commands import runner_of
+from .member_change import opened, require_lease
 from .outcome import outcome_data
 from .results import Result
 
 if t.TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
 
+    from .._membership.model import Member
+
 
 def restart_member(module: AnsibleModule) -> Result:
     """Restarts the member of this host between two gates. Raises ApplyFailed, EtcdError, InvalidEndpoint."""
-    params = module.params
+    params, run = module.params, runner_of(module)
     unit, patience = params["service"], Patience(params["wait_timeout"], params["stall_timeout"])
-
-    def restart_own_unit() -> None:
-        if params["run_id"]:
-            _require_lease(module, unit)
-        restart_unit(runner_of(module), unit, patience.wait_timeout)
 
     awaits_return, check_mode = params["wait_for_return"], module.check_mode
     goal = Goal(
         STOPPABLE,
         Identity(params["name"]),
         accept=frozenset(params["accept"]),
-        runs_here=running_member(runner_of(module), unit),
+        runs_here=running_member(run, unit),
     )
-    with EndpointPool(connection_of(params)) as pool:
-        outcome, seconds = restart(pool, goal, restart_own_unit, awaits_return, patience, check_mode)
+    with EndpointPool(connection_of(params)) as pool, contextlib.ExitStack() as stack:
+        change = Change("", unit)
+
+        def activation() -> Activation:
+            return Activation(run, change, patience.wait_timeout)
+
+        def restart_own_unit(member: Member) -> None:
+            nonlocal change
+            if params["run_id"]:
+                require_lease(module, unit)
+            if params["change_record"]:
+                change = stack.enter_context(opened(module, params["change_record"]))
+            activation().activate(member.peer_urls)
+            restart_unit(run, unit, patience.wait_timeout)
+            activation().verify_listeners()
+
+        try:
+            outcome, seconds = restart(pool, goal, restart_own_unit, awaits_return, patience, check_mode)
+        except ApplyFailed as stop:
+            if change.phase != STAGED:
+                stop.cause = roll_back(pool, goal, stop, activation(), patience)
+            raise
+        if awaits_return:
+            change.commit()
     member = outcome.target
     status = outcome.after.status_of(member.member_id) if member and awaits_return and not check_mode else None
     return {**outcome_data(outcome, check_mode), "version": status.version if status else None, "seconds": seconds}
-
-
-def _require_lease(module: AnsibleModule, unit: str) -> None:
-    """Whoever started this task may have been killed while it waited, and another run may have taken over. Raises
-    Refused.
-    """
-    try:
-        refusal = change(DIRECTORY, unit, lambda found, _now: lost(found, module.params["run_id"]), check=True)
-    except LeaseProblem as problem:
-        module.fail_json(msg=f"{problem}.")
-    if isinstance(refusal, Refusal):
-        raise Refused(refusal)

@@ -13,20 +13,20 @@ import typing as t
 from .._client.errors import RESTART_FAILED, EtcdError
 from .._membership.move import RESTART
 from .._membership.plan import RUNNING, STARTED, Goal
+from .._membership.rollback import is_catching_up
 from .._membership.steps import Step
 from .apply import Outcome, apply
 from .data_dir import examine
 from .endpoint_pool import EndpointPool
 from .exceptions import ApplyFailed, Refused
+from .observe import observe
 from .service import Runner, find_service, places_of
 from .startup import wait_for_answer
 from .waiting import Clock
 
 if t.TYPE_CHECKING:
     from .._membership.model import Member
-
-# That of timeout(1) where the time was over.
-_TOO_LATE = 124
+    from .activation import Activation
 
 
 class Patience(t.NamedTuple):
@@ -46,7 +46,7 @@ class Restarted(t.NamedTuple):
 def restart(
     pool: EndpointPool,
     goal: Goal,
-    restart_unit: t.Callable[[], None],
+    restart_unit: t.Callable[[Member], None],
     awaits_return: bool,
     patience: Patience,
     check_mode: bool,
@@ -66,7 +66,7 @@ def restart(
         return Restarted(planned)
     began = clock.monotonic()
     try:
-        restart_unit()
+        restart_unit(member)
     except Refused as cause:
         raise ApplyFailed(cause, spared.done, spared.waits, spared.after) from cause
     except EtcdError as cause:
@@ -98,6 +98,28 @@ def _returned(pool: EndpointPool, goal: Goal, restarted: Outcome, patience: Pati
     )
 
 
+def roll_back(
+    pool: EndpointPool, goal: Goal, stop: ApplyFailed, activation: Activation, patience: Patience
+) -> EtcdError | Refused:
+    """Handles a restart with new files that has failed. Returns the error to report."""
+
+    def verify() -> None:
+        try:
+            wait_for_answer(pool, patience.wait_timeout)
+            apply(pool, Goal(STARTED, goal.identity), *patience, False, time)
+        except (ApplyFailed, Refused) as cause:
+            raise EtcdError(RESTART_FAILED, str(cause)) from cause
+
+    if stop.cluster and isinstance(stop.cause, Refused) and is_catching_up(stop.cluster, stop.done[-1].member_id):
+        return stop.cause
+    try:
+        versions = [status.storage_version for status in observe(pool).statuses]
+    except (EtcdError, Refused):
+        versions = []
+    error = stop.cause if isinstance(stop.cause, EtcdError) else EtcdError(RESTART_FAILED, str(stop.cause))
+    return activation.handle_failure(error, verify, versions)
+
+
 def running_member(run: Runner, unit: str) -> int:
     """The id of the member that a unit runs; 0 where it runs none, or where this user may not look."""
     try:
@@ -105,18 +127,3 @@ def running_member(run: Runner, unit: str) -> int:
     except OSError:
         return 0
     return examine(places.data_dir, places.wal_dir).member_id if places.data_dir else 0
-
-
-def restart_unit(run: Runner, unit: str, seconds: float) -> None:
-    """Has systemd restart a unit, and returns when that is ready. Raises EtcdError."""
-    for command in (["systemctl", "daemon-reload"], ["timeout", f"{seconds:g}", "systemctl", "restart", unit]):
-        code, _output, errors = run(command)
-        if code:
-            next_step = f"Look at the log of etcd on this host: journalctl --unit {unit}."
-            raise EtcdError(RESTART_FAILED, f"restart {unit}: {_reason(code, errors, seconds)}", next_step=next_step)
-
-
-def _reason(code: int, errors: str, seconds: float) -> str:
-    if code == _TOO_LATE:
-        return f"it is not ready after {seconds:.0f} s"
-    return errors.strip() or f"exit code {code}"

@@ -87,12 +87,29 @@ def outdated(pid: int, wanted: t.Mapping[str, str]) -> list[str]:
     """
     try:
         entries = _environment(pid)
-        program = _as_either(pid, lambda: os.readlink(f"/proc/{pid}/exe"))
     except FileNotFoundError:
         return []  # ended since; whoever starts it will give it today's settings
     has = {name: value for name, value in entries.items() if name.startswith(_PREFIXES)}
     names = {name for name in {*has, *wanted} - _FIRST_START_ONLY if has.get(name) != wanted.get(name)}
-    return sorted(names) + (["etcd"] if program.endswith(_REPLACED) else [])
+    return sorted(names) + (["etcd"] if replaced_binary(pid) else [])
+
+
+def replaced_binary(pid: int) -> str:
+    """The path of a process's binary if the file there is missing or has other contents now; otherwise empty."""
+    try:
+        link = _as_either(pid, lambda: os.readlink(f"/proc/{pid}/exe"))
+        if not link.endswith(_REPLACED):
+            return ""
+        path = link[: -len(_REPLACED)]
+        with open_binary(pid) as running:
+            return "" if os.path.exists(path) and running.read() == _content(path) else path
+    except FileNotFoundError:
+        return ""
+
+
+def open_binary(pid: int) -> t.BinaryIO:
+    """The binary that a process runs, even if its file was deleted."""
+    return _as_either(pid, lambda: open(f"/proc/{pid}/exe", "rb"))  # noqa: SIM115
 
 
 def marks(pid: int) -> dict[str, str]:

@@ -125,7 +125,7 @@ def test_an_error_of_systemd_has_its_words(cluster, restart):
 def test_a_run_that_another_one_has_followed_restarts_nothing(
     cluster, restart, tmp_path, monkeypatch, taken_by, refusal
 ):
-    monkeypatch.setattr(etcd_restart, "DIRECTORY", str(tmp_path))
+    monkeypatch.setattr(lease_file, "DIRECTORY", str(tmp_path))
     lease_file.change(str(tmp_path), "etcd", lambda found, now: take(found, a_run(taken_by), 60, now))
     restarted: list[str] = []
     run = restart(cluster.leader, unit=lambda: restarted.append("etcd"), run_id="this run")

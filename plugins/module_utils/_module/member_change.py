@@ -1,0 +1,152 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""member_change: from its parameters to its return values."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import typing as t
+
+from .._client.errors import EtcdError
+from .._membership.refusal import Refusal
+from .._membership.run_lease import lost
+from .._operations import lease_file
+from .._operations.activation import ALWAYS, IF_CHANGED, UNLESS_READY, Activation
+from .._operations.exceptions import Refused
+from .._operations.host_files import HostFileProblem
+from .._operations.service import find_service, replaced_binary
+from .._operations.staged_files import Change, open_change
+from . import etcd_host_files
+from .commands import runner_of
+from .results import Result, failure
+
+if t.TYPE_CHECKING:
+    from ansible.module_utils.basic import AnsibleModule
+
+OPTIONS: dict[str, t.Any] = {
+    **etcd_host_files.OPTIONS,
+    "record": {"type": "path", "required": True},
+    "state": {
+        "type": "str",
+        "required": True,
+        "choices": ["staged", "activated", "started", "committed", "rolled_back", "absent"],
+    },
+    "service": {"type": "str", "default": "etcd"},
+    "program": {"type": "path"},
+    "settings_file": {"type": "path"},
+    "data_dir": {"type": "path"},
+    "only": {"type": "list", "elements": "path"},
+    "restart": {"type": "str", "default": UNLESS_READY, "choices": [ALWAYS, IF_CHANGED, UNLESS_READY]},
+    "peer_urls": {"type": "list", "elements": "str", "default": []},
+    "listen_urls": {"type": "list", "elements": "str"},
+    "cause": {"type": "str"},
+    "run_id": {"type": "str"},
+    "wait_timeout": {"type": "float", "default": 120.0},
+}
+REQUIRED_IF = (
+    ("state", "staged", ("program", "settings_file", "data_dir")),
+    ("state", "started", ("listen_urls",)),
+    ("state", "rolled_back", ("cause",)),
+)
+# A task holds the lock while it waits for the start and the health of a member, and again after a rollback.
+_WAITS_PER_TASK = 4
+
+
+def change_member(module: AnsibleModule) -> Result:
+    """Takes the change to the requested state. Raises EtcdError, Refused."""
+    params = module.params
+    with opened(module, params["record"]) as change:
+        if params["run_id"]:
+            require_lease(module, params["service"])
+        if params["state"] == "staged":
+            result = _stage(module, change)
+        elif module.check_mode:
+            would_start = params["state"] == "started" and not find_service(runner_of(module), change.service).pid
+            result = {"changed": would_start or os.path.exists(change.record)}
+        else:
+            result = _advance(module, change)
+        pending = os.path.exists(change.record)
+        return {
+            **result,
+            "pending": pending,
+            "staged": change.staged,
+            "record": change.record,
+            "service": change.service,
+        }
+
+
+@contextlib.contextmanager
+def opened(module: AnsibleModule, record: str) -> t.Iterator[Change]:
+    """The locked change. A file error fails the module."""
+    try:
+        with open_change(record, module.params["service"], _WAITS_PER_TASK * module.params["wait_timeout"]) as change:
+            yield change
+    except HostFileProblem as problem:
+        module.fail_json(msg=f"{problem}.")
+    except OSError as error:
+        module.fail_json(msg=f"{error.filename or record}: {error.strerror}. Correct that, then run this again.")
+
+
+def _stage(module: AnsibleModule, change: Change) -> Result:
+    params = module.params
+    result = etcd_host_files.settled(params, check=True)
+    if module.check_mode:
+        return result
+    if not result["changed"] and not replaced_binary(find_service(runner_of(module), change.service).pid):
+        change.discard()
+        return result
+    change.program, change.settings_file, change.data_dir = (
+        params["program"],
+        params["settings_file"],
+        params["data_dir"],
+    )
+    directories, files, binaries = etcd_host_files.wanted_files(params)
+    changed = result["changed_paths"]
+    try:
+        change.stage(
+            [one for one in directories if one.path in changed],
+            [one for one in files if one.path in changed],
+            [one for one in binaries if one.path in changed],
+        )
+    except (OSError, HostFileProblem):
+        change.discard()
+        raise
+    return result
+
+
+def _advance(module: AnsibleModule, change: Change) -> Result:
+    params = module.params
+    state, activation = params["state"], Activation(runner_of(module), change, params["wait_timeout"])
+    if state == "activated":
+        return {"changed": bool(change.activate(params["only"]))}
+    if state == "started":
+        return {"changed": activation.start(params["restart"], params["peer_urls"], params["listen_urls"])}
+    if state == "committed":
+        return {"changed": bool(activation.commit(params["only"]))}
+    if state == "rolled_back":
+        raise activation.roll_back(params["cause"])
+    existed = os.path.exists(change.record)
+    try:
+        activation.resolve()
+    except EtcdError as error:
+        # The caller has failed already, or is about to plan the repair.
+        module.warn(failure(error)["msg"])
+    return {"changed": existed}
+
+
+def require_lease(module: AnsibleModule, unit: str) -> None:
+    """Whoever started this task may have been killed while it waited, and another run may have taken over. Raises
+    Refused.
+    """
+    try:
+        refusal = lease_file.change(
+            lease_file.DIRECTORY, unit, lambda found, _now: lost(found, module.params["run_id"]), check=True
+        )
+    except lease_file.LeaseProblem as problem:
+        module.fail_json(msg=f"{problem}.")
+    if isinstance(refusal, Refusal):
+        raise Refused(refusal)

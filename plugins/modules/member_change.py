@@ -1,0 +1,194 @@
+#!/usr/bin/python
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: member_change
+short_description: Stage, activate and roll back the files of an etcd member
+version_added: 0.1.0
+description:
+  - Stages settings, a unit, certificates and binaries beside the live files, and keeps the previous files from their
+    activation until the member is known to work.
+  - To activate a change on a running member, use O(quorum.etcd.etcd_restart#module:change_record), which protects the
+    quorum. This module does not query the cluster.
+  - The role of this collection uses it for every change to a member's files.
+author:
+  - The quorum.etcd founders (@quorum-etcd)
+extends_documentation_fragment:
+  - quorum.etcd._attributes
+  - quorum.etcd._files
+attributes:
+  check_mode:
+    support: partial
+    details:
+      - Nothing is staged in check mode, so the later states find nothing to activate.
+  diff_mode:
+    support: full
+    details:
+      - O(state=staged) shows the diff of the whole change.
+  idempotent:
+    support: partial
+    details:
+      - O(state=staged) reports a change until the files are live.
+options:
+  record:
+    description:
+      - The file that records the change while it is in progress.
+    type: path
+    required: true
+  state:
+    description:
+      - V(staged) stages those O(files), O(renames) and O(directories) that differ from the live ones, in place of
+        anything staged before. Missing directories are created at once.
+      - V(activated) makes staged files live without a restart.
+      - V(started) makes all staged files live, enables and starts the service, and waits until etcd listens. It rolls
+        back if etcd exits.
+      - V(committed) waits until a started member is ready, makes the remaining files live, and deletes the previous
+        files.
+      - V(rolled_back) restarts the member with its previous files, and fails with O(cause).
+      - V(absent) ends a failed or interrupted change. It deletes staged files, and rolls back uncommitted ones unless
+        the member has started with them or is still starting. A failed start is reported as a warning.
+    type: str
+    required: true
+    choices: [staged, activated, started, committed, rolled_back, absent]
+  service:
+    description:
+      - The name of the member's systemd unit.
+    type: str
+    default: etcd
+  program:
+    description:
+      - The etcd binary. Required for O(state=staged).
+    type: path
+  settings_file:
+    description:
+      - The environment file of the service. Required for O(state=staged).
+    type: path
+  data_dir:
+    description:
+      - The member's data directory. Required for O(state=staged).
+    type: path
+  only:
+    description:
+      - Limits O(state=activated) and O(state=committed) to these live paths. Other files stay staged.
+    type: list
+    elements: path
+  restart:
+    description:
+      - When O(state=started) restarts a service that has a process.
+      - V(if_changed) restarts it if files were activated. V(unless_ready) does the same, but leaves a ready etcd alone
+        and discards its staged files.
+    type: str
+    default: unless_ready
+    choices: [always, if_changed, unless_ready]
+  peer_urls:
+    description:
+      - The member's peer URLs in the member list, for O(state=started). Changed peer URLs are rolled back only if the
+        previous settings have these.
+    type: list
+    elements: str
+    default: []
+  listen_urls:
+    description:
+      - The URLs at which etcd listens for peers. Required for O(state=started).
+    type: list
+    elements: str
+  cause:
+    description:
+      - The reason for the rollback. Required for O(state=rolled_back).
+    type: str
+  run_id:
+    description:
+      - The run that holds the host's lease. If another run has taken it, the module refuses with V(lease_lost).
+    type: str
+  wait_timeout:
+    description:
+      - Seconds to wait for each start of etcd.
+    type: float
+    default: 120
+seealso:
+  - module: quorum.etcd.member_preflight
+  - module: quorum.etcd.etcd_restart
+"""
+
+EXAMPLES = r"""
+- name: Stage new settings
+  quorum.etcd.member_change:
+    record: /etc/etcd/change.json
+    state: staged
+    program: /usr/bin/etcd
+    settings_file: /etc/etcd/etcd.env
+    data_dir: /var/lib/etcd/data
+    files:
+      - path: /etc/etcd/etcd.env
+        content: "{{ lookup('ansible.builtin.template', 'etcd.env.j2') }}"
+
+- name: Discard them
+  quorum.etcd.member_change:
+    record: /etc/etcd/change.json
+    state: absent
+"""
+
+RETURN = r"""
+pending:
+  description: Whether a change is still in progress on the host.
+  type: bool
+  returned: success
+  sample: true
+staged:
+  description: The staged files, by the live files that they replace.
+  type: dict
+  returned: success
+  sample: {/etc/etcd/etcd.env: /etc/etcd/.etcd.env.staged}
+record:
+  description: The record of the change.
+  type: str
+  returned: success
+  sample: /etc/etcd/change.json
+service:
+  description: The unit that the change belongs to.
+  type: str
+  returned: success
+  sample: etcd
+changed_paths:
+  description: The directories and files that differ from the live ones.
+  type: list
+  elements: str
+  returned: when O(state=staged)
+  sample: [/etc/etcd/etcd.env]
+diff:
+  description: Each difference, without the contents of secrets.
+  type: list
+  elements: dict
+  returned: when O(state=staged)
+  sample: []
+error:
+  description: Why the member did not start. The code is V(rolled_back), V(rollback_failed), V(rollback_unsafe) or
+    V(restart_failed).
+  type: dict
+  returned: when a start failed
+  sample:
+    code: restart_failed
+    message: "start etcd: discovery failed: member count is unequal"
+    next_step: "The full log is on this host: journalctl --unit etcd."
+"""
+
+from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.quorum.etcd.plugins.module_utils._module.member_change import (
+    OPTIONS,
+    REQUIRED_IF,
+    change_member,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
+
+
+def main() -> None:
+    module = AnsibleModule(argument_spec=OPTIONS, required_if=REQUIRED_IF, supports_check_mode=True)
+    run_module(module, lambda: change_member(module))
+
+
+if __name__ == "__main__":
+    main()
