@@ -10,6 +10,7 @@ import typing as t
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 from ansible_collections.quorum.etcd.plugins.module_utils._membership.snapshots import Retention
+from ansible_collections.quorum.etcd.plugins.module_utils._module.option_forms import InvalidOption, parse_options
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import failure
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backups import (
     ON_ITS_WAY,
@@ -24,6 +25,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.snapshot_r
 
 Result = t.Dict[str, t.Any]
 
+CONTROLLER_OPTIONS = {"keep": {"type": "int"}, "keep_days": {"type": "float"}}
+
 
 class ActionModule(ActionBase):  # type: ignore[misc]
     """Has the module take a snapshot in the directory that Ansible makes for the task, fetches it, checks it here, and
@@ -37,28 +40,33 @@ class ActionModule(ActionBase):  # type: ignore[misc]
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> Result:
         result = super().run(tmp, task_vars)
-        directory = os.path.expanduser(str(self._task.args.get("dest") or ""))
+        directory = os.path.expanduser(str(self._task.args.get("dest") or "").strip())
         if not os.path.isabs(directory):
             return {**result, "failed": True, "msg": _NO_DIRECTORY.format(directory)}
+        try:
+            arguments = parse_options(CONTROLLER_OPTIONS, self._task.args, Display().warning)
+        except InvalidOption as problem:
+            return {**result, "failed": True, "msg": str(problem)}
+        retention = Retention(arguments.get("keep"), arguments.get("keep_days"))
         staging = self._connection._shell.join_path(self._connection._shell.tmpdir, ON_ITS_WAY)
-        taken = self._execute_module(module_args={**self._task.args, "staging": staging}, task_vars=task_vars)
+        taken = self._execute_module(
+            module_args={**arguments, "dest": directory, "staging": staging}, task_vars=task_vars
+        )
         if taken.get("failed"):
             return {**result, **taken}
         if self._task.check_mode:
             return {**result, **taken, "diff": _diff(f"a new file in {directory}")}
         try:
-            return {**result, **taken, **self._fetched(staging, directory, taken["snapshot"])}
+            return {**result, **taken, **self._fetched(staging, directory, taken["snapshot"], retention)}
         except Refused as refused:
             return {**result, "failed": True, **failure(refused)}
         except OSError as error:
             return {**result, "failed": True, **failure(unusable(directory, error))}
 
-    def _fetched(self, staging: str, directory: str, told: Result) -> Result:
+    def _fetched(self, staging: str, directory: str, told: Result, retention: Retention) -> Result:
         with arrival(directory, told["size"]) as path:
             self._connection.fetch_file(staging, path)
             snapshot = accept(path, directory, told)
-        keep, days = self._task.args.get("keep"), self._task.args.get("keep_days")
-        retention = Retention(None if keep is None else int(keep), None if days is None else float(days))
         removed = remove_outdated(snapshot.path, snapshot.cluster_id, snapshot.revision, retention)
         for warning in unusable_records(snapshot.path, retention):
             Display().warning(warning)

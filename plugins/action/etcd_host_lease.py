@@ -13,13 +13,15 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 from ansible_collections.quorum.etcd.plugins.module_utils._membership.refusal import RUN_IN_PROGRESS
 from ansible_collections.quorum.etcd.plugins.module_utils._membership.run_lease import holder_data, holder_of, is_fresh
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_host_lease import OPTIONS
+from ansible_collections.quorum.etcd.plugins.module_utils._module.option_forms import InvalidOption, parse_options
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.controller import died_here, this_run
 
 PAUSE = 3.0
 # How often a run that waits says so.
 SECONDS_OF_SILENCE = 30.0
-# That of the module.
-DEFAULT_TTL = 420.0
+# Paths are resolved on the host, by the module.
+CONTROLLER_OPTIONS = {name: OPTIONS[name] for name in ("state", "ttl", "wait_timeout", "last")}
 
 Result = t.Dict[str, t.Any]
 
@@ -34,6 +36,10 @@ class ActionModule(ActionBase):  # type: ignore[misc]
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> Result:
         result = super().run(tmp, task_vars)
+        try:
+            self._task.args = parse_options(CONTROLLER_OPTIONS, self._task.args, Display().warning)
+        except InvalidOption as problem:
+            return {**result, "failed": True, "msg": str(problem)}
         host, last = self._host(task_vars or {}), self._task.args.pop("last", None) or {}
         if self._is_still_good(host, last):
             return {**result, "changed": False, "holder": last["holder"], "renewed": last["renewed"]}
@@ -50,7 +56,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         renewed, now = last.get("renewed"), _now()
         if self._task.check_mode or self._task.args.get("state") == "absent" or not renewed or now is None:
             return False
-        ttl = float(self._task.args.get("ttl") or DEFAULT_TTL)
+        ttl = float(self._task.args.get("ttl") or OPTIONS["ttl"]["default"])
         return bool(last.get("holder")) and renewed["host"] == host and is_fresh(now - float(renewed["at"]), ttl)
 
     def _take_or_wait(self, task_vars: dict[str, t.Any] | None) -> Result:

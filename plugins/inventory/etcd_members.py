@@ -146,6 +146,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_members i
     describe_members,
     doubts_about,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._module.option_forms import InvalidOption, parse_options
 
 try:
     from ansible.template import trust_as_template
@@ -189,9 +190,20 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: i
     ) -> None:
         # Before Ansible gives each its type: a template has none, and one that makes a list would be split at its
         # commas.
-        super().set_options(
-            task_keys=task_keys, var_options=var_options, direct=direct and {**direct, **self._filled_in(direct)}
-        )
+        super().set_options(task_keys=task_keys, var_options=var_options, direct=direct and self._parsed(direct))
+
+    def _parsed(self, config: dict[str, t.Any]) -> dict[str, t.Any]:
+        """Parses the file like a module's options. Ansible alone would read a misspelled boolean as false."""
+        definitions = self.option_definitions
+        spec = {
+            **{name: {"type": "bool"} for name, one in definitions.items() if one.get("type") in ("bool", "boolean")},
+            **{name: definitions[name] for name in ("hostname_from", "ansible_host_from", "group")},
+            **CONNECTION,
+        }
+        try:
+            return parse_options(spec, {**config, **self._filled_in(config)}, self.display.warning)
+        except InvalidOption as problem:
+            raise AnsibleParserError(str(problem)) from None
 
     def _filled_in(self, config: dict[str, t.Any]) -> dict[str, t.Any]:
         """The connection options of the file, templates filled in."""
@@ -199,12 +211,9 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: i
 
     def _rendered(self, name: str, value: t.Any) -> t.Any:
         try:
-            rendered = self.templar.template(value)
+            return self.templar.template(value)
         except AnsibleError as error:
             raise AnsibleParserError(f"the template in {name} cannot be filled in: {error}") from None
-        if name == "password" and isinstance(rendered, (dict, list)):
-            raise AnsibleParserError("password has to be a text")  # Ansible's own error would print it
-        return rendered
 
     def _refuse_unknown(self, config: dict[str, t.Any]) -> None:
         """A misspelt option would leave its default in force, and with `endpoints` another cluster be listed."""

@@ -206,18 +206,18 @@ error:
     next_step: Use an etcd user with the role root.
 """
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import (
     ACCEPT,
     CONNECTION,
     CONNECTION_TOGETHER,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_alarm import treat_alarms
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
 
 
 def main() -> None:
-    module = AnsibleModule(
+    module = EtcdModule(
         argument_spec={
             "state": {"type": "str", "choices": ["listed", "absent"], "default": "listed"},
             "compact": {"type": "bool", "default": False},

@@ -124,7 +124,6 @@ error:
     next_step: Check username and password.
 """
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import (
     ACCEPT,
     CONNECTION,
@@ -132,11 +131,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments impo
     WAIT,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_authentication import enable
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
 
 
 def main() -> None:
-    module = AnsibleModule(
+    module = EtcdModule(
         argument_spec={
             "state": {"type": "str", "choices": ["enabled"], "default": "enabled"},
             "root_password": {"type": "str", "required": True, "no_log": True},
@@ -147,8 +147,6 @@ def main() -> None:
         required_together=CONNECTION_TOGETHER,
         supports_check_mode=True,
     )
-    if not module.params["root_password"]:
-        module.fail_json(msg="root_password is empty: give the password that root is to have", changed=False, done=[])
     run_module(module, lambda: enable(module.params, module.check_mode))
 
 

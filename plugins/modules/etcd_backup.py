@@ -156,22 +156,26 @@ error:
     next_step: Use an etcd user with the role root.
 """
 
-from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import CONNECTION, CONNECTION_TOGETHER
+from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import (
+    CONNECTION,
+    CONNECTION_TOGETHER,
+    KEEP_EMPTY,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_backup import stage_backup
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
 
 
 def main() -> None:
     """The action plugin of the same name fetches what this takes."""
-    module = AnsibleModule(
+    module = EtcdModule(
         argument_spec={
             "dest": {"type": "path", "required": True},
             "keep": {"type": "int"},
             "keep_days": {"type": "float"},
-            "data_dir": {"type": "path"},
+            "data_dir": {"type": "path", **KEEP_EMPTY},
             "wal_dir": {"type": "path"},
-            "program": {"type": "path"},
+            "program": {"type": "path", "context": {"form": "command", "keep_empty": True}},
             "wait_timeout": {"type": "float", "default": 600.0},
             "stall_timeout": {"type": "float", "default": 60.0},
             "staging": {"type": "path"},

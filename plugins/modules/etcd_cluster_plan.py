@@ -595,22 +595,23 @@ error:
     next_step: Check what runs at these addresses, and whether this host can reach them.
 """
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import (
     ACCEPT,
     CONNECTION,
     CONNECTION_TOGETHER,
+    VERBATIM,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_cluster_plan import (
     CERTIFICATES,
     HOSTS,
     plan_deployment,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
 
 
 def main() -> None:
-    module = AnsibleModule(
+    module = EtcdModule(
         argument_spec={
             "hosts": {"type": "list", "elements": "dict", "required": True, "options": HOSTS},
             "certificates": {"type": "list", "elements": "dict", "default": [], "options": CERTIFICATES},
@@ -620,12 +621,12 @@ def main() -> None:
             "cluster_name": {"type": "str"},
             "ca_dir": {"type": "str"},
             "forget": {"type": "str"},
-            "upgrade_to": {"type": "str"},
+            "upgrade_to": {"type": "str", "context": {"form": "release", "keep_empty": True}},
             "take_snapshots": {"type": "bool", "default": False},
-            "downgrade_to": {"type": "str"},
+            "downgrade_to": {"type": "str", "context": {"form": "release", "keep_empty": True}},
             "serve_both": {"type": "bool", "default": False},
-            "restore_from": {"type": "dict"},
-            "restore_token": {"type": "str", "no_log": False},
+            "restore_from": {"type": "dict", "context": {"form": "snapshot", "keep_empty": True}},
+            "restore_token": {"type": "str", "no_log": False, **VERBATIM},
             **ACCEPT,
             "wait_timeout": {"type": "float", "default": 30.0},
             **CONNECTION,

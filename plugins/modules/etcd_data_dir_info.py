@@ -311,12 +311,12 @@ directory:
       sample: []
 """
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_data_dir_info import describe_data_dir
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
 
 
 def main() -> None:
-    module = AnsibleModule(
+    module = EtcdModule(
         argument_spec={
             "data_dir": {"type": "path", "required": True},
             "wal_dir": {"type": "path"},

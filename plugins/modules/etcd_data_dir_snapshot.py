@@ -126,17 +126,17 @@ error:
     next_step: Install etcd there first, of the release that the member ran.
 """
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_data_dir_snapshot import provide_snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
 
 
 def main() -> None:
-    module = AnsibleModule(
+    module = EtcdModule(
         argument_spec={
             "data_dir": {"type": "path", "required": True},
             "wal_dir": {"type": "path"},
-            "program": {"type": "path", "default": "/usr/bin/etcd"},
+            "program": {"type": "path", "default": "/usr/bin/etcd", "context": {"form": "command"}},
             "dest": {"type": "path", "required": True},
             "force": {"type": "bool", "default": False},
             "wait_timeout": {"type": "float", "default": 600.0},

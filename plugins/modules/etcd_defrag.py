@@ -43,6 +43,7 @@ options:
   min_size:
     description:
       - A member whose database has fewer bytes is not defragmented, whatever share of it is free.
+      - A size with a unit, such as V(100MiB), is also accepted.
       - The two defaults are those from which on M(quorum.etcd.etcd_cluster_info) warns that a database is fragmented.
     type: int
     default: 104857600
@@ -204,21 +205,21 @@ error:
     next_step: Use an etcd user with the role root.
 """
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import (
     ACCEPT,
     CONNECTION,
     CONNECTION_TOGETHER,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_defrag import defragment
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
 
 
 def main() -> None:
-    module = AnsibleModule(
+    module = EtcdModule(
         argument_spec={
             "threshold": {"type": "float", "default": 50.0},
-            "min_size": {"type": "int", "default": 104857600},
+            "min_size": {"type": "int", "default": 104857600, "context": {"form": "size"}},
             "members": {"type": "list", "elements": "str"},
             "wait_timeout": {"type": "float", "default": 120.0},
             **ACCEPT,

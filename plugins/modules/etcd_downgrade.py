@@ -166,24 +166,24 @@ error:
     next_step: Use an etcd user with the role root.
 """
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import (
     CONNECTION,
     CONNECTION_TOGETHER,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_downgrade import bring_about
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
 
 
 def main() -> None:
-    module = AnsibleModule(
+    module = EtcdModule(
         argument_spec={
             "state": {
                 "type": "str",
                 "choices": ["validated", "enabled", "cancelled", "finished"],
                 "default": "enabled",
             },
-            "release": {"type": "str"},
+            "release": {"type": "str", "context": {"form": "release", "keep_empty": True}},
             "wait_timeout": {"type": "float", "default": 120.0},
             **CONNECTION,
         },

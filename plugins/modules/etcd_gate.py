@@ -149,7 +149,6 @@ error:
     next_step: Check that etcd runs there and that the endpoints are its client URLs.
 """
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import (
     ACCEPT,
     CONNECTION,
@@ -157,11 +156,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments impo
     WAIT,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_gate import pass_gate
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
 
 
 def main() -> None:
-    module = AnsibleModule(
+    module = EtcdModule(
         argument_spec={
             "state": {"type": "str", "choices": ["stoppable", "running", "started"], "required": True},
             "name": {"type": "str"},

@@ -191,12 +191,12 @@ refusal:
       lease ends by itself in 312 s.
 """
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_host_lease import OPTIONS, settle_lease
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
 
 
 def main() -> None:
-    module = AnsibleModule(argument_spec=OPTIONS, supports_check_mode=True)
+    module = EtcdModule(argument_spec=OPTIONS, supports_check_mode=True)
     settle_lease(module)
 
 

@@ -138,20 +138,20 @@ error:
     next_step: Use an etcd user with the role root.
 """
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import (
     CONNECTION,
     CONNECTION_TOGETHER,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_leader import move_leadership
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
 
 
 def main() -> None:
-    module = AnsibleModule(
+    module = EtcdModule(
         argument_spec={
-            "member": {"type": "str"},
-            "away_from": {"type": "str"},
+            "member": {"type": "str", "context": {"form": "member_id", "keep_empty": True}},
+            "away_from": {"type": "str", "context": {"form": "member_id", "keep_empty": True}},
             "wait_timeout": {"type": "float", "default": 120.0},
             **CONNECTION,
         },

@@ -409,27 +409,28 @@ error:
       sample: Check that etcd runs there and that the endpoints are its client URLs.
 """
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import (
     ACCEPT,
     CONNECTION,
     CONNECTION_TOGETHER,
+    KEEP_EMPTY,
     WAIT,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_member import ensure_member
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
 
 
 def main() -> None:
-    module = AnsibleModule(
+    module = EtcdModule(
         argument_spec={
             "state": {"type": "str", "choices": ["present", "promoted", "absent"], "default": "present"},
-            "name": {"type": "str"},
-            "peer_urls": {"type": "list", "elements": "str"},
-            "member_id": {"type": "str"},
+            "name": {"type": "str", **KEEP_EMPTY},
+            "peer_urls": {"type": "list", "elements": "str", **KEEP_EMPTY},
+            "member_id": {"type": "str", "context": {"form": "member_id", "keep_empty": True}},
             "learner": {"type": "bool", "default": True},
             "move_leader": {"type": "bool", "default": True},
-            "release": {"type": "str"},
+            "release": {"type": "str", "context": {"form": "release"}},
             "min_fault_tolerance": {"type": "int", "default": 0},
             **ACCEPT,
             **CONNECTION,

@@ -165,18 +165,18 @@ error:
     next_step: Check ca_cert, client_cert, client_key and whether the endpoint speaks https.
 """
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import (
     ACCEPT,
     CONNECTION,
     CONNECTION_TOGETHER,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_recovery_plan import HOSTS, plan_recovery
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
 
 
 def main() -> None:
-    module = AnsibleModule(
+    module = EtcdModule(
         argument_spec={
             "hosts": {"type": "list", "elements": "dict", "required": True, "options": HOSTS},
             "unreachable": {"type": "list", "elements": "str", "default": []},

@@ -69,6 +69,7 @@ options:
   initial_cluster:
     description:
       - The peer URLs of each member of the new cluster, as a list, by the name of the member.
+      - The format of etcd's C(--initial-cluster) flag, C(n1=URL,n2=URL), is also accepted.
     type: dict
     required: true
   initial_cluster_token:
@@ -196,7 +197,8 @@ refusal:
     next_step: Use another snapshot.
 """
 
-from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import VERBATIM
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_snapshot_restore import (
     REVISIONS_AHEAD,
     restore_member,
@@ -205,15 +207,15 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module.results import
 
 
 def main() -> None:
-    module = AnsibleModule(
+    module = EtcdModule(
         argument_spec={
             "snapshot": {"type": "path", "required": True},
             "data_dir": {"type": "path", "required": True},
             "wal_dir": {"type": "path"},
             "name": {"type": "str", "required": True},
-            "initial_cluster": {"type": "dict", "required": True},
-            "initial_cluster_token": {"type": "str", "default": "etcd-cluster", "no_log": False},
-            "release": {"type": "str"},
+            "initial_cluster": {"type": "dict", "required": True, "context": {"form": "initial_cluster"}},
+            "initial_cluster_token": {"type": "str", "default": "etcd-cluster", "no_log": False, **VERBATIM},
+            "release": {"type": "str", "context": {"form": "release"}},
             "state": {"type": "str", "choices": ["restored", "staged"], "default": "restored"},
             "bump_revision": {"type": "int", "default": REVISIONS_AHEAD},
             "replace": {"type": "bool", "default": False},

@@ -55,12 +55,12 @@ address:
   sample: 10.0.0.1
 """
 
-from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.member_address_info import find_address
 
 
 def main() -> None:
-    module = AnsibleModule(
+    module = EtcdModule(
         argument_spec={
             "settings_file": {"type": "path", "required": True},
             "urls": {"type": "dict", "required": True},

@@ -16,6 +16,10 @@ from .._client.addresses import InvalidEndpoint
 from .._client.endpoint import Connection
 from .._membership.refusal import ACCEPTABLE
 
+# Parts of option specifications. option_forms.py describes `context`.
+KEEP_EMPTY = {"context": {"keep_empty": True}}
+VERBATIM = {"context": {"form": "verbatim"}}
+
 
 def set_in_environment(variable: str) -> str:
     """Fallback that takes an empty variable for one that is not set: AWX sets all that a credential may have."""
@@ -47,17 +51,19 @@ CONNECTION: dict[str, dict[str, t.Any]] = {
         "elements": "str",
         "default": ["http://127.0.0.1:2379"],
         "fallback": (set_in_environment, ["ETCDCTL_ENDPOINTS"]),
+        **KEEP_EMPTY,
     },
     "transport": {"type": "str", "choices": ["auto", "gateway", "grpc"], "default": "auto"},
     "ca_cert": {"type": "path", "fallback": (set_in_environment, ["ETCDCTL_CACERT"])},
     "client_cert": {"type": "path", "fallback": (set_in_environment, ["ETCDCTL_CERT"])},
     "client_key": {"type": "path", "fallback": (set_in_environment, ["ETCDCTL_KEY"])},
     "validate_certs": {"type": "bool", "default": True},
-    "username": {"type": "str", "fallback": (user_from_environment, ["ETCDCTL_USER"])},
+    "username": {"type": "str", "fallback": (user_from_environment, ["ETCDCTL_USER"]), **KEEP_EMPTY},
     "password": {
         "type": "str",
         "no_log": True,
         "fallback": (password_from_environment, ["ETCDCTL_PASSWORD", "ETCDCTL_USER"]),
+        **KEEP_EMPTY,
     },
     "request_timeout": {"type": "float", "default": 5.0},
 }
@@ -103,4 +109,6 @@ def connection_of(params: t.Mapping[str, t.Any]) -> Connection:
     options["endpoints"] = tuple(url.strip() for url in options["endpoints"] if url.strip())
     if not options["endpoints"]:
         raise InvalidEndpoint("endpoints is empty: give at least one client URL, such as http://127.0.0.1:2379")
+    if not options["username"]:
+        options["username"] = options["password"] = None
     return Connection(**options)

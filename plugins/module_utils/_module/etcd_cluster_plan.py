@@ -24,7 +24,7 @@ from .._membership.upgrade import UPGRADE, upgrade
 from .._operations.deployment import Decision, Planner, decide
 from .._operations.endpoint_pool import EndpointPool
 from .._operations.exceptions import Refused
-from .arguments import connection_of
+from .arguments import VERBATIM, connection_of
 from .identity_options import peer_urls_of
 from .results import Result
 
@@ -41,8 +41,8 @@ HOSTS: dict[str, dict[str, t.Any]] = {
             "path": {"type": "str"},
             "wal_dir": {"type": "str"},
             "state": {"type": "str", "choices": _STATES, "required": True},
-            "member_id": {"type": "str"},
-            "cluster_id": {"type": "str"},
+            "member_id": {"type": "str", "context": {"form": "hex_id"}},
+            "cluster_id": {"type": "str", "context": {"form": "hex_id"}},
             "storage_version": {"type": "str"},
             "cluster_version": {"type": "str"},
             "reason": {"type": "str"},
@@ -69,7 +69,7 @@ HOSTS: dict[str, dict[str, t.Any]] = {
             "snapshot_index": {"type": "int", "default": 0},
             "last_v2_request_index": {"type": "int", "default": 0},
             "last_v2_read_index": {"type": "int", "default": 0},
-            "v2_keys": {"type": "list", "elements": "str", "default": [], "no_log": False},
+            "v2_keys": {"type": "list", "elements": "str", "default": [], "no_log": False, **VERBATIM},
             "last_index": {"type": "int", "default": 0},
             "last_change_index": {"type": "int", "default": 0},
             "stored_index": {"type": "int", "default": 0},
@@ -77,9 +77,10 @@ HOSTS: dict[str, dict[str, t.Any]] = {
             "reason": {"type": "str"},
         },
     },
-    "release": {"type": "str"},
+    "release": {"type": "str", "context": {"form": "release"}},
     "first_start": {
         "type": "dict",
+        **VERBATIM,
         "options": {"initial_cluster": {"type": "str", "required": True}, "state": {"type": "str", "required": True}},
     },
 }
@@ -87,7 +88,7 @@ HOSTS: dict[str, dict[str, t.Any]] = {
 CERTIFICATES: dict[str, dict[str, t.Any]] = {
     "name": {"type": "str", "required": True},
     "file": {"type": "str", "required": True},
-    "reason": {"type": "str", "required": True},
+    "reason": {"type": "str", "required": True, **VERBATIM},
 }
 
 
@@ -99,6 +100,11 @@ def plan_deployment(params: t.Mapping[str, t.Any]) -> Result:
     with EndpointPool(replace(connection, endpoints=(*connection.endpoints, *known))) as pool:
         decision = decide(pool, planner_of(params, hosts), params["wait_timeout"])
     result = result_of(decision, hosts, [DueCertificate(**one) for one in params["certificates"]])
+    names = [host.name for host in hosts]
+    if params["rebuild"] and params["rebuild"] not in names:
+        result["warnings"].append(
+            f"No host is named {params['rebuild']}, so none is rebuilt. Set rebuild to one of: {', '.join(names)}."
+        )
     _refuse_masked(result, params["password"] or "")
     return result
 

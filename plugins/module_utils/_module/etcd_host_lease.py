@@ -30,6 +30,7 @@ OPTIONS: dict[str, t.Any] = {
     "dead_run": {"type": "str", "default": ""},
     "holder": {
         "type": "dict",
+        "context": {"form": "verbatim"},
         "options": {
             "run_id": _TEXT,
             "host": _TEXT,

@@ -25,7 +25,7 @@ from .results import Result
 def move_leadership(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     """Brings leadership where the task wants it. Raises Refused, ApplyFailed, EtcdError, InvalidEndpoint."""
     state = LEADER if params["member"] is not None else FOLLOWER
-    text = (params["member"] if state == LEADER else params["away_from"]).strip()
+    text = params["member"] or params["away_from"]
     if not text:
         raise Refused(
             Refusal(codes.AMBIGUOUS_IDENTITY, "the name of the member is empty", "Give the name or id of a member.")

@@ -14,6 +14,7 @@ from .._membership import refusal as codes
 from .._membership.model import hex_id
 from .._membership.refusal import Refusal
 from .._membership.restoration import too_new
+from .._membership.versions import minor_of
 from .._operations.exceptions import Refused
 from .._operations.restore import Restoration, Restored, restore, separate_log, stage
 from .._operations.saved_snapshot import read_snapshot
@@ -29,6 +30,9 @@ def restore_member(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     initial_cluster = {name: peer_urls_of(urls) for name, urls in params["initial_cluster"].items()}
     if params["name"] not in initial_cluster:
         raise Refused(_not_a_member(params["name"], initial_cluster))
+    if params["release"] and minor_of(params["release"]) is None:
+        message = f"{params['release']!r} is not a release of etcd"
+        raise Refused(Refusal(codes.VERSION_UNSUPPORTED, message, "Set release to a version such as 3.6.16."))
     snapshot, bump = read_snapshot(params["snapshot"]), params["bump_revision"]
     refusal = too_new(snapshot.path, snapshot.storage_version or snapshot.cluster_version, params["release"])
     if refusal:

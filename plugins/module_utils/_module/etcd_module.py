@@ -1,0 +1,60 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""An AnsibleModule that converts its options to canonical form before it validates them."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible.module_utils.basic import AnsibleModule
+
+
+class EtcdModule(AnsibleModule):  # type: ignore[misc]
+    params: dict[str, t.Any]
+    _problem = ""
+
+    def __init__(self, **arguments: t.Any) -> None:
+        super().__init__(**arguments)
+        # Fail only now, when the module is initialised.
+        if self._problem:
+            self.fail_json(self._problem)
+
+    def _load_params(self) -> None:
+        super()._load_params()
+        spec = self.argument_spec
+        if all(is_canonical(spec[name], value) for name, value in self.params.items() if name in spec):
+            return
+        # Ansible compiles every import for every task, and most tasks need no conversion.
+        from .option_forms import InvalidOption, parse_options  # pylint: disable=import-outside-toplevel
+
+        try:
+            self.params = parse_options(spec, self.params, self.warn)
+        except InvalidOption as problem:
+            self._problem = str(problem)
+            # Keep the values from Ansible, which would print them and whose own conversion raises on some.
+            self.params = {key: value for key, value in self.params.items() if key.startswith("_ansible_")}
+
+    def fail_json(self, msg: str, **result: t.Any) -> t.Any:
+        if self._problem:
+            msg, result = self._problem, {"changed": False, "done": []}
+        super().fail_json(msg=msg, **result)
+
+
+def is_canonical(option: t.Mapping[str, t.Any], value: object) -> bool:
+    """True only if parse_options would return the value unchanged."""
+    form = option.get("context", {}).get("form") or option.get("type")
+    if isinstance(value, list):
+        return form == "list" and all(is_canonical({**option, "type": option.get("elements")}, one) for one in value)
+    if not isinstance(value, str):
+        is_typed = form == type(value).__name__ or (form, type(value)) == ("float", int)
+        return is_typed and isinstance(value, (int, float)) and abs(value) < 1e15
+    if not value or value != value.strip():
+        return False
+    if form == "path":
+        return value[0] == "/" and not any(part in value + "/" for part in ("//", "/./", "$"))
+    if form == "release":
+        return value.replace(".", "").isdecimal()
+    return form in ("str", "member_id") and value in option.get("choices", (value,))
