@@ -7,32 +7,25 @@
 
 from __future__ import annotations
 
-import ctypes
 import os
-import signal
 import socket
 import subprocess
 import time
-import typing as t
 
 from .._client import errors
 from .._client.errors import EtcdError
 from .._client.http1 import HttpConnection, NotHttp
 from .._formats.prometheus_text import samples
+from .._membership.etcd_log import failure_cause
+from .throwaway import NOWHERE, NotReady, NotStarted, Throwaway, running
 
 _APPLIED = "etcd_server_proposals_applied_total"
 _LARGEST_PAGE = 16 * 1024 * 1024
 _REQUEST_SECONDS = 5.0
 _STOP_SECONDS = 60.0
-_PAUSE = 0.05
 _LAST_WORDS = 500
-# Linux's PR_SET_PDEATHSIG.
-_END_WITH_PARENT = 1
 # Sockets below its own directory: no other user reaches it, and no port is taken. Etcd 3.4 wants a colon in each.
 _CLIENTS, _PEERS = "clients:0", "peers:0"
-# Nothing listens there. Etcd sends what it has to say to the other members over a proxy if it is given one, and they
-# must not hear of a member that goes on alone.
-_NOWHERE = "http://127.0.0.1:1"
 
 
 def apply_log(program: str, directory: str, data_dir: str, last_index: int, seconds: float) -> None:
@@ -41,52 +34,39 @@ def apply_log(program: str, directory: str, data_dir: str, last_index: int, seco
 
     It serves nobody, and forgets all other members. `directory` is its own.
     """
-    with open(os.path.join(directory, "log"), "w+b") as log:
-        try:
-            process = subprocess.Popen(
-                [program],
-                cwd=directory,
-                env=_environment(data_dir),
-                stdin=subprocess.DEVNULL,
-                stdout=log,
-                stderr=log,
-                preexec_fn=_end_with_parent(),  # noqa: PLW1509
-            )
-        except OSError as error:
-            raise EtcdError(
-                errors.SERVER_ERROR,
-                f"{program} cannot be started: {error.strerror}",
-                next_step="Install etcd there first, of the release that the member ran.",
-            ) from error
-        try:
-            _wait(process, directory, last_index, time.monotonic() + seconds)
-            process.terminate()
-            # It writes what is left to its database.
-            process.wait(_STOP_SECONDS)
-        except (_NotApplied, subprocess.TimeoutExpired) as error:
-            raise EtcdError(
-                errors.SERVER_ERROR,
-                f"an etcd on a copy of the data did not get through its log: {error}; its last words: {_tail(log)}",
-                next_step="Nothing was changed. If these data are damaged, use those of another host.",
-            ) from error
-        finally:
-            process.kill()
-            process.wait()
+    try:
+        with running([program], directory, _environment(data_dir)) as etcd:
+            _apply(etcd, directory, last_index, time.monotonic() + seconds)
+    except NotStarted as error:
+        raise EtcdError(
+            errors.SERVER_ERROR, str(error), next_step="Install etcd there first, of the release that the member ran."
+        ) from error
 
 
-class _NotApplied(Exception):
-    """What was seen last."""
+def _apply(etcd: Throwaway, directory: str, last_index: int, deadline: float) -> None:
+    try:
+        etcd.wait_until(lambda: _pending(directory, last_index), deadline)
+        etcd.process.terminate()
+        # It writes what is left to its database.
+        etcd.process.wait(_STOP_SECONDS)
+    except (NotReady, subprocess.TimeoutExpired) as error:
+        output = etcd.output()
+        cause = failure_cause(output.splitlines()) or output[-_LAST_WORDS:] or "none"
+        raise EtcdError(
+            errors.SERVER_ERROR,
+            f"an etcd on a copy of the data did not get through its log: {error}; its last words: {cause}",
+            next_step="Nothing was changed. If these data are damaged, use those of another host.",
+        ) from error
 
 
 def _environment(data_dir: str) -> dict[str, str]:
     """Variables and not flags: a release passes over those that it does not know."""
     return {
-        "PATH": os.environ.get("PATH", ""),
         "ETCD_DATA_DIR": data_dir,
         "ETCD_FORCE_NEW_CLUSTER": "true",
         "ETCD_LISTEN_CLIENT_URLS": f"unix://{_CLIENTS}",
         "ETCD_LISTEN_PEER_URLS": f"unix://{_PEERS}",
-        "ETCD_ADVERTISE_CLIENT_URLS": _NOWHERE,
+        "ETCD_ADVERTISE_CLIENT_URLS": NOWHERE,
         "ETCD_HEARTBEAT_INTERVAL": "10",
         "ETCD_ELECTION_TIMEOUT": "100",
         "ETCD_LOGGER": "zap",
@@ -94,31 +74,15 @@ def _environment(data_dir: str) -> dict[str, str]:
         # Whatever the cluster allowed when an entry was made is allowed now.
         "ETCD_QUOTA_BACKEND_BYTES": "-1",
         "ETCD_MAX_LEARNERS": "1000",
-        "HTTP_PROXY": _NOWHERE,
-        "HTTPS_PROXY": _NOWHERE,
     }
 
 
-def _end_with_parent() -> t.Callable[[], t.Any]:
-    """Lets a process end when this one is killed."""
-    libc = ctypes.CDLL(None)
-    return lambda: libc.prctl(_END_WITH_PARENT, signal.SIGKILL)
-
-
-def _wait(process: subprocess.Popen[bytes], directory: str, last_index: int, deadline: float) -> None:
-    said = "it did not answer"
-    while process.poll() is None:
-        try:
-            applied = _applied(directory)
-            if applied >= last_index:
-                return
-            said = f"it applied {applied} of {last_index} entries"
-        except (OSError, NotHttp):
-            pass
-        if time.monotonic() > deadline:
-            raise _NotApplied(f"{said} in time")
-        time.sleep(_PAUSE)
-    raise _NotApplied(f"it ended with code {process.returncode}")
+def _pending(directory: str, last_index: int) -> str:
+    try:
+        applied = _applied(directory)
+    except (OSError, NotHttp):
+        return "it did not answer"
+    return "" if applied >= last_index else f"it applied {applied} of {last_index} entries"
 
 
 def _applied(directory: str) -> int:
@@ -134,8 +98,3 @@ def _applied(directory: str) -> int:
     finally:
         os.close(folder)
     return next((int(sample.value) for sample in samples(page, (_APPLIED,))), 0)
-
-
-def _tail(log: t.BinaryIO) -> str:
-    log.seek(max(0, log.seek(0, os.SEEK_END) - _LAST_WORDS))
-    return log.read().decode("utf-8", "replace").strip() or "none"

@@ -1,0 +1,84 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Preflight failures, and the role variables that cause them."""
+
+from __future__ import annotations
+
+import re
+import typing as t
+
+TLS_FILES = {
+    "ETCD_CERT_FILE": "etcd_cluster_server_cert",
+    "ETCD_KEY_FILE": "etcd_cluster_server_key",
+    "ETCD_TRUSTED_CA_FILE": "etcd_cluster_ca_cert",
+    "ETCD_PEER_CERT_FILE": "etcd_cluster_peer_cert",
+    "ETCD_PEER_KEY_FILE": "etcd_cluster_peer_key",
+    "ETCD_PEER_TRUSTED_CA_FILE": "etcd_cluster_peer_ca_cert",
+}
+URLS = {
+    "ETCD_LISTEN_PEER_URLS": "etcd_cluster_listen_peer_urls",
+    "ETCD_LISTEN_CLIENT_URLS": "etcd_cluster_listen_client_urls",
+    "ETCD_LISTEN_METRICS_URLS": "etcd_cluster_metrics_urls",
+    "ETCD_INITIAL_ADVERTISE_PEER_URLS": "etcd_cluster_peer_urls",
+    "ETCD_ADVERTISE_CLIENT_URLS": "etcd_cluster_client_urls",
+}
+_VARIABLES = {
+    **TLS_FILES,
+    **URLS,
+    "ETCD_NAME": "etcd_cluster_member_name",
+    "ETCD_DATA_DIR": "etcd_cluster_data_dir",
+    "ETCD_WAL_DIR": "etcd_cluster_wal_dir",
+    "ETCD_CLIENT_CERT_AUTH": "etcd_cluster_tls",
+    "ETCD_PEER_CLIENT_CERT_AUTH": "etcd_cluster_tls",
+}
+QUOTA = "ETCD_QUOTA_BACKEND_BYTES"
+_DEFAULT_QUOTA = 2 * 1024**3
+
+
+class PreflightFailed(Exception):
+    def __init__(self, message: str, next_step: str) -> None:
+        super().__init__(message)
+        self.next_step = next_step
+
+
+def correction(names: t.Iterable[str]) -> str:
+    """The next step if one of these ETCD_* variables is wrong."""
+    variables = dict.fromkeys(_VARIABLES.get(name, f"{_flag(name)} in etcd_cluster_settings") for name in names)
+    return f"Correct {' or '.join(variables) or 'etcd_cluster_settings'}."
+
+
+def optional_settings(settings: t.Mapping[str, str]) -> list[str]:
+    """The variables that come from etcd_cluster_settings or a preset."""
+    return [name for name in settings if re.match("ETCD_(?!INITIAL_CLUSTER)", name) and name not in _VARIABLES]
+
+
+def named_in(error: str, settings: t.Mapping[str, str]) -> list[str]:
+    """The variables that an error mentions by name, or else by a URL or path in their value."""
+    words = {word.rstrip(":.") for word in re.split(r"""[\s"'(),]+""", error)}
+    names = {word.lstrip("-") for word in re.findall(r"[\w-]+", error) if re.search("[-_]", word)}
+    return [name for name in settings if names & {name, _flag(name)}] or [
+        name for name, value in settings.items() if any("/" in part and part in words for part in value.split(","))
+    ]
+
+
+def _flag(name: str) -> str:
+    return name[len("ETCD_") :].lower().replace("_", "-")
+
+
+def check_quota(settings: t.Mapping[str, str], database_size: int) -> None:
+    """Raises PreflightFailed if the database exceeds the quota. A negative quota is unlimited."""
+    try:
+        # Go reads a leading zero as octal.
+        quota = int(re.sub(r"^0(?=\d)", "0o", settings.get(QUOTA) or "0"), 0) or _DEFAULT_QUOTA
+    except ValueError:
+        return  # etcd reports it
+    if 0 < quota < database_size:
+        raise PreflightFailed(
+            f"the new quota of {quota} bytes is below the size of the member's database, {database_size} bytes, and "
+            "would raise a NOSPACE alarm for the whole cluster",
+            "Raise quota-backend-bytes in etcd_cluster_settings, which overrides etcd_cluster_preset, or compact and "
+            "defragment the database first.",
+        )

@@ -1,0 +1,73 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""member_preflight: from its parameters to its return values."""
+
+from __future__ import annotations
+
+import os
+import re
+import typing as t
+
+from .._client.errors import PREFLIGHT_FAILED, EtcdError
+from .._membership.environment import text_of
+from .._membership.preflight import PreflightFailed
+from .._membership.unit_check import service_values
+from .._operations.preflight_ports import check_ports
+from .._operations.preflight_quota import check_changed_quota
+from .._operations.preflight_systemd import check_calendar, check_unit, live_unit
+from .._operations.service import Runner, find_service, variables_in
+from .._operations.trial import Candidate, run_trial
+from .results import Result
+
+
+def preflight(params: t.Mapping[str, t.Any], run: Runner) -> Result:
+    """Runs the checks whose options are given. Raises EtcdError."""
+    try:
+        return {"changed": False, "warnings": _run_checks(params, run)}
+    except PreflightFailed as error:
+        raise EtcdError(PREFLIGHT_FAILED, str(error), next_step=error.next_step) from error
+    except (OSError, UnicodeError) as error:
+        raise EtcdError(
+            PREFLIGHT_FAILED,
+            f"cannot check the new configuration: {error}",
+            next_step="Check the files that the task names, and run it with become.",
+        ) from error
+
+
+def _run_checks(params: t.Mapping[str, t.Any], run: Runner) -> list[str]:
+    service, unit = params["service"], params["unit"] or ""
+    staged = {path: str(file) for path, file in params["staged"].items() if file}
+    settings = _settings(params, staged)
+    live = live_unit(run, service) if service else ""
+
+    def service_pid() -> int:
+        return find_service(run, service).pid if service else 0
+
+    warnings = []
+    if params["calendar"]:
+        warnings += check_calendar(run, params["calendar"])
+    if unit:
+        warnings += check_unit(run, service, unit, live, staged)
+    if settings:
+        files = [params["settings_file"]] if params["settings_file"] else service_values(live, "EnvironmentFile")
+        check_changed_quota(settings, service_pid(), [path.lstrip("-") for path in files])
+        check_ports(settings, service_pid)
+    if params["program"]:
+        options = {name: params[name] for name in ("program", "user", "group", "client_cert", "client_key")}
+        # The live text contributes the drop-ins.
+        candidate = Candidate(settings=settings, staged=staged, unit=f"{live}\n{unit}", **options)
+        warnings += run_trial(candidate, params["wait_timeout"])
+    return warnings
+
+
+def _settings(params: t.Mapping[str, t.Any], staged: t.Mapping[str, str]) -> dict[str, str]:
+    if params["environment"] is not None or not params["settings_file"]:
+        return {name: text_of(value) for name, value in (params["environment"] or {}).items() if value is not None}
+    path = staged.get(params["settings_file"], params["settings_file"])
+    if not os.path.exists(path):
+        raise PreflightFailed(f"the settings file {path} does not exist", "Correct etcd_cluster_config_dir.")
+    # The role escapes quotes and backslashes for systemd.
+    return {name: re.sub(r'\\(["\\])', r"\1", value) for name, value in variables_in(path).items()}

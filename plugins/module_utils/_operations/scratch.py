@@ -1,0 +1,72 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Temporary directories. One that a killed run left behind is removed by the next run."""
+
+from __future__ import annotations
+
+import contextlib
+import fcntl
+import glob
+import os
+import shutil
+import tempfile
+import typing as t
+
+# Not TMPDIR, which the service user may be unable to enter, and not /dev/shm, which the unit's RemoveIPC clears.
+PARENTS = ("/tmp", "/var/tmp", "/run")  # noqa: S108
+_PREFIX = "quorum-etcd-scratch-"
+# Left free on a member's disk: its next two WAL segments, and as much again for its database.
+_MEMBER_RESERVE = 256 * 1024 * 1024
+
+
+class NoSpace(Exception):
+    """No temporary directory has enough disk space."""
+
+
+@contextlib.contextmanager
+def scratch_directory(size: int, member_paths: t.Iterable[str] = ()) -> t.Iterator[str]:
+    """An empty directory with `size` bytes free, if possible not on the disks of `member_paths`. Raises NoSpace."""
+    _remove_leftovers()
+    parent = _choose_parent(size, {os.stat(path).st_dev for path in member_paths if os.path.exists(path)})
+    with contextlib.ExitStack() as stack:
+        outer = ""
+        # A concurrent run may remove the directory as a leftover before it is locked.
+        while not os.path.isdir(outer):
+            outer = tempfile.mkdtemp(prefix=_PREFIX, dir=parent)
+            with contextlib.suppress(FileNotFoundError):
+                stack.enter_context(_locked(outer, fcntl.LOCK_EX))
+        stack.callback(shutil.rmtree, outer, ignore_errors=True)
+        # The inner directory may be handed to another user. The outer one keeps its owner.
+        os.chmod(outer, 0o711)  # noqa: S103
+        inner = os.path.join(outer, "work")
+        os.mkdir(inner, 0o700)
+        yield inner
+
+
+def _choose_parent(size: int, member_devices: t.Container[int]) -> str:
+    shared = {path: os.stat(path).st_dev in member_devices for path in PARENTS if os.access(path, os.W_OK)}
+    for path in sorted(shared, key=shared.__getitem__):
+        if shutil.disk_usage(path).free >= size + (_MEMBER_RESERVE if shared[path] else 0):
+            return path
+    raise NoSpace(f"none of {', '.join(PARENTS)} has {size >> 20} MiB of disk space to spare")
+
+
+def _remove_leftovers() -> None:
+    for parent in PARENTS:
+        for path in glob.glob(os.path.join(parent, _PREFIX + "*")):
+            with contextlib.suppress(OSError), _locked(path, fcntl.LOCK_EX | fcntl.LOCK_NB) as descriptor:
+                if os.fstat(descriptor).st_uid == os.geteuid():
+                    shutil.rmtree(path)
+
+
+@contextlib.contextmanager
+def _locked(path: str, operation: int) -> t.Iterator[int]:
+    descriptor = os.open(path, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW)
+    try:
+        fcntl.flock(descriptor, operation)
+        yield descriptor
+    finally:
+        os.close(descriptor)

@@ -1,0 +1,109 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Runs a throwaway etcd process, which never outlives its caller."""
+
+from __future__ import annotations
+
+import contextlib
+import ctypes
+import os
+import signal
+import subprocess
+import time
+import typing as t
+
+# Nothing listens here. As the proxy, it keeps etcd from contacting the members that its data directory lists.
+NOWHERE = "http://127.0.0.1:1"
+_PR_SET_PDEATHSIG = 1
+_POLL_SECONDS = 0.02
+_LOG_BYTES = 1024 * 1024
+
+
+class Account(t.NamedTuple):
+    uid: int
+    gid: int
+    groups: tuple[int, ...]
+
+
+class NotStarted(Exception):
+    """The binary cannot be executed."""
+
+
+class NotReady(Exception):
+    """The process exited, or the deadline passed."""
+
+
+class Throwaway:
+    def __init__(self, process: subprocess.Popen[bytes], log: t.BinaryIO) -> None:
+        self.process = process
+        self._log = log
+
+    def wait_until(self, pending: t.Callable[[], str], deadline: float) -> None:
+        """Polls `pending`, which describes the unfinished state, until it returns an empty string. Raises NotReady."""
+        while self.process.poll() is None:
+            state = pending()
+            if not state:
+                return
+            if time.monotonic() > deadline:
+                raise NotReady(f"{state} in time")
+            time.sleep(_POLL_SECONDS)
+        raise NotReady(f"it ended with code {self.process.returncode}")
+
+    def output(self) -> str:
+        """The end of its standard output and standard error."""
+        self._log.seek(max(0, self._log.seek(0, os.SEEK_END) - _LOG_BYTES))
+        return self._log.read().decode("utf-8", "replace").strip()
+
+
+def log_path(directory: str) -> str:
+    return os.path.join(directory, "log")
+
+
+@contextlib.contextmanager
+def running(
+    command: t.Sequence[str], directory: str, environment: t.Mapping[str, str], account: Account | None = None
+) -> t.Iterator[Throwaway]:
+    """Runs the command in `directory`, and kills it on exit. Raises NotStarted.
+
+    The directory must be new and prepared by the caller. It is handed over to `account` with its direct contents.
+    """
+    with open(log_path(directory), "a+b") as log:
+        try:
+            if account:
+                for name in (*os.listdir(directory), "."):
+                    os.lchown(os.path.join(directory, name), account.uid, account.gid)
+            process = subprocess.Popen(
+                command,
+                cwd=directory,
+                env={"PATH": os.environ.get("PATH", ""), **environment, "HTTP_PROXY": NOWHERE, "HTTPS_PROXY": NOWHERE},
+                stdin=subprocess.DEVNULL,
+                stdout=log,
+                stderr=log,
+                preexec_fn=_child_setup(account),  # noqa: PLW1509
+            )
+        except (OSError, ValueError, subprocess.SubprocessError) as error:
+            raise NotStarted(f"{command[0]} cannot be started: {getattr(error, 'strerror', error)}") from error
+        try:
+            yield Throwaway(process, log)
+        finally:
+            process.kill()
+            process.wait()
+
+
+def _child_setup(account: Account | None) -> t.Callable[[], None]:
+    prctl, parent = ctypes.CDLL(None).prctl, os.getpid()
+
+    def setup() -> None:
+        if account:
+            os.setgroups(account.groups)
+            os.setgid(account.gid)
+            os.setuid(account.uid)
+        # Last, because a change of user clears it.
+        prctl(_PR_SET_PDEATHSIG, signal.SIGKILL)
+        if os.getppid() != parent:
+            os.kill(os.getpid(), signal.SIGKILL)
+
+    return setup

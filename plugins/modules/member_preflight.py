@@ -1,0 +1,150 @@
+#!/usr/bin/python
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: member_preflight
+short_description: Try a new configuration of an etcd member before it goes live
+version_added: 0.1.0
+description:
+  - Asks etcd, systemd and the kernel whether they accept a candidate configuration. A failure reports their own error
+    and the variable of the role C(quorum.etcd.etcd_cluster) to correct.
+  - Each check runs when its options are given. Run the module as root on the member's host.
+author:
+  - The quorum.etcd founders (@quorum-etcd)
+extends_documentation_fragment:
+  - quorum.etcd._attributes
+  - quorum.etcd._attributes.info_module
+options:
+  program:
+    description:
+      - The etcd binary. It is started as a temporary single-member cluster with the candidate settings and
+        certificates. It must become ready, complete a client and a peer TLS handshake where it serves HTTPS, and accept
+        a write.
+      - The temporary etcd listens on the loopback interface, has its own data directory and log, and runs without
+        discovery and tracing.
+    type: path
+  user:
+    description:
+      - The user that runs O(program). The default is the user that runs the module.
+    type: str
+  group:
+    description:
+      - The group that runs O(program). The default is the primary group of O(user).
+    type: str
+  environment:
+    description:
+      - The candidate settings, as C(ETCD_*) variables.
+      - Their listen addresses must be free, or held by the process of O(service).
+      - A changed C(ETCD_QUOTA_BACKEND_BYTES) must not be below the size of the member's database. The current quota is
+        read from the running process, or else from the live settings file.
+    type: dict
+  settings_file:
+    description:
+      - The environment file of the service. It provides the candidate settings if O(environment) is not given.
+    type: path
+  client_cert:
+    description:
+      - The certificate for the client handshake and the write. The default is the server certificate.
+    type: path
+  client_key:
+    description:
+      - The key of O(client_cert).
+    type: path
+  staged:
+    description:
+      - Maps live paths to the staged files that will replace them. The other options and the settings name live paths.
+    type: dict
+    default: {}
+  service:
+    description:
+      - The name of the member's systemd service.
+    type: str
+  unit:
+    description:
+      - The candidate text of the unit of O(service), for C(systemd-analyze verify). Unknown keys and invalid values are
+        errors, unless the live unit has the same line.
+      - New conditions and assertions must hold, except triggering ones.
+      - A unit that is added to C(Requires), C(Requisite) or C(BindsTo) must exist. If the service is running, that unit
+        must also be active.
+    type: str
+  calendar:
+    description:
+      - A value for C(OnCalendar). It must be valid, and elapse in the future.
+    type: str
+  wait_timeout:
+    description:
+      - Seconds to wait for the temporary etcd to become ready. Each request to it may take another 10 seconds.
+      - If an error names no setting, the remaining time is used to find it by repeating the trial with fewer settings.
+    type: float
+    default: 60
+notes:
+  - The temporary etcd needs 192 MiB in C(/tmp), C(/var/tmp) or C(/run), or 448 MiB if that is the member's file system.
+    Without that space, or without C(systemd-analyze), the module skips the affected check with a warning.
+  - The temporary etcd runs outside the unit, so resource limits and the sandbox are not tried. Neither are the member's
+    data, the permissions of log files, the host names in certificates and C(host-whitelist).
+seealso:
+  - module: quorum.etcd.etcd_certificate_check
+"""
+
+EXAMPLES = r"""
+- name: Try a staged binary with staged settings
+  quorum.etcd.member_preflight:
+    program: /usr/bin/etcd
+    user: etcd
+    service: etcd
+    settings_file: /etc/etcd/etcd.env
+    staged:
+      /usr/bin/etcd: /usr/bin/.etcd.staged
+      /etc/etcd/etcd.env: /etc/etcd/.etcd.env.staged
+
+- name: Check a backup schedule
+  quorum.etcd.member_preflight:
+    calendar: Mon-Fri 03:00
+"""
+
+RETURN = r"""
+error:
+  description: The failed check, in the form that M(quorum.etcd.etcd_member) returns, with the code V(preflight_failed).
+  type: dict
+  returned: when a check failed
+  sample:
+    code: preflight_failed
+    message: "cannot listen on http://10.0.0.1:9100: Address already in use"
+    next_step: Correct etcd_cluster_metrics_urls.
+"""
+
+from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.quorum.etcd.plugins.module_utils._module.commands import runner_of
+from ansible_collections.quorum.etcd.plugins.module_utils._module.member_preflight import preflight
+from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
+
+
+def main() -> None:
+    module = AnsibleModule(
+        argument_spec={
+            "program": {"type": "path"},
+            "user": {"type": "str"},
+            "group": {"type": "str"},
+            "environment": {"type": "dict"},
+            "settings_file": {"type": "path"},
+            "client_cert": {"type": "path"},
+            "client_key": {"type": "path", "no_log": False},
+            "staged": {"type": "dict", "default": {}},
+            "service": {"type": "str"},
+            "unit": {"type": "str"},
+            "calendar": {"type": "str"},
+            "wait_timeout": {"type": "float", "default": 60},
+        },
+        required_together=[("client_cert", "client_key")],
+        required_by={"unit": "service"},
+        supports_check_mode=True,
+    )
+    run_module(module, lambda: preflight(module.params, runner_of(module)))
+
+
+if __name__ == "__main__":
+    main()
