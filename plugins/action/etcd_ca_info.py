@@ -40,7 +40,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
 
     def _decrypted(self, name: str, task_vars: dict[str, t.Any] | None) -> str:
         """The contents of a key, in memory alone."""
-        file = os.path.join(self._task.args["path"], f"{name}.key")
+        file = os.path.join(str(self._task.args["path"]).strip(), f"{name}.key")
         lookup = lookup_loader.get("ansible.builtin.file", loader=self._loader, templar=self._templar)
         (text,) = lookup.run([file], variables=task_vars, rstrip=False)
         return str(text)

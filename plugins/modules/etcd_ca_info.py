@@ -14,6 +14,7 @@ description:
   - With O(path) it also tries whether the keys of the CAs can sign, and returns why not. It returns no keys.
   - It warns if the directory is inside an installed collection, if git does not ignore keys that are not encrypted, and
     if every user of the host may read the keys.
+  - A bundle that etcd cannot read as it is, for example with a byte order mark or a CRL, is returned normalized.
   - A cluster has two CAs, V(ca) for servers and clients, and V(peer-ca) for the connections between members.
 author:
   - The quorum.etcd founders (@quorum-etcd)
@@ -59,6 +60,21 @@ options:
         description:
           - The CA bundle for the connections between members, in PEM form. It may be the same file.
         type: path
+        required: true
+  bundles:
+    description:
+      - Like O(files), but the text of the bundles, for example from the P(quorum.etcd.pem#lookup) lookup.
+    type: dict
+    suboptions:
+      ca:
+        description:
+          - The CA bundle for servers and clients.
+        type: str
+        required: true
+      peer_ca:
+        description:
+          - The CA bundle for the connections between members.
+        type: str
         required: true
 seealso:
   - module: quorum.etcd.etcd_certificate_plan
@@ -182,15 +198,15 @@ elsewhere:
   sample: {}
 """
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_ca_info import ARGUMENTS, describe_cas
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
 
 
 def main() -> None:
-    module = AnsibleModule(
+    module = EtcdModule(
         argument_spec=ARGUMENTS,
-        required_one_of=[("path", "files")],
-        mutually_exclusive=[("path", "files")],
+        required_one_of=[("path", "files", "bundles")],
+        mutually_exclusive=[("path", "files", "bundles")],
         supports_check_mode=True,
     )
     describe_cas(module)

@@ -14,8 +14,10 @@ description:
     the file, what was found and what is needed. It changes nothing.
   - It checks that a certificate is valid now, names the hosts that it is for, belongs to its key, may be used for what
     etcd uses it for, and was signed by a CA in the CA bundle; and that the bundle holds only CAs.
+  - It checks the files as they are, and names what etcd cannot read, such as a byte order mark, a CRL in the bundle or
+    an RSA-PSS key. M(quorum.etcd.given_certificate_check) normalizes the files first, as the role does.
   - If all that is right, it makes a TLS handshake with every certificate in memory, which also verifies the signatures.
-    It opens no connection.
+    It opens no connection. The signature of a client certificate with the subject of its CA is left to etcd.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
@@ -146,30 +148,20 @@ error:
     next_step: Give a file of certificates in PEM form.
 """
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.deprecation import DEPRECATED, require_either
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_certificate_check import check_certificates
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_certificate_check import (
+    CERTIFICATE,
+    check_certificates,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
 
-CERTIFICATE = {
-    "certificate": {"type": "path", "required": True},
-    "key": {"type": "path", "required": True, "no_log": False},
-    "ca_cert": {"type": "path", "required": True},
-    "names": {"type": "list", "elements": "str", "default": []},
-    "usages": {
-        "type": "list",
-        "elements": "str",
-        "choices": ["serverAuth", "clientAuth"],
-        "default": ["serverAuth", "clientAuth"],
-    },
-    "anonymous": {"type": "bool", "default": False},
-}
 WANTED = {"name": {"type": "str", "required": True}, "files": {"type": "dict", "required": True}}
 HOST = {**WANTED, "current": {"type": "bool", "default": True}}
 
 
 def main() -> None:
-    module = AnsibleModule(
+    module = EtcdModule(
         argument_spec={
             "certificates": {"type": "list", "elements": "dict", "options": CERTIFICATE},
             "wanted": {"type": "dict", "options": WANTED, **DEPRECATED},

@@ -238,13 +238,13 @@ error:
     next_step: Give a file of certificates in PEM form.
 """
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_certificate_plan import plan_for_hosts
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
 
 
 def main() -> None:
-    module = AnsibleModule(
+    module = EtcdModule(
         argument_spec={
             "ca_certificates": {"type": "dict", "required": True},
             "hosts": {"type": "list", "elements": "dict", "required": True},

@@ -15,6 +15,8 @@ description:
     replaced. This module proves that.
   - It fails if an address in O(certificates[].served_at) does not serve the certificate, or if any address does not
     accept it. It changes nothing.
+  - etcd checks the source address of a peer connection against the certificate. A local address that the certificate
+    names is contacted from that address. For all others the kernel chooses the source address, as it does for etcd.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
@@ -72,6 +74,13 @@ options:
   accepted_by:
     description:
       - Deprecated. Use O(certificates[].accepted_by) instead.
+    type: list
+    elements: str
+    default: []
+  listen_urls:
+    description:
+      - The listen URLs of the member on this host. If a name in the certificate resolves to a loopback address here,
+        such as 127.0.1.1, the handshake goes to the IPv4 listen URL with the same port.
     type: list
     elements: str
     default: []
@@ -135,8 +144,8 @@ error:
     next_step: Look at the log of the etcd that listens there.
 """
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.deprecation import DEPRECATED, require_either
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_served_certificate import prove_served
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
 
@@ -150,13 +159,14 @@ CERTIFICATE = {
 
 
 def main() -> None:
-    module = AnsibleModule(
+    module = EtcdModule(
         argument_spec={
             "certificates": {"type": "list", "elements": "dict", "options": CERTIFICATE},
             "certificate": {"type": "path", **DEPRECATED},
             "key": {"type": "path", "no_log": False, **DEPRECATED},
             "served_at": {"type": "list", "elements": "str", "default": [], **DEPRECATED},
             "accepted_by": {"type": "list", "elements": "str", "default": [], **DEPRECATED},
+            "listen_urls": {"type": "list", "elements": "str", "default": []},
             "request_timeout": {"type": "float", "default": 5.0},
             "wait_timeout": {"type": "float", "default": 10.0},
         },

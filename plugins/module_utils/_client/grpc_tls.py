@@ -12,6 +12,8 @@ import re
 import ssl
 import typing as t
 
+from .._formats.pem import encode
+from .._formats.tls_files import BUNDLE, CERTIFICATE, KEY
 from . import errors, tls
 from .open_socket import open_connection
 from .rpcs import Rpc
@@ -43,14 +45,14 @@ def credentials(
 def _identity(connection: Connection) -> tuple[bytes | None, bytes | None]:
     if connection.client_cert is None:
         return None, None
-    certificate = tls.read_file(connection.client_cert, "client_cert")
-    key = certificate if connection.client_key is None else tls.read_file(connection.client_key, "client_key")
-    return key, certificate
+    certificate = tls.read_pem(connection.client_cert, "client_cert", CERTIFICATE)
+    key = tls.read_pem(connection.client_key or connection.client_cert, "client_key", KEY)
+    return encode(key).encode(), encode(certificate).encode()
 
 
 def _roots(connection: Connection) -> bytes:
     if connection.ca_cert is not None:
-        return tls.read_file(connection.ca_cert, "ca_cert")
+        return encode(tls.read_pem(connection.ca_cert, "ca_cert", BUNDLE)).encode()
     roots = _system_roots()
     if not roots:
         raise tls.TlsSettingsError(

@@ -55,15 +55,24 @@ def remaining(deadline: float) -> float:
     return left
 
 
-def open_tcp(host: str, port: int, deadline: float) -> socket.socket:
-    """Connects to the first address of `host` that lets us. Raises OSError, socket.timeout among them."""
+def open_tcp(
+    host: str, port: int, deadline: float, own_listener: t.Callable[[str], str] | None = None
+) -> socket.socket:
+    """Connects to the first address of `host` that lets us. Raises OSError, socket.timeout among them.
+
+    If `own_listener` maps an address of `host` to a listen address, the connection goes from the former to the latter.
+    Otherwise the kernel chooses the source address.
+    """
     addresses = _resolve(host, port, deadline)
     failure: OSError = OSError(f"{host} has no address")
     for number, (family, kind, protocol, _name, address) in enumerate(addresses):
         sock = socket.socket(family, kind, protocol)
         try:
             sock.settimeout(remaining(deadline) / (len(addresses) - number))
-            _connect(sock, address)
+            listener = own_listener(address[0]) if own_listener else ""
+            if listener:
+                sock.bind((address[0], 0, *address[2:]))
+            _connect(sock, (listener, *address[1:]) if listener else address)
             sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             return sock
         except OSError as error:

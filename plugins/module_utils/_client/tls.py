@@ -16,6 +16,10 @@ import socket
 import ssl
 import typing as t
 
+from .._formats import pem
+from .._formats.tls_files import BUNDLE, CERTIFICATE, KEY, contents
+from .tls_loading import load_cas, load_identity
+
 if t.TYPE_CHECKING:
     from .addresses import Address
     from .endpoint import Connection
@@ -35,6 +39,8 @@ class TlsSettingsError(Exception):
 
 def read_file(path: str, option: str) -> bytes:
     """The bytes of a PEM file. Raises TlsSettingsError that names the option."""
+    if pem.is_text(path):
+        raise TlsSettingsError(f"{option} is PEM text, not a path", "Save it to a file, and give the file's path.")
     try:
         with open(path, "rb") as file:
             return file.read()
@@ -42,6 +48,19 @@ def read_file(path: str, option: str) -> bytes:
         raise TlsSettingsError(
             f"cannot read {option} {path}: {error.strerror}", "Check the path and its permissions."
         ) from error
+
+
+def read_pem(path: str, option: str, kind: str) -> list[pem.Block]:
+    """The certificates or the key in a file. Raises TlsSettingsError that names the option."""
+    data = read_file(path, option)
+    try:
+        return pem.certificates(data) if kind == BUNDLE else contents(data, kind)
+    except pem.PemError as error:
+        raise TlsSettingsError(f"{option} {path} {error}", _GIVE_KEY if kind == KEY else _GIVE_CERTIFICATES) from error
+
+
+_GIVE_CERTIFICATES = "Give a file of PEM certificates."
+_GIVE_KEY = "Give a PEM key without a passphrase; a certificate without client_key must hold its key too."
 
 
 def client_context(connection: Connection) -> ssl.SSLContext:
@@ -61,13 +80,12 @@ def _trust(context: ssl.SSLContext, connection: Connection) -> None:
         if connection.validate_certs:
             context.load_default_certs(ssl.Purpose.SERVER_AUTH)
         return
-    read_file(connection.ca_cert, "ca_cert")
     try:
-        context.load_verify_locations(connection.ca_cert)
+        load_cas(context, read_pem(connection.ca_cert, "ca_cert", BUNDLE))
     except ssl.SSLError as error:
         raise TlsSettingsError(
             f"ca_cert {connection.ca_cert} holds no certificate that can be read: {error}",
-            "Give a file of PEM certificates.",
+            _GIVE_CERTIFICATES,
         ) from error
     context.verify_flags |= PARTIAL_CHAIN
 
@@ -78,23 +96,14 @@ def _identify(context: ssl.SSLContext, connection: Connection) -> None:
         return
     if certificate is None:
         raise TlsSettingsError("client_key is given without client_cert", "Give both, or neither.")
-    read_file(certificate, "client_cert")
-    if key is not None:
-        read_file(key, "client_key")
+    blocks = read_pem(certificate, "client_cert", CERTIFICATE) + read_pem(key or certificate, "client_key", KEY)
     try:
-        # Without a password callback OpenSSL would ask for the password of an encrypted key on the terminal.
-        context.load_cert_chain(certificate, key, password=_no_password)
-    except (ssl.SSLError, ValueError) as error:
+        load_identity(context, blocks)
+    except ssl.SSLError as error:
         raise TlsSettingsError(*_why_no_identity(certificate, key or certificate, error)) from error
 
 
-def _no_password() -> str:
-    raise ValueError("the key is encrypted")
-
-
 def _why_no_identity(certificate: str, key: str, error: Exception) -> tuple[str, str]:
-    if isinstance(error, ValueError) and not isinstance(error, ssl.SSLError):
-        return f"client_key {key} is encrypted", "Give a key without a passphrase, readable by its owner only."
     if "KEY_VALUES_MISMATCH" in str(error):
         return (
             f"client_key {key} does not belong to client_cert {certificate}",
@@ -143,6 +152,7 @@ def explain(error: Exception, connection: Connection) -> tuple[str, str]:
 
 # OpenSSL's numbers for why a certificate did not verify (openssl/x509_vfy.h).
 _EXPIRED = 10
+SELF_SIGNED = 18
 # Issuer not found, self-signed, self-signed in the chain, issuer not found locally, no signature verified.
 _UNKNOWN_CA = frozenset((2, 18, 19, 20, 21))
 _HOSTNAME_MISMATCH = 62
@@ -181,6 +191,14 @@ def _explain_certificate(error: ssl.SSLCertVerificationError, connection: Connec
     if error.verify_code == _EXPIRED:
         return "the server's certificate has expired", "Renew it, and check this host's clock."
     source = connection.ca_cert or "the system's trust store (ca_cert is not set)"
+    if error.verify_code == SELF_SIGNED:
+        return (
+            (
+                f"the server's certificate is not trusted by {source}: it is self-signed, or has the same subject as "
+                "its CA, which OpenSSL treats as self-signed"
+            ),
+            "Set ca_cert to the certificate itself, or reissue it from a CA with a different subject.",
+        )
     return (
         f"the server's certificate is not trusted by {source}: {error.verify_message}",
         "Set ca_cert to the CA that signed it.",

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import ssl
 import time
+import typing as t
 from dataclasses import dataclass
 
 from .._formats.x509 import Certificate, NoCertificate, read_der
@@ -32,12 +33,20 @@ class Served:
     untrusted: str = ""
 
 
-def look_at(url: str, client_cert: str, client_key: str, timeout: float, ca_cert: str = "") -> Served:
+def look_at(
+    url: str,
+    client_cert: str,
+    client_key: str,
+    timeout: float,
+    ca_cert: str = "",
+    *,
+    own_listener: t.Callable[[str], str] | None = None,
+) -> Served:
     """Shakes hands with a client or peer URL, as whom these two files say, and asks for its release; takes at most
     `timeout` seconds.
 
     Raises InvalidEndpoint. The files may be empty texts. Without `ca_cert` nothing is said about trust in what is
-    served: it may be of a CA that this host does not know.
+    served: it may be of a CA that this host does not know. `own_listener` is passed to open_tcp.
     """
     address = parse_endpoint(url, "https")
     connection = Connection(
@@ -51,7 +60,7 @@ def look_at(url: str, client_cert: str, client_key: str, timeout: float, ca_cert
     certificate = None
     try:
         context = tls.client_context(connection)
-        with open_tcp(address.host, address.port, deadline) as plain:
+        with open_tcp(address.host, address.port, deadline, own_listener) as plain:
             plain.settimeout(remaining(deadline))
             with tls.handshake(plain, address, context) as secured:
                 certificate = _served(secured)

@@ -12,14 +12,16 @@ Reads just the fields it is asked for (RFC 5280, 4.1), and proves no signature: 
 
 from __future__ import annotations
 
-import binascii
 import calendar
 import hashlib
 import socket
 import typing as t
 from dataclasses import dataclass
 
-_BEGIN, _END = b"-----BEGIN CERTIFICATE-----", b"-----END CERTIFICATE-----"
+from .algorithms import unsupported_key, unsupported_signature
+from .der import Value, split, values
+from .pem import PemError, certificates
+
 _SUBJECT_KEY_IDENTIFIER = bytes((0x55, 0x1D, 0x0E))
 _SUBJECT_ALT_NAME = bytes((0x55, 0x1D, 0x11))
 _BASIC_CONSTRAINTS = bytes((0x55, 0x1D, 0x13))
@@ -31,7 +33,6 @@ _UTC_TIME = 0x17
 _BOOLEAN = 0x01
 _DNS_NAME, _IP_ADDRESS = 0x82, 0x87
 _KEY_IDENTIFIER = 0x80
-_LONG_FORM = 0x80
 # What a certificate may be used for (RFC 5280, 4.2.1.12), in the words of OpenSSL. Others are left out.
 _USAGES = {
     bytes((0x2B, 6, 1, 5, 5, 7, 3, 1)): "serverAuth",
@@ -53,7 +54,8 @@ class Certificate:
     empty where it does not say (RFC 5280, 4.2.1.1 and 4.2.1.2); `subject` and `issuer` are the two names. All of these
     in hexadecimal.
 
-    `usages` is None where it does not restrict its use.
+    `usages` is None where it does not restrict its use. `declares_ca` is the CA flag of its basic constraints; an
+    X.509 v1 root has no extensions and `is_ca` without it. The `unsupported` fields name algorithms that etcd lacks.
     """
 
     not_after: int
@@ -68,6 +70,9 @@ class Certificate:
     usages: frozenset[str] | None = None
     is_ca: bool = False
     first_alt_name: str = ""
+    declares_ca: bool = False
+    unsupported_key: str = ""
+    unsupported_signature: str = ""
 
 
 def read_certificate(pem: bytes) -> Certificate:
@@ -77,36 +82,18 @@ def read_certificate(pem: bytes) -> Certificate:
 
 def read_certificates(pem: bytes) -> list[Certificate]:
     """All certificates in a PEM file, at least one. Raises NoCertificate."""
-    found = []
-    position = pem.find(_BEGIN)
-    while position >= 0:
-        end = pem.find(_END, position)
-        if end < 0:
-            break
-        try:
-            content = binascii.a2b_base64(pem[position + len(_BEGIN) : end])
-        except binascii.Error as error:
-            raise NoCertificate(f"its certificate cannot be read ({error})") from error
-        found.append(read_der(content))
-        position = pem.find(_BEGIN, end)
-    if not found:
-        raise NoCertificate("it holds no certificate in PEM form")
-    return found
-
-
-def without_keys(pem: str) -> str:
-    """The text as it is, or its certificates alone where it also holds a private key."""
-    if "PRIVATE KEY-----" not in pem:
-        return pem
-    begin, end = _BEGIN.decode(), _END.decode()
-    return "".join(f"{begin}{part.partition(end)[0]}{end}\n" for part in pem.split(begin)[1:])
+    try:
+        return [read_der(split(block.content)[0]) for block in certificates(pem)]
+    except PemError as error:
+        raise NoCertificate(f"it {error}") from error
 
 
 def read_der(content: bytes) -> Certificate:
     """A certificate in the form that connections carry. Raises NoCertificate."""
     try:
-        fields = _fields_of(content)
+        fields, is_v1 = _fields_of(content)
         extensions = dict(_extensions(fields))
+        declares_ca = _is_ca(extensions.get(_BASIC_CONSTRAINTS, b""))
         return Certificate(
             not_before=_time(fields, 0),
             not_after=_time(fields, 1),
@@ -119,41 +106,25 @@ def read_der(content: bytes) -> Certificate:
             issuer=fields[2][1].hex(),
             common_name=_common_name(fields[4][1]),
             usages=_usages(extensions.get(_EXTENDED_KEY_USAGE)),
-            is_ca=_is_ca(extensions.get(_BASIC_CONSTRAINTS, b"")),
+            is_ca=declares_ca or (is_v1 and fields[2] == fields[4]),
+            declares_ca=declares_ca,
+            unsupported_key=unsupported_key(values(fields[5][1])[0][1]),
+            unsupported_signature=unsupported_signature(fields[1][1]),
         )
     except (IndexError, ValueError) as error:
         raise NoCertificate(f"its certificate cannot be read ({error})") from error
 
 
-# A DER value: its tag, and its content.
-Value = t.Tuple[int, bytes]
-
-
-def _fields_of(certificate: bytes) -> list[Value]:
-    """The fields of the signed part, without the optional version."""
-    signed = _values(_values(certificate)[0][1])[0]
-    fields = _values(signed[1])
-    return fields[1:] if fields[0][0] == _VERSION else fields
-
-
-def _values(content: bytes) -> list[Value]:
-    values = []
-    position = 0
-    while position < len(content):
-        tag, length, start = content[position], content[position + 1], position + 2
-        if length & _LONG_FORM:
-            size = length & ~_LONG_FORM
-            length, start = int.from_bytes(content[start : start + size], "big"), start + size
-        if start + length > len(content):
-            raise ValueError("a field is longer than what holds it")
-        values.append((tag, content[start : start + length]))
-        position = start + length
-    return values
+def _fields_of(certificate: bytes) -> tuple[list[Value], bool]:
+    """The fields of the signed part, without the optional version, and whether it is X.509 v1."""
+    signed = values(values(certificate)[0][1])[0]
+    fields = values(signed[1])
+    return (fields[1:], False) if fields[0][0] == _VERSION else (fields, True)
 
 
 def _time(fields: list[Value], which: int) -> int:
     # Serial number, algorithm, issuer, validity.
-    tag, text = _values(fields[3][1])[which]
+    tag, text = values(fields[3][1])[which]
     digits = text.decode("ascii").rstrip("Z")
     if tag == _UTC_TIME:
         digits = ("19" if digits[:2] >= "50" else "20") + digits
@@ -165,15 +136,15 @@ def _extensions(fields: list[Value]) -> t.Iterator[tuple[bytes, bytes]]:
     for tag, content in fields:
         if tag != _EXTENSIONS:
             continue
-        for extension in _values(_values(content)[0][1]):
-            parts = _values(extension[1])
-            yield parts[0][1], _values(parts[-1][1])[0][1]
+        for extension in values(values(content)[0][1]):
+            parts = values(extension[1])
+            yield parts[0][1], values(parts[-1][1])[0][1]
 
 
 def _common_name(subject: bytes) -> str:
-    for _set, attributes in _values(subject):
-        for _sequence, attribute in _values(attributes):
-            (_tag, name), (_form, text) = _values(attribute)
+    for _set, attributes in values(subject):
+        for _sequence, attribute in values(attributes):
+            (_tag, name), (_form, text) = values(attribute)
             if name == _COMMON_NAME:
                 return text.decode("utf-8", "replace")
     return ""
@@ -182,19 +153,19 @@ def _common_name(subject: bytes) -> str:
 def _usages(extension: bytes | None) -> frozenset[str] | None:
     if extension is None:
         return None
-    return frozenset(_USAGES[name] for _tag, name in _values(extension) if name in _USAGES)
+    return frozenset(_USAGES[name] for _tag, name in values(extension) if name in _USAGES)
 
 
 def _is_ca(extension: bytes) -> bool:
-    return any(tag == _BOOLEAN and any(value) for tag, value in _values(extension))
+    return any(tag == _BOOLEAN and any(value) for tag, value in values(extension))
 
 
 def _key_identifier(content: bytes) -> bytes:
-    return next((value for tag, value in _values(content) if tag == _KEY_IDENTIFIER), b"")
+    return next((value for tag, value in values(content) if tag == _KEY_IDENTIFIER), b"")
 
 
 def _alternative_names(content: bytes) -> t.Iterator[str]:
-    for tag, name in _values(content):
+    for tag, name in values(content):
         if tag == _DNS_NAME:
             yield name.decode("ascii").lower()
         elif tag == _IP_ADDRESS:

@@ -48,7 +48,7 @@ def problems_of(use: Use, chain: t.Sequence[Issued], cas: t.Sequence[Issued], no
 
 def _of_leaf(use: Use, leaf: Issued, now: float) -> t.Iterator[str]:
     yield from _of_time(leaf, now)
-    lacking = sorted({name for name in map(comparable, use.names) if not _covers(leaf.names, name)})
+    lacking = sorted({name for name in map(comparable, use.names) if not covers(leaf.names, name)})
     if lacking:
         yield (
             f"does not name {', '.join(lacking)}, but {', '.join(sorted(leaf.names)) or 'nothing'}: it must name every "
@@ -80,7 +80,7 @@ def _days(seconds: float) -> str:
     return "less than a day" if days == 0 else "1 day" if days == 1 else f"{days} days"
 
 
-def _covers(names: t.Collection[str], name: str) -> bool:
+def covers(names: t.Collection[str], name: str) -> bool:
     """A wildcard stands for one label, the first."""
     return name in names or f"*.{name.partition('.')[2]}" in names
 

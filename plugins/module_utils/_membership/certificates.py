@@ -254,7 +254,7 @@ def plan_certificates(
     ca: CaState, hosts: t.Sequence[HostCertificates], intent: Intent, read: Reader
 ) -> CertificatePlan | Refusal:
     """What is to be done, or why it must not be. `read` takes the name of a host, of a file, and its contents."""
-    refusal = _refuse_lost_ca(ca, hosts) if intent.is_private else None
+    refusal = _refuse_lost_ca(ca, hosts, read) if intent.is_private else None
     if refusal is not None:
         return refusal
     plans = tuple(_plan_host(ca, host, intent) for host in hosts)
@@ -321,32 +321,29 @@ def _tls_files(name: str, files: t.Mapping[str, str], read: Reader, is_current: 
     )
 
 
-def _refuse_lost_ca(ca: CaState, hosts: t.Sequence[HostCertificates]) -> Refusal | None:
+def _refuse_lost_ca(ca: CaState, hosts: t.Sequence[HostCertificates], read: Reader) -> Refusal | None:
+    def fingerprints(place: str, name: str, text: str | None) -> set[str]:
+        return {one.fingerprint for one in read(place, f"{name}.crt", text)} if text else set()
+
     for host in hosts:
         for name in CAS:
-            has = host.files.get(f"{name}.crt")
-            if has and not any(text.strip() in has for text in ca.trusted.get(name, ())):
+            has = fingerprints(host.name, name, host.files.get(f"{name}.crt"))
+            if has and not has & fingerprints("the private CAs", name, ca.bundle(name)):
+                places = [place for place, text in ca.elsewhere.items() if has & fingerprints(place, name, text)]
                 return Refusal(
                     codes.CA_LOST,
                     f"{host.name} trusts a CA ({name}.crt) that is not among the private CAs of this cluster",
-                    f"{_where(has, ca.elsewhere)} If its certificates were given, set etcd_cluster_certificates to "
+                    f"{_where(places)} If its certificates were given, set etcd_cluster_certificates to "
                     "given. The running members would not trust other CAs.",
                 )
     return None
 
 
-def _where(bundle: str, elsewhere: t.Mapping[str, str]) -> str:
+def _where(places: t.Sequence[str]) -> str:
     """Where to find a CA that the hosts trust."""
-    places = [place for place, text in elsewhere.items() if any(one in text for one in _in_pem(bundle))]
     if places:
         return f"It is in {places[0]}. Move that directory to a place that survives, and set etcd_cluster_ca_dir to it."
     return "Set etcd_cluster_ca_host and etcd_cluster_ca_dir to where the CAs are kept, or restore them from a backup."
-
-
-def _in_pem(bundle: str) -> list[str]:
-    """The certificates of a bundle, without what stands before and between them."""
-    begin, end = "-----BEGIN CERTIFICATE-----", "-----END CERTIFICATE-----"
-    return [part.partition(end)[0].strip() for part in bundle.split(begin)[1:]]
 
 
 _REPLACE_PRIVATE_CA = "Run quorum.etcd.rotate_certificates with etcd_cluster_rotate_ca."

@@ -30,10 +30,14 @@ class Signed:
     issuer: str
     key: str = ""
     signing_key: str = ""
+    declares_ca: bool = True
+    fingerprint: str = field(default="", compare=False)
 
     def is_signed_by(self, ca: Signed) -> bool:
         """Whether it says so. One that signed itself was signed by no other, even by one of the same name."""
-        if self.subject == self.issuer and self.signing_key in ("", self.key):
+        # A leaf may have the subject of its CA, so equal names alone only identify a root.
+        uses_own_key = self.signing_key == self.key if self.signing_key else self.declares_ca
+        if self.subject == self.issuer and uses_own_key:
             return self == ca
         if self.issuer != ca.subject:
             return False

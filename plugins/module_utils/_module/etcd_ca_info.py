@@ -7,25 +7,33 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import typing as t
 
-from .._formats.x509 import without_keys
+from .._formats.pem import PemError
+from .._formats.tls_files import BUNDLE, normalize
 from .._membership.ca_directory import is_vault, problems_of, warnings_of
 from .._membership.certificates import CA_PATHS, CAS, CaState, given_cas, private_cas
 from .._operations.ca_directory import access_to, observe_ca_directory
-from .._operations.file_facts import text_of
+from .._operations.file_facts import read_bytes
 
 if t.TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
 
 Result = t.Dict[str, t.Any]
 
+# The trust mark depends on every character of a bundle.
+_TEXT = {"type": "str", "required": True, "context": {"form": "verbatim"}}
 ARGUMENTS: dict[str, t.Any] = {
     "path": {"type": "path"},
     "files": {
         "type": "dict",
         "options": {"ca": {"type": "path", "required": True}, "peer_ca": {"type": "path", "required": True}},
+    },
+    "bundles": {
+        "type": "dict",
+        "options": {"ca": _TEXT, "peer_ca": _TEXT},
     },
     "former_paths": {"type": "list", "elements": "path", "default": []},
     "passphrase": {"type": "str", "no_log": True},
@@ -40,7 +48,9 @@ class UnusableFiles(Exception):
 def describe_cas(module: AnsibleModule) -> None:
     """Exits with the CAs as they are, or fails where one of their files cannot be read."""
     try:
-        result = _given(module.params["files"]) if module.params["files"] else _private(module.params)
+        result = (
+            _given(module.params) if module.params["files"] or module.params["bundles"] else _private(module.params)
+        )
     except OSError as error:
         module.fail_json(msg=f"{error.filename} cannot be read: {error.strerror}. Run this as a user who may read it.")
     except UnusableFiles as problem:
@@ -50,14 +60,25 @@ def describe_cas(module: AnsibleModule) -> None:
     module.exit_json(changed=False, **result)
 
 
-def _given(files: t.Mapping[str, str]) -> Result:
+def _given(params: t.Mapping[str, t.Any]) -> Result:
+    if params["files"]:
+        certificates = _given_files(params["files"])
+    else:
+        certificates = {
+            name.replace("_", "-"): _bundle(f"bundles.{name}", text.encode("utf-8", "ignore"))
+            for name, text in params["bundles"].items()
+        }
+    return {**_data(given_cas(certificates)), "certificates": certificates, **_NO_DIRECTORY}
+
+
+def _given_files(files: t.Mapping[str, str]) -> dict[str, str]:
     paths = {name: files[name.replace("-", "_")] for name in CAS}
     certificates = _certificates(paths)
     absent = [path for name, path in paths.items() if name not in certificates]
     if absent:
         verb = "does" if len(absent) == 1 else "do"
         raise UnusableFiles(f"{' and '.join(absent)} {verb} not exist. Give the files of the CAs to trust.")
-    return {**_data(given_cas(certificates)), "certificates": certificates, **_NO_DIRECTORY}
+    return certificates
 
 
 def _private(params: t.Mapping[str, t.Any]) -> Result:
@@ -83,19 +104,29 @@ _NO_DIRECTORY: t.Mapping[str, t.Any] = {"keys": {}, "exposed": [], "access": {},
 
 def _certificates(paths: t.Mapping[str, str]) -> dict[str, str]:
     """The contents of the files that exist."""
-    found = {name: text_of(path) for name, path in paths.items()}
-    encrypted = [paths[name] for name, text in found.items() if is_vault(text or "")]
+    found = {}
+    for name, path in paths.items():
+        with contextlib.suppress(FileNotFoundError):
+            found[name] = read_bytes(path)
+    encrypted = [paths[name] for name, data in found.items() if is_vault(data.decode("latin-1"))]
     if encrypted:
         files = " ".join(encrypted)
         raise UnusableFiles(f"Certificates are no secret, and have to be readable: run ansible-vault decrypt {files}.")
-    return {name: without_keys(text) for name, text in found.items() if text is not None}
+    return {name: _bundle(paths[name], data) for name, data in found.items()}
+
+
+def _bundle(source: str, data: bytes) -> str:
+    try:
+        return normalize(data, BUNDLE)
+    except PemError as error:
+        raise UnusableFiles(f"{source} {error}. Correct it, or restore it from a backup.") from error
 
 
 def _all_in(folder: str) -> str:
     """The certificates of all CAs in a directory. What cannot be read there is none of ours."""
     try:
         return "\n".join(_certificates({name: os.path.join(folder, name + ".crt") for name in CA_PATHS}).values())
-    except OSError:
+    except (OSError, UnusableFiles):
         return ""
 
 

@@ -13,33 +13,52 @@ import typing as t
 from .._membership.certificate_problems import Use
 from .._membership.refusal import UNUSABLE_CERTIFICATE, Refusal
 from .._membership.trust import BUNDLE_OF, Chain, TlsFiles, refuse_cut_off
-from .._operations.certificate_files import find_problems
+from .._operations.certificate_files import Reader, find_problems, read_unchanged
 from .._operations.exceptions import Refused
 from .etcd_certificate_plan import read_chain
 from .results import Result
+
+CERTIFICATE: dict[str, t.Any] = {
+    "certificate": {"type": "path", "required": True},
+    "key": {"type": "path", "required": True, "no_log": False},
+    "ca_cert": {"type": "path", "required": True},
+    "names": {"type": "list", "elements": "str", "default": []},
+    "usages": {
+        "type": "list",
+        "elements": "str",
+        "choices": ["serverAuth", "clientAuth"],
+        "default": ["serverAuth", "clientAuth"],
+    },
+    "anonymous": {"type": "bool", "default": False},
+}
 
 
 def check_certificates(params: t.Mapping[str, t.Any]) -> Result:
     """Says that the certificates can be used. Raises Refused with everything that is wrong."""
     if params["wanted"] is not None:
         return _check_trust(params)
+    check_files(params["certificates"], read_unchanged)
+    return {"changed": False}
+
+
+def check_files(certificates: t.Iterable[t.Mapping[str, t.Any]], read: Reader) -> None:
+    """Raises Refused with everything that is wrong."""
     uses = [
         Use(
             certificate=one["certificate"],
             key=one["key"],
             ca_cert=one["ca_cert"],
-            names=tuple(one["names"]),
+            names=tuple(name.strip("[]") for name in one["names"]),
             usages=tuple(one["usages"]),
             is_anonymous=one["anonymous"],
         )
-        for one in params["certificates"]
+        for one in certificates
     ]
-    problems = find_problems(uses, time.time())
+    problems = find_problems(uses, time.time(), read)
     if problems:
         raise Refused(
             Refusal(UNUSABLE_CERTIFICATE, "; ".join(problems), "Nothing uses these files yet. Correct them first.")
         )
-    return {"changed": False}
 
 
 def _check_trust(params: t.Mapping[str, t.Any]) -> Result:

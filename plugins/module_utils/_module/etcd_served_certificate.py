@@ -24,6 +24,7 @@ def prove_served(params: t.Mapping[str, t.Any]) -> Result:
             ca_cert=one.get("ca_cert") or "",
             served_at=tuple(one["served_at"]),
             accepted_by=tuple(one["accepted_by"]),
+            listen_urls=tuple(params["listen_urls"]),
         )
         for one in certificates
     ]

@@ -10,6 +10,8 @@ from __future__ import annotations
 import hashlib
 from dataclasses import dataclass
 
+from .._client.tls_loading import load_identity
+from .._formats.tls_files import CERTIFICATE, KEY, contents, format_problem
 from .._formats.x509 import Certificate, NoCertificate, read_certificate, read_certificates
 from .._membership.expiry import Expiring, days_left
 from .._membership.renewal import Issued, Requirement, reason_to_renew, reason_to_replace
@@ -39,6 +41,12 @@ def checksum(path: str) -> str | None:
         return None
 
 
+def read_bytes(path: str) -> bytes:
+    """Raises OSError."""
+    with open(path, "rb") as file:
+        return file.read()
+
+
 def text_of(path: str) -> str | None:
     """A file's content, without what is no UTF-8; None where there is no such file."""
     try:
@@ -51,7 +59,12 @@ def text_of(path: str) -> str | None:
 def signed(certificate: Certificate) -> Signed:
     """What the core wants to know of a certificate's signer."""
     return Signed(
-        certificate.subject, certificate.issuer, certificate.key_identifier, certificate.authority_key_identifier
+        certificate.subject,
+        certificate.issuer,
+        certificate.key_identifier,
+        certificate.authority_key_identifier,
+        certificate.declares_ca,
+        certificate.fingerprint,
     )
 
 
@@ -89,7 +102,7 @@ def is_usable(path: str, key: str, now: float) -> bool:
             certificate = read_certificate(file.read())
     except (OSError, NoCertificate):
         return False
-    return certificate.not_after > now and not _of_another_key(path, key)
+    return certificate.not_after > now and not _pair_problem(path, key)
 
 
 def certificate_due(path: str, wanted: Wanted, now: float) -> str:
@@ -111,17 +124,24 @@ def certificate_due(path: str, wanted: Wanted, now: float) -> str:
     except NoCertificate as problem:
         return f"the CA that should sign it cannot be read: {problem}"
     required = Requirement(wanted.names, wanted.renew_before_days, ca)
-    return reason_to_renew(issued(certificate), required, now) or _of_another_key(path, wanted.key)
+    return reason_to_renew(issued(certificate), required, now) or _pair_problem(path, wanted.key)
 
 
-def _of_another_key(path: str, key: str) -> str:
-    """A run that was killed between the two leaves such a pair behind, with which etcd can serve nobody."""
+def _pair_problem(path: str, key: str) -> str:
+    """Why etcd cannot load a certificate with its key, for example after a run was killed between the two files."""
     if not key:
         return ""
     import ssl  # pylint: disable=import-outside-toplevel  # takes longer to load than the rest of this takes to run
 
     try:
-        ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(path, key, password="")
+        blocks = []
+        for file, kind in ((path, CERTIFICATE), (key, KEY)):
+            data = read_bytes(file)
+            problem = format_problem(data, kind)
+            if problem:
+                return f"{file} {problem}"
+            blocks += contents(data, kind)
+        load_identity(ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER), blocks)
     except (OSError, ValueError):
         return f"{key} is not its key"
     return ""

@@ -234,7 +234,7 @@ UNUSABLE = {
         "cannot read client_cert /nonexistent/c.pem",
     ),
     "client_key without client_cert": ({"client_key": __file__}, "without client_cert"),
-    "client_cert is no PEM": ({"client_cert": __file__, "client_key": __file__}, "are not a certificate and its key"),
+    "client_cert is no PEM": ({"client_cert": __file__, "client_key": __file__}, "holds no certificate"),
 }
 
 

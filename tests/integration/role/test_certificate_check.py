@@ -131,7 +131,7 @@ def test_a_key_with_a_passphrase_is_refused(tmp_path, ca):
 def test_a_key_in_a_vault_is_not_called_damaged(tmp_path, ca):
     files = give(tmp_path, ca)
     (tmp_path / "n1.key").write_text("$ANSIBLE_VAULT;1.1;AES256\n6162\n")
-    assert refused(check(files)).endswith(f"run ansible-vault decrypt {files['key']}")
+    assert "ansible-vault decrypt" in refused(check(files))
 
 
 def test_a_certificate_of_another_ca_is_refused(tmp_path, ca):

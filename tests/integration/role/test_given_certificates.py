@@ -1,57 +1,74 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Of a certificate file that an operator gives, the certificates get to the hosts, where everybody may read them, and
-nothing else.
-"""
+"""The role's tasks that check and read the given certificates on the controller."""
 
 from __future__ import annotations
 
-from pathlib import Path
+import hashlib
 
-import pytest
-import trustme
 import yaml
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.x509 import without_keys
+from ansible.parsing.vault import VaultLib, VaultSecret
 
 from tests.ansible_playbook import run
+from tests.certificate_forms import BOM, HARMLESS_EDITS, Pki
+from tests.parsed_options import PARSE_OPTIONS
 
-VARIABLES = Path(__file__).parents[3] / "roles/etcd_cluster/vars/main/certificates.yml"
-
-
-@pytest.fixture
-def combined(tmp_path: Path) -> Path:
-    """As HAProxy wants it and openssl pkcs12 writes it: names of the Latin alphabet, the key, and a chain."""
-    leaf = trustme.CA().create_child_ca().issue_cert("n1")
-    path = tmp_path / "n1.pem"
-    chain = b"".join(one.bytes() for one in leaf.cert_chain_pems)
-    path.write_bytes("friendlyName: Zürich\n".encode("latin-1") + leaf.private_key_pem.bytes() + chain)
-    return path
+PASSWORD = b"vault password"
+REPORT = {
+    "certificates": "{{ etcd_cluster__given_certificates }}",
+    "keys": "{{ etcd_cluster__given_keys | map('hash', 'sha256') | list }}",
+    "bundles": "{{ etcd_cluster__ca.bundles }}",
+    "mark": "{{ etcd_cluster__ca.trust_mark }}",
+}
 
 
-def certificates_in(path: Path) -> str:
-    _before, begin, rest = path.read_text(errors="ignore").partition("-----BEGIN CERTIFICATE-----")
-    return begin + rest
+def vaulted(data):
+    return VaultLib().encrypt(data, VaultSecret(PASSWORD))
 
 
-def test_the_role_installs_the_certificates_alone(tmp_path: Path, combined: Path):
-    kinds = ("server", "peer", "client")
-    given = {f"etcd_cluster_{kind}_{part}": str(combined) for kind in kinds for part in ("cert", "key")}
-    play = {
-        "hosts": "localhost",
-        "gather_facts": False,
-        "tasks": [
-            {"ansible.builtin.include_vars": str(VARIABLES)},
-            {"name": "told", "ansible.builtin.debug": {"var": "etcd_cluster__given_certificates"}},
-        ],
-        "vars": {"etcd_cluster_tls": True, "etcd_cluster_certificates": "given", **given},
+def play(pki, *arguments, **files):
+    """Returns the result of the last task. All paths are relative."""
+    options = {"tls": True, "certificates": "given", "address": "127.0.0.1", "ca_cert": "bundle"}
+    options.update(server_cert="certificate", server_key="key", client_cert="leaf", client_key="key", **files)
+    tasks = [
+        PARSE_OPTIONS,
+        *(
+            {"ansible.builtin.import_role": {"name": "quorum.etcd.etcd_cluster", "tasks_from": f"tls/{name}.yml"}}
+            for name in ("check_given", "read_ca")
+        ),
+        {"ansible.builtin.debug": {"msg": REPORT}},
+    ]
+    variables = {f"etcd_cluster_{name}": value for name, value in options.items()}
+    pki["play.yml"] = yaml.safe_dump(
+        [{"hosts": "localhost", "gather_facts": False, "tasks": tasks, "vars": variables}]
+    ).encode()
+    ended = run([str(pki.folder / "play.yml"), "-vvv", *arguments], pki.folder)
+    assert pki["leaf.key"].decode().splitlines()[2] not in repr(ended)
+    return ended[-1].result
+
+
+def test_role_reads_normalized_files_and_keeps_a_working_bundle(tmp_path):
+    pki = Pki(tmp_path).create()
+    pki["password"] = PASSWORD
+    pki["certificate"] = "friendlyName: Zürich\n".encode("latin-1") + pki["key"] + pki["leaf"]
+    pki["der"] = vaulted(pki.openssl("pkcs8 -topk8 -nocrypt -in key -outform DER"))
+    pki["key"] = BOM + pki["key"]
+    pki["bundle"] = vaulted(pki["root"] + pki.crl())
+    pki["working"] = HARMLESS_EDITS["CRLF"](HARMLESS_EDITS["comment"](pki["root"]))
+    result = play(pki, f"--vault-password-file={tmp_path / 'password'}", peer_ca_cert="working", peer_key="der")
+    assert result["msg"] == {
+        "certificates": [pki["leaf"].decode()] * 3,
+        "keys": [hashlib.sha256(pki["leaf.key"]).hexdigest()] * 3,
+        "bundles": {"ca": pki["root"].decode(), "peer-ca": pki["working"].decode()},
+        "mark": hashlib.sha256(pki["root"] + pki["working"]).hexdigest()[:16],
     }
-    (tmp_path / "play.yml").write_text(yaml.safe_dump([play]))
-    (told,) = [task for task in run([str(tmp_path / "play.yml")], tmp_path) if task.name == "told"]
-    assert told.result["etcd_cluster__given_certificates"] == [certificates_in(combined)] * 3
 
 
-def test_a_bundle_of_cas_loses_a_key_that_is_in_it(combined: Path):
-    text = combined.read_text(errors="ignore")
-    assert without_keys(text) == certificates_in(combined)
-    assert without_keys("# ours\n" + certificates_in(combined)).startswith("# ours")
+def test_role_names_every_unreadable_file_in_one_refusal(tmp_path):
+    pki = Pki(tmp_path).create()
+    pki["certificate"], pki["key"] = pki.pkcs12(), vaulted(pki["key"])
+    refusal = play(pki)["refusal"]
+    assert refusal["code"] == "unusable_certificate"
+    assert "PKCS#12" in refusal["message"]
+    assert "vault password" in refusal["message"]

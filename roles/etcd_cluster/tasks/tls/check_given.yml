@@ -1,6 +1,6 @@
 ---
 - name: Check the given certificates
-  quorum.etcd.etcd_certificate_check:
+  quorum.etcd.given_certificate_check:
     certificates:
       - certificate: "{{ etcd_cluster__options.server_cert }}"
         key: "{{ etcd_cluster__options.server_key }}"
@@ -15,7 +15,3 @@
         ca_cert: "{{ etcd_cluster__options.ca_cert }}"
         usages: [clientAuth]
         anonymous: "{{ etcd_cluster__root_password | length > 0 }}"
-  delegate_to: localhost
-  become: false
-  vars:
-    ansible_python_interpreter: "{{ ansible_playbook_python }}"

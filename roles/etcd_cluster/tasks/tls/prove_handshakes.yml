@@ -13,6 +13,7 @@
         accepted_by: >-
           {{ etcd_cluster__proven_hosts | default(etcd_cluster__found_hosts) | map(attribute='peer_urls') | flatten
              | select('match', '^https:') | list }}
+    listen_urls: "{{ etcd_cluster__options.listen_peer_urls }}"
     request_timeout: "{{ etcd_cluster__options.request_timeout }}"
   register: etcd_cluster__handshakes
   failed_when: etcd_cluster__handshakes is failed and not etcd_cluster__collects_failures | default(false)

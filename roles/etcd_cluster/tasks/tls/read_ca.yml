@@ -4,9 +4,10 @@
     path: "{{ etcd_cluster__options.ca_dir if etcd_cluster__is_private_ca else omit }}"
     former_paths: "{{ etcd_cluster__former_ca_dirs }}"
     passphrase: "{{ etcd_cluster__ca_passphrase or omit }}"
-    files: >-
+    bundles: >-
       {{ omit if etcd_cluster__is_private_ca
-         else {'ca': etcd_cluster__options.ca_cert, 'peer_ca': etcd_cluster__options.peer_ca_cert} }}
+         else {'ca': lookup('quorum.etcd.pem', etcd_cluster__options.ca_cert, kind='bundle'),
+               'peer_ca': lookup('quorum.etcd.pem', etcd_cluster__options.peer_ca_cert, kind='bundle')} }}
   register: etcd_cluster__ca
   run_once: true
   delegate_to: "{{ etcd_cluster__options.ca_host if etcd_cluster__is_private_ca else 'localhost' }}"

@@ -54,7 +54,9 @@ ON_THE_WAY = {
 
 def read(_host: str, _file: str, text: str) -> Chain:
     pairs = [line.split("<") for line in text.splitlines() if line]
-    return tuple(Signed(subject, issuer, key=subject, signing_key=issuer) for subject, issuer in pairs)
+    return tuple(
+        Signed(subject, issuer, key=subject, signing_key=issuer, fingerprint=subject) for subject, issuer in pairs
+    )
 
 
 def host(ca: CaState, signed_by: dict[str, str] = OLD, name: str = "n1", **others: Any) -> HostCertificates:
@@ -198,9 +200,8 @@ def test_a_ca_is_lost_where_a_host_trusts_none_that_is_left(where, trusts, lost)
 
 
 def test_a_ca_that_is_lost_is_named_where_it_is_found():
-    pem = "-----BEGIN CERTIFICATE-----\n{}\n-----END CERTIFICATE-----\n"
-    found = HostCertificates("n1", files={"ca.crt": f"# of orders\n{pem.format('abc')}"})
-    elsewhere = {"/other": pem.format("def"), "/former": pem.format("def") + pem.format("abc")}
+    found = HostCertificates("n1", files={"ca.crt": OLD["ca"]})
+    elsewhere = {"/other": NEW["ca"], "/former": NEW["ca"] + OLD["ca"]}
     made = plan_certificates(private_cas({}, elsewhere), [found], Intent(), read)
     assert isinstance(made, Refusal)
     assert (made.code, "It is in /former." in made.next_step) == ("ca_lost", True)

@@ -53,6 +53,9 @@ def message(wanted: TlsFiles, *hosts: TlsFiles) -> str:
         # Of a certificate that is yet to be made, its signer stands for it.
         ((OLD,), [OLD], True),
         ((NEW,), [OLD], False),
+        # A leaf may have the subject of its CA, unless its key identifiers say that it signed itself.
+        ((Signed("etcd ca", "etcd ca", declares_ca=False),), [OLD], True),
+        ((Signed("etcd ca", "etcd ca", "own", "own", declares_ca=False),), [OLD], False),
         # A chain that bites its own tail ends.
         ((Signed("a", "b"), Signed("b", "a"), Signed("a", "b")), [OLD], False),
     ],

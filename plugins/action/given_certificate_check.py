@@ -1,0 +1,39 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible.plugins.action import ActionBase
+from ansible.plugins.loader import lookup_loader
+from ansible.utils.display import Display
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_certificate_check import CERTIFICATE, check_files
+from ansible_collections.quorum.etcd.plugins.module_utils._module.option_forms import InvalidOption, parse_options
+from ansible_collections.quorum.etcd.plugins.module_utils._module.results import failure
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.exceptions import Refused
+
+# The lookup resolves relative paths.
+PATHS = {name: {"type": "str", "required": True} for name in ("certificate", "key", "ca_cert")}
+OPTIONS = {"certificates": {"type": "list", "elements": "dict", "required": True, "options": {**CERTIFICATE, **PATHS}}}
+
+
+class ActionModule(ActionBase):  # type: ignore[misc]
+    """Checks in the controller's process, so that decrypted keys are never module arguments."""
+
+    TRANSFERS_FILES = False
+    _requires_connection = False
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+        result = {**super().run(tmp, task_vars), "changed": False}
+        lookup = lookup_loader.get("quorum.etcd.pem", loader=self._loader, templar=self._templar)
+        try:
+            self._task.args = parse_options(OPTIONS, self._task.args, Display().warning)
+            _valid, arguments = self.validate_argument_spec(argument_spec=OPTIONS)
+            check_files(arguments["certificates"], lambda path, kind: lookup.read(path, kind, task_vars).encode())
+        except InvalidOption as problem:
+            return {**result, "failed": True, "msg": str(problem)}
+        except Refused as refused:
+            return {**result, "failed": True, **failure(refused)}
+        return result

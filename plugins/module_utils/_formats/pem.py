@@ -1,0 +1,148 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The PEM reader for certificates and private keys. Its errors never quote a file, which may hold a key.
+
+`certificates` and `private_key` tolerate the damage that editors and copying do to a file, and also read DER.
+`strict_blocks` returns only the blocks that etcd finds: Go's encoding/pem silently skips the others.
+"""
+
+from __future__ import annotations
+
+import base64
+import re
+import typing as t
+from dataclasses import dataclass, field
+
+from . import der
+
+CERTIFICATE = "CERTIFICATE"
+PRIVATE_KEY = "PRIVATE KEY"
+PKCS7 = "PKCS7"
+_CERTIFICATES = (CERTIFICATE, "X509 CERTIFICATE", "TRUSTED CERTIFICATE")
+_ENCRYPTED_KEY = "ENCRYPTED PRIVATE KEY"
+_LINE_LENGTH = 64
+
+_COMMENT = re.compile(r"^[ \t]*(?:#|;|// ).*", re.MULTILINE)
+_BLOCK = re.compile(r"-----BEGIN ([A-Z0-9 ]{1,40})-----((?:[^-]+|-(?!----))*)(-----END \1-----)?")
+_STRICT_BLOCK = re.compile(
+    r"^-----BEGIN ([A-Z0-9 ]{1,40})-----[ \t]*\r?\n([A-Za-z0-9+/= \t\r\n]*)^-----END \1-----[ \t]*(?:\r?\n|\Z)",
+    re.MULTILINE,
+)
+_CERTIFICATE_TEXT = re.compile(r"(-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----)(\r?\n?)")
+# DER has no label; the types of the first fields identify it.
+_LABELS = {
+    (der.SEQUENCE, der.SEQUENCE, der.BIT_STRING): CERTIFICATE,
+    (der.INTEGER, der.SEQUENCE, der.OCTET_STRING): PRIVATE_KEY,
+    (der.INTEGER, der.INTEGER, der.INTEGER): "RSA PRIVATE KEY",
+    (der.INTEGER, der.OCTET_STRING, der.FIRST_OPTIONAL): "EC PRIVATE KEY",
+    (der.SEQUENCE, der.OCTET_STRING): _ENCRYPTED_KEY,
+    (der.OID, der.FIRST_OPTIONAL): PKCS7,
+}
+_PKCS12 = re.compile(rb"\x30(?:\x80|\x81.|\x82..|\x83...)\x02\x01\x03\x30", re.DOTALL)
+CONVERT_PKCS7 = "holds a PKCS#7 archive: convert it with openssl pkcs7 -print_certs"
+TEXT_FOR_PATH = "PEM text was given instead of a path: save it to a file, and give the path of that file"
+
+
+class PemError(ValueError):
+    """A file cannot be used. The message continues a sentence that starts with the file's name."""
+
+
+@dataclass(frozen=True)
+class Block:
+    """A PEM block. `content` is its DER, empty if the block is damaged."""
+
+    label: str
+    content: bytes = field(repr=False)
+
+
+def is_text(path: str) -> bool:
+    """Whether a supposed path is the content of a file, which a message must not repeat."""
+    return "-----BEGIN" in path
+
+
+def read_blocks(data: bytes) -> list[Block]:
+    """All blocks that are not commented out. Raises PemError."""
+    if _PKCS12.match(data):
+        raise PemError("is a PKCS#12 archive: convert it with openssl pkcs12 -nodes")
+    if _label_of(data):
+        return [Block(_label_of(one), one) for one in der.split(data)]
+    # PEM is ASCII. Dropping all other bytes also decodes UTF-16, even where it was appended to an ASCII file.
+    text = re.sub(r"\r|\\[rn]", "\n", data.replace(b"\0", b"").decode("ascii", "ignore"))
+    if text.lstrip().startswith("$ANSIBLE_VAULT;"):
+        raise PemError("is encrypted with ansible-vault, which a module cannot read: run ansible-vault decrypt on it")
+    blocks = [
+        Block(_ENCRYPTED_KEY if "4,ENCRYPTED" in body else label, _decode(body) if end else b"")
+        for label, body, end in _BLOCK.findall(_COMMENT.sub("", text))
+    ]
+    lacks_begin = text.count(f"-----END {CERTIFICATE}-----") > text.count(f"-----BEGIN {CERTIFICATE}-----")
+    return [*blocks, Block(CERTIFICATE, b"")] if lacks_begin else blocks
+
+
+def strict_blocks(data: bytes) -> list[Block]:
+    """The blocks that etcd finds."""
+    blocks = (Block(label, _decode(body)) for label, body in _STRICT_BLOCK.findall(data.decode("latin-1")))
+    return [block for block in blocks if block.content]
+
+
+def certificates(data: bytes) -> list[Block]:
+    """The certificates in a file, at least one. Raises PemError."""
+    blocks = read_blocks(data)
+    found = [block for block in blocks if block.label in _CERTIFICATES]
+    if not found:
+        raise _missing("certificate", blocks)
+    if any(_label_of(block.content) != CERTIFICATE for block in found):
+        raise PemError("holds a truncated or damaged certificate: copy it again, with its BEGIN and END lines")
+    return found
+
+
+def private_key(data: bytes) -> Block:
+    """The first private key in a file, which is the one that etcd uses. Raises PemError."""
+    blocks = read_blocks(data)
+    key = next((block for block in blocks if block.label.endswith(PRIVATE_KEY)), None)
+    if key is None:
+        raise _missing("private key", blocks)
+    label = _label_of(key.content)
+    if _ENCRYPTED_KEY in (key.label, label):
+        raise PemError("is encrypted: etcd needs a key without a passphrase")
+    if key.label == "OPENSSH PRIVATE KEY":
+        raise PemError("is in OpenSSH format: convert it with ssh-keygen -p -m PKCS8")
+    if not label.endswith(PRIVATE_KEY):
+        raise PemError("holds a truncated or damaged private key: copy it again, with its BEGIN and END lines")
+    return Block(label, key.content)
+
+
+def certificate_texts(text: str) -> list[tuple[str, str]]:
+    """Each certificate exactly as it is written, and the line ending after it."""
+    return _CERTIFICATE_TEXT.findall(text)
+
+
+def encode(blocks: t.Iterable[Block]) -> str:
+    """The strict form of RFC 7468."""
+    lines = []
+    for block in blocks:
+        body = base64.b64encode(block.content).decode("ascii")
+        lines.append(f"-----BEGIN {block.label}-----")
+        lines.extend(body[start : start + _LINE_LENGTH] for start in range(0, len(body), _LINE_LENGTH))
+        lines.append(f"-----END {block.label}-----")
+    return "".join(f"{line}\n" for line in lines)
+
+
+def _decode(body: str) -> bytes:
+    try:
+        return base64.b64decode("".join(body.split()), validate=True)
+    except ValueError:
+        return b""
+
+
+def _label_of(content: bytes) -> str:
+    return _LABELS.get(tuple(tag for tag, _content in der.fields(content)[:3]), "")
+
+
+def _missing(what: str, blocks: t.Sequence[Block]) -> PemError:
+    labels = sorted({block.label for block in blocks})
+    if PKCS7 in labels and what == "certificate":
+        return PemError(CONVERT_PKCS7)
+    return PemError(f"holds no {what} in PEM form" + (f", only {', '.join(labels)}" if labels else ""))

@@ -1,0 +1,102 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Converts certificate, key and CA bundle files to PEM that etcd reads, and explains why it cannot read the original.
+
+Text that etcd already reads completely is not reformatted: members restart when the text of a bundle changes.
+"""
+
+from __future__ import annotations
+
+import re
+
+from . import der, pem
+from .pem import Block, PemError
+from .x509 import NoCertificate, read_der
+
+CERTIFICATE, KEY, BUNDLE = "certificate", "key", "bundle"
+
+# etcd skips a blank line inside a block, but clients that use OpenSSL do not.
+_BLANK_LINE = re.compile(r"-----\s*\n(?:[A-Za-z0-9+/=]{60,}[ \t\r]*\n)+[ \t\r]*\n")
+_CAUSES = (
+    (rb"-\0+-\0+-", "is encoded as UTF-16 or UTF-32, which etcd cannot read: save it as ASCII"),
+    (rb"\xef\xbb\xbf-----", "has a byte order mark (BOM), which etcd cannot read: save it without the BOM"),
+    (rb"-----END [A-Z0-9 ]+----- *-----BEGIN", "has two PEM blocks joined without a newline: add one between them"),
+    (rb"(?m)^[ \t]+-----(BEGIN|END)", "is indented, which etcd cannot read: remove the indentation"),
+    (rb"BEGIN (TRUSTED|X509) CERT", "holds a TRUSTED CERTIFICATE or X509 CERTIFICATE: convert it with openssl x509"),
+)
+_INVALID_LINES = "has line breaks or characters that are invalid in PEM: export it again"
+# serverAuth, clientAuth and anyExtendedKeyUsage.
+_TLS_USAGES = tuple(map(bytes.fromhex, ("2b06010505070301", "2b06010505070302", "551d2500")))
+
+
+def normalize(data: bytes, kind: str) -> str:
+    """The text to install for a file. Only the text of a KEY holds a private key. Raises PemError."""
+    blocks = contents(data, kind)
+    text = _unformatted(data, kind)
+    if _read_by_etcd(text.encode(), kind) == [block.content for block in blocks] and not _BLANK_LINE.search(text):
+        return text
+    return pem.encode(blocks)
+
+
+def contents(data: bytes, kind: str) -> list[Block]:
+    """The blocks that etcd needs from a file, in the order in which it needs them. Raises PemError."""
+    if kind == KEY:
+        return [pem.private_key(data)]
+    blocks = [_without_trust_settings(block) for block in pem.certificates(data)]
+    try:
+        parsed = {block: read_der(block.content) for block in blocks}
+    except NoCertificate as error:
+        raise PemError(f"cannot be used: {error}") from error
+    if kind == BUNDLE:
+        if any(block.label == pem.PKCS7 for block in pem.read_blocks(data)):
+            raise PemError(pem.CONVERT_PKCS7)
+        return blocks
+    issuers = {one.issuer for one in parsed.values()}
+    leaf = min(blocks, key=lambda one: (parsed[one].is_ca, parsed[one].is_ca and parsed[one].subject in issuers))
+    blocks.remove(leaf)
+    return [leaf, *blocks]
+
+
+def format_problem(data: bytes, kind: str) -> str:
+    """Why etcd would not read all of a file as it is; empty if it would. Raises PemError."""
+    needed, found = [block.content for block in contents(data, kind)], _read_by_etcd(data, kind)
+    if found == needed:
+        return ""
+    if sorted(found) == sorted(needed):
+        return "has its chain in the wrong order: put the certificate first, and its CAs after it"
+    others = sorted({one.label for one in pem.strict_blocks(data) if not one.label.endswith(pem.CERTIFICATE)})
+    if kind == BUNDLE and others:
+        return f"holds other blocks than certificates, with which etcd does not start: remove {', '.join(others)}"
+    if der.fields(data):
+        return f"is DER, and etcd needs PEM: convert it with openssl {'pkey' if kind == KEY else 'x509'} -inform DER"
+    return next((cause for pattern, cause in _CAUSES if re.search(pattern, data)), _INVALID_LINES)
+
+
+def _unformatted(data: bytes, kind: str) -> str:
+    """Hosts already have exactly this text, so a change here replaces their files and restarts their members."""
+    text = data.decode("utf-8", "ignore")
+    if kind == CERTIFICATE:
+        return "".join(block + ending for block, ending in pem.certificate_texts(text))
+    if kind == BUNDLE and f"{pem.PRIVATE_KEY}-" in text.replace("\0", ""):
+        return "".join(f"{block}\n" for block, _ending in pem.certificate_texts(text))
+    return text
+
+
+def _read_by_etcd(data: bytes, kind: str) -> list[bytes]:
+    """Go's tls.X509KeyPair selects blocks by label; etcd's tlsutil.NewCertPool parses every block as a certificate."""
+    blocks = pem.strict_blocks(data)
+    if kind == KEY:
+        return [block.content for block in blocks if block.label.endswith(pem.PRIVATE_KEY)][:1]
+    return [block.content for block in blocks if kind == BUNDLE or block.label == pem.CERTIFICATE]
+
+
+def _without_trust_settings(block: Block) -> Block:
+    """OpenSSL appends the trusted and the rejected uses to a TRUSTED CERTIFICATE."""
+    certificate, *settings = der.split(block.content)
+    for_tls = {tag: any(one in uses for one in _TLS_USAGES) for tag, uses in der.fields(b"".join(settings))}
+    if for_tls.get(der.FIRST_OPTIONAL) or not for_tls.get(der.SEQUENCE, True):
+        raise PemError("holds a TRUSTED CERTIFICATE that is marked as not trusted for TLS: remove it")
+    return Block(pem.CERTIFICATE, certificate)
