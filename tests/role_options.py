@@ -17,10 +17,12 @@ from collections import ChainMap
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
+from unittest import mock
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.parsing.dataloader import DataLoader
-from ansible.plugins.loader import init_plugin_loader
+from ansible.playbook.task import Task
+from ansible.plugins.loader import action_loader, init_plugin_loader
 from ansible.template import Templar
 
 ROLE = Path(__file__).resolve().parents[1] / "roles" / "etcd_cluster"
@@ -35,8 +37,8 @@ AROUND = {
     "ansible_facts": {"default_ipv4": {"address": "10.0.0.1"}},
 }
 """What a run knows besides the variables of the role."""
-DIRECTIONS = {"etcd_cluster_upgrade_to": False, "etcd_cluster_downgrade_to": True}
-"""The variables of the entry points `upgrade` and `downgrade`, and whether it goes down."""
+ENTRY_POINTS = {"etcd_cluster_upgrade_to": "upgrade", "etcd_cluster_downgrade_to": "downgrade"}
+"""The entry points that a variable selects."""
 
 
 class Role:
@@ -59,25 +61,21 @@ class Role:
 
     def complaints(self, variables: Mapping[str, Any]) -> list[str]:
         """What is said of these variables."""
-        given = {**variables, **_of_the_entry_point(variables)}
-        templar = Templar(loader=self._loader, variables={**self._variables, **given, **self._of_the_task})
         options = {name: {**self._options[name], "required": False} for name in variables if name in self._options}
         of_the_role = {name: variables[name] for name in options}
         of_ansible = ArgumentSpecValidator(options).validate(of_the_role).error_messages
-        return list(of_ansible or templar.template(self._of_the_task["etcd_cluster__problems"]))
+        return list(of_ansible or self._parse(variables).get("msg", "").splitlines())
 
-
-def _of_the_entry_point(variables: Mapping[str, Any]) -> dict[str, Any]:
-    """Under which names the entry points give the role their own variable."""
-    return {
-        name: value
-        for variable, goes_down in DIRECTIONS.items()
-        if variable in variables
-        for name, value in {
-            "etcd_cluster__upgrade_to": variables[variable],
-            "etcd_cluster__goes_down": goes_down,
-        }.items()
-    }
+    def _parse(self, variables: Mapping[str, Any]) -> dict[str, Any]:
+        """Runs the role's action for a host that has no member yet."""
+        known = {**self._variables, **variables, **self._of_the_task}
+        task = Task()
+        entry_point = next((ENTRY_POINTS[name] for name in variables if name in ENTRY_POINTS), "main")
+        task.args = {"entry_point": entry_point}
+        templar = Templar(loader=self._loader, variables=known)
+        action = action_loader.get("quorum.etcd.role_options", task, mock.Mock(), None, self._loader, templar, None)
+        with mock.patch.object(action, "_execute_module", return_value={"address": None}):
+            return action.run(task_vars=known)
 
 
 def main() -> None:

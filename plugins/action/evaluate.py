@@ -11,12 +11,6 @@ from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.utils.unsafe_proxy import wrap_var
 
-# What the filters of the role import. Ansible loads an action where it starts its workers, so none of them has to.
-from ansible_collections.quorum.etcd.plugins.module_utils._membership import (  # noqa: F401 pylint: disable=unused-import
-    environment,
-    role_options,
-)
-
 ARGUMENTS = {
     "variables": {"type": "list", "elements": "str", "required": True},
     "problems": {"type": "str", "required": True},

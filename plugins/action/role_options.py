@@ -55,10 +55,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         scope = role_entry_points.scope_of(arguments["entry_point"], parsed.values)
         address = ""
         if parsed.values.get("etcd_cluster_address") == PLACEHOLDER:
-            try:
-                address = self._default_address(parsed, scope, ignore_errors=arguments["entry_point"] == "monitor")
-            finally:
-                self._remove_tmp_path(self._connection._shell.tmpdir)
+            address = self._default_address(parsed, scope, ignore_errors=arguments["entry_point"] == "monitor")
             parsed = self._parse(address)
         try:
             return {**result, **self._check(parsed, scope, arguments), "default_address": address}
@@ -71,24 +68,20 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         controller = self._controller(parsed, arguments["unreachable"])
         parsed.values.update(role_controller.absolute_paths(parsed.values, controller))
         secrets = {name: self._evaluate(name, parsed.values) for name in role_parser.SECRETS}
-        evaluated = {}
-        for name in arguments["evaluate"] if scope.needs_all_hosts else ():
-            # The cause is an invalid option, which is reported below.
-            with contextlib.suppress(role_parser.EvaluationError):
-                evaluated[name] = self._derive(name, parsed)
-        for warning in role_parser.near_misses(map(str, self._task_vars)):
+        all_settings = self._derive(ALL_SETTINGS, parsed) if scope.needs_all_hosts and not parsed.errors else {}
+        for warning in role_parser.unknown_variables(map(str, self._task_vars)):
             Display().warning(warning)
         used = {**parsed.values, deprecated_names.ENTRY_POINT: arguments["entry_point"]}
         for message in deprecated_names.deprecations(used):
             Display().deprecated(message, version="10.0.0", collection_name="quorum.etcd")
-        problems = role_entry_points.problems(scope, parsed, secrets, evaluated.get(ALL_SETTINGS, {}), controller)
+        problems = role_entry_points.problems(scope, parsed, secrets, all_settings, controller)
         if problems:
             return {"failed": True, "msg": "\n".join(problems)}
         for warning in role_entry_points.warnings(scope, parsed, secrets):
             Display().warning(warning)
         return {
             **_options(parsed),
-            "evaluated": evaluated,
+            "evaluated": {name: self._derive(name, parsed) for name in arguments["evaluate"] if scope.needs_all_hosts},
             "changed": False,
             "ansible_facts": self._facts,
             "_ansible_verbose_override": True,
@@ -103,14 +96,17 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         """A variable as plain data. `values` replace the variables of the same names and are not templated again."""
         if name not in self._variables:
             raise AnsibleActionFail(f"{name} is undefined. This action works only in the role etcd_cluster.")
-        value = self._variables[name]
+        value, original = self._variables[name], self._templar.available_variables
         try:
             if not isinstance(value, (int, str)) or "{" in str(value):
-                variables = {**self._variables, **wrap_var(dict(values))}
-                value = self._templar.copy_with_new_env(available_variables=variables).template(value)
+                # Not a copy of the templar: in ansible-core 2.18 its lookups would read the original variables.
+                self._templar.available_variables = {**self._variables, **wrap_var(dict(values))}
+                value = self._templar.template(value)
             return json.loads(json.dumps(value, default=_serializable))
         except (AnsibleError, TypeError) as error:
             raise role_parser.EvaluationError(str(error)) from None
+        finally:
+            self._templar.available_variables = original
 
     def _derive(self, name: str, parsed: role_parser.Parsed) -> t.Any:
         """An internal variable of the role, as tasks will see it."""

@@ -13,6 +13,8 @@ author:
 description:
   - Checks variables of the role P(quorum.etcd.etcd_cluster#role), each by itself and beside the others, before any host
     is touched.
+  - It accepts the same forms of a value as the role. It does not check what only etcd or systemd can judge, such as
+    the value of a flag.
   - It knows the flags of etcd 3.4 to 3.7, and refuses settings that no release knows or that would override the role.
   - With O(release), it warns of settings that this release deprecates.
   - It prints a deprecation warning for each variable that is given under a deprecated name.

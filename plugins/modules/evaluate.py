@@ -12,7 +12,6 @@ version_added: 0.1.0
 description:
   - Evaluates variables that are made of other variables. Ansible evaluates a variable anew each time that a task names
     it, and everything that it is made of; later tasks can read the values in the result instead.
-  - The role of this collection uses it to check its variables.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:

@@ -40,6 +40,7 @@ PURE = {
     "hashlib",
     "ipaddress",
     "itertools",
+    "json",
     "math",
     "operator",
     "re",

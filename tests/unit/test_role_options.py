@@ -50,7 +50,6 @@ def complaints() -> Iterator[Callable[..., list[str]]]:
 
 
 GIVEN = {"etcd_cluster_certificates": "given"}
-NO_LIST = "It must be a list"
 NO_PORT = "It must be a port, from 1 to 65535"
 NO_SECONDS = "It must be a whole number of seconds, 1 or more"
 NO_DAYS = "It must be a whole number of days"
@@ -91,17 +90,14 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
         (0, f"etcd_cluster_peer_port is 0. {NO_PORT}"),
         (65536, NO_PORT),
         ("https", NO_INTEGER),
-        (2379, "etcd_cluster_peer_port and etcd_cluster_client_port are both 2379"),
     ],
     "etcd_cluster_client_port": [
         (-1, f"etcd_cluster_client_port is -1. {NO_PORT}"),
         (99999, NO_PORT),
         ("", NO_INTEGER),
-        (2380, "are both 2380. Give each a port of its own"),
     ],
     "etcd_cluster_peer_urls": [
         ([], "etcd_cluster_peer_urls is empty. Give at least one"),
-        ("https://10.0.0.1:2380", f"etcd_cluster_peer_urls is 'https://10.0.0.1:2380'. {NO_LIST}, for example"),
         (["10.0.0.1:2380"], "etcd_cluster_peer_urls has '10.0.0.1:2380'. It has no scheme"),
         (["https://10.0.0.1"], "It has no port"),
         (["https://10.0.0.1:99999"], "The port '99999' is not a number from 1 to 65535"),
@@ -113,20 +109,16 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
     ],
     "etcd_cluster_client_urls": [
         ([], "etcd_cluster_client_urls is empty"),
-        ("https://10.0.0.1:2379", NO_LIST),
         (["n1:2379"], "etcd_cluster_client_urls has 'n1:2379'. It has no scheme"),
         (["https://n1:2379/path"], "Nothing may follow the port"),
     ],
     "etcd_cluster_listen_peer_urls": [
         (["https://n1:2380"], "etcd listens on addresses, and 'n1' is a name; give an address of the host"),
         (["https://10.0.0.1:0"], "The port '0' is not a number"),
-        (["https://10.0.0.1:2379"], "both have 10.0.0.1:2379. Give each an address of its own"),
         ([], "etcd_cluster_listen_peer_urls is empty"),
-        ("https://10.0.0.1:2380", NO_LIST),
     ],
     "etcd_cluster_listen_client_urls": [
         (["https://n1:2379"], "'n1' is a name"),
-        (["https://0.0.0.0:2379", "https://127.0.0.1:2379"], "cannot listen twice at one port"),
         (["0.0.0.0:2379"], "It has no scheme"),
         (["http://0.0.0.0:2379"], "Without TLS everybody on the network can read"),
         ([], "etcd_cluster_listen_client_urls is empty"),
@@ -134,11 +126,8 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
     "etcd_cluster_metrics_urls": [
         (["http://n1:2381"], "'n1' is a name"),
         (["http://0.0.0.0"], "It has no port"),
-        (["https://10.0.0.1:2379"], "where etcd already listens for others. Give it a port of its own"),
-        ("http://0.0.0.0:2381", NO_LIST),
     ],
     "etcd_cluster_endpoints": [
-        ("https://10.0.0.9:2379", NO_LIST),
         (["10.0.0.9"], "etcd_cluster_endpoints has '10.0.0.9'. It has no port"),
         (["https://10.0.0.9"], "It has no port"),
     ],
@@ -148,15 +137,13 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
         (["would_loose_quorum"], "etcd_cluster_accept has 'would_loose_quorum'. Did you mean would_lose_quorum?"),
         (["everything"], "etcd_cluster_accept has 'everything'. It must be one of .*would_lose_quorum"),
         (["split_brain"], "This refusal cannot be overridden"),
-        ("would_lose_quorum", NO_LIST),
     ],
     "etcd_cluster_install_from": [
-        ("source", "etcd_cluster_install_from must be one of: package, archive, present, got: source"),
-        ("", "etcd_cluster_install_from must be one of"),
+        ("source", "etcd_cluster_install_from .*must be one of package, archive, present"),
+        ("", "etcd_cluster_install_from .*must be one of"),
     ],
     "etcd_cluster_packages": [
         ([], "etcd_cluster_packages is empty"),
-        ("etcd-server", NO_LIST),
         (["etcd server"], "It must be the name of a package, without spaces"),
         ([""], "It must be the name of a package"),
     ],
@@ -226,33 +213,21 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
         ("/dev", OF_THE_SYSTEM),
     ],
     "etcd_cluster_preset": [
-        ("fast", "etcd_cluster_preset must be one of: default, ssd, wan, small, got: fast"),
-        ("", "etcd_cluster_preset must be one of"),
+        ("fast", "etcd_cluster_preset .*must be one of default, ssd, wan, small"),
+        ("", "etcd_cluster_preset .*must be one of"),
     ],
     "etcd_cluster_settings": [
-        ("quota-backend-bytes=1", "etcd_cluster_settings is 'quota-backend-bytes=1'. It must be a dictionary"),
         ([], "unable to convert to dict|cannot be converted to a dict"),
         ({"etcd_cluster_settings": {"data-dir": "/x"}}, "sets data-dir, .*Use etcd_cluster_data_dir instead"),
         (
             {"etcd_cluster_settings": {"quota-backend-byte": 1}},
             "sets quota-backend-byte, which is not a flag of etcd 3.4 to 3.7. Did you mean quota-backend-bytes?",
         ),
-        ({"etcd_cluster_settings": {"quota-backend-bytes": "8GiB"}}, "to '8GiB'. It must be a whole number"),
-        ({"etcd_cluster_settings": {"backend-batch-interval": 5}}, "to 5. It must be a duration with its unit"),
-        ({"etcd_cluster_settings": {"log-level": "verbose"}}, "to 'verbose'. It must be debug or info"),
-        ({"etcd_cluster_settings": {"heartbeat-interval": 500}}, "the election-timeout is 1000 ms"),
-        (
-            {"etcd_cluster_settings": {"heartbeat-interval": 700}, "etcd_cluster_preset": "wan"},
-            "is 700 ms and the election-timeout is 3000 ms. etcd only starts if",
-        ),
-        ({"etcd_cluster_settings": {"pre-vote": "yes"}}, "to 'yes'. It must be true or false"),
         (
             {"etcd_cluster_settings": {"auto-compaction-mode": "revision"}, "etcd_cluster_preset": "ssd"},
             "the auto-compaction-retention is 1h. etcd would never compact",
         ),
-        ({"etcd_cluster_settings": {"log-outputs": ["stderr", "/var/log/etcd.log"]}}, "does not let etcd write"),
         ({"etcd_cluster_settings": {"log-level": {"a": 1}}}, "It must be a plain value in one line"),
-        ({"etcd_cluster_settings": {"ETCD_LOG_LEVEL": "info"}}, "without ETCD_: log-level"),
         (
             {
                 "etcd_cluster_settings": {"enable-v2": True},
@@ -270,7 +245,6 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
         ),
         ({"etcd_cluster_unit_settings": {"Memory Max": "4G"}}, "Give the name of a setting of systemd"),
         ({"etcd_cluster_unit_settings": {"MemoryMax": "4G\nUser=root"}}, "It must be a plain value in one line"),
-        ("MemoryMax=4G", "It must be a dictionary"),
     ],
     "etcd_cluster_tls": [
         ("maybe", NO_BOOLEAN),
@@ -286,8 +260,8 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
     ],
     "etcd_cluster_allow_plaintext": [("maybe", NO_BOOLEAN)],
     "etcd_cluster_certificates": [
-        ("foo", "etcd_cluster_certificates must be one of: private_ca, given, got: foo"),
-        ("", "etcd_cluster_certificates must be one of"),
+        ("foo", "etcd_cluster_certificates .*must be one of private_ca, given"),
+        ("", "etcd_cluster_certificates .*must be one of"),
     ],
     "etcd_cluster_ca_host": [
         ("n9", "etcd_cluster_ca_host is n9, which is no host of the inventory"),
@@ -328,7 +302,6 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
         ("30d", NO_INTEGER),
     ],
     "etcd_cluster_certificate_names": [
-        ("etcd.example.org", NO_LIST),
         (["https://etcd.example.org"], "It must be a host name or an IP address, without scheme and port"),
         (["10.0.0.300"], "It must be a host name or an IP address"),
         (["a b"], "It must be a host name"),
@@ -351,15 +324,11 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
         )
     },
     "etcd_cluster_backup_dir": [
-        ("backups", f"etcd_cluster_backup_dir is 'backups'. {NO_DIRECTORY}"),
         ("/", NO_DIRECTORY),
     ],
     "etcd_cluster_backup_before_change": [("maybe", NO_BOOLEAN)],
-    "etcd_cluster_monitoring_dir": [("monitoring", "It must be an absolute path")],
+    "etcd_cluster_monitoring_dir": [("/", "It must be an absolute path")],
     "etcd_cluster_backup_schedule": [
-        ("nightly", "etcd_cluster_backup_schedule is 'nightly'. It must be a calendar expression of systemd"),
-        ("0 3 * * *", "It must be a calendar expression"),
-        ("25:00", "It must be a calendar expression"),
         ("Mon 03:00\nUnit=other.service", "It must be a calendar expression"),
     ],
     "etcd_cluster_backup_host_dir": [
@@ -391,12 +360,14 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
         ("", NO_INTEGER),
     ],
     "etcd_cluster_members": [
-        ("n1", rf"etcd_cluster_members is 'n1'. {NO_LIST}, for example \[n1\]"),
         ([""], "It must be the name of a member"),
         (["n1", "n1"], "etcd_cluster_members has 'n1' twice"),
     ],
     "etcd_cluster_defrag_threshold": [(100, "It must be a share in per cent, from 0 to 99"), ("half", NO_INTEGER)],
-    "etcd_cluster_defrag_min_size": [(-1, "It must be a whole number of bytes, 0 or more"), ("100M", NO_INTEGER)],
+    "etcd_cluster_defrag_min_size": [
+        (-1, "It must be a whole number of bytes, 0 or more"),
+        ("100M", "with a full unit"),
+    ],
     "etcd_cluster_compact": [("maybe", NO_BOOLEAN)],
     "etcd_cluster_rotate_ca": [("maybe", NO_BOOLEAN)],
     "etcd_cluster_upgrade_take_snapshots": [("maybe", NO_BOOLEAN)],
@@ -435,7 +406,6 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
     "etcd_cluster_downgrade_cancel": [("maybe", NO_BOOLEAN)],
     "etcd_cluster_restore_from": [
         ("", "etcd_cluster_restore_from is empty. It must be an absolute path on the controller"),
-        ("backups/monday.db", "It must be an absolute path on the controller"),
     ],
     "etcd_cluster_member": [
         ("", "etcd_cluster_member is empty. It must be the name of a member"),
@@ -501,6 +471,9 @@ def test_the_defaults_are_right(complaints):
         {"etcd_cluster_downgrade_to": "3.6.16", "etcd_cluster_packages": ["etcd-server=3.6.16*"]},
         {"etcd_cluster_rotate_authorities": "true", "etcd_cluster_keep_old_authorities": "yes"},
         {"etcd_cluster_rotate_authorities": "true", "etcd_cluster_rotate_ca": True},
+        {"etcd_cluster_preset": "SSD ", "etcd_cluster_defrag_min_size": "8GiB", "etcd_cluster_members": "n1,n2"},
+        {RELEASE: "v3.6.16", "etcd_cluster_install_from": "Present", "etcd_cluster_restore_from": "monday.db"},
+        {"etcd_cluster_settings": '{"ETCD_PRE_VOTE": "yes"}', "etcd_cluster_unit_settings": "MemoryMax=4G"},
         {"etcd_cluster_service": "etcd@orders", "etcd_cluster_name": "my orders"},
         {"etcd_cluster_endpoints": ["10.0.0.9:2379", "https://etcd.example.org:2379/"]},
         {"etcd_cluster_accept": ["version_bug"], "etcd_cluster_members": ["n1", "n2"]},

@@ -17,6 +17,8 @@ from ansible.plugins.loader import init_plugin_loader
 from ansible.template import Templar, trust_as_template
 from ansible.utils.collection_loader._collection_finder import _AnsibleCollectionFinder
 
+from tests.parsed_options import with_options
+
 ROLE = Path(__file__).resolve().parents[2] / "roles" / "etcd_cluster"
 
 
@@ -46,7 +48,9 @@ def templar(**variables: Any) -> Templar:
     loader = DataLoader()
     loader.set_basedir(str(ROLE))
     known = {**of_the_role, "etcd_cluster__found": found, **variables}
-    return Templar(loader, variables={**known, "role_path": str(ROLE), "ansible_search_path": [str(ROLE)]})
+    return Templar(
+        loader, variables={**with_options(known), "role_path": str(ROLE), "ansible_search_path": [str(ROLE)]}
+    )
 
 
 class Unit:

@@ -26,14 +26,9 @@ def deprecations(options: t.Mapping[str, t.Any]) -> list[str]:
 
 
 def conflicts(options: t.Mapping[str, t.Any]) -> list[str]:
-    """A message for each variable that has another value under its deprecated name."""
+    """A message for each parsed variable that has another value under its deprecated name."""
     return [
         f"{new} is {options[new]}, but its deprecated name {old} is {options[old]}. Remove {old}."
         for old, new in VARIABLES.items()
-        if old in options and new in options and _is_true(options[old]) != _is_true(options[new])
+        if old in options and new in options and options[old] != options[new]
     ]
-
-
-def _is_true(value: t.Any) -> bool:
-    """As Ansible's filter `bool` reads it: `-e name=true` gives a string."""
-    return str(value).lower() in ("true", "yes", "on", "1", "1.0")

@@ -20,6 +20,8 @@ from .flags import BECAME_FEATURE, FEATURE_GATES, FEATURES, FLAGS, flag_name
 from .versions import Version
 
 _TRUE = frozenset(["1", "t", "T", "TRUE", "true", "True"])
+# strconv.ParseBool
+GO_BOOLEANS = _TRUE | {"0", "f", "F", "FALSE", "false", "False"}
 
 
 def environment_of(settings: t.Mapping[t.Any, t.Any], release: str = "") -> dict[str, str]:
@@ -74,6 +76,11 @@ def text_of(value: t.Any) -> str:
     if isinstance(value, (list, tuple)):
         return ",".join(map(text_of, value))
     return str(value)
+
+
+def is_one_line(value: t.Any) -> bool:
+    """Whether this is a single value without a character that ends a line for systemd."""
+    return not isinstance(value, (t.Mapping, list, tuple)) and set(str(value)).isdisjoint("\n\r\0")
 
 
 # Features

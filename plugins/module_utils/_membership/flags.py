@@ -149,20 +149,6 @@ DURATION = _names(
     """
 )
 
-# The values that a flag may have. With another one etcd does not start (tried with 3.4.23, 3.5.16 and 3.7.3).
-CHOICES: t.Mapping[str, tuple[str, ...]] = {
-    "auto-compaction-mode": ("periodic", "revision"),
-    "log-level": ("debug", "info", "warn", "error", "dpanic", "panic", "fatal"),
-    "logger": ("zap",),
-    "tls-max-version": ("", "TLS1.2", "TLS1.3"),
-    "tls-min-version": ("", "TLS1.2", "TLS1.3"),
-    "v2-deprecation": ("write-only", "write-only-skip-check", "write-only-drop-data", "gone"),
-}
-# Values that were dropped: a flag, the last minor release that takes them, and the values.
-FORMER_CHOICES: t.Mapping[str, tuple[tuple[int, int], tuple[str, ...]]] = {
-    "logger": ((3, 4), ("capnslog", "default")),
-    "v2-deprecation": ((3, 5), ("not-yet",)),
-}
 NUMBER_OR_DURATION = frozenset(["auto-compaction-retention"])
 
 # Defaults that a minor release changed (`etcd --help`), by the first minor release that has each.

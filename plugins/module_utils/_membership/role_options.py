@@ -116,8 +116,7 @@ def typed_problems(options: t.Mapping[str, t.Any], errors: t.Mapping[str, str], 
     if settings.SETTINGS in valid:
         in_settings += settings.problems(options[settings.SETTINGS], release)
     if ALL_SETTINGS in options and not in_settings:
-        given = options[ALL_SETTINGS]
-        in_settings += filter(None, (settings.timing_problem(given), settings.compaction_problem(given)))
+        in_settings += filter(None, [settings.compaction_problem(options[ALL_SETTINGS])])
     if unit_settings.UNIT_SETTINGS in valid:
         in_settings += unit_settings.unit_problems(options[unit_settings.UNIT_SETTINGS])
     return (*(problem for name in of_its_own for problem in found[name]), *filter(None, related), *in_settings)

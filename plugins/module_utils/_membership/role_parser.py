@@ -101,11 +101,13 @@ def _has_number(raw: t.Any) -> bool:
     return any(isinstance(item, (int, float)) for item in (raw if isinstance(raw, list) else [raw]))
 
 
-def near_misses(defined: t.Iterable[str]) -> list[str]:
-    """A warning for each unknown variable whose name is close to that of a role variable."""
+def unknown_variables(defined: t.Iterable[str]) -> list[str]:
+    """A warning for each unknown variable whose name is close to that of a role variable, and for stray text in -e."""
     known = {name[len(PREFIX) :]: name for name in (*TYPES, *SECRETS)}
     warnings = []
     for name in sorted(set(defined) - set(known.values())):
+        if name == "_raw_params":
+            warnings.append("Ansible ignored the text after a space in --extra-vars. Quote it: -e \"name='a b'\".")
         spelling = name.lower().replace("-", "_")
         if spelling.startswith(PREFIX) and not spelling.startswith(f"{PREFIX}_"):
             warnings += [

@@ -11,10 +11,7 @@ import re
 import typing as t
 from dataclasses import dataclass
 
-from .peer_urls import EVERY_ADDRESS
 from .role_values import is_below
-from .settings import SETTINGS
-from .unit_settings import UNIT_SETTINGS, log_file_problem
 
 
 @dataclass(frozen=True)
@@ -25,76 +22,17 @@ class Relation:
     check: t.Callable[..., str]
 
 
-def _same_listener(
-    peer_port: t.Any, client_port: t.Any, for_peers: t.Sequence[str], for_clients: t.Sequence[str]
-) -> str:
-    if int(peer_port) == int(client_port):
-        return f"etcd_cluster_peer_port and etcd_cluster_client_port are both {peer_port}. Give each a port of its own."
-    both = sorted(_listener(url) for url in for_peers if any(_collide(url, other) for other in for_clients))
-    if not both:
-        return ""
-    return (
-        f"etcd_cluster_listen_peer_urls and etcd_cluster_listen_client_urls both have {both[0]}. Give each an address "
-        "of its own."
-    )
-
-
-def _twice(name: str, serves_both: bool) -> t.Callable[[t.Sequence[str]], str]:
-    """Checks a list of listeners, none of which may take the address of another.
-
-    For clients, http and https at one address are one listener (server/embed/etcd.go configureClientListeners); for
-    peers each URL is one of its own (configurePeerListeners).
-    """
-
-    def check(urls: t.Sequence[str]) -> str:
-        for position, url in enumerate(urls):
-            others = (other for other in urls[:position] if not (serves_both and _place(other) == _place(url)))
-            other = next((other for other in others if _collide(url, other)), "")
-            if other:
-                return f"{name} has {other} and {url}, and etcd cannot listen twice at one port. Leave one of them out."
-        return ""
-
-    return check
-
-
-def _metrics_listener(for_metrics: t.Sequence[str], *others: t.Sequence[str]) -> str:
-    taken = [url for urls in others for url in urls]
-    twice = next((url for url in for_metrics if any(_collide(url, other) for other in taken)), "")
-    if not twice:
-        return ""
-    return f"etcd_cluster_metrics_urls has {twice}, where etcd already listens for others. Give it a port of its own."
-
-
-def _place(url: str) -> str:
-    return url.strip().rstrip("/").partition("://")[2].lower()
-
-
-def _listener(url: str) -> str:
-    return _place(url).replace("localhost:", "127.0.0.1:")
-
-
-def _collide(url: str, other: str) -> bool:
-    """Whether nobody can listen at both: the address of all interfaces has every other one."""
-    host, _colon, port = _listener(url).rpartition(":")
-    its_host, _colon, its_port = _listener(other).rpartition(":")
-    return port == its_port and (host == its_host or bool({host, its_host} & set(EVERY_ADDRESS)))
-
-
-def _https_without_tls(tls: t.Any, *lists: t.Sequence[str]) -> str:
+def _https_without_tls(tls: bool, *lists: t.Sequence[str]) -> str:
     urls = [url for urls in lists for url in urls if url.lower().startswith("https:")]
-    if not urls or _is_true(tls):
+    if not urls or tls:
         return ""
     return f"etcd_cluster_tls is false, and there are URLs with https ({urls[0]}). Give them http, or leave TLS on."
 
 
-def _is_true(value: t.Any) -> bool:
-    return str(value).lower() in ("true", "yes", "on", "1", "y", "t")
-
-
-def _plaintext(allowed: t.Any, *lists: t.Sequence[str]) -> str:
+def _plaintext(allowed: bool, *lists: t.Sequence[str]) -> str:
     loopback = re.compile(r"http://(127[.]|localhost[:/]|\[::1\])", re.IGNORECASE)
     urls = [url for urls in lists for url in urls if url.lower().startswith("http:") and not loopback.match(url)]
-    if not urls or _is_true(allowed):
+    if not urls or allowed:
         return ""
     return (
         "Without TLS everybody on the network can read and change the data in etcd. Leave etcd_cluster_tls on, or set "
@@ -138,8 +76,8 @@ def _backups_and_data(host_dir: str, data_dir: str) -> str:
     return ""
 
 
-def _renewal(source: str, renew_before: t.Any, days: t.Any) -> str:
-    if source != "private_ca" or int(renew_before) < int(days):
+def _renewal(source: str, renew_before: int, days: int) -> str:
+    if source != "private_ca" or renew_before < days:
         return ""
     return (
         f"etcd_cluster_renew_before_days is {renew_before}, and new certificates are valid for {days} days, so each "
@@ -147,8 +85,8 @@ def _renewal(source: str, renew_before: t.Any, days: t.Any) -> str:
     )
 
 
-def _outlives_its_ca(days: t.Any, ca_days: t.Any) -> str:
-    if int(days) <= int(ca_days):
+def _outlives_its_ca(days: int, ca_days: int) -> str:
+    if days <= ca_days:
         return ""
     return (
         f"etcd_cluster_certificate_days is {days}, and the CAs are valid for {ca_days} days. No certificate outlasts "
@@ -186,17 +124,12 @@ _URLS = (
     "etcd_cluster_listen_client_urls",
 )
 RELATIONS = (
-    Relation(("etcd_cluster_peer_port", "etcd_cluster_client_port", *_URLS[2:]), _same_listener),
-    Relation(("etcd_cluster_metrics_urls", *_URLS[2:]), _metrics_listener),
-    Relation((_URLS[2],), _twice(_URLS[2], serves_both=False)),
-    Relation((_URLS[3],), _twice(_URLS[3], serves_both=True)),
     Relation(("etcd_cluster_tls", *_URLS), _https_without_tls),
     Relation(("etcd_cluster_tls", "etcd_cluster_metrics_urls"), _https_without_tls),
     Relation(("etcd_cluster_allow_plaintext", *_URLS), _plaintext),
     Relation(("etcd_cluster_config_dir", "etcd_cluster_data_dir"), _config_and_data),
     Relation(("etcd_cluster_config_dir", "etcd_cluster_wal_dir"), _config_and_log),
     Relation(("etcd_cluster_wal_dir", "etcd_cluster_data_dir"), _log_and_data),
-    Relation((SETTINGS, UNIT_SETTINGS, "etcd_cluster_data_dir", "etcd_cluster_wal_dir"), log_file_problem),
     Relation(("etcd_cluster_backup_host_dir", "etcd_cluster_data_dir"), _backups_and_data),
     Relation(
         ("etcd_cluster_certificates", "etcd_cluster_renew_before_days", "etcd_cluster_certificate_days"), _renewal

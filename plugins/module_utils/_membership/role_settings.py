@@ -11,11 +11,9 @@ import re
 import typing as t
 
 from . import flags, role_types
-from .environment import gates_in, text_of
+from .environment import GO_BOOLEANS, gates_in, text_of
 from .sizes import parse_size
 
-# strconv.ParseBool
-_GO_BOOLEANS = frozenset(("1", "t", "T", "TRUE", "true", "True", "0", "f", "F", "FALSE", "false", "False"))
 _BYTES = frozenset(("quota-backend-bytes", "max-request-bytes"))
 _NUMBERS = flags.NUMBER | flags.SIGNED_NUMBER
 _DURATIONS = flags.DURATION | flags.NUMBER_OR_DURATION
@@ -52,7 +50,7 @@ def _text(flag: str, value: str) -> str | int:
 
 
 def _switch(word: str) -> str:
-    if word in _GO_BOOLEANS or word.lower() not in role_types.TRUE | role_types.FALSE:
+    if word in GO_BOOLEANS or word.lower() not in role_types.TRUE | role_types.FALSE:
         return word
     return text_of(role_types.boolean(word))
 

@@ -10,8 +10,6 @@ A spelling that etcd accepts is kept, such as the trailing slash of a directory:
 
 from __future__ import annotations
 
-import ast
-import contextlib
 import json
 import re
 import typing as t
@@ -23,6 +21,10 @@ Converter = t.Callable[[t.Any], t.Any]
 
 TRUE = frozenset(("true", "t", "yes", "y", "on", "1", "1.0"))
 FALSE = frozenset(("false", "f", "no", "n", "off", "0", "0.0"))
+_NO_LABEL = FALSE | {"", "none", "null", "~"}
+# Restores may be numbered 1, 2, 3.
+_TRUE_LABELS = TRUE - {"1", "1.0"}
+_INTEGER = re.compile(r"([+-]?[0-9]+(?:_[0-9]+)*)(?:[.]0*)?")
 QUOTE_IT = 'Quote it: "..." in YAML, \'"..."\' on a host line of an INI inventory.'
 
 
@@ -58,14 +60,14 @@ def boolean(value: t.Any) -> bool:
 
 
 def integer(value: t.Any) -> int:
-    match = re.fullmatch(r"([+-]?[0-9]+(?:_[0-9]+)*)(?:[.]0*)?", text(value))
+    match = _INTEGER.fullmatch(text(value))
     if not match:
         raise ConversionError("It must be a whole number.")
     return int(match[1])
 
 
 def size(value: t.Any) -> int:
-    with contextlib.suppress(ConversionError):
+    if _INTEGER.fullmatch(text(value)):
         return integer(value)
     number = parse_size(text(value))
     if number is None:
@@ -103,7 +105,14 @@ def checksum(value: t.Any) -> str:
 
 def restore_label(value: t.Any) -> str:
     """Any form of false or null is no label. Other text is part of the restore token, so it is not normalised."""
-    return "" if lower_case(value) in {*FALSE, "", "none", "null", "~"} else str(value)
+    return "" if lower_case(value) in _NO_LABEL else str(value)
+
+
+def equivalent_restore_labels(label: str) -> tuple[str, ...]:
+    """The label for a new restore, then the spellings with the same meaning that an earlier restore may have used."""
+    word = restore_label(label).strip()
+    same = _NO_LABEL if not word else _TRUE_LABELS if word.lower() in _TRUE_LABELS else frozenset()
+    return (word, label, *(form for one in sorted(same) for form in (one, one.title(), one.upper())))
 
 
 def list_of(element: Converter) -> Converter:
@@ -150,9 +159,9 @@ def _pairs(written: str) -> dict[str, str] | str:
 
 
 def _decode(written: str) -> t.Any:
-    """The value of a JSON or Python literal, or the text itself."""
-    with contextlib.suppress(ValueError):
-        return json.loads(written)
-    with contextlib.suppress(ValueError, SyntaxError, TypeError):
-        return ast.literal_eval(written)
-    return written
+    """The value of JSON, which may use single quotes throughout, or the text itself."""
+    try:
+        # Decimals stay text, so that 1.10 does not become 1.1.
+        return json.loads(written if '"' in written else written.replace("'", '"'), parse_float=str)
+    except ValueError:
+        return written

@@ -12,6 +12,7 @@ import re
 import typing as t
 
 from . import peer_urls
+from .environment import is_one_line
 from .nearest import nearest
 from .refusal import ACCEPTABLE, CODES
 
@@ -51,7 +52,7 @@ _plain_name = matching(r"[^\s,=\"'\\%$]+", "a name without spaces, commas, quote
 
 
 def between(least: int, most: int, wanted: str) -> Check:
-    return lambda value: "" if re.fullmatch(r"-?[0-9]+", str(value)) and least <= int(value) <= most else wanted
+    return lambda value: "" if least <= value <= most else wanted
 
 
 def _sentence(problem: str) -> str:
@@ -79,12 +80,6 @@ def _is_ip(text: str) -> bool:
     except ValueError:
         return False
     return True
-
-
-def _member_name(value: t.Any) -> str:
-    if not isinstance(value, str):
-        return f'It must be text: write "{value}", and in an inventory in the form of INI \'"{value}"\'.'
-    return _plain_name(value)
 
 
 def _address(value: t.Any) -> str:
@@ -162,26 +157,16 @@ def _checksum(value: t.Any) -> str:
     return "It must be the algorithm and the checksum, for example sha256: and 64 hexadecimal digits."
 
 
-# A calendar expression of systemd (man systemd.time): a word, or weekdays, a date, a time and a time zone, most of
-# which may be left out.
-_CALENDAR_WORDS = "minutely|hourly|daily|weekly|monthly|quarterly|semiannually|yearly|annually"
-_WEEKDAY = "(mon(day)?|tue(sday)?|wed(nesday)?|thu(rsday)?|fri(day)?|sat(urday)?|sun(day)?)"
-_WEEKDAYS = rf"{_WEEKDAY}((,|[.][.]){_WEEKDAY})*"
+def fits_unit_line(value: t.Any) -> bool:
+    """Whether a value stays on its line of a unit file. An unescaped trailing backslash continues the line."""
+    return is_one_line(value) and not str(value).rstrip().replace("\\\\", "").endswith("\\")
 
 
-def _numbers(one: str) -> str:
-    """One or more numbers, ranges and steps."""
-    each = rf"([*]|{one}([.][.]{one})?)(/[0-9]+)?"
-    return rf"{each}(,{each})*"
-
-
-_DATE = rf"({_numbers('[0-9]{2,4}')}-)?{_numbers('(0?[1-9]|1[0-2])')}[-~]{_numbers('(0?[1-9]|[12][0-9]|3[01])')}"
-_TIME = rf"{_numbers('([01]?[0-9]|2[0-3])')}:{_numbers('[0-5]?[0-9]')}(:{_numbers('[0-5]?[0-9]')})?"
-_ZONE = r"[a-z_]+(/[a-z0-9_+-]+)*"
-_calendar = matching(
-    rf"(?i)({_CALENDAR_WORDS}|{_WEEKDAYS}|({_WEEKDAYS} +)?({_DATE}|{_TIME}|{_DATE} +{_TIME}))( +{_ZONE})?",
-    "a calendar expression of systemd, such as daily or *-*-* 03:00:00",
-)
+def _calendar(value: str) -> str:
+    """The syntax is checked on the host, by systemd-analyze."""
+    if value.isdigit():
+        return "It must be a calendar expression of systemd. Quote a time: YAML reads 12:30 as the number 750."
+    return "" if fits_unit_line(value) else "It must be a calendar expression of systemd, on one line."
 
 
 _account = matching(
@@ -196,7 +181,7 @@ CHECKS: t.Mapping[str, Check] = {
         rf"(?=.{{1,{_MAXIMUM_NAME}}}$)\w([\w .+@-]*\w)?",
         f"a name of letters, digits, spaces and . _ + @ -, with at most {_MAXIMUM_NAME} characters",
     ),
-    "etcd_cluster_member_name": _member_name,
+    "etcd_cluster_member_name": _plain_name,
     "etcd_cluster_address": _address,
     "etcd_cluster_peer_port": _port,
     "etcd_cluster_client_port": _port,
@@ -227,7 +212,7 @@ CHECKS: t.Mapping[str, Check] = {
     "etcd_cluster_certificate_names": _certificate_name,
     "etcd_cluster_backup_dir": _optional(matching(r"[/~].*[^/].*", "an absolute path")),
     "etcd_cluster_monitoring_dir": _optional(matching(r"[/~].*[^/].*", "an absolute path")),
-    "etcd_cluster_backup_schedule": _optional(_calendar),
+    "etcd_cluster_backup_schedule": _calendar,
     "etcd_cluster_backup_host_dir": _lasting_directory,
     "etcd_cluster_backup_keep": between(1, 10**6, "It must be a whole number of backups, 1 or more."),
     "etcd_cluster_backup_keep_days": between(0, 10**6, "It must be a whole number of days, 0 or more."),

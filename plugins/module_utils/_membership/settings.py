@@ -7,8 +7,8 @@
 `etcd_cluster_unit_settings`).
 
 etcd gets its settings as environment variables, under the names that its release knows (`environment`). It warns of a
-variable that it does not know, and starts without it: a setting for which the release has no name is refused. A value
-that it cannot read keeps it from starting. A flag that says which member this is, where its data and addresses are, or
+variable that it does not know, and starts without it: a setting for which the release has no name is refused. Values
+are left to the trial start on the host. A flag that says which member this is, where its data and addresses are, or
 how it starts for the first time, would take the member out of the role's hands.
 """
 
@@ -18,7 +18,7 @@ import re
 import typing as t
 
 from . import flags
-from .environment import feature_flag, gates_in, is_on, text_of
+from .environment import GO_BOOLEANS, feature_flag, gates_in, is_on, is_one_line, text_of
 from .flags import BECAME_FEATURE, FEATURE_GATES, FEATURES, FLAGS, flag_name
 from .nearest import nearest
 from .versions import Version
@@ -72,13 +72,8 @@ DECISIVE: t.Mapping[str, str] = {
 }
 
 
-_BOOLEANS = frozenset(["1", "t", "T", "TRUE", "true", "True", "0", "f", "F", "FALSE", "false", "False"])
 _NUMBER = re.compile(r"[0-9]+")
-_SIGNED = re.compile(r"[+-]?[0-9]+")
-_DURATION = re.compile(r"[+-]?(0|(([0-9]+([.][0-9]*)?|[.][0-9]+)(ns|us|µs|μs|ms|s|m|h))+)")
-# Milliseconds: etcd's defaults, and its limits.
-_HEARTBEAT, _ELECTION, _LONGEST_ELECTION = 100, 1000, 50000
-_INTERVALS = 5
+_NEEDS_VALUE = flags.BOOLEAN | flags.NUMBER | flags.SIGNED_NUMBER | flags.DURATION | flags.NUMBER_OR_DURATION
 
 
 # What is to be done about a flag that has left, where nothing took its place.
@@ -106,7 +101,7 @@ def problems(settings: t.Mapping[t.Any, t.Any], release: str = "") -> tuple[str,
     seen: dict[str, t.Any] = {}
     for key, value in settings.items():
         name = flag_name(key)
-        problem = _problem_of_name(str(key), name, release) or _problem_of_value(name, value, release)
+        problem = _problem_of_name(name, release) or _problem_of_value(name, value, release)
         if name in seen:
             problem = f"{SETTINGS} sets {name} twice, once as {seen[name]} and once as {key}. Leave one of them out."
         seen.setdefault(name, key)
@@ -142,10 +137,7 @@ def _many_entries(count: t.Any, version: Version) -> str:
 # Names
 
 
-def _problem_of_name(key: str, name: str, release: str) -> str:
-    if name.startswith("etcd-"):
-        meant = name[len("etcd-") :]
-        return f"{SETTINGS} sets {key}. Give the name of the flag, without ETCD_: {meant}.{_decisive(meant)}"
+def _problem_of_name(name: str, release: str) -> str:
     if name in DECISIVE:
         return f"{SETTINGS} sets {name}, which would override the role.{_decisive(name)}"
     version = flags.vocabulary_of(release)
@@ -220,72 +212,23 @@ def _problem_of_value(name: str, value: t.Any, release: str) -> str:
     if value is None:
         return ""
     plain = value if isinstance(value, (list, tuple)) else [value]
-    if any(isinstance(one, (t.Mapping, list, tuple)) or "\n" in str(one) for one in plain):
+    if not all(map(is_one_line, plain)):
         return _wrong(name, value, "a plain value in one line")
     if name == "feature-gates":
         return _problem_of_features(",".join(map(str, plain)), release)
-    wanted = _wanted(name, value) or _wanted_choice(name, str(value), release)
-    return _wrong(name, value, wanted) if wanted else ""
+    # etcd ignores an empty variable, so the trial start would not report it.
+    is_ignored = name in _NEEDS_VALUE and not text_of(value)
+    return _wrong(name, value, "a value, or null for etcd's default") if is_ignored else ""
 
 
 def _wrong(name: str, value: t.Any, wanted: str) -> str:
     return f"{SETTINGS} sets {name} to {value!r}. It must be {wanted}."
 
 
-def _wanted(name: str, value: t.Any) -> str:
-    """What the value of this flag has to be, or an empty text if it is that already."""
-    text = str(value)
-    if name in flags.BOOLEAN:
-        return "" if text in _BOOLEANS else "true or false"
-    if name in flags.NUMBER:
-        return "" if _NUMBER.fullmatch(text) else "a whole number"
-    if name in flags.SIGNED_NUMBER:
-        return "" if _SIGNED.fullmatch(text) else "a whole number"
-    if name in flags.DURATION:
-        return "" if _DURATION.fullmatch(text) else "a duration with its unit, for example 5m, 1h30m or 100ms"
-    if name in flags.NUMBER_OR_DURATION:
-        is_either = _NUMBER.fullmatch(text) or _DURATION.fullmatch(text)
-        return "" if is_either else "a whole number, or a duration with its unit, for example 1h"
-    return ""
-
-
-def _wanted_choice(name: str, text: str, release: str) -> str:
-    version = flags.vocabulary_of(release)
-    choices = flags.CHOICES.get(name, ())
-    last, former = flags.FORMER_CHOICES.get(name, (flags.FIRST_MINOR, ()))
-    if version is None or version[:2] <= last:
-        choices += former
-    if not choices or text.lower() in map(str.lower, choices):
-        return ""
-    return " or ".join(filter(None, choices))
-
-
-def timing_problem(settings: t.Mapping[t.Any, t.Any]) -> str:
-    """Why etcd would not start with this heartbeat interval and election timeout, from all settings that it gets.
-
-    server/embed/config.go Validate: the timeout is at least five intervals, and at most 50 seconds.
-    """
-    by_name = {flag_name(key): value for key, value in settings.items() if value is not None}
-    heartbeat, election = (
-        int(text) if _NUMBER.fullmatch(text) else default
-        for text, default in (
-            (str(by_name.get("heartbeat-interval", "")), _HEARTBEAT),
-            (str(by_name.get("election-timeout", "")), _ELECTION),
-        )
-    )
-    if 0 < heartbeat * _INTERVALS <= election <= _LONGEST_ELECTION:
-        return ""
-    return (
-        f"The heartbeat-interval is {heartbeat} ms and the election-timeout is {election} ms. etcd only starts if the "
-        f"timeout is at least {_INTERVALS} times the interval, and at most {_LONGEST_ELECTION} ms. Correct them in "
-        f"{SETTINGS}."
-    )
-
-
 def _problem_of_features(text: str, release: str) -> str:
     version = flags.vocabulary_of(release)
     for name, switch in gates_in(text):
-        if switch not in _BOOLEANS:
+        if switch not in GO_BOOLEANS:
             return f"{SETTINGS} sets feature-gates with {name!r}. It must be a list such as CompactHashCheck=true."
         problem = _problem_of_feature(name, is_on(switch), release, version)
         if problem:

@@ -8,7 +8,6 @@
 from __future__ import annotations
 
 import re
-from fractions import Fraction
 
 _UNITS = ("B", "kB", "MB", "GB", "TB")
 
@@ -28,4 +27,5 @@ def parse_size(text: str) -> int | None:
     if not match:
         return None
     power = "kmgt".index(match[2]) + 1 if match[2] else 0
-    return int(Fraction(match[1]) * (1000 if match[3] == "b" else 1024) ** power)
+    whole, _point, decimals = match[1].partition(".")
+    return int(int(whole + decimals) * (1000 if match[3] == "b" else 1024) ** power // 10 ** len(decimals))

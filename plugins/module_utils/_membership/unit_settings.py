@@ -10,8 +10,7 @@ from __future__ import annotations
 import re
 import typing as t
 
-from .flags import flag_name
-from .role_values import is_below
+from .role_values import fits_unit_line
 from .settings import SETTINGS
 
 UNIT_SETTINGS = "etcd_cluster_unit_settings"
@@ -32,31 +31,13 @@ DECISIVE_IN_UNIT: t.Mapping[str, str] = {
 _OF_ETCD_IN_UNIT = "Environment"
 _UNIT_NAME = re.compile(r"[A-Za-z][A-Za-z0-9]*")
 _SECTIONS = ("Unit", "Service")
-# What in a unit may let etcd write to more places than its disks.
-_OPEN_IN_UNIT = frozenset(
-    ("ReadWritePaths", "LogsDirectory", "StateDirectory", "CacheDirectory", "BindPaths", "ProtectSystem")
-)
-# Where every unit may write. The last two are directories of its own.
-_WRITABLE = ("/dev", "/tmp", "/var/tmp")  # noqa: S108
-
-
-def log_file_problem(settings: t.Mapping[t.Any, t.Any], unit_settings: t.Mapping[t.Any, t.Any], *disks: str) -> str:
-    """Why etcd could not write its log to a file: its unit lets it write to its disks alone."""
-    given = next((value for key, value in settings.items() if flag_name(key) == "log-outputs"), "")
-    outputs = given if isinstance(given, (list, tuple)) else str(given).split(",")
-    files = [
-        path
-        for path in (str(one).strip() for one in outputs)
-        if path.startswith("/") and not any(is_below(path, place) for place in (*disks, *_WRITABLE) if place)
-    ]
-    service = unit_settings.get("Service")
-    names = (*unit_settings, *(service if isinstance(service, t.Mapping) else ()))
-    if not files or _OPEN_IN_UNIT & set(map(str, names)):
-        return ""
-    return (
-        f"{SETTINGS} sends the log to {files[0]}, where the unit does not let etcd write. Leave log-outputs out, and "
-        f"use journalctl, or name the directory in {UNIT_SETTINGS} (ReadWritePaths)."
-    )
+# Limits that stop a healthy etcd after its start was verified, and the values that turn them off. etcd sends no
+# watchdog notifications.
+_TIME_LIMITS = {
+    "WatchdogSec": r"|infinity|0+ *[a-z]*",
+    "RuntimeMaxSec": r"|infinity",
+    "LimitCPU": r"|infinity(:infinity)?",
+}
 
 
 def unit_problems(settings: t.Mapping[t.Any, t.Any]) -> tuple[str, ...]:
@@ -81,9 +62,21 @@ def _problem_in_unit(name: str, value: t.Any) -> str:
         return f"{UNIT_SETTINGS} sets {name!r}. Give the name of a setting of systemd, for example MemoryMax."
     if name in DECISIVE_IN_UNIT:
         return f"{UNIT_SETTINGS} sets {name}, which would override the role. {DECISIVE_IN_UNIT[name]}"
+    return _problem_of_value(name, value)
+
+
+def _problem_of_value(name: str, value: t.Any) -> str:
     plain = value if isinstance(value, (list, tuple)) else [value]
-    if any(one is None or isinstance(one, (t.Mapping, list, tuple)) or "\n" in str(one) for one in plain):
-        return f"{UNIT_SETTINGS} sets {name} to {value!r}. It must be a plain value in one line."
+    if any(one is None or not fits_unit_line(one) for one in plain):
+        return (
+            f"{UNIT_SETTINGS} sets {name} to {value!r}. It must be a plain value in one line. A trailing backslash "
+            "would join it to the next line."
+        )
+    if name in _TIME_LIMITS and not all(re.fullmatch(_TIME_LIMITS[name], str(one).strip()) for one in plain):
+        return (
+            f"{UNIT_SETTINGS} sets {name} to {value!r}, which would stop every healthy member after that time. Remove "
+            "it, or set it to infinity."
+        )
     if name == _OF_ETCD_IN_UNIT and any(re.search(r"\bETCD_", str(one)) for one in plain):
         return f"{UNIT_SETTINGS} sets {name} to {value!r}. Settings of etcd go into {SETTINGS}."
     return ""

@@ -1,4 +1,5 @@
 ---
+# No variable has `choices`: Ansible would reject another letter case before the role parses the value.
 argument_specs:
   main:
     short_description: Deploy and maintain an etcd cluster on a host group
@@ -127,10 +128,6 @@ argument_specs:
             uses the program in O(etcd_cluster_program_dir).
           - A program that is already there is not replaced. To replace it, use the playbook C(quorum.etcd.upgrade).
         type: str
-        choices:
-          - package
-          - archive
-          - present
         default: package
       etcd_cluster_packages:
         description:
@@ -204,11 +201,6 @@ argument_specs:
             members that are far from each other, and V(small) for hosts with little memory and disk.
           - The guide to tuning lists the settings of each preset.
         type: str
-        choices:
-          - default
-          - ssd
-          - wan
-          - small
         default: default
       etcd_cluster_settings:
         description:
@@ -251,9 +243,6 @@ argument_specs:
             O(etcd_cluster_ca_host). A run that would need what is missing says so, and changes nothing.
           - With V(given) you provide the certificates.
         type: str
-        choices:
-          - private_ca
-          - given
         default: private_ca
       etcd_cluster_ca_host:
         description:
@@ -346,13 +335,13 @@ argument_specs:
           - Password of etcd's user root. If it is set, authentication is enabled at the end of the run.
           - If something was ever written to the cluster, or if the user root exists, this needs your consent in
             O(etcd_cluster_accept), V(would_lock_out_clients) or V(root_password_unknown).
-          - Keep it in a vault.
+          - Keep it in a vault. Quote it if it looks like a number.
         type: str
         no_log: true
         default: ""
       etcd_cluster_backup_dir:
         description:
-          - Directory on the controller for backups, an absolute path. They hold all keys and values, so only their
+          - Directory on the controller for backups. They hold all keys and values, so only their
             owner can read them.
           - The default is C(etcd-backups/<cluster name>) beside the inventory. Set it if the inventory is no file, or
             if the hosts of the group come from inventories in several directories.
@@ -483,7 +472,7 @@ argument_specs:
       <<: *options
       etcd_cluster_monitoring_dir:
         description:
-          - Directory on the controller for these files, an absolute path. Clusters can share it.
+          - Directory on the controller for these files. Clusters can share it.
           - The default is C(etcd-monitoring) beside the inventory. Set it if the inventory is no file, or if the hosts
             of the group come from inventories in several directories.
         type: str
@@ -525,7 +514,8 @@ argument_specs:
       etcd_cluster_defrag_min_size:
         description:
           - A member whose database has fewer bytes is not defragmented, whatever share of it is free.
-        type: int
+          - A number of bytes, or a size such as V(100MiB).
+        type: raw
         default: 104857600
       etcd_cluster_compact:
         description:
@@ -599,13 +589,14 @@ argument_specs:
       <<: *options
       etcd_cluster_restore_from:
         description:
-          - The snapshot, an absolute path on the controller.
+          - The snapshot, a path on the controller.
         type: str
         required: true
       etcd_cluster_restore_again:
         description:
           - A text that was not used before, such as the date, to restore a snapshot again from which the cluster was
             made. What was written since is then gone.
+          - V(false), V(no), V(off) and V(0) are the same as not setting it.
         type: str
         default: ""
 

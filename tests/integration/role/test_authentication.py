@@ -14,6 +14,7 @@ import yaml
 
 from etcd_testbed import Cluster
 from tests.ansible_playbook import TaskEnded, run
+from tests.parsed_options import PARSE_OPTIONS
 
 PASSWORD = "sesame-of-the-role"
 
@@ -25,7 +26,9 @@ def played(cluster: Cluster, folder: Path, *parts: str, **variables: Any) -> lis
         "gather_facts": False,
         "environment": {"PATH": "/nowhere"},
         "module_defaults": {"group/quorum.etcd.etcd": cluster.connection},
-        "tasks": [
+        "vars": {"etcd_cluster_address": "127.0.0.1", **variables},
+        "tasks": [PARSE_OPTIONS]
+        + [
             {
                 "ansible.builtin.include_role": {
                     "name": "quorum.etcd.etcd_cluster",

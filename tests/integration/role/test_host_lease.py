@@ -25,6 +25,7 @@ from etcd_testbed import waiting
 from tests.ansible_playbook import MARK, ansible_environment, end_workers
 from tests.integration.modules.driver import run_main
 from tests.integration.modules.module_process import ModuleProcess
+from tests.parsed_options import PARSE_OPTIONS
 
 WORKING = "Waits in the middle"
 
@@ -318,9 +319,9 @@ def test_a_run_that_fails_anywhere_releases_the_lease_on_every_host(lab, fault):
     block = {
         "name": "Roll",
         "any_errors_fatal": True,
-        "vars": {"etcd_cluster_group": "all"},
+        "vars": {"etcd_cluster_group": "all", "etcd_cluster_address": "127.0.0.1"},
         "module_defaults": {"quorum.etcd.etcd_host_lease": {"directory": f"{lab.folder}/{host}"}},
-        "block": [part_of_the_role("take_lease"), fault(lab)],
+        "block": [PARSE_OPTIONS, part_of_the_role("take_lease"), fault(lab)],
         "always": [part_of_the_role("release_lease")],
     }
     playbook = lab.folder / "group.yml"

@@ -9,6 +9,7 @@ import pytest
 import yaml
 
 from tests.ansible_playbook import run
+from tests.parsed_options import PARSE_OPTIONS
 
 REMOVE = {"action": "remove", "member": {"name": "m4"}}
 REMOVE_ANOTHER = {"action": "remove", "member": {"name": "m5"}}
@@ -34,8 +35,8 @@ def test_a_plan_that_is_no_replacement_is_refused(tmp_path, plan, sequence, comp
     play = {
         "hosts": "localhost",
         "gather_facts": False,
-        "tasks": [{"ansible.builtin.include_role": tasks}],
-        "vars": {"etcd_cluster_member": "m4", "etcd_cluster__plan": found},
+        "tasks": [PARSE_OPTIONS, {"ansible.builtin.include_role": tasks}],
+        "vars": {"etcd_cluster_member": "m4", "etcd_cluster_address": "127.0.0.1", "etcd_cluster__plan": found},
     }
     (tmp_path / "play.yml").write_text(yaml.safe_dump([play]))
     ended = run([str(tmp_path / "play.yml")], tmp_path)

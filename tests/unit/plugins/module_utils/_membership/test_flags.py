@@ -10,7 +10,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._membership import fla
 from ansible_collections.quorum.etcd.plugins.module_utils._membership.flags import (
     CHANGED_DEFAULTS,
     FLAGS,
-    FORMER_CHOICES,
     flag_name,
     judged,
     known_to,
@@ -91,10 +90,8 @@ def test_names_are_written_in_many_ways():
     assert {flag_name(key) for key in ("snapshot-count", "--snapshot_count", " Snapshot-Count")} == {"snapshot-count"}
 
 
-def test_a_default_or_a_value_that_changed_is_that_of_a_flag():
-    assert set(CHANGED_DEFAULTS) | set(FORMER_CHOICES) < set(FLAGS)
-    for name, (last, _values) in FORMER_CHOICES.items():
-        assert FLAGS[name].is_known_to((*last, 99))
+def test_a_changed_default_belongs_to_a_flag():
+    assert set(CHANGED_DEFAULTS) < set(FLAGS)
 
 
 def test_the_nearest_word_is_found_whatever_its_case():

@@ -7,11 +7,11 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._membership.role_options import (
-    DICTIONARIES,
     LISTS,
     problems,
     secret_problems,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._membership.role_parser import TYPES
 from ansible_collections.quorum.etcd.plugins.module_utils._membership.role_relations import RELATIONS
 from ansible_collections.quorum.etcd.plugins.module_utils._membership.role_values import CHECKS
 from hypothesis import given
@@ -52,22 +52,19 @@ VALUES = [
     ("etcd_cluster_name", "my orders", ""),
     ("etcd_cluster_listen_client_urls", ["https://localhost:2379", CLIENT], ""),
     ("etcd_cluster_listen_client_urls", ["https://127.0.0.1:2379", "http://127.0.0.1:2379"], ""),
-    ("etcd_cluster_listen_client_urls", ["https://[::]:2379", CLIENT], "cannot listen twice at one port"),
-    ("etcd_cluster_listen_client_urls", ["https://localhost:2379", "https://127.0.0.1:2379"], "cannot listen twice"),
-    ("etcd_cluster_listen_peer_urls", [PEER, PEER.replace("https", "http")], "cannot listen twice at one port"),
     ("etcd_cluster_name", "a/b", "etcd_cluster_name is 'a/b'. It must be a name"),
     ("etcd_cluster_name", "", "etcd_cluster_name is empty. It must be a name"),
     ("etcd_cluster_member_name", "1", ""),
-    ("etcd_cluster_member_name", 1, 'It must be text: write "1"'),
+    ("etcd_cluster_member_name", 1.1, "Quote it"),
     ("etcd_cluster_address", "fd00::1", ""),
     ("etcd_cluster_address", "n1.example.org", ""),
     ("etcd_cluster_address", "10.0.0.1:2380", "without scheme and port"),
     ("etcd_cluster_address", "", "the host has no default route"),
     ("etcd_cluster_peer_port", "12380", ""),
     ("etcd_cluster_peer_port", 65536, "It must be a port, from 1 to 65535."),
-    ("etcd_cluster_peer_port", "x", "It must be a port, from 1 to 65535."),
+    ("etcd_cluster_peer_port", "x", "whole number"),
     ("etcd_cluster_peer_urls", ["n1:2380"], "etcd_cluster_peer_urls has 'n1:2380'. It has no scheme; use scheme://"),
-    ("etcd_cluster_peer_urls", PEER, "It must be a list, for example [https://10.0.0.1:2380]."),
+    ("etcd_cluster_peer_urls", PEER, ""),
     ("etcd_cluster_peer_urls", [], "etcd_cluster_peer_urls is empty. Give at least one"),
     ("etcd_cluster_peer_urls", [PEER, PEER], "has 'https://10.0.0.1:2380' twice. Give it once."),
     ("etcd_cluster_listen_peer_urls", ["https://0.0.0.0:2380"], ""),
@@ -99,30 +96,22 @@ VALUES = [
     ("etcd_cluster_backup_dir", "", ""),
     ("etcd_cluster_backup_dir", "backups", "It must be an absolute path."),
     ("etcd_cluster_backup_schedule", "", ""),
-    ("etcd_cluster_backup_schedule", "nightly", "It must be a calendar expression of systemd"),
-    ("etcd_cluster_backup_schedule", "0 3 * * *", "It must be a calendar expression of systemd"),
-    ("etcd_cluster_backup_schedule", "*-*-* 24:00", "It must be a calendar expression of systemd"),
+    ("etcd_cluster_backup_schedule", 750, "Quote"),
+    ("etcd_cluster_backup_schedule", "daily\\", "one line"),
     ("etcd_cluster_backup_schedule", "daily\nUnit=other.service", "It must be a calendar expression of systemd"),
-    ("etcd_cluster_settings", "a=b", "It must be a dictionary of settings."),
+    ("etcd_cluster_settings", "a", "It must be a dictionary"),
     ("etcd_cluster_settings", {"data-dir": "/x"}, "Use etcd_cluster_data_dir instead."),
     ("etcd_cluster_unit_settings", {"User": "x"}, "Use etcd_cluster_system_user instead."),
     ("etcd_cluster_of_the_user", object(), ""),
 ]
 # Several variables that do not go together, and what is said.
 TOGETHER = [
-    (
-        {"etcd_cluster_metrics_urls": ["http://0.0.0.0:2381", "http://127.0.0.1:2379"]},
-        "has http://127.0.0.1:2379, where",
-    ),
-    ({"etcd_cluster_peer_port": "2379"}, "are both 2379. Give each a port of its own."),
-    ({"etcd_cluster_listen_peer_urls": [CLIENT]}, "both have 10.0.0.1:2379. Give each an address of its own."),
     ({"etcd_cluster_tls": "false"}, "there are URLs with https (https://10.0.0.1:2380)"),
     ({"etcd_cluster_client_urls": ["http://10.0.0.1:2379"]}, "Without TLS everybody on the network"),
     ({"etcd_cluster_data_dir": "/etc/etcd/data"}, "Give data and settings directories of their own."),
     ({"etcd_cluster_config_dir": "/var/lib/etcd/data/x"}, "Give data and settings directories of their own."),
     ({"etcd_cluster_wal_dir": "/etc/etcd/wal"}, "Give the log and the settings directories of their own."),
     ({"etcd_cluster_wal_dir": "/var/lib/etcd/data/member/wal"}, "or leave etcd_cluster_wal_dir empty."),
-    ({"etcd_cluster_settings": {"log-outputs": "/var/log/etcd.log"}}, "where the unit does not let etcd write"),
     ({"etcd_cluster_wal_dir": "/var/lib/etcd/"}, "or leave etcd_cluster_wal_dir empty."),
     ({"etcd_cluster_backup_host_dir": "/var/lib/etcd/data/x"}, "Give backups a directory of their own, best on"),
     ({"etcd_cluster_renew_before_days": 365}, "Make it less than etcd_cluster_certificate_days."),
@@ -134,7 +123,10 @@ TOGETHER = [
         {"etcd_cluster_upgrade_to": "3.5.3", "etcd_cluster_packages": ["etcd-server=3.5.30-1"]},
         "etcd_cluster_packages does not name the release 3.5.3",
     ),
-    ({"etcd_cluster__all_settings": {"heartbeat-interval": 201}}, "The heartbeat-interval is 201 ms"),
+    (
+        {"etcd_cluster__all_settings": {"auto-compaction-mode": "revision", "auto-compaction-retention": "1h"}},
+        "never compact",
+    ),
     # One variable is wrong, and others are made of it.
     (
         {
@@ -169,7 +161,7 @@ def test_what_is_said_of_a_value(name, value, said):
 # Each of them is one for `systemd-analyze calendar`.
 CALENDAR = (
     "daily", "Weekly UTC", "*-*-* 03:00:00", "03:00", "Mon..Fri 8:00", "Sat,Sun 20:30 Europe/Berlin", "*-*-1..7 4:00",
-    "*:0/15", "Mon *-05~07/1", "2027-01-01", "sunday", "*-*-* 0,6,12,18:30:00",
+    "*:0/15", "Mon *-05~07/1", "2027-01-01", "sunday", "Mon-Fri 03:00", "*-*-* 0,6,12,18:30:00",
 )  # fmt: skip
 
 
@@ -208,7 +200,9 @@ def test_a_release_refuses_what_it_does_not_know():
         ({"etcd_cluster_root_password": "", "etcd_cluster_ca_passphrase": None}, ""),
         ({"etcd_cluster_root_password": "n2"}, ""),
         ({"etcd_cluster_root_password": "n1"}, "etcd_cluster_root_password occurs in etcd_cluster_member_name."),
-        ({"etcd_cluster_root_password": 238}, "occurs in etcd_cluster_peer_urls."),
+        ({"etcd_cluster_root_password": "238"}, "occurs in etcd_cluster_peer_urls."),
+        *(({"etcd_cluster_root_password": value}, "Quote it") for value in (123456, 0, 1.1, False, ["a"])),
+        ({"etcd_cluster_ca_passphrase": 12345678}, ""),
         ({"etcd_cluster_root_password": "://"}, "occurs in etcd_cluster_peer_urls and etcd_cluster_client_urls."),
         ({"etcd_cluster_root_password": "3.7.3"}, "occurs in etcd_cluster_upgrade_to."),
         ({"etcd_cluster_root_password": "exist"}, "occurs in a word that the role reads."),
@@ -230,7 +224,7 @@ def test_a_secret_must_not_occur_in_what_the_role_reads_from_results(secrets, sa
 
 
 def test_every_list_has_a_check_and_every_relation_is_of_variables_of_the_role():
-    known = {*CHECKS, *LISTS, *DICTIONARIES, *RIGHT}
+    known = set(TYPES)
     assert set(CHECKS) >= LISTS
     assert {name for relation in RELATIONS for name in relation.of} <= known
 
@@ -238,7 +232,7 @@ def test_every_list_has_a_check_and_every_relation_is_of_variables_of_the_role()
 ANYTHING = st.one_of(st.none(), st.booleans(), st.integers(), st.text(max_size=20), st.lists(st.text(max_size=9)))
 
 
-@given(st.dictionaries(st.sampled_from(sorted({*CHECKS, *LISTS, *DICTIONARIES, *RIGHT})), ANYTHING))
+@given(st.dictionaries(st.sampled_from(sorted(TYPES)), ANYTHING))
 def test_whatever_is_given_gets_sentences(variables):
     """Values of a type that Ansible lets pass, or of any other."""
     assert all(problem.startswith("etcd_cluster") for problem in problems({**variables, "etcd_cluster_tls": True}))

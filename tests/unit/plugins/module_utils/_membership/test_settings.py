@@ -17,7 +17,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._membership.settings i
     compaction_problem,
     deprecations,
     problems,
-    timing_problem,
 )
 from hypothesis import given
 from hypothesis import strategies as st
@@ -42,8 +41,8 @@ TABLE = [
     ({"quota-backend-byte": 1}, "3.5.30", "not a flag of etcd 3.5.30. Did you mean quota-backend-bytes?"),
     ({"nonsense": 1}, "", "not a flag of etcd 3.4 to 3.7. etcd --help lists the flags."),
     ({"data-dirr": "/x"}, "", "Did you mean data-dir? Use etcd_cluster_data_dir instead."),
-    ({"ETCD_QUOTA_BACKEND_BYTES": 1}, "", "without ETCD_: quota-backend-bytes."),
-    ({"ETCD_DATA_DIR": "/x"}, "", "without ETCD_: data-dir. Use etcd_cluster_data_dir instead."),
+    ({"ETCD_QUOTA_BACKEND_BYTES": 1}, "", ""),
+    ({"ETCD_DATA_DIR": "/x"}, "", "Use etcd_cluster_data_dir instead."),
     ({"snapshot-count": 1, "snapshot_count": 2}, "", "twice, once as snapshot-count and once as snapshot_count"),
     # what decides who the member is
     ({"data-dir": "/x"}, "", "sets data-dir, which would override the role. Use etcd_cluster_data_dir instead."),
@@ -87,28 +86,16 @@ TABLE = [
     ({"feature-gates": "InitialCorruptCheck=true", "experimental-initial-corrupt-check": None}, "3.7.3", ""),
     ({"feature-gates": ["LeaseCheckpoint=true"], "experimental-enable-lease-checkpoint-persist": True}, "3.6.16", ""),
     # values
-    ({"quota-backend-bytes": "8GiB"}, "", "to '8GiB'. It must be a whole number."),
-    ({"quota-backend-bytes": 8e9}, "", "It must be a whole number."),
-    ({"snapshot-count": -1}, "", "It must be a whole number."),
-    ({"snapshot-count": ""}, "", "It must be a whole number."),
-    ({"snapshot-count": True}, "", "It must be a whole number."),
-    ({"pre-vote": "yes"}, "", "to 'yes'. It must be true or false."),
+    ({"snapshot-count": ""}, "", "or null"),
     ({"pre-vote": False}, "", ""),
-    ({"backend-batch-interval": 5}, "", "to 5. It must be a duration with its unit"),
-    ({"backend-batch-interval": "5 s"}, "", "It must be a duration with its unit"),
     ({"backend-batch-interval": "1h30m"}, "", ""),
     ({"grpc-keepalive-interval": 0}, "", ""),
     ({"auto-compaction-retention": 1000}, "", ""),
     ({"log-level": {"a": 1}}, "", "It must be a plain value in one line."),
     ({"log-level": "info\nETCD_FORCE_NEW_CLUSTER=true"}, "", "It must be a plain value in one line."),
+    ({"cors": "a\rb"}, "", "in one line"),
     ({"cors": [["a"]]}, "", "It must be a plain value in one line."),
     ({"auto-compaction-retention": "1h30m", "auto-compaction-mode": "revision", "log-level": "WARN"}, "", ""),
-    ({"auto-compaction-retention": "soon"}, "", "a whole number, or a duration with its unit"),
-    ({"auto-compaction-mode": "hourly"}, "", "to 'hourly'. It must be periodic or revision."),
-    ({"log-level": "verbose"}, "", "It must be debug or info or warn or error"),
-    ({"tls-min-version": "1.2"}, "3.5.30", "It must be TLS1.2 or TLS1.3."),
-    ({"logger": "capnslog"}, "3.4.23", ""),
-    ({"logger": "capnslog"}, "3.5.30", "It must be zap."),
     ({"feature-gates": "CompactHashCheck=true,LeaseCheckpoint=false"}, "3.6.0", ""),
     ({"feature-gates": ["CompactHashCheck=true"]}, "", ""),
     ({"feature-gates": "CompactHashCheck"}, "", "It must be a list such as CompactHashCheck=true."),
@@ -125,8 +112,6 @@ TABLE = [
     ({"feature-gates": "AllAlpha=false"}, "3.5.34", ""),
     ({"feature-gates": "LeaseCheckpoint=true,LeaseCheckpoint=false"}, "3.7.0", "with LeaseCheckpoint twice."),
     ({"feature-gates": None}, "3.7.0", ""),
-    ({"v2-deprecation": "not-yet"}, "3.5.34", ""),
-    ({"v2-deprecation": "not-yet"}, "3.6.0", "It must be write-only or write-only-skip-check"),
 ]
 
 
@@ -138,7 +123,7 @@ def test_what_is_said_of_a_setting(settings, release, said):
 
 
 def test_every_problem_is_named():
-    assert len(problems({"data-dir": "/x", "quota-backend-byte": 1, "pre-vote": "yes", "log-level": "info"})) == 3
+    assert len(problems({"data-dir": "/x", "quota-backend-byte": 1, "pre-vote": "", "log-level": "info"})) == 3
 
 
 @pytest.mark.parametrize("name", [*INTERNAL["etcd_cluster__own_settings"], *INTERNAL["etcd_cluster__tls_settings"]])
@@ -289,24 +274,6 @@ def test_a_flag_with_a_typing_error_is_not_taken_for_another(name, place):
         return
     (problem,) = problems({typed: None})
     assert typed in problem
-
-
-@pytest.mark.parametrize(
-    ("settings", "said"),
-    [
-        ({}, ""),
-        ({"heartbeat-interval": 300, "election_timeout": "3000"}, ""),
-        ({"heartbeat-interval": 200}, ""),
-        ({"heartbeat-interval": 201}, "The heartbeat-interval is 201 ms and the election-timeout is 1000 ms."),
-        ({"election-timeout": 499}, "at least 5 times the interval"),
-        ({"election-timeout": 50001}, "at most 50000 ms"),
-        ({"heartbeat-interval": 0}, "The heartbeat-interval is 0 ms"),
-        ({"heartbeat-interval": None, "election-timeout": "soon"}, ""),
-    ],
-)
-def test_what_is_said_of_an_interval_and_a_timeout(settings, said):
-    found = timing_problem(settings)
-    assert (said in found) if said else found == ""
 
 
 @pytest.mark.parametrize(

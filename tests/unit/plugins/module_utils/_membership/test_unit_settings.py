@@ -10,7 +10,6 @@ from pathlib import Path
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._membership.unit_settings import (
     DECISIVE_IN_UNIT,
-    log_file_problem,
     unit_problems,
 )
 
@@ -18,27 +17,18 @@ UNIT = (Path(__file__).resolve().parents[5] / "roles" / "etcd_cluster" / "templa
 
 
 @pytest.mark.parametrize(
-    ("outputs", "unit", "is_wrong"),
-    [
-        ("/var/log/etcd.log", {}, True),
-        (["stderr", "/var/log/etcd.log"], {"MemoryMax": "4G"}, True),
-        ("/var/log/etcd.log", {"ReadWritePaths": "/var/log"}, False),
-        ("/var/log/etcd.log", {"Service": {"LogsDirectory": "etcd"}}, False),
-        ("/var/log/etcd.log", {"ProtectSystem": "full"}, False),
-        ("/var/log/etcd.log", {"Service": True}, True),  # which is said of the unit's settings
-        ("systemd/journal,stderr", {}, False),
-        ("/var/lib/etcd/data/etcd.log", {}, False),
-        ("/dev/null", {}, False),
-    ],
-)
-def test_a_log_file_needs_a_place_that_the_unit_lets_etcd_write_to(outputs, unit, is_wrong):
-    assert bool(log_file_problem({"log-outputs": outputs}, unit, "/var/lib/etcd/data", "")) == is_wrong
-
-
-@pytest.mark.parametrize(
     ("settings", "said"),
     [
         ({}, ""),
+        ({"WatchdogSec": 0, "RuntimeMaxSec": "infinity", "Service": {"WatchdogSec": ["0s", ""]}}, ""),
+        ({"WatchdogSec": "0.5h"}, "WatchdogSec"),
+        ({"Service": {"RuntimeMaxSec": "1d"}}, "RuntimeMaxSec"),
+        ({"RuntimeMaxSec": 0}, "RuntimeMaxSec"),
+        ({"LimitCPU": 3600}, "LimitCPU"),
+        ({"Environment": "A=b\\\\"}, ""),
+        ({"Environment": "A=b\\"}, "one line"),
+        ({"Unit": {"After": ["a.target\\ "]}}, "one line"),
+        ({"MemoryMax": "4G\rNice=1"}, "one line"),
         ({"MemoryMax": "4G", "CPUWeight": 500, "Environment": "GOGC=50"}, ""),
         ({"ExecStartPre": ["/bin/true", "/bin/sleep 1"]}, ""),
         ({"Unit": {"After": "zfs.target"}, "Service": {"MemoryMax": "4G"}}, ""),

@@ -1,0 +1,71 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The role reads its variables only through the parser."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import jinja2
+import yaml
+from ansible_collections.quorum.etcd.plugins.module_utils._membership import role_types
+from ansible_collections.quorum.etcd.plugins.module_utils._membership.role_parser import PREFIX, SECRETS, TYPES
+from jinja2 import nodes
+
+ROLE = Path(__file__).resolve().parents[2] / "roles" / "etcd_cluster"
+SPECS = yaml.safe_load((ROLE / "meta/argument_specs.yml").read_text())["argument_specs"]
+OPTIONS = {name: option for spec in SPECS.values() for name, option in spec["options"].items() if PREFIX in name}
+INPUT = ROLE / "vars/main/input.yml"
+CONDITIONS = ("when", "until", "failed_when", "changed_when", "that")
+
+
+def templates(value, key=""):
+    if isinstance(value, dict):
+        for name, one in value.items():
+            assert name not in OPTIONS, f"{name} is overridden, which has no effect on the parsed value"
+            yield from templates(one, name)
+    elif isinstance(value, list):
+        for one in value:
+            yield from templates(one, key)
+    elif isinstance(value, str):
+        yield f"{{{{ {value} }}}}" if key in CONDITIONS else value
+
+
+def option_in(node):
+    is_option = isinstance(node, nodes.Getattr) and getattr(node.node, "name", "") == "etcd_cluster__options"
+    return PREFIX + node.attr if is_option and node.attr != "evaluated" else ""
+
+
+def test_tasks_vars_and_templates_read_only_parsed_options_and_convert_none():
+    read = set()
+    for path in {*ROLE.glob("tasks/**/*.yml"), *ROLE.glob("vars/main/*"), *ROLE.glob("templates/*")} - {INPUT}:
+        content = path.read_text() if path.suffix == ".j2" else yaml.safe_load(path.read_text())
+        for tree in map(jinja2.Environment(autoescape=True).parse, templates(content)):
+            assert not {node.name for node in tree.find_all(nodes.Name)} & set(OPTIONS), path
+            converted = [node.node for node in tree.find_all(nodes.Filter) if node.name in ("bool", "int")]
+            assert not any(map(option_in, converted)), path
+            read.update(filter(None, map(option_in, tree.find_all(nodes.Getattr))))
+    assert {"etcd_cluster_tls"} < read <= set(TYPES)
+
+
+def test_the_parser_has_every_variable_with_its_documented_type():
+    assert {*TYPES, *SECRETS} == set(OPTIONS)
+    samples = {"bool": "y", "int": "5", "list": "a,b", "dict": "a=b"}
+    for name, option in OPTIONS.items():
+        if option["type"] in samples:
+            assert type(TYPES[name](samples[option["type"]])).__name__ == option["type"], name
+
+
+def test_defaults_are_derived_from_parsed_values():
+    parts = yaml.safe_load(INPUT.read_text())
+    assert set(parts["etcd_cluster__true"]) == role_types.TRUE
+
+    def sources(template):
+        names = set(re.findall(r"etcd_cluster_\w+", str(template)))
+        return (names & set(TYPES)).union(*(sources(parts[name]) for name in names & set(parts)))
+
+    defaults, order = yaml.safe_load((ROLE / "defaults/main.yml").read_text()), list(TYPES)
+    for position, name in enumerate(order):
+        assert sources(defaults.get(name)) <= set(order[:position]), name
