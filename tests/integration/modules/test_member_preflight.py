@@ -108,7 +108,6 @@ GOOD = {
     "tls": {},
     "whitelist": HTTP | {"host-whitelist": "n1.invalid"},
     "tuned": {"quota-backend-bytes": 8589934592, "heartbeat-interval": 5000, "election-timeout": 50000},
-    "migration": HTTP_PEERS | {"listen-client-urls": BOTH, "advertise-client-urls": BOTH},
     "jwt": {"auth-token": "jwt,priv-key=<dir>/server.key,sign-method=ES256"},
     "log file": {"logger": "zap", "log-outputs": "<dir>/etcd.log,systemd/journal", "log-level": "error"},
     "ipv6": {"listen-client-urls": "https://[::]:<0>", "initial-advertise-peer-urls": "https://[::1]:<1>"},
@@ -262,3 +261,10 @@ trial.run_trial(trial.Candidate({host.program!r}, {{}}, {{}}), 60)
     waiting.until("etcd to exit", lambda: "it runs" if binary.exists() else None)
     assert os.listdir(scratch.PARENTS[0])
     assert_passed(host.check({}))
+
+
+@pytest.mark.parametrize("version", RELEASES[2:])
+@pytest.mark.parametrize("peers", [HTTP_PEERS, {}], ids=["http peers", "https peers"])
+def test_tls_migration_stage_passes(host, peers):
+    """Before 3.5.8, etcd cannot serve both schemes on one port, and migrate_tls refuses to run."""
+    assert_passed(host.check(peers | {"listen-client-urls": BOTH, "advertise-client-urls": BOTH}))
