@@ -73,12 +73,12 @@ diff:
       after: "ETCD_NAME=n1\n"
 """
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_host_files import OPTIONS, bring_host_files
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
 
 
 def main() -> None:
-    module = AnsibleModule(argument_spec=OPTIONS, supports_check_mode=True)
+    module = EtcdModule(argument_spec=OPTIONS, supports_check_mode=True)
     bring_host_files(module)
 
 

@@ -641,13 +641,14 @@ expiring:
       sample: 12
 """
 
-from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import VERBATIM
 from ansible_collections.quorum.etcd.plugins.module_utils._module.commands import runner_of
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_host_info import CERTIFICATES, describe_host
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
 
 
 def main() -> None:
-    module = AnsibleModule(
+    module = EtcdModule(
         argument_spec={
             "name": {"type": "str", "required": True},
             "peer_urls": {"type": "list", "elements": "str", "required": True},
@@ -661,12 +662,12 @@ def main() -> None:
             "packages": {"type": "list", "elements": "str", "default": []},
             "first_start_file": {"type": "path"},
             "settings_file": {"type": "path"},
-            "member_files": {"type": "list", "elements": "path", "default": []},
+            "member_files": {"type": "list", "elements": "path", "default": [], **VERBATIM},
             "unfinished_file": {"type": "path"},
             "environment": {"type": "dict", "default": {}},
             "settings": {"type": "dict", "default": {}},
-            "files": {"type": "list", "elements": "path", "default": []},
-            "read": {"type": "list", "elements": "path", "default": []},
+            "files": {"type": "list", "elements": "path", "default": [], **VERBATIM},
+            "read": {"type": "list", "elements": "path", "default": [], **VERBATIM},
             "certificates": {
                 "type": "list",
                 "elements": "dict",
@@ -675,7 +676,7 @@ def main() -> None:
                 "mutually_exclusive": [("ca", "authority")],
             },
             "raft_files": {"type": "bool", "default": False},
-            "expiry_files": {"type": "list", "elements": "path", "default": []},
+            "expiry_files": {"type": "list", "elements": "path", "default": [], **VERBATIM},
             "expires_within_days": {"type": "float", "default": 30.0},
             "backup_timer": {"type": "path"},
             "backup_dir": {"type": "path", "default": "/var/backups/etcd"},

@@ -176,7 +176,7 @@ error:
     next_step: "The full log is on this host: journalctl --unit etcd."
 """
 
-from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.member_change import (
     OPTIONS,
     REQUIRED_IF,
@@ -186,7 +186,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module.results import
 
 
 def main() -> None:
-    module = AnsibleModule(argument_spec=OPTIONS, required_if=REQUIRED_IF, supports_check_mode=True)
+    module = EtcdModule(argument_spec=OPTIONS, required_if=REQUIRED_IF, supports_check_mode=True)
     run_module(module, lambda: change_member(module))
 
 

@@ -54,6 +54,9 @@ class TrialSettings:
                 kept[name] = self._replace(value, f"{directory}/{name.lower()}")
             elif name == "ETCD_LOG_OUTPUTS":
                 kept[name] = ",".join(self._log_outputs(value, log))
+            elif name == "ETCD_AUTH_TOKEN" and value.startswith("jwt,"):
+                # Authentication is off, so a local user could have a token signed with the cluster's key.
+                kept[name] = re.sub(r",ttl=([0-9.]+(ns|us|ms|s|m|h))+(?=,|$)|,ttl=0?(?=,|$)", "", value) + ",ttl=-24h"
             elif name == "ETCD_HOST_WHITELIST":
                 kept[name] = f"{value},{LOOPBACK}"
             elif name == "ETCD_LOG_LEVEL" and value.lower() in ("error", "dpanic", "panic", "fatal"):

@@ -12,6 +12,7 @@ import re
 import typing as t
 
 from .._operations.host_files import Access, Difference, Directory, File, HostFileProblem, Rename, settle
+from .arguments import VERBATIM
 
 if t.TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
@@ -19,7 +20,7 @@ if t.TYPE_CHECKING:
     from .results import Result
 
 _ACCESS: dict[str, t.Any] = {
-    "path": {"type": "path", "required": True},
+    "path": {"type": "path", "required": True, **VERBATIM},
     "owner": {"type": "str", "default": "root"},
     "group": {"type": "str", "default": "root"},
 }
@@ -41,19 +42,22 @@ OPTIONS: dict[str, t.Any] = {
         "options": {
             **_ACCESS,
             "mode": {"type": "str", "default": "0644"},
-            "content": {"type": "str"},
-            "program": {"type": "str"},
+            "content": {"type": "str", **VERBATIM},
+            "program": {"type": "str", **VERBATIM},
         },
     },
     "renames": {
         "type": "list",
         "elements": "dict",
         "default": [],
-        "options": {"source": {"type": "path", "required": True}, "path": {"type": "path", "required": True}},
+        "options": {
+            "source": {"type": "path", "required": True},
+            "path": {"type": "path", "required": True, **VERBATIM},
+        },
     },
     # Not among `files`: Ansible logs a list as Python writes it, where it does not find a secret of several lines
     # again.
-    "secrets": {"type": "dict", "default": {}, "no_log": True},
+    "secrets": {"type": "dict", "default": {}, "no_log": True, **VERBATIM},
 }
 
 

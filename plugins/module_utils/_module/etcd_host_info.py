@@ -31,6 +31,7 @@ from .._operations.service import (
     variables_in,
 )
 from .._operations.system_facts import has_group, has_user, packages_not_held
+from .arguments import VERBATIM
 from .deprecation import DEPRECATED
 
 if t.TYPE_CHECKING:
@@ -39,13 +40,13 @@ if t.TYPE_CHECKING:
 Result = t.Dict[str, t.Any]
 
 CERTIFICATES: dict[str, dict[str, t.Any]] = {
-    "path": {"type": "path", "required": True},
+    "path": {"type": "path", "required": True, **VERBATIM},
     "names": {"type": "list", "elements": "str", "default": []},
     "renew_before_days": {"type": "float", "default": 30.0},
     "key": {"type": "path", "no_log": False},
-    "ca": {"type": "str"},
+    "ca": {"type": "str", **VERBATIM},
     "authority": {"type": "str", **DEPRECATED},
-    "given": {"type": "str"},
+    "given": {"type": "str", **VERBATIM},
     "given_key": {"type": "str", "no_log": False},
 }
 

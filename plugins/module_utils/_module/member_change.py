@@ -21,6 +21,7 @@ from .._operations.host_files import HostFileProblem
 from .._operations.service import find_service, replaced_binary
 from .._operations.staged_files import Change, open_change
 from . import etcd_host_files
+from .arguments import VERBATIM
 from .commands import runner_of
 from .results import Result, failure
 
@@ -39,7 +40,7 @@ OPTIONS: dict[str, t.Any] = {
     "program": {"type": "path"},
     "settings_file": {"type": "path"},
     "data_dir": {"type": "path"},
-    "only": {"type": "list", "elements": "path"},
+    "only": {"type": "list", "elements": "path", **VERBATIM},
     "restart": {"type": "str", "default": UNLESS_READY, "choices": [ALWAYS, IF_CHANGED, UNLESS_READY]},
     "peer_urls": {"type": "list", "elements": "str", "default": []},
     "listen_urls": {"type": "list", "elements": "str"},

@@ -8,7 +8,6 @@
 from __future__ import annotations
 
 import os
-import re
 import typing as t
 
 from .._client.errors import PREFLIGHT_FAILED, EtcdError
@@ -69,5 +68,4 @@ def _settings(params: t.Mapping[str, t.Any], staged: t.Mapping[str, str]) -> dic
     path = staged.get(params["settings_file"], params["settings_file"])
     if not os.path.exists(path):
         raise PreflightFailed(f"the settings file {path} does not exist", "Correct etcd_cluster_config_dir.")
-    # The role escapes quotes and backslashes for systemd.
-    return {name: re.sub(r'\\(["\\])', r"\1", value) for name, value in variables_in(path).items()}
+    return variables_in(path)

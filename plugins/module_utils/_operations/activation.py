@@ -78,9 +78,9 @@ class Activation:
             return False
         verb = "restart" if self.activate(peer_urls) or restart == ALWAYS else "start"
         try:
-            systemctl(self._run, "daemon-reload")
             if not service.is_enabled:
                 systemctl(self._run, "enable", "--no-reload", self._unit)
+            systemctl(self._run, "daemon-reload")
             self._run_until_listening(verb, listen_urls)
         except EtcdError as error:
             raise self.handle_failure(error) from error

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+import re
 import typing as t
 from dataclasses import dataclass
 
@@ -109,7 +110,7 @@ def replaced_binary(pid: int) -> str:
 
 def open_binary(pid: int) -> t.BinaryIO:
     """The binary that a process runs, even if its file was deleted."""
-    return _as_either(pid, lambda: open(f"/proc/{pid}/exe", "rb"))  # noqa: SIM115
+    return _as_either(pid, lambda: open(f"/proc/{pid}/exe", "rb"))
 
 
 def marks(pid: int) -> dict[str, str]:
@@ -207,7 +208,12 @@ def variables_in(path: str) -> dict[str, str]:
     except FileNotFoundError:
         return {}
     pairs = (line.split("=", 1) for line in lines if "=" in line and not line.lstrip().startswith("#"))
-    return {name.strip(): value.strip().strip('"') for name, value in pairs}
+    return {name.strip(): _unquoted(value.strip()) for name, value in pairs}
+
+
+def _unquoted(value: str) -> str:
+    is_quoted = value.startswith('"') and value.endswith('"')
+    return re.sub(r'\\(["\\])', r"\1", value[1:-1]) if is_quoted else value
 
 
 def release_of(run: Runner, program: str) -> str:

@@ -183,8 +183,8 @@ def open_change(record: str, service: str, seconds: float) -> t.Iterator[Change]
     """The recorded change, or an empty one. It is locked, because the task of a killed run may still be running."""
 
     def parse(fields: t.Mapping[str, t.Any]) -> Change:
-        known = {one.name: fields[one.name] for one in dataclasses.fields(Change) if one.name != "record"}
-        return Change(record, **{**known, "previous": Previous(**fields["previous"])})
+        previous = Previous(**_known(Previous, fields["previous"]))
+        return Change(**_known(Change, {**fields, "record": record, "previous": previous}))
 
     with contextlib.ExitStack() as stack:
         if os.path.isdir(os.path.dirname(record)):
@@ -204,6 +204,10 @@ def previous_path(path: str) -> str:
 
 def rejected_path(path: str) -> str:
     return f"{path}.rejected"
+
+
+def _known(kind: type, fields: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    return {one.name: fields[one.name] for one in dataclasses.fields(kind)}
 
 
 def _hidden(path: str, suffix: str) -> str:

@@ -30,7 +30,7 @@ from .trial_probes import probe, suspect_tls_files
 
 # Two preallocated WAL segments, the database and a margin.
 _DISK_BYTES = 192 * 1024 * 1024
-_BINARY_STEP = "Check the binary: etcd_cluster_version, etcd_cluster_install_from and etcd_cluster_program_dir."
+_BINARY_STEP = "Check the binary: etcd_cluster_archive, etcd_cluster_packages or etcd_cluster_program_dir."
 _ACCOUNT_STEP = "Correct etcd_cluster_system_user or etcd_cluster_system_group."
 _OUTPUT_CHARACTERS = 300
 _MAX_LOG_CHARACTERS = 512 * 1024
@@ -156,7 +156,8 @@ class _Trial:
             if etcd.process.returncode is not None:
                 cause = _cause(output)
                 is_tls = re.search("tls:|x509:|PEM|asn1:", cause)
-                step = correction(suspect_tls_files(trial) if is_tls else [])
+                # If a setting is the cause, `run` finds it and replaces this step.
+                step = correction(suspect_tls_files(trial)) if is_tls else _BINARY_STEP
             elif isinstance(error, PreflightFailed):
                 cause, step = last_rejection(output.splitlines()), error.next_step
             else:

@@ -36,6 +36,7 @@ def trial_of(settings):
         ("ETCD_ELECTION_TIMEOUT", "50000", "50"),
         ("ETCD_ELECTION_TIMEOUT", "50001", "50001"),
         ("ETCD_ELECTION_TIMEOUT", "1s", "1s"),
+        ("ETCD_AUTH_TOKEN", "jwt,ttl=5m,priv-key=/key", "jwt,priv-key=/key,ttl=-24h"),
         ("ETCD_WAL_DIR", "/wal", None),
         ("ETCD_CONFIG_FILE", "/etc/etcd.yml", None),
         ("ETCD_DISCOVERY_SRV", "example.org", None),

@@ -166,3 +166,9 @@ def test_a_record_that_cannot_be_read_is_refused(tmp_path, version, code):
     with pytest.raises(Refused) as raised:
         host.resolve()
     assert raised.value.refusal.code == code
+
+
+def test_a_record_of_version_1_opens(pytestconfig):
+    sample = pytestconfig.rootpath / "tests/unit/stored_formats/fixtures/change/change.json"
+    with open_change(str(sample), "etcd", 0) as change:
+        assert (change.phase, change.previous.replaced) == ("starting", ["/etc/etcd/etcd.env"])

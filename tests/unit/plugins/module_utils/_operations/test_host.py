@@ -321,3 +321,8 @@ def test_etcd_cannot_serve_with_a_certificate_that_has_expired_or_without_its_ke
     assert not is_usable(*ours, after)
     for pair in (("ours.crt", "other.key"), ("nothing", "ours.key"), ("text", "ours.key"), ("ours.crt", "no")):
         assert not is_usable(*(str(tmp_path / name) for name in pair), before)
+
+
+def test_escapes_in_an_environment_file_are_undone(tmp_path):
+    (tmp_path / "env").write_text(r'A="x\\y \"z\""')
+    assert variables_in(str(tmp_path / "env")) == {"A": r'x\y "z"'}
