@@ -37,7 +37,8 @@ def hand_out(folder: Path, addresses: dict[str, str]) -> None:
 
 
 def _write(leaf: trustme.LeafCert, path: Path) -> None:
-    path.with_suffix(".key").write_bytes(leaf.private_key_pem.bytes())
+    # As Windows saves it. etcd cannot read a key with a byte order mark.
+    path.with_suffix(".key").write_text(leaf.private_key_pem.bytes().decode(), encoding="utf-8-sig", newline="\r\n")
     path.with_suffix(".crt").write_bytes(leaf.cert_chain_pems[0].bytes())
 
 

@@ -11,7 +11,7 @@
   vars:
     run_arguments: [--extra-vars=etcd_cluster_group=three]
     runs:
-      - {playbook: quorum.etcd.deploy, killed_at: Wait until etcd listens}
+      - {playbook: quorum.etcd.deploy, killed_at: Check that another host reaches etcd}
 
 - name: Stop the learner
   ansible.builtin.import_playbook: playbooks/stop_learner.yml

@@ -22,9 +22,12 @@
     runs:
       - {playbook: quorum.etcd.restore, says: + etcd1  restore, arguments: [--check, --diff]}
       - {playbook: quorum.etcd.restore, killed_at: Put the new data}
-      - {playbook: quorum.etcd.restore, killed_at: Wait until etcd listens}
+      - {playbook: quorum.etcd.restore, killed_at: Check that another host reaches etcd}
       - {playbook: quorum.etcd.restore}
       - {playbook: quorum.etcd.restore, changes: false}
+      - playbook: quorum.etcd.restore
+        changes: false
+        arguments: [-e, etcd_cluster_restore_again=false, -e, etcd_cluster_forget=etcd]
 
 - name: Restore once more over the cluster that lives, which is backed up first
   ansible.builtin.import_playbook: ../shared/runs.yml

@@ -54,5 +54,5 @@
   vars:
     run_arguments: *passphrase
     runs:
-      - {arguments: [-e, etcd_cluster_rotate_ca=true], killed_at: Install the CA bundles}
+      - {arguments: [-e, etcd_cluster_rotate_ca=true], killed_at: Stage the files}
       - {arguments: [-e, etcd_cluster_rotate_ca=true], says: The rotation of an earlier run is finished}

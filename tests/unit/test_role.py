@@ -54,7 +54,7 @@ ACTIONS = (
 """Those of a plan that have a file of tasks."""
 INTERNAL_FILES = sorted((ROLE / "vars" / "main").glob("*.yml"))
 INTERNAL = {name: value for path in INTERNAL_FILES for name, value in yaml.safe_load(path.read_text()).items()}
-TYPES = {"str": str, "int": int, "bool": bool, "list": list, "dict": dict}
+TYPES = {"str": str, "int": int, "bool": bool, "list": list, "dict": dict, "raw": object}
 
 
 def test_every_default_is_specified_and_the_reverse():
@@ -99,7 +99,7 @@ def test_the_tasks_are_the_entry_points_and_rooms_for_the_rest():
     tasks = ROLE / "tasks"
     assert {path.stem for path in tasks.glob("*.yml")} == set(ENTRY_POINTS)
     assert {path.name for path in tasks.iterdir() if path.is_dir()} == {
-        "common", "install", "moves", "recover", "restore", "tls", "upgrade",
+        "change", "common", "install", "moves", "recover", "restore", "tls", "upgrade",
     }  # fmt: skip
 
 
@@ -109,9 +109,7 @@ def test_every_file_of_tasks_is_used():
     unused = [path.name for path in rooms if f"{path.parent.name}/{path.name}" not in text]
     # These are named by a variable: an action of the plan, and where etcd comes from.
     assert set(unused) <= {f"{action}.yml" for action in ACTIONS} | {
-        f"{step}_{choice}.yml"
-        for step in ("from", "stage", "place")
-        for choice in OPTIONS["etcd_cluster_install_from"]["choices"]
+        f"{step}_{choice}.yml" for step in ("from", "stage", "place") for choice in ("package", "archive", "present")
     }
 
 
@@ -294,24 +292,6 @@ def test_the_certificates_of_a_host_with_ipv6_name_its_address():
     assert {"IP:2001:db8::1", "IP:::1", "IP:127.0.0.1", "DNS:localhost", "DNS:n1"} == set(names)
 
 
-def test_the_settings_are_checked_before_the_first_start():
-    """Of an etcd that was only just installed it is not known before which settings it knows."""
-    installation = ("install/install.yml", "install/check_settings.yml")
-    assert [file for file in _files_of("install/install_missing.yml") if file in installation] == [*installation]
-    steps = ("install/install_missing.yml", "common/move_and_verify.yml")
-    assert [file for file in _files_of("common/install_and_move.yml") if file in steps] == [*steps]
-
-
-def _files_of(path: str) -> list[str]:
-    """The files of tasks that this one takes in, in its order."""
-    return [
-        file
-        for task in yaml.safe_load((ROLE / "tasks" / path).read_text())
-        for action, file in task.items()
-        if action.endswith(("import_tasks", "include_tasks"))
-    ]
-
-
 def environment_on(**variables: object) -> dict[str, str]:
     """What the filter makes of the role's variables."""
     settings, release = (
@@ -343,15 +323,6 @@ def test_a_setting_of_a_preset_is_overridden_by_either_name(release, name):
         etcd_cluster_preset="wan", etcd_cluster_settings={name: 7}, etcd_cluster__settings_release=release
     )
     assert [value for key, value in read.items() if "CATCHUP" in key] == ["7"]
-
-
-def test_the_settings_of_a_release_are_written_after_its_program_and_before_its_start():
-    placed, restarted = "install/place_release.yml", "moves/restart.yml"
-    assert [file for file in _files_of("moves/upgrade.yml") if file in (placed, restarted)] == [placed, restarted]
-    packages, files = yaml.safe_load((ROLE / "tasks" / placed).read_text())
-    assert packages["ansible.builtin.include_tasks"] == "install/place_package.yml"
-    # Which replaces the programs first.
-    assert {*files["quorum.etcd.etcd_host_files"]} == {"renames", "files"}
 
 
 @pytest.mark.parametrize("move", sorted(path.stem for path in (ROLE / "tasks" / "moves").glob("*.yml")))

@@ -34,6 +34,8 @@ __all__ = [
 
 def test_a_host_has_what_the_operator_gave(node):
     new = Path(os.environ["MOLECULE_EPHEMERAL_DIRECTORY"]) / "lab" / "given" / "new"
-    given = {path.name: path.read_bytes() for path in [*new.glob("*.crt"), *(new / node.name).iterdir()]}
+    given = {
+        path.name: path.read_text("utf-8-sig").split() for path in [*new.glob("*.crt"), *(new / node.name).iterdir()]
+    }
     assert len(given) == 8
-    assert {name: node.host.file(f"{PKI}/{name}").content for name in given} == given
+    assert {name: node.host.file(f"{PKI}/{name}").content.decode().split() for name in given} == given

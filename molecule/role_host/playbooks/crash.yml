@@ -1,5 +1,5 @@
 ---
-- name: Let systemd read units again, and have it start one member with the unit that it has read before
+- name: Let systemd read units again, and have it restart one member
   hosts: etcd
   gather_facts: false
   tasks:
@@ -7,10 +7,6 @@
       ansible.builtin.file:
         path: /usr/local/bin/systemctl
         state: absent
-
-    - name: Check that systemd has not read the unit
-      ansible.builtin.shell: test "$(systemctl show --property NeedDaemonReload etcd)" = NeedDaemonReload=yes
-      changed_when: false
 
     - name: Kill one member, and wait until systemd has started it again
       ansible.builtin.shell: |

@@ -21,7 +21,7 @@ def test_the_learner_was_promoted_and_the_address_was_changed_each_in_one_run(no
 
 
 def test_every_member_runs_with_the_unit_that_is_on_the_disk(host):
-    """Also the one that systemd started again by itself, with the new settings and the old unit."""
+    """Also the one that systemd started again by itself."""
     pid = host.check_output("systemctl show --property MainPID --value etcd")
     limits = host.file(f"/proc/{pid}/limits").content_string
     assert re.findall("^Max open files +([0-9]+) +([0-9]+)", limits, re.MULTILINE) == [("10000", "10000")]

@@ -6,7 +6,7 @@
   gather_facts: false
   vars:
     killed_at:
-      - Write the settings and the unit
+      - Test the configuration
       - Write the settings of the first start
       - Start
       - (Wait until all members|Promote)

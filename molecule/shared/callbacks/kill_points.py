@@ -38,6 +38,9 @@ READS = {
         "etcd_host_info",
         "etcd_served_certificate",
         "evaluate",
+        "given_certificate_check",
+        "member_preflight",
+        "role_options",
         "show",
     )
 }

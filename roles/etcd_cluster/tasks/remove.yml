@@ -25,6 +25,15 @@
       run_once: true
       delegate_to: "{{ etcd_cluster__other_query_host }}"
 
+    - name: Report an inventory hostname given as the member name
+      quorum.etcd.show:
+        text: >-
+          Nothing was removed: {{ inventory_hostname }} is an inventory hostname. Did you mean the member
+          {{ etcd_cluster__options.member_name }}?
+      when:
+        - etcd_cluster__removal is not changed
+        - inventory_hostname == etcd_cluster__options.member != etcd_cluster__options.member_name
+
     # A member that has never started has no name. One that the cluster knows under another name still runs.
     - name: Stop if the cluster still has the member of this host
       ansible.builtin.fail:

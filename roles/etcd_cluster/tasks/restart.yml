@@ -40,17 +40,22 @@
     - name: Plan the restarts
       ansible.builtin.import_tasks: common/plan_restarts.yml
 
-    # Put there by hand, it may know the settings under other names than the program that they were written for.
-    - name: Write the settings for a program that was replaced
-      ansible.builtin.include_tasks: install/settings_for_release.yml
-      when:
-        - etcd_cluster__options.member_name in etcd_cluster__plan.restart
-        - "'etcd' in etcd_cluster__found.host.outdated"
-        - etcd_cluster__is_configured
+    # A binary that was replaced by hand may know the settings under other names.
+    - name: Stage and test the change
+      ansible.builtin.import_tasks: change/stage.yml
+      vars:
+        etcd_cluster__parts: >-
+          {{ ['settings'] if 'etcd' in etcd_cluster__found.host.outdated and etcd_cluster__is_configured else [] }}
+        etcd_cluster__trust_mark: "{{ etcd_cluster__kept_trust_mark }}"
+      when: etcd_cluster__options.member_name in etcd_cluster__plan.restart
 
     - name: Make the moves of the plan
       ansible.builtin.include_tasks: common/make_moves.yml
       when: etcd_cluster__plan.plan | length > 0 and not ansible_check_mode
+
+    - name: Commit the change
+      ansible.builtin.include_tasks: change/commit.yml
+      when: etcd_cluster__change.pending | default(false)
 
     - name: Prove that the members can shake hands
       ansible.builtin.import_tasks: tls/prove_handshakes.yml

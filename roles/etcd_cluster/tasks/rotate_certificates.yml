@@ -73,13 +73,13 @@
       ansible.builtin.include_tasks: tls/rotate_ca.yml
       when: etcd_cluster__options.rotate_ca and not ansible_check_mode
 
-    - name: Roll out the given CAs
+    - name: Roll out the given CAs and certificates
       ansible.builtin.include_tasks: tls/roll_out_bundles.yml
       when: etcd_cluster__is_given and not ansible_check_mode
 
     - name: Renew the certificates of one host at a time
       ansible.builtin.include_tasks: tls/renew_hosts.yml
-      when: not etcd_cluster__options.rotate_ca and not ansible_check_mode
+      when: etcd_cluster__is_private_ca and not etcd_cluster__options.rotate_ca and not ansible_check_mode
 
     - name: Prove that the members can shake hands
       ansible.builtin.import_tasks: tls/prove_handshakes.yml

@@ -24,7 +24,9 @@ PARTS = (
     "tls/plan_certificates",
     "tls/check_ca",
     "tls/protect_ca",
-    "tls/install_certificates",
+    "tls/prepare_certificates",
+    "change/stage",
+    "change/commit",
 )
 TO_THE_CERTIFICATES = [
     {
@@ -36,7 +38,7 @@ TO_THE_CERTIFICATES = [
             {
                 "name": "The role",
                 "ansible.builtin.include_role": {"name": "quorum.etcd.etcd_cluster", "tasks_from": f"{part}.yml"},
-                "vars": {"etcd_cluster__installs_leaves": "{{ etcd_cluster__host_certificates.renews }}"},
+                "vars": {"etcd_cluster__parts": ["certificates"], "etcd_cluster__lease": {"holder": {"run_id": ""}}},
             }
             for part in PARTS
         ],

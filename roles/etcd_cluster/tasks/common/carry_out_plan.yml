@@ -1,26 +1,24 @@
 ---
 # Nothing but firewalls was changed so far, and in check mode nothing is. What few runs need is included: skipping it
 # costs one task, and not one for each task in it.
-- name: Protect the private CAs, create the user, and install and renew the certificates
+- name: Prepare the CAs, the user, the certificates and the binaries
   ansible.builtin.include_tasks: install/prepare_host.yml
   when: >-
     etcd_cluster__exposes_ca_keys or not (etcd_cluster__found.system.group and etcd_cluster__found.system.user)
-    or (etcd_cluster__certificate_plan | default({})).hosts | default([]) | selectattr('due') | length > 0
+    or etcd_cluster__is_vacant or etcd_cluster__certificates_are_due or etcd_cluster__lacks_programs
 
-# Before the program: a package may start the unit that it finds, and must find the one of the role.
-- name: Write the settings and the unit
-  ansible.builtin.import_tasks: install/settings_and_unit.yml
+- name: Stage and test the change
+  ansible.builtin.import_tasks: change/stage.yml
   vars:
-    etcd_cluster__all_settings: "{{ etcd_cluster__options.evaluated.etcd_cluster__all_settings }}"
-    etcd_cluster__unit_mark: "{{ etcd_cluster__options.evaluated.etcd_cluster__unit_mark }}"
-  when: not ansible_check_mode or etcd_cluster__is_configured
+    etcd_cluster__parts: &parts [certificates, settings, unit]
 
-- name: Enable the unit, install etcd, make the moves of the plan, and schedule backups
+- name: Apply the change, and schedule backups
   ansible.builtin.include_tasks: common/install_and_move.yml
+  vars:
+    etcd_cluster__parts: *parts
   when: >-
-    etcd_cluster__unit_is_due or etcd_cluster__was_killed or etcd_cluster__schedule_is_due
-    or etcd_cluster__schedule_is_over
-    or (not ansible_check_mode and (etcd_cluster__plan.plan | length > 0 or etcd_cluster__lacks_programs))
+    etcd_cluster__plan.plan | length > 0 or etcd_cluster__changing_hosts | length > 0 or etcd_cluster__unit_is_due
+    or etcd_cluster__was_killed or etcd_cluster__schedule_is_due or etcd_cluster__schedule_is_over
 
 - name: Prove that the members can shake hands
   ansible.builtin.import_tasks: tls/prove_handshakes.yml

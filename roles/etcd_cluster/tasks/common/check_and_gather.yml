@@ -16,6 +16,15 @@
     etcd_cluster__all_settings: "{{ etcd_cluster__options.evaluated.etcd_cluster__all_settings }}"
     etcd_cluster__unit_mark: "{{ etcd_cluster__options.evaluated.etcd_cluster__unit_mark }}"
 
+- name: Resume an interrupted change
+  ansible.builtin.include_tasks: change/resume.yml
+  when: etcd_cluster__found.files[etcd_cluster__record] is not none and not etcd_cluster__only_shows
+
+- name: Check the backup schedule
+  quorum.etcd.member_preflight:
+    calendar: "{{ etcd_cluster__options.backup_schedule }}"
+  when: etcd_cluster__installs_certificates | default(true) and etcd_cluster__schedule_is_due
+
 - name: Read the logs that a new member of a newer release would have to read
   ansible.builtin.include_tasks: common/gather.yml
   when: etcd_cluster__reads_raft_files and etcd_cluster__found.host.raft_files is none

@@ -20,23 +20,8 @@
     - name: Plan
       ansible.builtin.import_tasks: common/plan_cluster.yml
 
-    - name: Finish an installation that was killed
-      ansible.builtin.import_tasks: install/resume.yml
-
-    # The operator installs the program. It can be checked on every host before anything is changed.
-    - name: Check the installed release
-      ansible.builtin.include_tasks: install/check_release.yml
-      when:
-        - etcd_cluster__options.install_from == 'present'
-        - etcd_cluster__options.member_name in etcd_cluster__plan.downgrade
-
-    - name: Stage the older release
-      ansible.builtin.include_tasks: install/stage.yml
-      when:
-        - not ansible_check_mode
-        - etcd_cluster__options.install_from != 'present'
-        - etcd_cluster__options.member_name in etcd_cluster__plan.downgrade
-        - etcd_cluster__found.version is not quorum.etcd.same_release(etcd_cluster__upgrade_to)
+    - name: Stage and test the release
+      ansible.builtin.import_tasks: upgrade/stage_release.yml
 
     # Staging takes its time, and so does a backup. Included: an imported task that is skipped would take the place of
     # the lease.
@@ -53,6 +38,10 @@
       block:
         - name: Make the moves of the plan
           ansible.builtin.include_tasks: common/make_moves.yml
+
+        - name: Commit the change
+          ansible.builtin.include_tasks: change/commit.yml
+          when: etcd_cluster__change.pending | default(false)
 
         # Included: an imported task that is skipped would take the place of the plan.
         - name: Plan again

@@ -27,7 +27,7 @@
     files: >-
       {{ etcd_cluster__certificate_files
          + [etcd_cluster__settings_file, etcd_cluster__backup_settings_file, etcd_cluster__needrestart]
-         + etcd_cluster__staged_release_files }}
+         + [etcd_cluster__record] + etcd_cluster__staged_release_files }}
     read: "{{ etcd_cluster__certificate_files | select('match', '.*[.]crt$') | list }}"
     raft_files: "{{ etcd_cluster__reads_raft_files }}"
     certificates: "{{ etcd_cluster__required_certificates if etcd_cluster__options.tls else [] }}"

@@ -1,17 +1,17 @@
 ---
-- name: Enable the unit
-  ansible.builtin.import_tasks: install/enable_unit.yml
-  when: not ansible_check_mode or etcd_cluster__is_configured
-
-- name: Install etcd where it is missing
-  ansible.builtin.include_tasks: install/install_missing.yml
-  when: not ansible_check_mode and etcd_cluster__lacks_programs
-
 - name: Finish an installation that was killed
   ansible.builtin.import_tasks: install/resume.yml
 
-- name: Make the moves of the plan, and verify the result
-  ansible.builtin.include_tasks: common/move_and_verify.yml
+- name: Apply the change
+  ansible.builtin.import_tasks: change/apply.yml
+  when: not ansible_check_mode
+
+- name: Enable the unit
+  ansible.builtin.import_tasks: install/enable_unit.yml
+  when: etcd_cluster__is_configured or (etcd_cluster__found.host.running and not ansible_check_mode)
+
+- name: Verify the cluster
+  ansible.builtin.include_tasks: common/verify.yml
   when: etcd_cluster__plan.plan | length > 0 and not ansible_check_mode
 
 - name: Schedule backups

@@ -1,15 +1,6 @@
 ---
-# Without waiting: a member is ready when it has a quorum, and Ansible may not reach all hosts at the same time.
 - name: Start all members
-  ansible.builtin.systemd_service:
-    name: "{{ etcd_cluster__options.service }}"
-    state: started
-    no_block: true
-
-- name: Wait until etcd listens
-  ansible.builtin.include_tasks: common/wait_until_listening.yml
-  vars:
-    etcd_cluster__peer_url: "{{ etcd_cluster__options.listen_peer_urls | first }}"
+  ansible.builtin.import_tasks: change/start.yml
 
 - name: Wait until all members are healthy
   quorum.etcd.etcd_gate:

@@ -3,6 +3,7 @@
   ansible.builtin.systemd_service:
     name: "{{ etcd_cluster__options.service }}"
     state: stopped
+  when: etcd_cluster__found.service.known
 
 - name: Record that the host has to become a member again
   quorum.etcd.etcd_host_files:

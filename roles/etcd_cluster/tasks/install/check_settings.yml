@@ -11,8 +11,3 @@
   ansible.builtin.import_tasks: common/check_settings.yml
   vars:
     etcd_cluster__release: "{{ etcd_cluster__installed.version }}"
-
-- name: Write the settings for this release
-  ansible.builtin.import_tasks: install/settings_for_release.yml
-  vars:
-    etcd_cluster__settings_release: "{{ etcd_cluster__installed.version }}"

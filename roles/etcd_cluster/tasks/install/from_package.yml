@@ -1,11 +1,10 @@
 ---
-# The unit of the role exists before the package is installed, so the package does not start a member with other
-# settings.
+# The package must not start a member with its own settings. A unit of the role with this name replaces the mask.
 - name: Mask the unit of the distribution
   ansible.builtin.systemd_service:
     name: etcd.service
     masked: true
-  when: etcd_cluster__options.service != 'etcd'
+  when: etcd_cluster__options.service != 'etcd' or not etcd_cluster__found.service.known
 
 - name: Install the packages with apt
   ansible.builtin.apt:

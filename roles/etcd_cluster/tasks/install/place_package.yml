@@ -1,6 +1,10 @@
 ---
-# What was downloaded. The program of other package managers than apt is known only now; no member was restarted for it
-# yet.
+# dpkg needs the disk space.
+- name: Remove what was unpacked
+  ansible.builtin.file:
+    path: "{{ etcd_cluster__unpacked_dir }}"
+    state: absent
+
 - name: Install the packages of the release
   environment:
     APT_CONFIG: "{{ etcd_cluster__apt_config }}"

@@ -78,7 +78,7 @@
     - name: List the programs in them
       ansible.builtin.command:
         argv: [find, "{{ etcd_cluster__unpacked_dir }}",
-               -path, "{{ etcd_cluster__unpacked_dir }}{{ etcd_cluster__options.program_dir }}/*", -printf, '%f\n']
+               -type, f, -executable, "!", -path, "{{ etcd_cluster__unpacked_dir }}/etc/*", -printf, '%P\n']
       register: etcd_cluster__staged
       changed_when: false
 
@@ -87,13 +87,8 @@
       ansible.builtin.include_tasks: install/check_release.yml
       vars:
         etcd_cluster__checked_program: "{{ etcd_cluster__unpacked_dir }}{{ etcd_cluster__program }}"
-      when: "'etcd' in etcd_cluster__staged.stdout_lines"
+      when: etcd_cluster__program[1:] in etcd_cluster__staged.stdout_lines
 
-    # dpkg needs the room.
-    - name: Remove what was unpacked
-      ansible.builtin.file:
-        path: "{{ etcd_cluster__unpacked_dir }}"
-        state: absent
   rescue:
     - name: Stop, since the release cannot be staged
       ansible.builtin.import_tasks: install/stop_staging.yml

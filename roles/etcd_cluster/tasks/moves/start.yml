@@ -29,16 +29,9 @@
     etcd_cluster__first_start: "{{ etcd_cluster__joining.environment }}"
   when: etcd_cluster__options.member_name == etcd_cluster__move.member.name
 
-# Without waiting: it is ready when it has caught up. The next move waits for that, and says how far it is.
+# It is ready when it has caught up. The next move waits for that, and says how far it is.
 - name: Start {{ etcd_cluster__move.member.name }}
-  ansible.builtin.systemd_service:
-    name: "{{ etcd_cluster__options.service }}"
-    state: restarted
-    no_block: true
-  when: etcd_cluster__options.member_name == etcd_cluster__move.member.name
-
-- name: Wait until etcd listens
-  ansible.builtin.include_tasks: common/wait_until_listening.yml
+  ansible.builtin.include_tasks: change/start.yml
   vars:
-    etcd_cluster__peer_url: "{{ etcd_cluster__options.listen_peer_urls | first }}"
+    etcd_cluster__restart_when: always
   when: etcd_cluster__options.member_name == etcd_cluster__move.member.name

@@ -3,16 +3,11 @@
   ansible.builtin.import_tasks: common/renew_lease.yml
 
 - name: Start the members
-  ansible.builtin.systemd_service:
-    name: "{{ etcd_cluster__options.service }}"
-    state: started
-    no_block: true
-  when: etcd_cluster__options.member_name in etcd_cluster__plan.start
-
-- name: Wait until etcd listens
-  ansible.builtin.include_tasks: common/wait_until_listening.yml
+  ansible.builtin.include_tasks: change/start.yml
   vars:
-    etcd_cluster__peer_url: "{{ etcd_cluster__options.listen_peer_urls | first }}"
+    # A member that is ready but does not answer may still vote, so several are never restarted together.
+    etcd_cluster__restart_when: "{{ 'if_changed' if etcd_cluster__plan.start | length == 1 else 'unless_ready' }}"
+    etcd_cluster__registered_peer_urls: "{{ etcd_cluster__own_member.peer_urls }}"
   when: etcd_cluster__options.member_name in etcd_cluster__plan.start
 
 # A learner that is promoted next, and a member that listens elsewhere now, are waited for in these moves.

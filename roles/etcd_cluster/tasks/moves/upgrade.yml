@@ -2,9 +2,14 @@
 - name: Renew the lease before the move
   ansible.builtin.import_tasks: common/renew_lease.yml
 
-- name: Install the new release and its settings for {{ etcd_cluster__move.member.name }}
-  ansible.builtin.include_tasks: install/place_release.yml
-  when: etcd_cluster__options.member_name == etcd_cluster__move.member.name
+- name: Install packages that could not be staged on {{ etcd_cluster__move.member.name }}
+  ansible.builtin.include_tasks: install/place_package.yml
+  when: etcd_cluster__installs_packages and etcd_cluster__program not in etcd_cluster__change.staged
+  vars: &packages
+    etcd_cluster__installs_packages: >-
+      {{ etcd_cluster__options.member_name == etcd_cluster__move.member.name
+         and etcd_cluster__options.install_from == 'package'
+         and etcd_cluster__found.version is not quorum.etcd.same_release(etcd_cluster__upgrade_to) }}
 
 # It renews the lease first: the packages of a distribution take their time.
 - name: Restart it
@@ -20,3 +25,9 @@
   when:
     - etcd_cluster__options.member_name == etcd_cluster__move.member.name
     - etcd_cluster__restart.version is not quorum.etcd.same_release(etcd_cluster__upgrade_to)
+
+# The member runs their binaries already. In this order a rollback does not need the previous packages.
+- name: Install the packages on {{ etcd_cluster__move.member.name }}
+  ansible.builtin.include_tasks: install/place_package.yml
+  when: etcd_cluster__installs_packages and etcd_cluster__program in etcd_cluster__change.staged
+  vars: *packages

@@ -69,7 +69,7 @@
       ansible.builtin.systemd_service:
         name: "{{ etcd_cluster__options.service }}"
         state: stopped
-      when: not etcd_cluster__staged_data.was_in_place
+      when: etcd_cluster__found.service.known and not etcd_cluster__staged_data.was_in_place
 
     # Deleted by the unit when the member is ready. Until then a run that was killed may be finished by a restore, and
     # afterwards a host without data has lost what it acknowledged.

@@ -2,16 +2,16 @@
 - name: Check the certificates before etcd uses them
   quorum.etcd.etcd_certificate_check:
     certificates:
-      - certificate: "{{ etcd_cluster__leaf_dir }}/server.crt"
-        key: "{{ etcd_cluster__leaf_dir }}/server.key"
-        ca_cert: "{{ etcd_cluster__pki }}/ca.crt"
+      - certificate: "{{ etcd_cluster__candidates['server.crt'] }}"
+        key: "{{ etcd_cluster__candidates['server.key'] }}"
+        ca_cert: "{{ etcd_cluster__candidates['ca.crt'] }}"
         names: "{{ etcd_cluster__server_names }}"
-      - certificate: "{{ etcd_cluster__leaf_dir }}/peer.crt"
-        key: "{{ etcd_cluster__leaf_dir }}/peer.key"
-        ca_cert: "{{ etcd_cluster__pki }}/peer-ca.crt"
+      - certificate: "{{ etcd_cluster__candidates['peer.crt'] }}"
+        key: "{{ etcd_cluster__candidates['peer.key'] }}"
+        ca_cert: "{{ etcd_cluster__candidates['peer-ca.crt'] }}"
         names: "{{ etcd_cluster__peer_names }}"
-      - certificate: "{{ etcd_cluster__leaf_dir }}/client.crt"
-        key: "{{ etcd_cluster__leaf_dir }}/client.key"
-        ca_cert: "{{ etcd_cluster__pki }}/ca.crt"
+      - certificate: "{{ etcd_cluster__candidates['client.crt'] }}"
+        key: "{{ etcd_cluster__candidates['client.key'] }}"
+        ca_cert: "{{ etcd_cluster__candidates['ca.crt'] }}"
         usages: [clientAuth]
         anonymous: "{{ etcd_cluster__root_password | length > 0 }}"

@@ -5,15 +5,16 @@
 - name: Prove that the members accept the new certificates of {{ etcd_cluster__turn }}
   quorum.etcd.etcd_served_certificate:
     certificates:
-      - certificate: "{{ etcd_cluster__staged_pki }}/server.crt"
-        key: "{{ etcd_cluster__staged_pki }}/server.key"
+      - certificate: "{{ etcd_cluster__candidates['server.crt'] }}"
+        key: "{{ etcd_cluster__candidates['server.key'] }}"
         accepted_by: "{{ etcd_cluster__own_client_urls }}"
-      - certificate: "{{ etcd_cluster__staged_pki }}/peer.crt"
-        key: "{{ etcd_cluster__staged_pki }}/peer.key"
+      - certificate: "{{ etcd_cluster__candidates['peer.crt'] }}"
+        key: "{{ etcd_cluster__candidates['peer.key'] }}"
         accepted_by: "{{ etcd_cluster__peer_urls_in_use }}"
-      - certificate: "{{ etcd_cluster__staged_pki }}/client.crt"
-        key: "{{ etcd_cluster__staged_pki }}/client.key"
+      - certificate: "{{ etcd_cluster__candidates['client.crt'] }}"
+        key: "{{ etcd_cluster__candidates['client.key'] }}"
         accepted_by: "{{ etcd_cluster__own_client_urls }}"
+    listen_urls: "{{ etcd_cluster__options.listen_peer_urls }}"
     request_timeout: "{{ etcd_cluster__options.request_timeout }}"
   when: etcd_cluster__options.member_name == etcd_cluster__turn
   vars: &urls
@@ -27,9 +28,15 @@
          | select('match', '^https:') | list }}
 
 - name: Install the new certificates of {{ etcd_cluster__turn }}
-  ansible.builtin.include_tasks: tls/use_staged_certificates.yml
+  quorum.etcd.member_change:
+    state: activated
+    record: "{{ etcd_cluster__record }}"
+    service: "{{ etcd_cluster__options.service }}"
+    run_id: "{{ etcd_cluster__lease.holder.run_id }}"
+    only: "{{ etcd_cluster__certificate_files | difference(etcd_cluster__bundle_files) }}"
   when: etcd_cluster__options.member_name == etcd_cluster__turn
 
+# If this fails, the end of the run restores the previous certificates.
 - name: Prove that the new certificates are served by {{ etcd_cluster__turn }}
   quorum.etcd.etcd_served_certificate:
     certificates:
@@ -47,6 +54,16 @@
       - certificate: "{{ etcd_cluster__pki }}/client.crt"
         key: "{{ etcd_cluster__pki }}/client.key"
         accepted_by: "{{ etcd_cluster__own_client_urls }}"
+    listen_urls: "{{ etcd_cluster__options.listen_peer_urls }}"
     request_timeout: "{{ etcd_cluster__options.request_timeout }}"
   when: etcd_cluster__options.member_name == etcd_cluster__turn
   vars: *urls
+
+- name: Commit the new certificates of {{ etcd_cluster__turn }}
+  quorum.etcd.member_change:
+    state: committed
+    record: "{{ etcd_cluster__record }}"
+    service: "{{ etcd_cluster__options.service }}"
+    run_id: "{{ etcd_cluster__lease.holder.run_id }}"
+    only: []
+  when: etcd_cluster__options.member_name == etcd_cluster__turn

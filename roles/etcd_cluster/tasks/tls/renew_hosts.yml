@@ -1,17 +1,16 @@
 ---
-- name: Install the CA bundles, and the certificates of members that serve none
-  ansible.builtin.include_tasks: tls/install_certificates.yml
-  when: etcd_cluster__host_certificates.installs_ca or etcd_cluster__installs_leaves
+- name: Issue the certificates
+  ansible.builtin.include_tasks: tls/issue_certificates.yml
+  when: etcd_cluster__is_private_ca and etcd_cluster__host_certificates.renews
+
+- name: Stage and test the change
+  ansible.builtin.import_tasks: change/stage.yml
   vars:
-    etcd_cluster__installs_leaves: >-
-      {{ etcd_cluster__host_certificates.renews and etcd_cluster__options.member_name not in etcd_cluster__rolling }}
+    etcd_cluster__parts: [certificates]
 
-- name: Create and stage the certificates
-  ansible.builtin.include_tasks: tls/stage_certificates.yml
-  when: etcd_cluster__options.member_name in etcd_cluster__rolling
+- name: Activate the certificates
+  ansible.builtin.import_tasks: tls/activate_certificates.yml
 
-- name: Renew one host at a time
-  ansible.builtin.include_tasks: tls/renew_host.yml
-  loop: "{{ etcd_cluster__rolling }}"
-  loop_control:
-    loop_var: etcd_cluster__turn
+- name: Commit the change
+  ansible.builtin.include_tasks: change/commit.yml
+  when: etcd_cluster__change.pending | default(false)

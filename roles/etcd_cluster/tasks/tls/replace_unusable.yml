@@ -4,14 +4,18 @@
 - name: Replace the certificates of members that nobody accepts
   when: etcd_cluster__options.member_name in etcd_cluster__certificate_plan.unusable
   block:
-    - name: Install the CA bundles
-      ansible.builtin.include_tasks: tls/install_bundles.yml
+    - name: Issue the certificates
+      ansible.builtin.include_tasks: tls/issue_certificates.yml
+      when: etcd_cluster__is_private_ca and etcd_cluster__host_certificates.renews
 
-    - name: Create, stage and check the certificates
-      ansible.builtin.include_tasks: tls/stage_certificates.yml
+    - name: Stage and test the change
+      ansible.builtin.import_tasks: change/stage.yml
+      vars:
+        etcd_cluster__parts: [certificates]
 
-    - name: Install the certificates
-      ansible.builtin.include_tasks: tls/use_staged_certificates.yml
+    - name: Commit the change
+      ansible.builtin.include_tasks: change/commit.yml
+      when: etcd_cluster__change.pending | default(false)
 
 - name: Gather the etcd state of the host again
   ansible.builtin.import_tasks: common/gather.yml

@@ -12,14 +12,17 @@
 - name: Renew the lease before the change
   ansible.builtin.import_tasks: common/renew_lease.yml
 
-- name: Install the CA bundles
-  ansible.builtin.include_tasks: tls/install_bundles.yml
-  when: etcd_cluster__host_certificates.installs_ca
+- name: Roll out the CA bundles, and the certificates that are due
+  vars:
+    etcd_cluster__parts: [certificates, settings, unit]
+  when: etcd_cluster__certificates_are_due or etcd_cluster__plan.plan | length > 0
+  block:
+    - name: Issue the certificates
+      ansible.builtin.include_tasks: tls/issue_certificates.yml
+      when: etcd_cluster__is_private_ca and etcd_cluster__host_certificates.renews
 
-- name: Write the settings
-  ansible.builtin.include_tasks: install/settings_and_unit.yml
-  when: etcd_cluster__host_certificates.installs_ca or etcd_cluster__plan.plan | length > 0
+    - name: Stage and test the change
+      ansible.builtin.import_tasks: change/stage.yml
 
-- name: Restart the affected members
-  ansible.builtin.include_tasks: common/make_moves.yml
-  when: etcd_cluster__plan.plan | length > 0
+    - name: Apply the change
+      ansible.builtin.import_tasks: change/apply.yml

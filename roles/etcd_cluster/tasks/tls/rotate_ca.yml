@@ -16,9 +16,6 @@
   ansible.builtin.include_tasks: tls/switch_signing.yml
   when: etcd_cluster__ca.stage == 'new_ca_trusted'
 
-- name: Renew the certificates of one host at a time
-  ansible.builtin.include_tasks: tls/renew_hosts.yml
-
 - name: Replace the old CAs
   ansible.builtin.include_tasks: tls/replace_old_ca.yml
   when: etcd_cluster__ca.stage == 'new_ca_signs' and not etcd_cluster__options.keep_old_ca

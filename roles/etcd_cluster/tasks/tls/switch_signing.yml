@@ -10,3 +10,6 @@
 
 - name: Plan the certificates
   ansible.builtin.include_tasks: tls/plan_certificates.yml
+
+- name: Renew the certificates of one host at a time
+  ansible.builtin.include_tasks: tls/renew_hosts.yml

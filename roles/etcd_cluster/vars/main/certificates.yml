@@ -36,22 +36,21 @@ etcd_cluster__certificate_files: >-
   {{ etcd_cluster__bundle_files + etcd_cluster__leaf_names | map('regex_replace', '^', etcd_cluster__pki ~ '/') | list
      if etcd_cluster__options.tls else [] }}
 
-# Keys and certificates as they are written below etcd_cluster__leaf_dir, each key right before its certificate.
-etcd_cluster__leaf_dir: "{{ etcd_cluster__pki }}"
+# Keys and certificates, each key right before its certificate.
 etcd_cluster__leaf_certificates: >-
   {{ etcd_cluster__given_certificates if etcd_cluster__is_given
      else etcd_cluster__signed.results | map(attribute='certificate') | list }}
 etcd_cluster__leaf_files:
-  - {path: "{{ etcd_cluster__leaf_dir }}/server.key", owner: "{{ etcd_cluster__options.system_user }}", mode: "0600"}
-  - path: "{{ etcd_cluster__leaf_dir }}/server.crt"
+  - {path: "{{ etcd_cluster__pki }}/server.key", owner: "{{ etcd_cluster__options.system_user }}", mode: "0600"}
+  - path: "{{ etcd_cluster__pki }}/server.crt"
     owner: "{{ etcd_cluster__options.system_user }}"
     content: "{{ etcd_cluster__leaf_certificates[0] }}"
-  - {path: "{{ etcd_cluster__leaf_dir }}/peer.key", owner: "{{ etcd_cluster__options.system_user }}", mode: "0600"}
-  - path: "{{ etcd_cluster__leaf_dir }}/peer.crt"
+  - {path: "{{ etcd_cluster__pki }}/peer.key", owner: "{{ etcd_cluster__options.system_user }}", mode: "0600"}
+  - path: "{{ etcd_cluster__pki }}/peer.crt"
     owner: "{{ etcd_cluster__options.system_user }}"
     content: "{{ etcd_cluster__leaf_certificates[1] }}"
-  - {path: "{{ etcd_cluster__leaf_dir }}/client.key", mode: "0600"}
-  - path: "{{ etcd_cluster__leaf_dir }}/client.crt"
+  - {path: "{{ etcd_cluster__pki }}/client.key", mode: "0600"}
+  - path: "{{ etcd_cluster__pki }}/client.crt"
     content: "{{ etcd_cluster__leaf_certificates[2] }}"
 etcd_cluster__leaf_keys: >-
   {{ dict(etcd_cluster__leaf_files | rejectattr('content', 'defined') | map(attribute='path')
@@ -71,6 +70,8 @@ etcd_cluster__host_certificates: >-
   {{ (etcd_cluster__certificate_plan | default({})).hosts | default([])
      | selectattr('name', 'eq', etcd_cluster__options.member_name) | first
      | default({'installs_ca': false, 'renews': false, 'due': false}) }}
+etcd_cluster__certificates_are_due: >-
+  {{ etcd_cluster__options.tls and etcd_cluster__certificate_plan.hosts | selectattr('due') | length > 0 }}
 # Members that prove their new certificates one after the other. One that is cut off or down cannot.
 etcd_cluster__rolling: >-
   {{ (etcd_cluster__certificate_plan | default({})).rolling | default([]) | select('in', etcd_cluster__plan.connected)

@@ -69,16 +69,17 @@ etcd_cluster__connection:
 # Each program takes its place by one rename, so one that runs can be replaced. etcd is the last: a run that finds it in
 # its place does not install again.
 etcd_cluster__staged_names: >-
-  {{ ['etcdutl', 'etcdctl', 'etcd'] | select('in', (etcd_cluster__staged | default({})).stdout_lines | default([])) }}
+  {{ etcd_cluster__staged.stdout_lines | default([]) | select('search', '(^|/)etcd(ctl|utl)?$') | sort(reverse=true) }}
+etcd_cluster__staged_root: >-
+  {{ etcd_cluster__options.program_dir if etcd_cluster__options.install_from == 'archive' else '' }}/
 etcd_cluster__staged_programs: >-
-  {{ dict(etcd_cluster__staged_names | map('regex_replace', '^', etcd_cluster__options.program_dir ~ '/')
+  {{ dict(etcd_cluster__staged_names | map('regex_replace', '^', etcd_cluster__staged_root)
           | zip(etcd_cluster__staged_names | map('regex_replace', '^', etcd_cluster__unpacked_dir ~ '/')))
      | dict2items(key_name='path', value_name='source') }}
 etcd_cluster__is_configured: "{{ etcd_cluster__found.files[etcd_cluster__settings_file] is not none }}"
 # What few runs have to do.
 etcd_cluster__unit_is_due: >-
-  {{ etcd_cluster__unit_file in etcd_cluster__configured.changed_paths | default([])
-     or not etcd_cluster__found.service.enabled or etcd_cluster__found.service.need_daemon_reload }}
+  {{ not etcd_cluster__found.service.enabled or etcd_cluster__found.service.need_daemon_reload }}
 etcd_cluster__lacks_programs: >-
   {{ etcd_cluster__reached | rejectattr('etcd_cluster__found.version') | list | length > 0 }}
 etcd_cluster__was_killed: >-
@@ -88,7 +89,11 @@ etcd_cluster__was_killed: >-
 etcd_cluster__sandboxing: "{{ etcd_cluster__found.service.sandboxing }}"
 
 # The new cluster of a restore. The same snapshot makes the same one, unless it is to be restored again.
-etcd_cluster__restore_token: "{{ etcd_cluster__options.name ~ etcd_cluster__options.restore_again }}"
+etcd_cluster__restore_token: >-
+  {{ etcd_cluster__options.name
+     | quorum.etcd.restore_token(etcd_cluster__options.restore_again, etcd_cluster__found_hosts,
+                                 etcd_cluster__restored_snapshot)
+     if etcd_cluster__restored_snapshot is defined else '' }}
 etcd_cluster__restore_text: >-
   {{ 'The cluster ' ~ etcd_cluster__restored.cluster_id ~ ' has the data of ' ~ etcd_cluster__options.restore_from
      ~ ', up to its revision ' ~ etcd_cluster__restored.snapshot_revision ~ '.' if etcd_cluster__restored is defined

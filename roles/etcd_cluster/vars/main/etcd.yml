@@ -11,10 +11,11 @@ etcd_cluster__needrestart: /etc/needrestart/needrestart.conf
 etcd_cluster__held_packages: >-
   {{ etcd_cluster__options.packages if etcd_cluster__options.install_from == 'package' else [] }}
 etcd_cluster__pki: "{{ etcd_cluster__options.config_dir }}/pki"
-etcd_cluster__staged_pki: "{{ etcd_cluster__pki }}/new"
 etcd_cluster__unit_file: /etc/systemd/system/{{ etcd_cluster__options.service }}.service
-etcd_cluster__owned: {owner: "{{ etcd_cluster__options.system_user }}", group: "{{ etcd_cluster__options.system_group
-  }}", mode: "0700"}
+etcd_cluster__owned:
+  owner: "{{ etcd_cluster__options.system_user }}"
+  group: "{{ etcd_cluster__options.system_group }}"
+  mode: "0700"
 # Debian's package takes /var/lib/etcd from everybody but its owner (postinst: chmod 700), whoever that is by then.
 etcd_cluster__directories: >-
   {{ ([{'path': '/var/lib/etcd'} | combine(etcd_cluster__owned)]
@@ -42,8 +43,7 @@ etcd_cluster__unfinished:
   path: "{{ etcd_cluster__unfinished_file }}"
   content: "The etcd of this host has yet to become a member of {{ etcd_cluster__options.name }}.\n"
 # A host that is configured, has no data and not this file, has lost its data. The unit deletes it when etcd is ready.
-etcd_cluster__unfinished_files: >-
-  {{ [etcd_cluster__unfinished] if etcd_cluster__found.host.data_dir.state in ['absent', 'empty'] else [] }}
+etcd_cluster__is_vacant: "{{ etcd_cluster__found.host.data_dir.state in ['absent', 'empty'] }}"
 
 # docs/guide-tuning.md says when to use which.
 etcd_cluster__presets:
@@ -89,7 +89,8 @@ etcd_cluster__unit_mark: >-
      | regex_search('(?s)\n\[Service\].*(?=\n\[Install\])') | hash('sha256') | truncate(16, true, '') }}
 
 # The release that reads the settings: that of the program on the host. A move that changes the program names the other.
-etcd_cluster__settings_release: "{{ (etcd_cluster__found | default({})).version | default('', true) }}"
+etcd_cluster__settings_release: >-
+  {{ etcd_cluster__found.version | default('', true) or etcd_cluster__installed.version | default('', true) }}
 
 # The environment of the process: the settings of etcd, and two marks that tell which unit and which CA bundles it was
 # started with. The first stands in the unit itself, since systemd may start a process with a unit that it read before.

@@ -1,30 +1,15 @@
 ---
-# An etcd that cannot run, for example because of a wrong setting, is found here and not waited for any longer.
-- name: Find out why etcd does not listen, if it does not
-  block:
-    - name: Wait until etcd listens for other members
-      ansible.builtin.wait_for:
-        host: "{{ etcd_cluster__peer_url | urlsplit('hostname') }}"
-        port: "{{ etcd_cluster__peer_url | urlsplit('port') }}"
-        timeout: 30
-  rescue:
-    - name: Read the log of etcd
-      ansible.builtin.command: journalctl --unit {{ etcd_cluster__options.service }} --lines 40 --output cat --no-pager
-      register: etcd_cluster__log
-      changed_when: false
-      failed_when: false
-
-    - name: Stop if etcd does not listen
-      ansible.builtin.fail:
-        msg: >-
-          etcd was started and does not listen at {{ etcd_cluster__peer_url }}.
-          {{ 'Its member was removed from the cluster, which runs elsewhere. Set etcd_cluster_endpoints to client URLs'
-             ~ ' at which that cluster answers.'
-             if etcd_cluster__log.stdout | default('') is search('permanently removed')
-             else 'Look at the whole log: journalctl --unit ' ~ etcd_cluster__options.service ~ '.' }}
-          The last errors in it: {{ etcd_cluster__complaints | default(['none'], true) | join('; ') }}
-      vars:
-        etcd_cluster__complaints: "{{ etcd_cluster__log.stdout_lines | default([]) | quorum.etcd.log_complaints }}"
+# Does not wait until the member is ready: that needs a quorum, and Ansible may not reach all hosts at the same time.
+- name: Start etcd, and wait until it listens
+  quorum.etcd.member_change:
+    state: started
+    record: "{{ etcd_cluster__record }}"
+    service: "{{ etcd_cluster__options.service }}"
+    run_id: "{{ etcd_cluster__lease.holder.run_id }}"
+    restart: "{{ etcd_cluster__restart_when | default('unless_ready') }}"
+    peer_urls: "{{ etcd_cluster__registered_peer_urls | default([]) }}"
+    listen_urls: "{{ etcd_cluster__options.listen_peer_urls }}"
+    wait_timeout: "{{ etcd_cluster__options.wait_timeout }}"
 
 # Now that etcd listens, only what is in between can keep others from it.
 - name: Find out whether others reach etcd
