@@ -39,6 +39,7 @@ INTEGRATION = {
     "modules": ("client", "inventory_plugin", "modules", "role"),
     "testbed": ("testbed", "test_differences.py"),
     "docker": ("testbed_docker",),
+    "changes": ("changes",),
     "robustness": ("robustness",),
     "ecosystem": ("ansible_core", "eda", "execution_environment", "monitoring"),
     "docs": ("demo", "docs"),
@@ -75,6 +76,7 @@ TIERS = {
         Step("unit", ("unit", "COVERAGE=core", f"ARGS=-m 'not hypothesis' {_COLLECTION_ONLY}")),
         Step("properties", ("properties", f"ARGS={_COLLECTION_ONLY}")),
         _integration("modules", ONE_RELEASE, "IMAGES=", "ARGS=--one-release -m 'not expensive'"),
+        _integration("changes", ONE_RELEASE, "ARGS=-n 0 -m 'not expensive'", optional=True),
         Step("molecule", ("molecule", ONE_RELEASE, f"SCENARIO=--if-available {' '.join(SCENARIOS)}"), optional=True),
     ),
     "test-all": (
@@ -84,6 +86,7 @@ TIERS = {
         _integration("modules", "IMAGES="),
         _integration("testbed"),
         _integration("docker", "ARGS=-n 3", optional=True),
+        _integration("changes", "ARGS=--dist loadfile", optional=True),
         _integration("robustness"),
         _integration("ecosystem", "ARGS=-n 3"),
         _integration("docs", ONE_RELEASE, "IMAGES="),

@@ -27,6 +27,7 @@ jobs:
           - testbed
           - docker
           - robustness
+          - changes
           - ecosystem
           - docs
           - targets

@@ -14,10 +14,10 @@ role etcd_cluster variable etcd_cluster_listen_client_urls:
   reason: The releases agree for IPv4. The later one gives an IPv6 member the IPv6 loopback address, since its host may
     have no IPv4.
 role etcd_cluster variable etcd_cluster_rotate_ca:
-  default: "{{ etcd_cluster_rotate_authorities | default(false) | bool }}"
+  default: "{{ etcd_cluster_rotate_authorities | default(false) | string | trim | lower in etcd_cluster__true }}"
   reason: Still false, unless the deprecated name is set.
 role etcd_cluster variable etcd_cluster_keep_old_ca:
-  default: "{{ etcd_cluster_keep_old_authorities | default(false) | bool }}"
+  default: "{{ etcd_cluster_keep_old_authorities | default(false) | string | trim | lower in etcd_cluster__true }}"
   reason: Still false, unless the deprecated name is set.
 role etcd_cluster variable etcd_cluster_rotate_authorities:
   default: null

@@ -45,7 +45,9 @@ def breaking_changes(recorded: Interface, current: Interface) -> Iterator[tuple[
         new = current[name]
         # A required option may become optional and get a default.
         fixed = ("type", "elements") if old.get("required") else ("type", "elements", "default")
-        yield from ((name, key) for key in fixed if old.get(key) != new.get(key))
+        # The type raw accepts every value.
+        changed = (key for key in fixed if old.get(key) != new.get(key) and (key, new.get(key)) != ("type", "raw"))
+        yield from ((name, key) for key in changed)
         if "choices" in new and not ("choices" in old and set(old["choices"]) <= set(new["choices"])):
             yield name, "choices"
     for name, new in current.items():

@@ -43,14 +43,19 @@ WITHOUT_CONNECTION = {
     "etcd_host_lease",
     "etcd_served_certificate",
     "evaluate",
+    "given_certificate_check",
     "member_address_info",
+    "member_change",
+    "member_preflight",
+    "role_options",
     "show",
 }
 # Errors that users meet by these codes (the others of `errors` are turned into refusals or `server_error`).
 ERROR_CODES = (
     *(errors.CONNECTION_REFUSED, errors.TIMEOUT, errors.TLS_ERROR, errors.AUTH_REQUIRED, errors.AUTH_FAILED),
     *(errors.PERMISSION_DENIED, errors.NOT_ETCD, errors.TRANSPORT_UNAVAILABLE, errors.SERVER_ERROR),
-    errors.RESTART_FAILED,
+    *(errors.RESTART_FAILED, errors.PREFLIGHT_FAILED, errors.ROLLED_BACK, errors.ROLLBACK_FAILED),
+    errors.ROLLBACK_UNSAFE,
 )
 
 

@@ -27,6 +27,7 @@ from etcd_testbed.docker.lab import Scenario
 from etcd_testbed.docker.ownership import LAB
 from tests.ansible_playbook import TaskEnded, run
 from tests.integration.testbed_docker.commands import printed_by
+from tests.parsed_options import PARSE_OPTIONS
 
 OLD, NEW = "3.6.16", "3.7.3"
 TOO_LARGE = "3.7.2"
@@ -48,6 +49,7 @@ set -e
 sed --in-place "s/$1+vendor/$2/" /usr/bin/etcd
 cd /usr/lib/etcd
 cp etcd etcd.new
+echo >> etcd.new
 mv etcd.new etcd
 """
 """A program says that it is a release of the minor before, and is another file than the one that runs."""
@@ -57,6 +59,11 @@ timeout 120 sh -c 'until etcdctl endpoint status --write-out json | grep -q stor
 """
 """Etcd lowers the data for that program."""
 PIN = "printf 'Package: etcd-*\\nPin: version %s-1\\nPin-Priority: -1\\n' $1 > /etc/apt/preferences.d/etcd"
+DROP_IN = """
+mkdir -p /etc/systemd/system/etcd.service.d
+printf '[Service]\\n%s\\n' "$1" > /etc/systemd/system/etcd.service.d/test.conf
+systemctl daemon-reload
+"""
 OWN_DEFAULTS = "# our own"
 PACKAGES = r"""
 set -e
@@ -141,7 +148,8 @@ class AptHost:
         stage = {"name": "Stage", "ansible.builtin.include_role": role}
         goes_on = {"name": "Go on", "ansible.builtin.meta": "noop"}
         tasks: list[dict[str, object]] = [
-            {"name": "Try", "block": [stage], "vars": {**none_found, **one}, "rescue": [goes_on]} for one in given
+            {"name": "Try", "block": [PARSE_OPTIONS, stage], "vars": {**none_found, **one}, "rescue": [goes_on]}
+            for one in given
         ]
         (self.folder / "stage.yml").write_text(
             yaml.safe_dump([{"name": "Stage", "hosts": "etcd", "gather_facts": False, "tasks": tasks}])
@@ -152,7 +160,7 @@ class AptHost:
 
     @property
     def leftovers(self) -> str:
-        return self.root("find /usr /opt -name '.quorum-etcd*'")
+        return self.root("find /usr /opt -name '.quorum-etcd*' -o -name '.etcd*'")
 
     @property
     def starts(self) -> int:
@@ -216,6 +224,28 @@ def test_packages_go_up_and_down(deployed):
     restarts_a_program_that_was_replaced_by_hand(deployed)
 
 
+@pytest.mark.slow
+@pytest.mark.timeout(1800)
+def test_a_release_that_fails_is_rolled_back_unless_it_has_migrated_the_data(deployed):
+    def fails(playbook, release, hook, script):
+        deployed.root(DROP_IN, f"{hook}=/bin/sh -c 'etcd --version | grep -q {release} || exit 0; {script}'")
+        ended = deployed.play(playbook, release=f"={release}-*", **{f"etcd_cluster_{playbook}_to": release})
+        assert deployed.leftovers == ""
+        return [task.result["error"]["code"] for task in ended if task.outcome == "failed"]
+
+    assert fails("upgrade", NEW, "ExecStartPre", "exit 1") == ["rolled_back"]
+    assert (deployed.version, deployed.root("dpkg-query --show etcd-server").split()[1]) == (OLD, f"{OLD}-1")
+
+    migrated = "until etcdctl endpoint status -w json | grep -q storageVersion...3.7; do sleep 1; done; exit 1"
+    assert fails("upgrade", NEW, "ExecStartPost", migrated) == ["rollback_unsafe"]
+    deployed.root(DROP_IN + "systemctl restart etcd", "")
+    deployed.plays("upgrade", release=f"={NEW}-*", etcd_cluster_upgrade_to=NEW)
+    assert (deployed.version, deployed.root("dpkg-query --show etcd-server").split()[1]) == (NEW, f"{NEW}-1")
+
+    assert fails("downgrade", OLD, "ExecStartPre", "exit 1") == ["rolled_back"]
+    assert (deployed.version, deployed.root("etcdctl get before --print-value-only")) == (NEW, "upgrade")
+
+
 def refuses_packages(host: AptHost) -> None:
     words = host.stops("upgrade", release=f"={NEW}*", etcd_cluster_upgrade_to=NEW)
     assert f"is etcd {ANOTHER}+vendor, and etcd {NEW} was requested" in words
@@ -254,6 +284,8 @@ def goes_up_and_down(host: AptHost) -> None:
         assert (host.version, host.starts) == (release, starts)
         assert host.root("etcdctl get before --print-value-only") == "upgrade"
         assert host.root("apt-mark showhold").split() == ["etcd-client", "etcd-server"]
+        assert host.root("dpkg-query --show etcd-server").split() == ["etcd-server", f"{release}-1"]
+        assert [task.name for task in host.plays("deploy", release=f"={release}-*") if task.changed] == []
         assert OWN_DEFAULTS in host.root("cat /etc/default/etcd")
         assert host.leftovers == ""
 
@@ -264,5 +296,5 @@ def restarts_a_program_that_was_replaced_by_hand(host: AptHost) -> None:
     assert f"its program is etcd {BEFORE}, and the data of the cluster need etcd 3.6" in words
     host.root(LOWER)
     ended = host.plays("restart", "--check", "--diff", etcd_cluster_install_from="present")
-    (written,) = (task.result["diff"] for task in ended if task.name.endswith(f"Write the settings for etcd {BEFORE}"))
+    (written,) = (task.result["diff"] for task in ended if task.name.endswith("Stage the files that differ"))
     assert 'ETCD_EXPERIMENTAL_COMPACTION_BATCH_LIMIT="2000"' in str(written)
