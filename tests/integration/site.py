@@ -26,9 +26,11 @@ VARIABLES = {
 
 
 @contextmanager
-def hosts_with_systemd(folder: Path, *names: str) -> Iterator[Mapping[str, Any]]:
+def hosts_with_systemd(folder: Path, *names: str, capabilities: tuple[str, ...] = ()) -> Iterator[Mapping[str, Any]]:
     """Each host's variables for Ansible, by its name. They are gone afterwards."""
-    scenario = Scenario("site", folder / "lab", names, cluster={}, kind="systemd", version=None)
+    scenario = Scenario(
+        "site", folder / "lab", names, cluster={}, kind="systemd", version=None, capabilities=capabilities
+    )
     try:
         lab.create(scenario)
         yield yaml.safe_load(scenario.inventory.read_text())["all"]["hosts"]

@@ -140,9 +140,11 @@ def test_retention_skips_and_reports_only_the_unusable_record(snapshot, record, 
 def test_backup_to_the_controller_continues_with_a_warning(snapshot, record, code):
     metadata = json.loads(record.read_text())
     spoil(record, code)
-    action = mock.Mock(_task=mock.Mock(args={"keep": 1}), _connection=mock.Mock(fetch_file=shutil.copy))
+    action = mock.Mock(_connection=mock.Mock(fetch_file=shutil.copy))
     with mock.patch.object(etcd_backup, "Display") as display:
-        result = etcd_backup.ActionModule._fetched(action, str(snapshot), str(snapshot.parent), metadata)
+        result = etcd_backup.ActionModule._fetched(
+            action, str(snapshot), str(snapshot.parent), metadata, etcd_backup.Retention(1)
+        )
     assert set(snapshot.parent.glob("*.db")) - {Path(result["snapshot"]["path"])} == {snapshot}
     assert_reported(*display().warning.call_args.args, code, record)
 

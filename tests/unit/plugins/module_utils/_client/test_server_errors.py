@@ -100,6 +100,10 @@ def test_every_code_of_a_server_is_reached_by_the_table():
         errors.NOT_ETCD,
         errors.TRANSPORT_UNAVAILABLE,
         errors.RESTART_FAILED,
+        errors.PREFLIGHT_FAILED,
+        errors.ROLLED_BACK,
+        errors.ROLLBACK_FAILED,
+        errors.ROLLBACK_UNSAFE,
     }
     assert {row[3] for row in TABLE} == internal
 
