@@ -119,6 +119,9 @@ def _bundle(source: str, data: bytes) -> str:
     try:
         return normalize(data, BUNDLE)
     except PemError as error:
+        if data.isascii() and b"-----" not in data:
+            # Text without PEM blocks is returned as it is. etcd_certificate_plan rejects it.
+            return data.decode()
         raise UnusableFiles(f"{source} {error}. Correct it, or restore it from a backup.") from error
 
 
