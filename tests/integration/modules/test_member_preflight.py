@@ -206,7 +206,7 @@ def test_broken_binary_is_refused(host, content):
     staged = host.folder / "etcd"
     staged.write_text(content)
     staged.chmod(0o755)
-    assert_refused(host.check({}, staged={host.program: str(staged)}, wait_timeout=0.2), "etcd_cluster_version")
+    assert_refused(host.check({}, staged={host.program: str(staged)}, wait_timeout=0.2), "etcd_cluster_archive")
 
 
 @on_all_releases
