@@ -60,6 +60,12 @@ options:
     description:
       - The program of etcd that it ran. Needed with O(data_dir).
     type: path
+  database_only:
+    description:
+      - Backs up the database in O(data_dir) without its write-ahead log. Use it if the log is damaged. Writes that were
+        only in the log are lost.
+    type: bool
+    default: false
   wait_timeout:
     description:
       - Seconds that etcd may take to bring its log into its database. Only used with O(data_dir).
@@ -176,6 +182,7 @@ def main() -> None:
             "data_dir": {"type": "path", **KEEP_EMPTY},
             "wal_dir": {"type": "path"},
             "program": {"type": "path", "context": {"form": "command", "keep_empty": True}},
+            "database_only": {"type": "bool", "default": False},
             "wait_timeout": {"type": "float", "default": 600.0},
             "stall_timeout": {"type": "float", "default": 60.0},
             "staging": {"type": "path"},

@@ -407,6 +407,9 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
     "etcd_cluster_restore_from": [
         ("", "etcd_cluster_restore_from is empty. It must be an absolute path on the controller"),
     ],
+    "etcd_cluster_restore_max_size": [(0, "1 byte or more"), ("16G", "with a full unit")],
+    "etcd_cluster_restore_skip_hash_check": [("maybe", NO_BOOLEAN)],
+    "etcd_cluster_recover_database_only": [("maybe", NO_BOOLEAN)],
     "etcd_cluster_member": [
         ("", "etcd_cluster_member is empty. It must be the name of a member"),
         ("n1 n2", "It must be the name of a member"),

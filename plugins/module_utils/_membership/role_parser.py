@@ -26,6 +26,7 @@ SECRETS = variables("root_password ca_passphrase")
 _BOOLEANS = """
     tls allow_plaintext remove_unlisted wipe_stale_data compact downgrade_cancel rotate_authorities rotate_ca
     keep_old_authorities keep_old_ca upgrade_take_snapshots hold_packages manage_firewall backup_before_change
+    restore_skip_hash_check recover_database_only
 """
 _INTEGERS = """
     peer_port client_port defrag_threshold ca_days certificate_days renew_before_days backup_keep backup_keep_days
@@ -36,7 +37,7 @@ _URLS = "peer_urls client_urls listen_peer_urls listen_client_urls metrics_urls 
 _TABLE: tuple[tuple[tuple[str, ...], types.Converter], ...] = (
     (variables(_BOOLEANS), types.boolean),
     (variables(_INTEGERS), types.integer),
-    (variables("defrag_min_size"), types.size),
+    (variables("defrag_min_size restore_max_size"), types.size),
     (variables("install_from"), types.choice("package", "archive", "present")),
     (variables("preset"), types.choice("default", "ssd", "wan", "small")),
     (variables("certificates"), types.choice("private_ca", "given")),

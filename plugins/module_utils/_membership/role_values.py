@@ -230,5 +230,6 @@ CHECKS: t.Mapping[str, Check] = {
     "etcd_cluster_downgrade_to": matching(
         r"[0-9]+[.][0-9]+[.][0-9]+", "a release with all three numbers, such as 3.6.16"
     ),
+    "etcd_cluster_restore_max_size": between(1, 10**15, "It must be a size of 1 byte or more, such as 32GiB."),
     "etcd_cluster_restore_from": matching(r"[/~].*[^/]", "an absolute path on the controller"),
 }

@@ -38,8 +38,13 @@ etcd_cluster_downgrade_cancel: false
 # Set where the playbook `restore` is to restore a snapshot once more
 etcd_cluster_restore_again: ""
 
+# The size limit for a snapshot unpacked from an archive, and consent to use a database without a checksum
+etcd_cluster_restore_max_size: 16GiB
+etcd_cluster_restore_skip_hash_check: false
+
 # From whose data the playbook `recover` makes a new cluster; without a name it only proposes one
 etcd_cluster_recover_from: ""
+etcd_cluster_recover_database_only: false
 
 # How far the playbook `rotate_certificates` goes. The deprecated names are undefined, so that their use is noticed.
 etcd_cluster_rotate_ca: "{{ etcd_cluster_rotate_authorities | default(false) | string | trim | lower

@@ -599,6 +599,18 @@ argument_specs:
           - V(false), V(no), V(off) and V(0) are the same as not setting it.
         type: str
         default: ""
+      etcd_cluster_restore_max_size:
+        description:
+          - The size limit for a snapshot that is unpacked from a gzip, zip or tar file.
+          - A number of bytes, or a size such as V(32GiB).
+        type: raw
+        default: 16GiB
+      etcd_cluster_restore_skip_hash_check:
+        description:
+          - Whether to accept a database without a checksum, such as a copy of C(member/snap/db). Such a copy lacks the
+            writes that were only in the write-ahead log.
+        type: bool
+        default: false
 
   recover:
     short_description: Make a new cluster from what is left of one that has lost its quorum for good
@@ -620,6 +632,12 @@ argument_specs:
             to give up the old cluster. Set it for one run, with C(--extra-vars).
         type: str
         default: ""
+      etcd_cluster_recover_database_only:
+        description:
+          - Whether to recover from the member's database alone, without its write-ahead log. Use it if the log is
+            damaged. Writes that were only in the log are lost.
+        type: bool
+        default: false
 
   rotate_certificates:
     short_description: Renew the certificates of all hosts now
