@@ -46,7 +46,8 @@ options:
   state:
     description:
       - V(present) takes a snapshot if there is none.
-      - V(verified) checks the snapshot that is there. It reads every byte of it, and needs no etcd.
+      - V(verified) checks the snapshot that is there. It reads every byte of it, and needs no etcd. A gzip, zip or
+        tar file is unpacked to a temporary directory, and RV(snapshot) describes the snapshot in it.
     type: str
     choices:
       - present
@@ -71,6 +72,16 @@ options:
       - Snapshots of this cluster in the directory of O(dest) that are older than so many days are removed, except this
         one.
     type: float
+  max_size:
+    description:
+      - With O(state=verified), the size limit for a snapshot that is unpacked from an archive. The default is 16 GiB.
+      - A number of bytes, or a size such as V(32GiB).
+    type: bytes
+  skip_hash_check:
+    description:
+      - With O(state=verified), accepts a database without a checksum, such as a copy of C(member/snap/db).
+    type: bool
+    default: false
   stall_timeout:
     description:
       - Seconds after which the module gives up on a member that sends nothing. A snapshot as a whole has no time limit.
@@ -277,6 +288,8 @@ def main() -> None:
             "force": {"type": "bool", "default": False},
             "keep": {"type": "int"},
             "keep_days": {"type": "float"},
+            "max_size": {"type": "bytes", "context": {"form": "size"}},
+            "skip_hash_check": {"type": "bool", "default": False},
             "stall_timeout": {"type": "float", "default": 60.0},
             **CONNECTION,
         },

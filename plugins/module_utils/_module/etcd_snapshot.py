@@ -16,6 +16,7 @@ from .._operations.backups import remove_outdated, unusable_records
 from .._operations.endpoint_pool import EndpointPool
 from .._operations.saved_snapshot import read_snapshot
 from .._operations.snapshot import Taken, take_snapshot
+from .._operations.snapshot_input import open_snapshot
 from .._operations.snapshot_records import snapshot_data
 from .arguments import connection_of
 from .results import Result
@@ -25,9 +26,12 @@ def provide_snapshot(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     """Takes a snapshot, or checks the one that is there. Raises Refused, EtcdError, InvalidEndpoint."""
     path = os.path.abspath(params["dest"])
     exists = os.path.lexists(path)
-    if params["state"] == "verified" or (exists and not params["force"]):
-        snapshot: Snapshot | None = read_snapshot(path)
-        taken = None
+    taken = None
+    if params["state"] == "verified":
+        with open_snapshot(path, max_size=params["max_size"], skip_hash_check=params["skip_hash_check"]) as opened:
+            snapshot: Snapshot | None = opened._replace(path=path)
+    elif exists and not params["force"]:
+        snapshot = read_snapshot(path)
     else:
         with EndpointPool(connection_of(params)) as pool:
             taken = take_snapshot(pool, path, params["stall_timeout"], check_mode)
