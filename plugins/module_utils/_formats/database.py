@@ -27,8 +27,8 @@ _CHECKSUM = struct.Struct("<Q")
 _NO_LIST = (1 << 64) - 1
 _ELEMENT = struct.Struct("<IIII")
 _PAGE_SIZES = tuple(1 << power for power in range(10, 25))
-# With the pages that belong to it. The values of a page are in it, and none is larger than a request to etcd; what is
-# damaged must not fill the memory.
+# The limit for a page that is read whole, so that a damaged size cannot exhaust memory. Leaves of the key bucket can be
+# larger, and are read in parts.
 LARGEST_PAGE = 1 << 27
 # The system counts positions in a file so far.
 _LARGEST_FILE = 1 << 63
@@ -47,6 +47,7 @@ class Meta(t.NamedTuple):
     root: int
     pages: int
     transaction: int
+    freelist: int | None = None
 
 
 def has_held_keys(read_at: ReadAt) -> bool:
@@ -98,7 +99,7 @@ def _meta_at(read_at: ReadAt, position: int) -> Meta | None:
     content = read_at(position + _PAGE.size, _META.size + _CHECKSUM.size)
     if len(content) < _META.size + _CHECKSUM.size:
         return None
-    magic, version, page_size, _flags, root, _sequence, _free, pages, transaction = _META.unpack_from(content)
+    magic, version, page_size, _flags, root, _sequence, freelist, pages, transaction = _META.unpack_from(content)
     is_meta = (magic, version) == (_MAGIC, _VERSION) and _CHECKSUM.unpack_from(content, _META.size)[0] == _fnv1a(
         content[: _META.size]
     )
@@ -106,7 +107,7 @@ def _meta_at(read_at: ReadAt, position: int) -> Meta | None:
         return None
     if not root < pages <= _LARGEST_FILE // page_size:
         return None
-    return Meta(page_size, root, pages, transaction)
+    return Meta(page_size, root, pages, transaction, None if freelist == _NO_LIST else freelist)
 
 
 def _fnv1a(content: bytes) -> int:

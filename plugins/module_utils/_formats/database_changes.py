@@ -16,11 +16,11 @@ import struct
 import typing as t
 
 from .database import Meta, ReadAt, meta_page
-from .database_pages import DamagedPage, Database, Element
+from .database_pages import Child, DamagedPage, Database, Element
 
 _PAGE = struct.Struct("<QHHI")
 _BRANCH_PAGE, _LEAF_PAGE = 0x01, 0x02
-_LEAF = struct.Struct("<IIII")
+_BRANCH, _LEAF = struct.Struct("<IIQ"), struct.Struct("<IIII")
 _BUCKET = struct.Struct("<QQ")
 _NUMBER = struct.Struct("<Q")
 _IS_BUCKET = 0x01
@@ -57,11 +57,14 @@ class Transaction:
         self._buckets[bucket] = _BUCKET.pack(self._leaf(Element(0, *item) for item in sorted(values.items())), 0)
 
     def append(self, bucket: bytes, key: bytes, value: bytes) -> None:
-        """Adds a key that follows all others of the bucket. Only the pages that lead to it are written anew."""
-        way = self._database.way_to_last(bucket)
-        number = self._leaf([*(way[-1].elements() if way else ()), Element(0, key, value)])
-        for branch in reversed(way[:-1]):
-            number = self._add(_BRANCH_PAGE, branch.count, branch.with_last_child(number))
+        """Adds a key that follows all others of the bucket. It gets its own leaf, because the last one may be huge."""
+        branches = self._database.last_branches(bucket)
+        if not branches:
+            self.replace(bucket, {**self.values(bucket), key: value})
+            return
+        number = self._branch([*branches.pop(), Child(key, self._leaf([Element(0, key, value)]))])
+        for *others, last in reversed(branches):
+            number = self._branch([*others, Child(last.key, number)])
         self._buckets[bucket] = _BUCKET.pack(number, 0)
 
     def pieces(self) -> tuple[Piece, ...]:
@@ -79,6 +82,13 @@ class Transaction:
             heads += _LEAF.pack(element.flags, start, len(element.key), len(element.value))
             data += element.key + element.value
         return self._add(_LEAF_PAGE, len(found), bytes(heads + data))
+
+    def _branch(self, children: t.Sequence[Child]) -> int:
+        heads, keys = bytearray(), bytearray()
+        for position, child in enumerate(children):
+            heads += _BRANCH.pack((len(children) - position) * _BRANCH.size + len(keys), len(child.key), child.number)
+            keys += child.key
+        return self._add(_BRANCH_PAGE, len(children), bytes(heads + keys))
 
     def _add(self, kind: int, count: int, content: bytes) -> int:
         """The number of a new page, with as many pages after it as the content needs."""

@@ -17,7 +17,8 @@ import typing as t
 from dataclasses import dataclass
 
 from .database import ReadAt
-from .database_pages import Count, DamagedPage, Database
+from .database_pages import DamagedPage, Database
+from .database_walk import Summary, walk
 from .stored_members import Members, NoMember, StoredMember, id_of, member_of
 from .wire_format import Malformed, decode
 
@@ -123,11 +124,11 @@ def read_content(read_at: ReadAt) -> DatabaseContent:
     )
 
 
-def count_keys(read_at: ReadAt) -> Count:
+def count_keys(read_at: ReadAt) -> Summary:
     """Keys and pages of all buckets; every revision counts, as it does for `etcdutl snapshot status` of 3.5. Raises
     NoDatabase and DamagedPage.
     """
-    return Database(read_at).count()
+    return walk(read_at, {})
 
 
 def _number(value: bytes) -> int:

@@ -28,17 +28,18 @@ _META_PAGES = 2
 _LARGEST_BUCKET = 1 << 25
 # Each page has two others below it at least, so no tree of 2^64 pages is deeper.
 _DEEPEST = 64
+MAX_KEY_SIZE = 32768
 
 
 class DamagedPage(ValueError):
     """A page is not what it should be."""
 
 
-class Count(t.NamedTuple):
-    """How many keys all buckets hold, and how many pages they take."""
+class Child(t.NamedTuple):
+    """An element of a branch: a page and its first key."""
 
-    keys: int
-    pages: int
+    key: bytes
+    number: int
 
 
 class Element(t.NamedTuple):
@@ -68,13 +69,17 @@ class Page:
                 raise DamagedPage(f"what page {self.number} holds lies one over the other")
             yield element
 
-    def with_last_child(self, number: int) -> bytes:
-        """What follows the head of the page, if its last child were another one."""
-        content = bytearray(self.content[_PAGE.size :])
-        last = (self.count - 1) * _BRANCH.size
-        offset, size, _before = _BRANCH.unpack_from(content, last)
-        _BRANCH.pack_into(content, last, offset, size, number)
-        return bytes(content)
+    def children(self) -> t.Iterator[Child]:
+        """The elements of a branch. Raises DamagedPage."""
+        end = _PAGE.size + self.count * _BRANCH.size
+        if end > len(self.content):
+            raise _outside(self)
+        for element in range(_PAGE.size, end, _BRANCH.size):
+            offset, size, number = _BRANCH.unpack_from(self.content, element)
+            start, end = end, end + size
+            if element + offset != start or end > len(self.content):
+                raise _outside(self)
+            yield Child(self.content[start:end], number)
 
 
 class Database:
@@ -113,16 +118,25 @@ class Database:
             number = _branch_child(self._page(number), count - 1)
         raise DamagedPage(_IN_A_CIRCLE)
 
-    def way_to_last(self, bucket: bytes) -> list[Page]:
-        """The pages from the first of a bucket to the leaf with its last key; none where there is no such bucket."""
-        page = self._root_of(bucket)
-        way = [page] if page else []
-        while way and not way[-1].is_leaf:
-            number = _branch_child(way[-1], way[-1].count - 1)
-            if len(way) > _DEEPEST or number in [page.number for page in way]:
-                raise DamagedPage(_IN_A_CIRCLE)
-            way.append(self._page(number))
-        return way
+    def last_branches(self, bucket: bytes) -> list[list[Child]]:
+        """The children of each branch between the root of a bucket and its last leaf. No values are read.
+
+        A root that is a leaf is returned as the only child of a branch. An inline or empty bucket has no branches.
+        """
+        value = self.buckets().get(bucket)
+        number = 0 if value is None else _bucket_root(value)
+        if not number:
+            return []
+        branches: dict[int, list[Child]] = {}
+        while number not in branches and len(branches) < _DEEPEST:
+            is_leaf, count, following = self._head(number)
+            if is_leaf:
+                if count and not branches:
+                    return [[Child(self._key(number, 0, following), number)]]
+                return list(branches.values())
+            branches[number] = list(self._page(number).children())
+            number = branches[number][-1].number
+        raise DamagedPage(_IN_A_CIRCLE)
 
     def _key(self, number: int, position: int, following: int) -> bytes:
         """A key in a leaf."""
@@ -132,35 +146,9 @@ class Database:
         head = self._read_at(start, _LEAF.size)
         if len(head) == _LEAF.size:
             _flags, offset, key_size, _value_size = _LEAF.unpack(head)
-            if element + offset + key_size <= size:
+            if element + offset + key_size <= size and key_size <= MAX_KEY_SIZE:
                 return self._read_at(start + offset, key_size)
         raise DamagedPage(f"page {number} names what is outside of it")
-
-    def count(self) -> Count:
-        """Looks at the head of every page that is in use."""
-        buckets = self.buckets().values()
-        keys = sum(_inline_page(value).count for value in buckets if not _bucket_root(value))
-        pages = _META_PAGES + sum(size for _count, size in self._counted([self.meta.root]))
-        for count, size in self._counted(filter(None, map(_bucket_root, buckets))):
-            keys, pages = keys + count, pages + size
-        return Count(keys, pages)
-
-    def _counted(self, roots: t.Iterable[int]) -> t.Iterator[tuple[int, int]]:
-        """How many keys these pages and all below them hold, and how many pages each takes. No leaf is read but for its
-        head.
-        """
-        waiting, taken, end = [*roots], 0, 0
-        while waiting:
-            number = waiting.pop()
-            is_leaf, count, following = self._head(number)
-            taken, end = taken + 1 + following, max(end, number + 1 + following)
-            # Each page has one place, and only what is there can be read, however many pages there should be.
-            if taken > end:
-                raise DamagedPage(_IN_A_CIRCLE)
-            yield count if is_leaf else 0, 1 + following
-            if not is_leaf:
-                page = self._page(number)
-                waiting += [_branch_child(page, position) for position in range(count)]
 
     def _root_of(self, bucket: bytes) -> Page | None:
         value = self.buckets().get(bucket)
@@ -196,6 +184,8 @@ class Database:
     def _page(self, number: int) -> Page:
         is_leaf, count, following = self._head(number)
         size = self.meta.page_size * (1 + following)
+        if size > LARGEST_PAGE:
+            raise DamagedPage(f"page {number} is larger than etcd writes any")
         content = self._read_at(number * self.meta.page_size, size)
         if len(content) < size:
             raise DamagedPage(f"page {number} lies beyond the end of the file")
@@ -211,8 +201,6 @@ class Database:
         itself, flags, count, following = _PAGE.unpack(head)
         if itself != number or flags not in (_BRANCH_PAGE, _LEAF_PAGE) or number + following >= self.meta.pages:
             raise DamagedPage(f"page {number} is not the page of keys that it should be")
-        if self.meta.page_size * (1 + following) > LARGEST_PAGE:
-            raise DamagedPage(f"page {number} is larger than etcd writes any")
         if not count and flags == _BRANCH_PAGE:
             raise DamagedPage(f"page {number} has no pages below it")
         return flags == _LEAF_PAGE, count, following

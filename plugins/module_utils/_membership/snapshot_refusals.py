@@ -35,6 +35,16 @@ def damaged(path: str, why: str) -> Refusal:
     )
 
 
+def no_intact_copy(failures: str) -> Refusal:
+    """No member provided a snapshot, and at least one has a damaged database."""
+    return Refusal(
+        codes.SNAPSHOT_DAMAGED,
+        f"no member provided an intact snapshot: {failures}",
+        "Keep the existing backups, and do not restart or defragment a damaged member. If another member is intact, "
+        "make it reachable and run this again. Otherwise restore the last good backup.",
+    )
+
+
 def unusable_path(path: str, words: str) -> Refusal:
     return Refusal(codes.PATH_UNUSABLE, f"{path} cannot be used: {words}", "Correct that, then run this again.")
 

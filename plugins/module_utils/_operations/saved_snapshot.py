@@ -10,10 +10,12 @@ from __future__ import annotations
 import hashlib
 import os
 import typing as t
+from concurrent.futures import ThreadPoolExecutor
 
-from .._formats.database import NoDatabase
-from .._formats.database_content import DatabaseContent, count_keys, read_content
+from .._formats.database import Meta, NoDatabase, newest_meta
+from .._formats.database_content import read_content
 from .._formats.database_pages import DamagedPage
+from .._formats.database_records import verify_database
 from .._membership import snapshot_refusals
 from .._membership.snapshots import Snapshot
 from .exceptions import Refused
@@ -24,18 +26,32 @@ from .snapshot_records import read_record
 # Snapshot, etcdutl/snapshot/v3_snapshot.go hasChecksum).
 CHECKSUM_BYTES = 32
 _BLOCK_BYTES = 512
-_PIECE = 1024 * 1024
+# Large, because the hashing thread competes with the walk for the interpreter lock after each piece.
+_PIECE = 8 * 1024 * 1024
+
+
+class DamagedDatabase(Refused):
+    """The checksum is correct, but the database is damaged. `problem` says where."""
+
+    def __init__(self, path: str, problem: str) -> None:
+        why = f"its checksum is right, so the member that gave it has a damaged database: {problem}"
+        super().__init__(snapshot_refusals.damaged(path, why))
+        self.problem = problem
 
 
 def read_snapshot(path: str) -> Snapshot:
-    """The snapshot in a file, after a look at every byte of it. Raises Refused."""
+    """Verifies the checksum and every page and record of a snapshot file. Raises Refused."""
     try:
-        with open(path, "rb") as file:
+        with open(path, "rb") as file, ThreadPoolExecutor(1) as worker:
             size = os.fstat(file.fileno()).st_size
-            content = _content(path, file.fileno(), size)
-            _require_checksum(path, size, content)
-            checksum = _verified(path, file, size)
-            return described(path, file.fileno(), checksum)
+            _require_checksum(path, size, _meta(path, file.fileno(), size))
+            hashing = worker.submit(_verified, path, file, size)
+            try:
+                snapshot = _inspect(path, file.fileno())
+            finally:
+                # A wrong checksum takes precedence: then the file was damaged later, and the member is not at fault.
+                checksum = hashing.result()
+            return _with_record(snapshot._replace(sha256=checksum))
     except FileNotFoundError as error:
         raise Refused(snapshot_refusals.missing(path)) from error
     except OSError as error:
@@ -43,21 +59,22 @@ def read_snapshot(path: str) -> Snapshot:
 
 
 def described(path: str, descriptor: int, checksum: str) -> Snapshot:
-    """What a whole snapshot holds, and what the file beside it says of it. Raises Refused."""
-    size = os.fstat(descriptor).st_size
-    content = _content(path, descriptor, size)
-    problems = list(content.problems)
-    keys = None
+    """Verifies every page and record of a snapshot whose checksum is known to be correct. Raises Refused."""
+    return _with_record(_inspect(path, descriptor)._replace(sha256=checksum))
+
+
+def _inspect(path: str, descriptor: int) -> Snapshot:
     try:
-        keys = count_keys(_reader(descriptor)).keys
-    except DamagedPage as error:
-        problems.append(f"its keys cannot be counted: {error}")
-    if problems:
-        raise damaged_before(path, "; ".join(problems))
-    snapshot = Snapshot(
+        keys = verify_database(_reader(descriptor)).keys
+        content = read_content(_reader(descriptor))
+    except (NoDatabase, DamagedPage) as error:
+        raise damaged_before(path, str(error)) from error
+    if content.problems:
+        raise damaged_before(path, "; ".join(content.problems))
+    return Snapshot(
         path=path,
-        size=size,
-        sha256=checksum,
+        size=os.fstat(descriptor).st_size,
+        sha256="",
         revision=content.revision,
         compacted_revision=content.compacted_revision,
         keys=keys,
@@ -66,7 +83,10 @@ def described(path: str, descriptor: int, checksum: str) -> Snapshot:
         members=listed(content.members),
         authentication=content.auth_enabled,
     )
-    record = read_record(path)
+
+
+def _with_record(snapshot: Snapshot) -> Snapshot:
+    record = read_record(snapshot.path)
     return record.completing(snapshot) if record else snapshot
 
 
@@ -76,15 +96,14 @@ def unusable(path: str, error: OSError) -> Refused:
 
 def damaged_before(path: str, problem: str) -> Refused:
     """Of a snapshot that is as it was taken."""
-    why = f"its checksum is right, so the member that gave it has a damaged database: {problem}"
-    return Refused(snapshot_refusals.damaged(path, why))
+    return DamagedDatabase(path, problem)
 
 
-def _content(path: str, descriptor: int, size: int) -> DatabaseContent:
+def _meta(path: str, descriptor: int, size: int) -> Meta:
     if not size:
         raise Refused(snapshot_refusals.foreign(path, "it is empty"))
     try:
-        return read_content(_reader(descriptor))
+        return newest_meta(_reader(descriptor))
     except NoDatabase as error:
         raise Refused(snapshot_refusals.foreign(path, str(error))) from error
 
@@ -93,9 +112,10 @@ def _reader(descriptor: int) -> t.Callable[[int, int], bytes]:
     return lambda position, size: os.pread(descriptor, size, position)
 
 
-def _require_checksum(path: str, size: int, content: DatabaseContent) -> None:
-    if size < content.size:
-        why = f"it was cut off: it has {size} bytes, and its pages take {content.size}"
+def _require_checksum(path: str, size: int, meta: Meta) -> None:
+    needed = meta.pages * meta.page_size
+    if size < needed:
+        why = f"it was cut off: it has {size} bytes, and its pages take {needed}"
     elif size % _BLOCK_BYTES != CHECKSUM_BYTES:
         why = "it has no checksum at its end: it was cut off, or is a copy of the database in a data directory"
     else:

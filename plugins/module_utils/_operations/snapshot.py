@@ -19,15 +19,15 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from .._client import errors, rpcs
 from .._client.errors import EtcdError
 from .._client.transport import failure
-from .._membership.model import Cluster, hex_id
-from .._membership.refusal import SNAPSHOT_DAMAGED, Refusal
-from .._membership.snapshot_refusals import too_little_room, unusable_path
+from .._membership.model import Cluster, Member, hex_id
+from .._membership.refusal import Refusal
+from .._membership.snapshot_refusals import no_intact_copy, too_little_room, unusable_path
 from .._membership.snapshots import Snapshot, Source, sources_of
 from .endpoint_pool import EndpointPool
 from .exceptions import Refused
 from .host_files import sync_directory
 from .observe import observe
-from .saved_snapshot import CHECKSUM_BYTES, described, unusable
+from .saved_snapshot import CHECKSUM_BYTES, DamagedDatabase, described, unusable
 from .snapshot_records import GROWING, require_replaceable, time_text, write_record
 
 if t.TYPE_CHECKING:
@@ -36,17 +36,23 @@ if t.TYPE_CHECKING:
 # A member applies nothing while it makes the hash of its keys, a second or so for each GiB (server/storage/mvcc
 # kvstore.go hashByRev keeps the read transaction locked, for which each commit waits).
 _LARGEST_HASHED = 256 * 1024 * 1024
+# These do not indicate a fault: the revision was compacted, or the gateway has no HashKV (before etcd 3.5.2).
+_HASH_UNAVAILABLE = (errors.COMPACTED_REVISION, errors.UNIMPLEMENTED, errors.TRANSPORT_UNAVAILABLE)
 
 _PIECE = 1024 * 1024
 
 
 class Taken(t.NamedTuple):
-    """A new snapshot, None in check mode, and how long its transfer took."""
+    """A new snapshot, None in check mode, and how long its transfer took.
+
+    `damaged` names the members that were skipped because their database failed verification.
+    """
 
     cluster: Cluster
     snapshot: Snapshot | None
     seconds: float = 0.0
     warnings: tuple[str, ...] = ()
+    damaged: tuple[str, ...] = ()
 
 
 def take_snapshot(pool: EndpointPool, path: str, silence: float, check_mode: bool) -> Taken:
@@ -85,7 +91,8 @@ class _Target(t.NamedTuple):
 
 def _take(pool: EndpointPool, cluster: Cluster, sources: t.Sequence[Source], target: _Target) -> Taken:
     """Asks one member after the other until one gives a whole snapshot."""
-    failures: list[EtcdError | Refused] = []
+    failures: list[EtcdError] = []
+    damaged: list[Member] = []
     warnings: list[str] = []
     for source in sources:
         endpoint = t.cast("Endpoint", pool.member(source.member.member_id))
@@ -95,23 +102,49 @@ def _take(pool: EndpointPool, cluster: Cluster, sources: t.Sequence[Source], tar
                 # Returns when this member has applied all that was acknowledged before.
                 endpoint.member_list(linearizable=True)
             checksum = _receive(endpoint, target)
-            os.fsync(target.descriptor)
             seconds = time.monotonic() - began
-            found = described(target.path, target.descriptor, checksum)
-        except (EtcdError, Refused) as error:
-            if isinstance(error, Refused) and error.refusal.code != SNAPSHOT_DAMAGED:
-                raise
+            found = _sync_and_verify(target, checksum)
+        except DamagedDatabase as error:
+            damaged.append(source.member)
+            warnings.append(f"{source.member.label} has a damaged database ({error.problem})")
+            continue
+        except EtcdError as error:
             failures.append(error)
             warnings.append(f"{source.member.label} gave no snapshot: {error}")
             continue
+        warnings += [
+            f"The snapshot was taken from {source.member.label} instead of {member.label}. Check the disk of "
+            f"{member.label} and replace that member (quorum.etcd.replace); it may not survive a restart."
+            for member in damaged
+        ]
         snapshot = found._replace(
-            hash=_hash(endpoint, found),
-            cluster_id=hex_id(cluster.cluster_id),
-            member=source.member.name,
-            taken_at=taken_at,
+            hash=None, cluster_id=hex_id(cluster.cluster_id), member=source.member.name, taken_at=taken_at
         )
-        return Taken(cluster, snapshot, seconds, (*warnings, *filter(None, (source.warning,))))
+        # Only after verification: HashKV crashes a member whose database is damaged.
+        try:
+            snapshot = snapshot._replace(hash=_hash(endpoint, snapshot))
+        except EtcdError as error:
+            if error.code not in _HASH_UNAVAILABLE:
+                warnings.append(
+                    f"The snapshot is verified but has no hash, because HashKV failed on {source.member.label} "
+                    f"({error.code}): {error}. Check that member's health and log."
+                )
+        warnings += filter(None, (source.warning,))
+        return Taken(cluster, snapshot, seconds, tuple(warnings), tuple(member.name for member in damaged))
+    if damaged:
+        raise Refused(no_intact_copy("; ".join(warnings)))
     raise failures[0]
+
+
+def _sync_and_verify(target: _Target, checksum: str) -> Snapshot:
+    """Verifies the file while it is flushed to disk."""
+    with ThreadPoolExecutor(1) as worker:
+        syncing = worker.submit(os.fsync, target.descriptor)
+        try:
+            return described(target.path, target.descriptor, checksum)
+        finally:
+            # A local write error takes precedence, so that it is not blamed on the member.
+            syncing.result()
 
 
 def _receive(endpoint: Endpoint, target: _Target) -> str:
@@ -194,13 +227,10 @@ def _write(descriptor: int, content: bytes) -> None:
 
 
 def _hash(endpoint: Endpoint, snapshot: Snapshot) -> int | None:
-    """etcd's hash of the keys in the snapshot; None where it cannot be had, as after a compaction, or costs much."""
+    """etcd's hash of the keys; None if the database is large or was compacted meanwhile. Raises EtcdError."""
     if snapshot.size > _LARGEST_HASHED:
         return None
-    try:
-        found = endpoint.hash_kv(snapshot.revision or 0)
-    except EtcdError:
-        return None
+    found = endpoint.hash_kv(snapshot.revision or 0)
     # Before the first compaction etcd says -1.
     return found.hash if max(found.compact_revision, 0) == snapshot.compacted_revision else None
 

@@ -34,8 +34,8 @@ def database(
     return b"".join(page.ljust(page_size, b"\0") for page in [*metas, b"", _leaf([], _LEAF_PAGE, page_size), root])
 
 
-def meta_page(number: int, page_size: int, root: int, pages: int, transaction: int) -> bytes:
-    meta = struct.pack("<IIIIQQQQQ", _MAGIC, _VERSION, page_size, 0, root, 0, 2, pages, transaction)
+def meta_page(number: int, page_size: int, root: int, pages: int, transaction: int, freelist: int = 2**64 - 1) -> bytes:
+    meta = struct.pack("<IIIIQQQQQ", _MAGIC, _VERSION, page_size, 0, root, 0, freelist, pages, transaction)
     checksum = 0xCBF29CE484222325
     for byte in meta:
         checksum = (checksum ^ byte) * 0x100000001B3 % 2**64

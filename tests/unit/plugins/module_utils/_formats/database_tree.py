@@ -19,6 +19,20 @@ _IS_BUCKET = 0x01
 Items = Sequence[tuple[bytes, bytes]]
 
 
+def varint(value: int) -> bytes:
+    return bytes([value]) if value < 0x80 else bytes([value & 0x7F | 0x80]) + varint(value >> 7)
+
+
+def put_record(revision: int, key: bytes = b"k", value: bytes = b"value", lease: int = 0) -> tuple[bytes, bytes]:
+    """A record of the key bucket."""
+    message = b"\x0a%b%b\x10%b\x18%b\x20\x01" % (varint(len(key)), key, varint(revision), varint(revision))
+    if value:
+        message += b"\x2a" + varint(len(value)) + value
+    if lease:
+        message += b"\x30" + varint(lease)
+    return struct.pack(">QcQ", revision, b"_", 0), message
+
+
 class DatabaseTree:
     """Pages from the third one on; `content` is the whole file. `per_page` elements are on each page."""
 

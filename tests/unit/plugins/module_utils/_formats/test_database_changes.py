@@ -10,6 +10,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.database_changes import Transaction
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.database_pages import DamagedPage, Database
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.database_walk import walk
 
 from .database_tree import DatabaseTree
 
@@ -26,7 +27,7 @@ def written(content: bytes, transaction: Transaction) -> dict[str, list[tuple[by
     for piece in transaction.pieces():
         file[piece.position : piece.position + len(piece.content)] = piece.content
     database = Database(reader(bytes(file)))
-    database.count()
+    walk(reader(bytes(file)), {})
     return {name.decode(): list(database.items(name)) for name in database.buckets()}
 
 

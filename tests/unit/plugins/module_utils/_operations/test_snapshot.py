@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import errno
 import hashlib
 import itertools
 import os
@@ -22,12 +23,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.saved_snap
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.snapshot import Taken, take_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.snapshot_records import GROWING
 
-from tests.unit.plugins.module_utils._formats.database_tree import DatabaseTree
+from tests.unit.plugins.module_utils._formats.database_tree import DatabaseTree, put_record
 
 from .scripted_cluster import ScriptedCluster, ScriptedEndpoint
 
 PIECE = 5000
-DATABASE = DatabaseTree({"key": [(b"\0" * 7 + b"\x05_" + b"\0" * 8, b"value")], "meta": [], "auth": []}).content
+DATABASE = DatabaseTree({"key": [put_record(5)], "meta": [], "auth": []}).content
 Stream = Callable[[bytes], Iterator[Blob]]
 
 
@@ -58,17 +59,23 @@ BAD: dict[str, tuple[Stream, str]] = {
 }
 
 
+def fixed_hash(_endpoint, revision):
+    return KeyspaceHash(2, 77, revision, -1)
+
+
 @pytest.fixture
 def taking(monkeypatch, tmp_path):
     """Takes a snapshot of three members; each sends as `streams` says, m2 and m3 before the leader m1."""
 
-    def take(streams: dict[str, Stream], content: bytes = DATABASE, path: Path = tmp_path / "etcd.db") -> Taken:
+    def take(
+        streams: dict[str, Stream], content: bytes = DATABASE, path: Path = tmp_path / "etcd.db", hash_kv=fixed_hash
+    ) -> Taken:
         def stream(endpoint: ScriptedEndpoint, _silence: float) -> Iterator[Blob]:
             return iter(streams.get(f"m{endpoint._number}", blobs)(content))
 
         path.parent.mkdir(exist_ok=True)
         monkeypatch.setattr(ScriptedEndpoint, "snapshot", stream)
-        monkeypatch.setattr(ScriptedEndpoint, "hash_kv", lambda _endpoint, revision: KeyspaceHash(2, 77, revision, -1))
+        monkeypatch.setattr(ScriptedEndpoint, "hash_kv", hash_kv)
         return take_snapshot(ScriptedCluster(voters=3).pool(), str(path), 5, False)
 
     return take
@@ -116,15 +123,64 @@ def test_where_all_fail_nothing_is_left(taking, tmp_path, case):
     assert [(path.name, path.read_text()) for path in tmp_path.iterdir()] == [("etcd.db", "before")]
 
 
-def test_a_database_that_is_damaged_at_the_member_is_no_snapshot(taking, tmp_path):
-    damaged = DATABASE[:-4096] + b"\xff" * 4096
-    taken = taking({"m2": lambda _content: blobs(damaged)}, path=tmp_path / "good" / "etcd.db")
-    assert taken.snapshot.member == "m3"
-    assert "m2 gave no snapshot" in taken.warnings[0]
+DAMAGED = {
+    "page": DATABASE[:-4096] + b"\xff" * 4096,
+    "record": DATABASE.replace(b"\x05value", b"\x06value"),
+    "meta pages": bytes(8192) + DATABASE[8192:],
+}
+
+
+@pytest.mark.parametrize("part", DAMAGED)
+def test_damaged_member_is_reported_and_not_asked_for_a_hash(taking, part):
+    hashed = []
+
+    def hash_kv(endpoint, revision):
+        hashed.append(endpoint._number)
+        return fixed_hash(endpoint, revision)
+
+    taken = taking({"m2": lambda _content: blobs(DAMAGED[part]), "m3": broken_off}, hash_kv=hash_kv)
+    assert (taken.snapshot.member, taken.damaged, hashed) == ("m1", ("m2",), [1])
+    assert "m2" in taken.warnings[0]
+
+
+def test_damage_is_reported_when_no_member_provides_a_snapshot(taking, tmp_path):
     with pytest.raises(Refused) as refused:
-        taking({}, damaged)
-    assert "the member that gave it has a damaged database" in str(refused.value)
-    assert [path.name for path in tmp_path.iterdir()] == ["good"]
+        taking({"m2": broken_off}, DAMAGED["record"])
+    assert refused.value.refusal.code == "snapshot_damaged"
+    assert all(name in str(refused.value) for name in ("m1", "m2", "m3"))
+    assert not os.listdir(tmp_path)
+
+
+@pytest.mark.parametrize(
+    ("code", "warnings"),
+    [(errors.CONNECTION_REFUSED, 1), (errors.TIMEOUT, 1), (errors.COMPACTED_REVISION, 0), (errors.UNIMPLEMENTED, 0)],
+)
+def test_hash_failure_is_reported_and_keeps_the_snapshot(taking, code, warnings):
+    def hash_kv(_endpoint, _revision):
+        raise EtcdError(code, "failed")
+
+    taken = taking({}, hash_kv=hash_kv)
+    assert [code in warning for warning in taken.warnings] == [True] * warnings
+    assert (read_snapshot(taken.snapshot.path).hash, taken.damaged) == (None, ())
+
+
+@pytest.mark.parametrize("content", [DATABASE, DAMAGED["page"]], ids=["intact", "damaged"])
+def test_local_write_error_is_not_blamed_on_the_member(taking, monkeypatch, tmp_path, content):
+    def fsync(_descriptor):
+        raise OSError(errno.EIO, os.strerror(errno.EIO))
+
+    monkeypatch.setattr(os, "fsync", fsync)
+    with pytest.raises(Refused) as refused:
+        taking({}, content)
+    assert refused.value.refusal.code == "path_unusable"
+    assert not os.listdir(tmp_path)
+
+
+def test_wrong_checksum_takes_precedence_over_damaged_pages(tmp_path):
+    checksum = hashlib.sha256(DATABASE)
+    (tmp_path / "etcd.db").write_bytes(DAMAGED["page"] + checksum.digest())
+    with pytest.raises(Refused, match=checksum.hexdigest()):
+        read_snapshot(str(tmp_path / "etcd.db"))
 
 
 def test_a_directory_is_not_replaced(taking, tmp_path):
