@@ -118,7 +118,10 @@ class _Walk:
     def _tree(
         self, number: int, flags: int, check: RecordCheck, low: bytes = b"", high: bytes | None = None, depth: int = 0
     ) -> int:
-        """Returns the number of records below a page. They must have these flags, and keys in [low, high)."""
+        """Returns the number of records below a page. They must have these flags, start at `low` and end before `high`.
+
+        bbolt finds a page in its parent by its first key, and links it twice if the two differ (node.go spill).
+        """
         kind, count, content = self._page(number)
         try:
             # bbolt pads pages with zeros (tx.go write), so data after the last element means that some of it was lost.
@@ -193,7 +196,7 @@ def _leaf(content: Content, count: int, expected_flags: int, check: RecordCheck,
         if element + offset != start or end > size or key_size > MAX_KEY_SIZE or flags != expected_flags:
             raise Malformed("an element has an invalid offset, size or type")
         key = content[start:value]
-        if key <= previous or (not previous and key < low):
+        if key <= previous or (not previous and low and key != low):
             raise Malformed("its keys are out of order")
         check(key, content, value, end)
         previous = key
@@ -214,7 +217,7 @@ def _children(
         if element + offset != start or end > size or key_size > MAX_KEY_SIZE:
             raise Malformed("an element has an invalid offset or size")
         key = content[start:end]
-        if key <= previous or key < low:
+        if key <= previous or (not previous and low and key != low):
             raise Malformed("its keys are out of order")
         if previous:
             yield previous_child, previous, key
