@@ -21,7 +21,7 @@ from .._operations.maintenance import Outcome, maintain
 from .._operations.observe import observe
 from .._operations.open_pages import with_figures
 from .arguments import connection_of
-from .maintenance import foreseen, maintenance_data
+from .maintenance import foreseen, maintenance_data, under_lease
 from .results import Result
 
 
@@ -33,13 +33,8 @@ def treat_alarms(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
             nothing = Outcome(cluster, cluster, Plan(), (), (), (), ())
             return _result(nothing, check_mode)
         allowed = Allowed(params["compact"], frozenset(params["accept"]))
-        outcome = maintain(
-            pool,
-            lambda cluster, done: _disarming(pool, cluster, allowed, done),
-            params["wait_timeout"],
-            check_mode,
-            _look,
-        )
+        with under_lease(params, check_mode, lambda cluster, done: _disarming(pool, cluster, allowed, done)) as plan:
+            outcome = maintain(pool, plan, params["wait_timeout"], check_mode, _look)
     return _result(outcome, check_mode)
 
 

@@ -15,7 +15,7 @@ from .._membership.report import in_order
 from .._operations.endpoint_pool import EndpointPool
 from .._operations.maintenance import maintain
 from .arguments import connection_of
-from .maintenance import foreseen, maintenance_data
+from .maintenance import foreseen, maintenance_data, under_lease
 from .results import Result
 
 
@@ -23,13 +23,11 @@ def defragment(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     """Defragments the members that are worth it. Raises ApplyFailed, InvalidEndpoint."""
     names, accept = params["members"] or (), frozenset(params["accept"])
     threshold = Threshold(params["threshold"], params["min_size"])
-    with EndpointPool(connection_of(params)) as pool:
-        outcome = maintain(
-            pool,
-            lambda cluster, done: plan_defragmentation(cluster, names, threshold, accept, done),
-            params["wait_timeout"],
-            check_mode,
-        )
+    leased = under_lease(
+        params, check_mode, lambda cluster, done: plan_defragmentation(cluster, names, threshold, accept, done)
+    )
+    with EndpointPool(connection_of(params)) as pool, leased as plan:
+        outcome = maintain(pool, plan, params["wait_timeout"], check_mode)
     return {
         **maintenance_data(outcome, check_mode),
         # Not `skipped`: of a task that returns that Ansible says that it was.

@@ -3,13 +3,49 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What modules of maintenance return."""
+"""The options and return values that the maintenance modules share."""
 
 from __future__ import annotations
 
+import contextlib
+import typing as t
+
+from .._membership.model import Cluster
+from .._membership.plan import Verdict
 from .._membership.report import cluster_data, step_data
+from .._membership.steps import Step
+from .._operations.lease_file import DIRECTORY
+from .._operations.lease_renewal import LeaseRenewal
 from .._operations.maintenance import Outcome
 from .results import Result, freed_data, waits_data
+
+Planner = t.Callable[[Cluster, t.Sequence[Step]], Verdict]
+
+LEASE: dict[str, dict[str, t.Any]] = {
+    "lease": {
+        "type": "dict",
+        "options": {
+            "name": {"type": "str", "required": True},
+            "run_id": {"type": "str", "required": True},
+            "directory": {"type": "path", "default": DIRECTORY},
+        },
+    }
+}
+
+
+@contextlib.contextmanager
+def under_lease(params: t.Mapping[str, t.Any], check_mode: bool, plan: Planner) -> t.Iterator[Planner]:
+    """Keeps the option `lease` renewed, and yields a planner that raises Refused once the lease is lost."""
+    if check_mode or not params["lease"]:
+        yield plan
+        return
+    with LeaseRenewal(**params["lease"]) as renewal:
+
+        def checked(cluster: Cluster, done: t.Sequence[Step]) -> Verdict:
+            renewal.require()
+            return plan(cluster, done)
+
+        yield checked
 
 
 def maintenance_data(outcome: Outcome, check_mode: bool) -> Result:

@@ -34,19 +34,20 @@
         compact: "{{ etcd_cluster__options.compact }}"
         accept: "{{ etcd_cluster__options.accept }}"
         wait_timeout: "{{ etcd_cluster__options.wait_timeout }}"
+        lease: &lease >-
+          {{ omit if ansible_check_mode else {'name': etcd_cluster__options.service,
+             'run_id': hostvars[etcd_cluster__query_host].etcd_cluster__lease.holder.run_id} }}
       register: etcd_cluster__alarms
       diff: true
       run_once: true
       delegate_to: "{{ etcd_cluster__query_host }}"
-
-    - name: Renew the lease before the defragmentation
-      ansible.builtin.import_tasks: common/renew_lease.yml
 
     # How much is free after a compaction is known only then, so check mode stops before it.
     - name: Defragment the members that are worth it
       quorum.etcd.etcd_defrag:
         threshold: "{{ etcd_cluster__options.defrag_threshold }}"
         min_size: "{{ etcd_cluster__options.defrag_min_size }}"
+        lease: *lease
         accept: "{{ etcd_cluster__options.accept }}"
         wait_timeout: "{{ etcd_cluster__options.wait_timeout }}"
       diff: true

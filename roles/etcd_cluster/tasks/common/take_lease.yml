@@ -18,4 +18,6 @@
     wait_timeout: "{{ etcd_cluster__options.wait_for_run }}"
     last: "{{ etcd_cluster__lease }}"
   register: etcd_cluster__lease
+  # A long task renews its lease on one host only.
+  any_errors_fatal: true
   when: not etcd_cluster__only_shows and not etcd_cluster__is_unreachable

@@ -1,0 +1,34 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this doc fragment is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+
+from __future__ import annotations
+
+
+class ModuleDocFragment:
+    DOCUMENTATION = r"""
+options:
+  lease:
+    description:
+      - A lease that this run has taken on the host with M(quorum.etcd.etcd_host_lease).
+      - The module renews it for as long as it works, and stops before its next step if the lease is lost.
+    type: dict
+    suboptions:
+      name:
+        description:
+          - Name of the lease.
+        type: str
+        required: true
+      run_id:
+        description:
+          - The C(holder.run_id) that M(quorum.etcd.etcd_host_lease) returned.
+        type: str
+        required: true
+      directory:
+        description:
+          - Directory of the lease.
+        type: path
+        default: /run/quorum-etcd
+"""
