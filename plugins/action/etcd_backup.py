@@ -9,23 +9,37 @@ import typing as t
 
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.snapshots import Retention
+from ansible_collections.quorum.etcd.plugins.module_utils._membership import role_types
+from ansible_collections.quorum.etcd.plugins.module_utils._membership.snapshots import Retention, Snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._module.option_forms import InvalidOption, parse_options
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import failure
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backups import (
     ON_ITS_WAY,
     accept,
     arrival,
+    rehearsal_status,
     remove_outdated,
-    unusable_records,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.exceptions import Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.offsite import copy_offsite
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.saved_snapshot import unusable
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.snapshot_records import snapshot_data
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.scheduled_backups import update_last_run
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.snapshot_input import open_snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.snapshot_records import (
+    record_warnings,
+    snapshot_data,
+)
 
 Result = t.Dict[str, t.Any]
 
-CONTROLLER_OPTIONS = {"keep": {"type": "int"}, "keep_days": {"type": "float"}}
+CONTROLLER_OPTIONS = {
+    "keep": {"type": "int"},
+    "keep_days": {"type": "float"},
+    "src": {"type": "path"},
+    "max_size": {"context": {"form": "size"}},
+    "skip_hash_check": {"type": "bool"},
+    "offsite_timeout": {"type": "float"},
+}
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
@@ -43,34 +57,89 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         directory = os.path.expanduser(str(self._task.args.get("dest") or "").strip())
         if not os.path.isabs(directory):
             return {**result, "failed": True, "msg": _NO_DIRECTORY.format(directory)}
+        staging = self._connection._shell.join_path(self._connection._shell.tmpdir, ON_ITS_WAY)
         try:
-            arguments = parse_options(CONTROLLER_OPTIONS, self._task.args, Display().warning)
+            arguments = {**_parse(self._task.args), "dest": directory, "staging": staging}
+            operation = self._rehearse_existing if arguments.get("src") else self._back_up
+            return {**result, **operation(arguments, task_vars)}
         except InvalidOption as problem:
             return {**result, "failed": True, "msg": str(problem)}
-        retention = Retention(arguments.get("keep"), arguments.get("keep_days"))
-        staging = self._connection._shell.join_path(self._connection._shell.tmpdir, ON_ITS_WAY)
-        taken = self._execute_module(
-            module_args={**arguments, "dest": directory, "staging": staging}, task_vars=task_vars
-        )
-        if taken.get("failed"):
-            return {**result, **taken}
-        if self._task.check_mode:
-            return {**result, **taken, "diff": _diff(f"a new file in {directory}")}
-        try:
-            return {**result, **taken, **self._fetched(staging, directory, taken["snapshot"], retention)}
         except Refused as refused:
             return {**result, "failed": True, **failure(refused)}
         except OSError as error:
             return {**result, "failed": True, **failure(unusable(directory, error))}
+        finally:
+            self._remove_tmp_path(self._connection._shell.tmpdir)
 
-    def _fetched(self, staging: str, directory: str, told: Result, retention: Retention) -> Result:
-        with arrival(directory, told["size"]) as path:
-            self._connection.fetch_file(staging, path)
-            snapshot = accept(path, directory, told)
-        removed = remove_outdated(snapshot.path, snapshot.cluster_id, snapshot.revision, retention)
-        for warning in unusable_records(snapshot.path, retention):
-            Display().warning(warning)
-        return {"snapshot": snapshot_data(snapshot), "removed": removed, "diff": _diff(snapshot.path)}
+    def _back_up(self, arguments: Result, task_vars: Result | None) -> Result:
+        directory = arguments["dest"]
+        # The host logs module arguments, and does not need the command.
+        taken: Result = self._execute_module(module_args={**arguments, "offsite_command": []}, task_vars=task_vars)
+        if taken.get("failed"):
+            return taken
+        if self._task.check_mode:
+            return {**taken, "diff": _diff(f"a new file in {directory}")}
+        with arrival(directory, taken["snapshot"]["size"]) as path:
+            self._connection.fetch_file(arguments["staging"], path)
+            snapshot = accept(path, directory, taken["snapshot"])
+        return _finish(snapshot, taken, arguments)
+
+    def _rehearse_existing(self, arguments: Result, task_vars: Result | None) -> Result:
+        path, staging, arguments = arguments["src"], arguments["staging"], {**arguments, "offsite_command": []}
+        with open_snapshot(path, None, arguments.get("max_size"), arguments.get("skip_hash_check", False)) as snapshot:
+            _warn(record_warnings(snapshot))
+            found = {"snapshot": snapshot_data(snapshot._replace(path=path)), "seconds": None, "bytes_per_second": None}
+            ready = self._execute_module(module_args={**arguments, "staging_size": snapshot.size}, task_vars=task_vars)
+            if ready.get("failed") or self._task.check_mode:
+                return {**ready, **found}
+            self._transfer_file(snapshot.path, staging)
+        self._fixup_perms2((self._connection._shell.tmpdir, staging))
+        outcome = self._execute_module(module_args=arguments, task_vars=task_vars)
+        error = None if outcome.get("rehearsed") else outcome["msg"]
+        os.makedirs(arguments["dest"], mode=0o700, exist_ok=True)
+        _warn(update_last_run(arguments["dest"], rehearsal_status(path, error)))
+        return {**outcome, **found, "failed": bool(error)}
+
+
+def _parse(given: Result) -> Result:
+    """Raises InvalidOption."""
+    arguments = parse_options(CONTROLLER_OPTIONS, given, Display().warning)
+    for name, least in (("offsite_timeout", 0), ("max_size", 1)):
+        if arguments.get(name, least) < least:
+            raise InvalidOption(f"{name} is {arguments[name]:g}: it has to be a number of at least {least}")
+    try:
+        return {**arguments, "offsite_command": role_types.command(arguments.get("offsite_command"))}
+    except role_types.ConversionError as problem:
+        raise InvalidOption(f"offsite_command is invalid. {problem}") from None
+
+
+def _finish(snapshot: Snapshot, taken: Result, arguments: Result) -> Result:
+    """Copies a fetched backup off-site, records the results, and applies retention unless the rehearsal failed."""
+    result = {**taken, "snapshot": snapshot_data(snapshot), "removed": [], "diff": _diff(snapshot.path)}
+    rehearsal_error = taken["msg"] if "refusal" in taken else None
+    offsite_error = copy_offsite(arguments["offsite_command"], snapshot, arguments.get("offsite_timeout", 0))
+    status = {"offsite_error": offsite_error, "damaged_members": taken["damaged_members"]}
+    if rehearsal_error or taken["rehearsed"]:
+        status.update(rehearsal_status(snapshot.path, rehearsal_error))
+    _warn(update_last_run(arguments["dest"], status))
+    problems = []
+    if rehearsal_error:
+        problems.append(f"Its rehearsal failed, so no old backup was removed. {rehearsal_error}")
+    else:
+        retention = Retention(arguments.get("keep"), arguments.get("keep_days"))
+        result["removed"], warnings = remove_outdated(snapshot.path, snapshot.cluster_id, snapshot.revision, retention)
+        _warn(warnings)
+    if offsite_error:
+        result["offsite_error"] = offsite_error
+        problems.append(f"The off-site copy failed on the controller: {offsite_error}")
+    if problems:
+        result.update(failed=True, msg=" ".join([f"The backup was saved as {snapshot.path}.", *problems]))
+    return result
+
+
+def _warn(warnings: t.Iterable[str]) -> None:
+    for warning in warnings:
+        Display().warning(warning)
 
 
 def _diff(words: str) -> dict[str, str]:

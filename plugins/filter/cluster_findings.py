@@ -15,7 +15,7 @@ description:
     must act on a failure. A warning can wait.
   - A cluster without quorum or fault tolerance, a member that is down, an alarm, a database that is nearly full, a host
     that cannot be reached or is not a member, a failed TLS handshake, a certificate or CA that expires, and a scheduled
-    backup that failed or is missing are failures.
+    backup that failed or is missing are failures. So are a failed rehearsal or off-site copy, and a damaged database.
   - A learner, an even number of voters, different releases, a fragmented database, a small lag, two members with the
     same name, and a member without a host are warnings.
 options:
@@ -44,6 +44,12 @@ options:
     type: list
     elements: dict
     default: []
+  backup_dir:
+    description:
+      - The directory of M(quorum.etcd.etcd_backup) on the controller. The results of rehearsals and off-site copies
+        that are recorded there are reported too.
+    type: str
+    default: ""
 """
 
 EXAMPLES = r"""
@@ -86,17 +92,19 @@ def cluster_findings(
     hosts: t.Sequence[Found] = (),
     unreachable: t.Sequence[str] = (),
     handshakes: t.Sequence[Found] = (),
+    backup_dir: str = "",
 ) -> dict[str, t.Any]:
     """See DOCUMENTATION. Raises AnsibleFilterError for what is no result of these modules."""
     # Imported here, since each worker of Ansible that needs one filter of a collection loads all of them.
-    from ansible_collections.quorum.etcd.plugins.module_utils._membership.backups import backups_on, newest_backup
+    from ansible_collections.quorum.etcd.plugins.module_utils._membership.backups import backup_summary, backups_on
     from ansible_collections.quorum.etcd.plugins.module_utils._membership.concerns import Concern
     from ansible_collections.quorum.etcd.plugins.module_utils._membership.expiry import expiring_on
     from ansible_collections.quorum.etcd.plugins.module_utils._membership.findings import Seen, findings_of
+    from ansible_collections.quorum.etcd.plugins.module_utils._operations.scheduled_backups import controller_backups
 
     try:
         answered = "concerns" in cluster
-        backups = tuple(one for host in hosts for one in backups_on(host))
+        backups = (*(one for host in hosts for one in backups_on(host)), *controller_backups(backup_dir))
         found = findings_of(
             Seen(
                 concerns=tuple(Concern(one["code"], one["message"]) for one in cluster.get("concerns", ())),
@@ -116,7 +124,7 @@ def cluster_findings(
     return {
         "failures": list(found.failures),
         "warnings": list(found.warnings),
-        "text": _text(found, newest_backup(backups)),
+        "text": _text(found, backup_summary(backups)),
     }
 
 
@@ -124,9 +132,9 @@ def _label(member: Found) -> str:
     return member["name"] or member["id"] or " ".join(member["peer_urls"])
 
 
-def _text(found: Findings, newest: str) -> str:
+def _text(found: Findings, summary: t.Sequence[str]) -> str:
     lines = [*(f"FAILURE: {one}" for one in found.failures), *(f"WARNING: {one}" for one in found.warnings)]
-    return "\n".join([*(lines or ["All is well."]), *([newest] if newest else [])])
+    return "\n".join([*(lines or ["All is well."]), *summary])
 
 
 class FilterModule:

@@ -29,6 +29,12 @@ options:
     type: list
     elements: dict
     default: []
+  backup_dir:
+    description:
+      - The directory of M(quorum.etcd.etcd_backup) on the controller. The results of rehearsals and off-site copies
+        that are recorded there are reported too.
+    type: str
+    default: ""
 """
 
 EXAMPLES = r"""
@@ -68,22 +74,24 @@ Found = t.Mapping[str, t.Any]
 Row = t.Tuple[str, ...]
 
 
-def status_table(cluster: t.Any, hosts: t.Sequence[Found] = ()) -> str:
+def status_table(cluster: t.Any, hosts: t.Sequence[Found] = (), backup_dir: str = "") -> str:
     """See DOCUMENTATION. Raises AnsibleFilterError for what is no result of etcd_cluster_info."""
     # Imported here, since each worker of Ansible that needs one filter of a collection loads all of them.
     from ansible_collections.quorum.etcd.plugins.module_utils._membership.backups import (
         backup_problems,
+        backup_summary,
         backups_on,
-        newest_backup,
     )
     from ansible_collections.quorum.etcd.plugins.module_utils._membership.expiry import expiring_on, expiry_lines
+    from ansible_collections.quorum.etcd.plugins.module_utils._operations.scheduled_backups import controller_backups
 
     try:
         if "endpoints" in cluster:
             return "\n".join(_endpoints(cluster)) + "\n"
         messages = [concern["message"] for concern in cluster["concerns"]]
         messages += expiry_lines(one for host in hosts for one in expiring_on(host))
-        backups = [one for host in hosts for one in backups_on(host)]
+        backups = [one for host in hosts for one in backups_on(host)] + controller_backups(backup_dir)
+        summary = backup_summary(backups)
         messages += backup_problems(backups)
         return (
             "\n".join(
@@ -92,7 +100,7 @@ def status_table(cluster: t.Any, hosts: t.Sequence[Found] = ()) -> str:
                     "",
                     *_table([HEAD, *map(_row, cluster["members"])]),
                     *_figures(cluster["members"]),
-                    *(["", newest_backup(backups)] if newest_backup(backups) else []),
+                    *(["", *summary] if summary else []),
                     *_concerns(messages),
                 ]
             )

@@ -40,13 +40,45 @@ options:
   keep:
     description:
       - How many backups of this cluster stay in O(dest), the new one included. Older ones are removed.
-      - If the revision of the cluster fell, its hosts lost their data and a new cluster was deployed on them. The last
-        backup of the old cluster then always stays, and so do the first two of the new cluster.
+      - If the cluster was rebuilt empty with the same ID, all backups of the old cluster stay until you delete them,
+        and so do the first two of the new cluster.
     type: int
   keep_days:
     description:
       - Backups of this cluster in O(dest) that are older than so many days are removed, except the new one.
     type: float
+  rehearse_with:
+    description:
+      - Path of an etcd binary on the host. The module restores the backup to a temporary directory there, starts this
+        binary on it without a network port, and reads from it. Check mode skips this.
+      - If the rehearsal fails, the task fails. The new backup is kept, and no old one is removed.
+    type: path
+  src:
+    description:
+      - An existing backup on the controller, which may be a gzip, zip or tar file. Requires O(rehearse_with).
+      - The module copies it to the host and rehearses it. No backup is taken, removed or copied off-site.
+    type: path
+  max_size:
+    description:
+      - The size limit for a snapshot that is unpacked from O(src), such as V(32GiB). The default is 16 GiB.
+    type: bytes
+  skip_hash_check:
+    description:
+      - Accepts a database without a checksum as O(src), such as a copy of C(member/snap/db).
+    type: bool
+    default: false
+  offsite_command:
+    description:
+      - A program and its arguments, run on the controller without a shell after the backup was verified.
+      - In each argument, V({path}), V({directory}) and V({name}) stand for the backup's path, directory and file name.
+      - If the command fails, the task fails. The backup is kept.
+    type: list
+    elements: str
+  offsite_timeout:
+    description:
+      - Seconds after which O(offsite_command) is killed. V(0) allows 600 seconds, plus one for each MiB of the backup.
+    type: float
+    default: 0
   data_dir:
     description:
       - The data directory of a stopped member on this host. The backup is then taken of its data, as
@@ -80,7 +112,12 @@ options:
     description:
       - Where the snapshot is on the host until it was fetched. The module chooses that itself.
     type: path
+  staging_size:
+    description:
+      - The disk space that O(src) needs on the host, in bytes. The module sets this itself.
+    type: int
 notes:
+  - The results of rehearsals and off-site copies are recorded in C(last_run.json) in O(dest).
   - Give one task for the whole cluster, not one for each host (C(run_once)).
   - If authentication is on, the user needs the role V(root).
 seealso:
@@ -122,6 +159,22 @@ snapshot:
         is_learner: false
     authentication: false
     taken_at: "2026-12-18T02:00:00Z"
+offsite_error:
+  description: Why O(offsite_command) failed. The backup in RV(snapshot) is complete.
+  type: str
+  returned: when the command failed
+  sample: rclone exited with code 1.
+rehearsed:
+  description: Whether a temporary etcd has started on the restored snapshot and served a read.
+  type: bool
+  returned: success
+  sample: true
+damaged_members:
+  description: Names of the members that sent a damaged database. The snapshot comes from another member.
+  type: list
+  elements: str
+  returned: success
+  sample: [n3]
 removed:
   description: Paths on the controller of the backups that were removed. Always empty in check mode.
   type: list
@@ -166,6 +219,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments impo
     CONNECTION,
     CONNECTION_TOGETHER,
     KEEP_EMPTY,
+    VERBATIM,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_backup import stage_backup
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
@@ -179,6 +233,12 @@ def main() -> None:
             "dest": {"type": "path", "required": True},
             "keep": {"type": "int"},
             "keep_days": {"type": "float"},
+            "rehearse_with": {"type": "path", "context": {"form": "command"}},
+            "src": {"type": "path"},
+            "max_size": {"type": "bytes", "context": {"form": "size"}},
+            "skip_hash_check": {"type": "bool", "default": False},
+            "offsite_command": {"type": "list", "elements": "str", **VERBATIM},
+            "offsite_timeout": {"type": "float", "default": 0.0},
             "data_dir": {"type": "path", **KEEP_EMPTY},
             "wal_dir": {"type": "path"},
             "program": {"type": "path", "context": {"form": "command", "keep_empty": True}},
@@ -186,9 +246,12 @@ def main() -> None:
             "wait_timeout": {"type": "float", "default": 600.0},
             "stall_timeout": {"type": "float", "default": 60.0},
             "staging": {"type": "path"},
+            "staging_size": {"type": "int"},
             **CONNECTION,
         },
         required_together=[*CONNECTION_TOGETHER, ["data_dir", "program"]],
+        required_by={"src": "rehearse_with"},
+        mutually_exclusive=[["src", "data_dir"]],
         supports_check_mode=True,
     )
     run_module(module, lambda: stage_backup(module.params, module.check_mode))

@@ -589,6 +589,7 @@ backups:
   sample:
     active: true
     late: false
+    working: true
     error: null
     newest: &newest {path: /var/backups/etcd/2026-12-18T03-02-11Z.db, size: 20480032, taken_at: "2026-12-18T03:02:11Z"}
   contains:
@@ -598,10 +599,15 @@ backups:
       returned: always
       sample: true
     late:
-      description: Whether a backup was begun more than an hour ago, and has left no result.
+      description: Whether a backup was started and has left no result within its time limit.
       type: bool
       returned: always
       sample: false
+    working:
+      description: Whether a backup was taken and the last one succeeded, including its rehearsal and off-site copy.
+      type: bool
+      returned: always
+      sample: true
     error:
       description: Why the last backup failed, or why C(last_run.json) cannot be read. Null otherwise.
       type: str
@@ -612,6 +618,27 @@ backups:
       type: dict
       returned: always
       sample: *newest
+    rehearsed:
+      description: The time (C(at)) and the backup (C(path)) of the last successful restore rehearsal.
+      type: dict
+      returned: if a rehearsal has succeeded
+      sample: {at: "2026-12-18T03:02:14Z", path: /var/backups/etcd/2026-12-18T03-02-11Z.db}
+    rehearsal_error:
+      description: Why the last rehearsal failed.
+      type: str
+      returned: if it failed
+      sample: "/var/backups/etcd/2026-12-18T03-02-11Z.db: ..."
+    offsite_error:
+      description: Why the last off-site command failed.
+      type: str
+      returned: if it failed
+      sample: rclone exited with code 1.
+    damaged_members:
+      description: Names of the members whose database the last backup found damaged.
+      type: list
+      elements: str
+      returned: if there are any
+      sample: [n2]
 expiring:
   description: The certificates in O(expiry_files) that expire within O(expires_within_days).
   type: list

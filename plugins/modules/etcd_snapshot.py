@@ -62,8 +62,8 @@ options:
     description:
       - How many snapshots of this cluster stay in the directory of O(dest), this one included. Older ones are removed.
         The newest always stays, also if O(dest) is an older one.
-      - If the revision of the cluster fell, its hosts lost their data and a new cluster was deployed on them. The last
-        snapshot of the old cluster then always stays, and so do the first two of the new cluster.
+      - If the cluster was rebuilt empty with the same ID, all snapshots of the old cluster stay until you delete them,
+        and so do the first two of the new cluster.
       - Only snapshots with a file C(.json) of this module beside them count, and only they are removed. With O(keep) or
         O(keep_days), the module also removes what killed runs have left behind (C(.partial)).
     type: int
@@ -72,6 +72,12 @@ options:
       - Snapshots of this cluster in the directory of O(dest) that are older than so many days are removed, except this
         one.
     type: float
+  rehearse_with:
+    description:
+      - Path of an etcd binary. The module restores the new or existing snapshot to a temporary directory, starts this
+        binary on it without a network port, and reads from it. Check mode skips this.
+      - If the rehearsal fails, the task fails, and no snapshot is added, replaced or removed.
+    type: path
   max_size:
     description:
       - With O(state=verified), the size limit for a snapshot that is unpacked from an archive. The default is 16 GiB.
@@ -112,6 +118,12 @@ EXAMPLES = r"""
   quorum.etcd.etcd_snapshot:
     dest: /var/backups/etcd/2026-12-18T020000Z.db
     state: verified
+
+- name: Test that a snapshot restores
+  quorum.etcd.etcd_snapshot:
+    dest: /var/backups/etcd/2026-12-18T020000Z.db
+    state: verified
+    rehearse_with: /usr/bin/etcd
 """
 
 RETURN = r"""
@@ -234,6 +246,17 @@ snapshot:
       type: str
       returned: always
       sample: "2026-12-18T02:00:00Z"
+rehearsed:
+  description: Whether a temporary etcd has started on the restored snapshot and served a read.
+  type: bool
+  returned: success
+  sample: true
+damaged_members:
+  description: Names of the members that sent a damaged database. The snapshot comes from another member.
+  type: list
+  elements: str
+  returned: success
+  sample: [n3]
 removed:
   description: Paths of the snapshots that were removed, or would be in check mode.
   type: list
@@ -288,6 +311,7 @@ def main() -> None:
             "force": {"type": "bool", "default": False},
             "keep": {"type": "int"},
             "keep_days": {"type": "float"},
+            "rehearse_with": {"type": "path", "context": {"form": "command"}},
             "max_size": {"type": "bytes", "context": {"form": "size"}},
             "skip_hash_check": {"type": "bool", "default": False},
             "stall_timeout": {"type": "float", "default": 60.0},

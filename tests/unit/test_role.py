@@ -69,6 +69,7 @@ def test_every_default_is_specified_and_the_reverse():
         "etcd_cluster_downgrade_to",
         "etcd_cluster_downgrade_cancel",
         "etcd_cluster_restore_again",
+        "etcd_cluster_rehearse_from",
         "etcd_cluster_restore_max_size",
         "etcd_cluster_restore_skip_hash_check",
         "etcd_cluster_recover_from",

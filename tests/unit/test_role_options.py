@@ -338,6 +338,11 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
         ("/tmp/etcd", "does not outlast a restart"),
         ("/var/lib/etcd/data/backups", "are not apart. Give backups a directory of their own"),
     ],
+    "etcd_cluster_backup_rehearse": [("maybe", NO_BOOLEAN)],
+    "etcd_cluster_rehearse_from": [("/", "the path of a file")],
+    "etcd_cluster_backup_offsite_command": [("rclone copy", "a list of arguments")],
+    "etcd_cluster_backup_host_offsite_command": [(["rclone", {"path": None}], "Quote arguments")],
+    "etcd_cluster_backup_offsite_timeout": [(-1, "0 or more")],
     "etcd_cluster_backup_keep": [
         (0, "etcd_cluster_backup_keep is 0. It must be a whole number of backups, 1 or more"),
         ("all", NO_INTEGER),

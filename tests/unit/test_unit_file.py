@@ -133,7 +133,7 @@ def test_members_are_restarted_for_another_sandbox_on_every_host_alike():
 
 # -- backups that a host takes by itself -------------------------------------------------------------------------------
 
-RUNS, STOPPED = {"active": True}, {"active": False}
+RUNS, STOPPED = {"active": True, "working": True}, {"active": False, "working": True}
 
 
 def due(expression: str, schedule: str, backups: Any, has_settings: bool) -> bool:
@@ -158,6 +158,7 @@ def due(expression: str, schedule: str, backups: Any, has_settings: bool) -> boo
         ("daily", None, False, True, False),
         ("daily", RUNS, True, False, False),
         ("daily", RUNS, False, True, False),
+        ("daily", {**RUNS, "working": False}, True, True, False),
         # A run was killed before it started the timer.
         ("daily", STOPPED, True, True, False),
         ("", RUNS, True, False, True),

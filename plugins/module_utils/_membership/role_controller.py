@@ -13,7 +13,7 @@ from dataclasses import dataclass
 
 from .role_parser import CERTIFICATE_FILES, variables
 
-_PATHS = variables("backup_dir monitoring_dir restore_from")
+_PATHS = variables("backup_dir monitoring_dir restore_from rehearse_from")
 _ARCHIVE = "etcd_cluster_archive"
 
 

@@ -36,12 +36,18 @@ _QUERY = variables(
     """
 )
 _LEASE = _QUERY + variables("wait_timeout wait_for_run")
+_BACKUP = variables(
+    """
+    backup_dir backup_keep backup_keep_days backup_rehearse backup_offsite_command backup_offsite_timeout rehearse_from
+    restore_max_size restore_skip_hash_check stall_timeout
+    """
+)
 _CANCEL_DOWNGRADE = Scope(_LEASE)
 # These work with unreachable hosts. A mistake in an unrelated variable must not block them during an outage.
 _PARTIAL = {
     "status": Scope(_LEASE),
     "check": Scope(_QUERY),
-    "backup": Scope(_QUERY, variables("backup_dir backup_keep backup_keep_days")),
+    "backup": Scope(_QUERY, _BACKUP),
     "monitor": Scope(variables("group member_name"), variables("name address client_urls metrics_urls monitoring_dir")),
     "maintain": Scope(_LEASE, variables("compact defrag_threshold defrag_min_size accept wait_timeout service")),
     "remove": Scope(

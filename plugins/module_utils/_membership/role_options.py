@@ -30,6 +30,7 @@ _MADE_OF: t.Mapping[str, tuple[str, ...]] = {
     "etcd_cluster_ca_dir": ("etcd_cluster_name",),
     "etcd_cluster_backup_dir": ("etcd_cluster_name",),
     "etcd_cluster_backup_host_dir": ("etcd_cluster_service",),
+    "etcd_cluster_backup_host_offsite_command": ("etcd_cluster_backup_offsite_command",),
     "etcd_cluster_peer_urls": ("etcd_cluster_address", "etcd_cluster_peer_port"),
     "etcd_cluster_client_urls": ("etcd_cluster_address", "etcd_cluster_client_port"),
     "etcd_cluster_listen_peer_urls": ("etcd_cluster_address", "etcd_cluster_peer_port", "etcd_cluster_peer_urls"),

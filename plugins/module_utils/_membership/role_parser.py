@@ -26,11 +26,11 @@ SECRETS = variables("root_password ca_passphrase")
 _BOOLEANS = """
     tls allow_plaintext remove_unlisted wipe_stale_data compact downgrade_cancel rotate_authorities rotate_ca
     keep_old_authorities keep_old_ca upgrade_take_snapshots hold_packages manage_firewall backup_before_change
-    restore_skip_hash_check recover_database_only
+    restore_skip_hash_check recover_database_only backup_rehearse
 """
 _INTEGERS = """
     peer_port client_port defrag_threshold ca_days certificate_days renew_before_days backup_keep backup_keep_days
-    request_timeout wait_timeout stall_timeout wait_for_run
+    request_timeout wait_timeout stall_timeout wait_for_run backup_offsite_timeout
 """
 _URLS = "peer_urls client_urls listen_peer_urls listen_client_urls metrics_urls endpoints"
 # In the order of evaluation: a variable comes after those from which its default is derived.
@@ -48,7 +48,7 @@ _TABLE: tuple[tuple[tuple[str, ...], types.Converter], ...] = (
     (variables("address"), types.address),
     (variables(_URLS), types.list_of(types.url)),
     (variables("program_dir config_dir data_dir backup_host_dir"), types.text),
-    (variables("wal_dir ca_dir backup_dir monitoring_dir restore_from archive"), types.optional_text),
+    (variables("wal_dir ca_dir backup_dir monitoring_dir restore_from rehearse_from archive"), types.optional_text),
     (variables("forget recover_from backup_schedule"), types.optional_text),
     (CERTIFICATE_FILES, types.optional_text),
     (variables("archive_checksum"), types.checksum),
@@ -56,6 +56,7 @@ _TABLE: tuple[tuple[tuple[str, ...], types.Converter], ...] = (
     (variables("accept"), types.list_of(types.lower_case)),
     (variables("packages"), types.list_of(types.text)),
     (variables("certificate_names"), types.list_of(types.address)),
+    (variables("backup_offsite_command backup_host_offsite_command"), types.command),
     (variables("settings"), role_settings.convert),
     (variables("unit_settings"), types.dictionary),
 )

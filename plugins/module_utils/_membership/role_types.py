@@ -129,6 +129,21 @@ def list_of(element: Converter) -> Converter:
     return convert
 
 
+def command(value: t.Any) -> list[str]:
+    """An argument list. Text is not split, and arguments are not trimmed."""
+    if isinstance(value, str):
+        value = _decode(value.strip()) or []
+    if value is None:
+        return []
+    if not isinstance(value, (list, tuple)):
+        raise ConversionError('It must be a list of arguments, such as [rclone, copy, "{path}", "offsite:"].')
+    if any(isinstance(item, bool) or not isinstance(item, (str, int)) or "\0" in str(item) for item in value):
+        raise ConversionError('Each argument must be text. Quote arguments such as "{path}", "offsite:" and "true".')
+    if value and not re.fullmatch(r"/.+|[^/\s]+", str(value[0])):
+        raise ConversionError("The first item must be the name or the absolute path of a program, without arguments.")
+    return [str(item) for item in value]
+
+
 def _split(written: str) -> t.Any:
     decoded = _decode(written)
     if isinstance(decoded, (list, dict)):

@@ -216,6 +216,8 @@ CHECKS: t.Mapping[str, Check] = {
     "etcd_cluster_backup_host_dir": _lasting_directory,
     "etcd_cluster_backup_keep": between(1, 10**6, "It must be a whole number of backups, 1 or more."),
     "etcd_cluster_backup_keep_days": between(0, 10**6, "It must be a whole number of days, 0 or more."),
+    "etcd_cluster_backup_offsite_timeout": between(0, 10**6, "It must be a whole number of seconds, 0 or more."),
+    "etcd_cluster_rehearse_from": _optional(matching(r"[/~].*[^/]", "the path of a file on the controller")),
     "etcd_cluster_request_timeout": _seconds,
     "etcd_cluster_wait_timeout": _seconds,
     "etcd_cluster_stall_timeout": _seconds,

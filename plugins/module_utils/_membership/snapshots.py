@@ -87,12 +87,16 @@ def _warning(cluster: Cluster, voter: Member) -> str:
 
 
 class Kept(t.NamedTuple):
-    """A snapshot in the directory, as the file beside it says; `age` in seconds, `revision` None if it is not known."""
+    """A snapshot in the directory, as the file beside it says; `age` in seconds, `revision` None if it is not known.
+
+    `written` is the modification time of the file, which orders the snapshots of one second.
+    """
 
     path: str
     cluster_id: str
     age: float
     revision: int | None = None
+    written: float = 0.0
 
 
 class Retention(t.NamedTuple):
@@ -102,40 +106,45 @@ class Retention(t.NamedTuple):
     days: float | None = None
 
 
-def outdated(kept: t.Sequence[Kept], this: Kept, retention: Retention) -> tuple[str, ...]:
+def outdated(
+    kept: t.Sequence[Kept], this: Kept, retention: Retention, diverged: t.Callable[[str, str], bool] = lambda *_: False
+) -> tuple[str, ...]:
     """The paths of the snapshots that may go, the oldest last.
 
     `this` is the one that was taken or checked, which is whole: it stays, and so does the newest of all, which may be
     another one. If it is among `kept`, its age is the one there. Of other clusters, and where the cluster is not known,
-    all stay. So do those between which the revision fell.
+    all stay. So do all from before the cluster was rebuilt. `diverged` gets the paths of an older and a newer snapshot,
+    and says whether their contents contradict each other.
     """
     ranked = sorted(
         (one for one in _with(kept, this) if one.cluster_id == this.cluster_id != ""),
-        key=lambda one: (one.age, one.path != this.path, one.path),
+        key=lambda one: (one.age, one.path != this.path, -one.written, one.path),
     )
-    staying = {this.path, *_where_the_revision_fell(ranked)}
-    return tuple(
-        one.path
+    expired = [
+        one
         for number, one in enumerate(ranked[1:], start=2)
-        if one.path not in staying
+        if one.path != this.path
         and (
             (retention.keep is not None and number > retention.keep)
             or (retention.days is not None and one.age > retention.days * SECONDS_PER_DAY)
         )
-    )
+    ]
+    protected = set(_protected_by_rebuild(ranked, diverged) if expired else ())
+    return tuple(one.path for one in expired if one not in protected)
 
 
-def _where_the_revision_fell(ranked: t.Sequence[Kept]) -> t.Iterator[str]:
-    """The last snapshot before the cluster began anew, and the first two after it, by which later runs see the same.
+def _protected_by_rebuild(ranked: t.Sequence[Kept], diverged: t.Callable[[str, str], bool]) -> t.Sequence[Kept]:
+    """All snapshots from before the latest rebuild, and the first two after it, by which later runs detect it again.
 
-    Hosts that lost their data and are deployed again have the id of the old cluster: etcd computes it from addresses
-    and token. The backups of the empty cluster must not push out those of the full one. A single snapshot of a member
-    that was behind has a lower revision, too; the next one is above it again.
+    Hosts that lost their data and are deployed again have the ID of the old cluster, because etcd computes it from the
+    peer URLs and the token. A single snapshot from a lagging member also has a lower revision, but is no rebuild.
     """
-    for number, older in enumerate(ranked):
-        after = ranked[max(number - 2, 0) : number]
-        if after and older.revision is not None and _began_anew(older.revision, after):
-            yield from (one.path for one in (older, *after))
+    for number, older in enumerate(ranked[1:], start=1):
+        first = max(number - 2, 0)
+        after = ranked[first:number]
+        if (older.revision is not None and _began_anew(older.revision, after)) or diverged(older.path, after[-1].path):
+            return ranked[first:]
+    return ()
 
 
 def _began_anew(revision: int, after: t.Sequence[Kept]) -> bool:

@@ -11,8 +11,12 @@ import os
 import typing as t
 
 from .._operations.backups import remove_leftovers
+from .._operations.exceptions import Refused
+from .._operations.rehearsal import rehearse
+from .._operations.saved_snapshot import read_snapshot
+from .._operations.snapshot import require_room
 from . import etcd_data_dir_snapshot, etcd_snapshot
-from .results import Result
+from .results import Result, failure
 
 # Beside them may be what others keep, such as in /tmp.
 _FOLDERS_OF_ANSIBLE = "ansible-tmp-*"
@@ -24,12 +28,32 @@ def stage_backup(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     folder = os.path.dirname(path)
     if not check_mode:
         remove_leftovers(os.path.join(os.path.dirname(folder), _FOLDERS_OF_ANSIBLE))
+    if params["src"]:
+        return {"changed": False, "removed": [], "damaged_members": [], **_existing(params)}
     provide = (etcd_data_dir_snapshot if params["data_dir"] else etcd_snapshot).provide_snapshot
-    taken = provide(
-        {**params, "dest": path, "state": "present", "force": True, "keep": None, "keep_days": None}, check_mode
-    )
+    fixed = {"dest": path, "state": "present", "force": True, "keep": None, "keep_days": None, "rehearse_with": None}
+    taken = {"rehearsed": False, "damaged_members": [], **provide({**params, **fixed}, check_mode)}
+    if params["rehearse_with"] and not check_mode:
+        taken.update(_rehearse(path, params["rehearse_with"]))
     if not check_mode and os.geteuid() == 0:
         # Ansible fetches it as the user that it logs in as, and not as root. The directory is that user's.
         owner = os.stat(folder)
         os.chown(path, owner.st_uid, owner.st_gid)
     return taken
+
+
+def _existing(params: t.Mapping[str, t.Any]) -> Result:
+    """The action plugin calls the module before and after it copies `src` to the host."""
+    if params["staging_size"]:
+        require_room(params["staging"], params["staging_size"])
+        return {"rehearsed": False}
+    return _rehearse(params["staging"], params["rehearse_with"])
+
+
+def _rehearse(path: str, program: str) -> Result:
+    """A failure is returned, so that the action plugin can keep the backup before it fails the task."""
+    try:
+        rehearse(read_snapshot(path), program)
+    except Refused as refused:
+        return {"rehearsed": False, **failure(refused)}
+    return {"rehearsed": True}

@@ -7,17 +7,19 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import typing as t
 
 from .._membership.model import hex_id
 from .._membership.snapshots import Retention, Snapshot
-from .._operations.backups import remove_outdated, unusable_records
+from .._operations.backups import remove_outdated, replacement
 from .._operations.endpoint_pool import EndpointPool
+from .._operations.rehearsal import rehearse
 from .._operations.saved_snapshot import read_snapshot
 from .._operations.snapshot import Taken, take_snapshot
 from .._operations.snapshot_input import open_snapshot
-from .._operations.snapshot_records import snapshot_data
+from .._operations.snapshot_records import record_warnings, snapshot_data, write_record
 from .arguments import connection_of
 from .results import Result
 
@@ -27,25 +29,45 @@ def provide_snapshot(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     path = os.path.abspath(params["dest"])
     exists = os.path.lexists(path)
     taken = None
-    if params["state"] == "verified":
-        with open_snapshot(path, max_size=params["max_size"], skip_hash_check=params["skip_hash_check"]) as opened:
-            snapshot: Snapshot | None = opened._replace(path=path)
-    elif exists and not params["force"]:
-        snapshot = read_snapshot(path)
-    else:
-        with EndpointPool(connection_of(params)) as pool:
-            taken = take_snapshot(pool, path, params["stall_timeout"], check_mode)
-        snapshot = taken.snapshot
+    with contextlib.ExitStack() as stack:
+        snapshot: Snapshot | None
+        if params["state"] == "verified":
+            snapshot = stack.enter_context(open_snapshot(path, None, params["max_size"], params["skip_hash_check"]))
+        elif exists and not params["force"]:
+            snapshot = read_snapshot(path)
+        else:
+            taken = _take(params, path, check_mode)
+            snapshot = taken.snapshot
+        rehearsed = bool(params["rehearse_with"]) and not check_mode
+        if rehearsed and snapshot and not taken:
+            rehearse(snapshot, params["rehearse_with"])
+        warnings = record_warnings(snapshot or path)
     retention = Retention(params["keep"], params["keep_days"])
-    removed = remove_outdated(path, *_history(snapshot, taken), retention, check_mode)
+    removed, skipped = remove_outdated(path, *_history(snapshot, taken), retention, check_mode)
     return {
         "changed": bool(taken or removed),
-        "snapshot": snapshot_data(snapshot) if snapshot else None,
+        "snapshot": snapshot_data(snapshot._replace(path=path)) if snapshot else None,
+        "rehearsed": rehearsed,
+        "damaged_members": list(taken.damaged if taken else ()),
         "removed": removed,
         **_speed(taken),
         "diff": {"before": _lines([path] * exists + removed), "after": _lines([path])},
-        "warnings": [*(taken.warnings if taken else ()), *unusable_records(path, retention)],
+        "warnings": [*(taken.warnings if taken else ()), *warnings, *skipped],
     }
+
+
+def _take(params: t.Mapping[str, t.Any], path: str, check_mode: bool) -> Taken:
+    with EndpointPool(connection_of(params)) as pool:
+        if check_mode or not params["rehearse_with"]:
+            return take_snapshot(pool, path, params["stall_timeout"], check_mode)
+        # The file at `path` may be the last good backup, so it is replaced only after the rehearsal.
+        with replacement(path) as candidate:
+            taken = take_snapshot(pool, candidate, params["stall_timeout"], check_mode)
+            snapshot = t.cast(Snapshot, taken.snapshot)
+            rehearse(snapshot, params["rehearse_with"])
+            snapshot = snapshot._replace(path=path)
+            write_record(snapshot)
+    return taken._replace(snapshot=snapshot)
 
 
 def _history(snapshot: Snapshot | None, taken: Taken | None) -> tuple[str | None, int | None]:

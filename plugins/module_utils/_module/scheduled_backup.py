@@ -13,69 +13,139 @@ from __future__ import annotations
 
 import contextlib
 import json
+import os
+import signal
 import sys
+import time
 import typing as t
 
 from .._client.endpoint import Connection
 from .._client.errors import EtcdError
+from .._membership.backups import backup_seconds, offsite_seconds
 from .._membership.snapshots import Retention, Snapshot
-from .._operations.backups import place, remove_outdated, staging_path, unusable_records
+from .._operations.backups import place, rehearsal_status, remove_outdated, staging_path
 from .._operations.endpoint_pool import EndpointPool
 from .._operations.exceptions import Refused
-from .._operations.scheduled_backups import read_last_run, write_last_run
+from .._operations.observe import observe
+from .._operations.offsite import copy_offsite
+from .._operations.rehearsal import rehearse
+from .._operations.scheduled_backups import read_last_run, update_last_run
 from .._operations.snapshot import take_snapshot
 from .._operations.snapshot_records import snapshot_data
-from .._operations.stored_format import warning_text
+from .._operations.waiting import SLOWEST_BYTES_PER_SECOND
 
-_SECONDS_OF_SILENCE = 60.0
+# For the settings that a backup.conf of an earlier release lacks.
+_DEFAULTS = {"stall_timeout": 60, "rehearse_with": "", "member_paths": (), "offsite_command": (), "offsite_timeout": 0}
+_FAILURES = {"error": "", "rehearsal_error": "Restore rehearsal: ", "offsite_error": "Off-site copy: "}
+_SIGNALS = {
+    signal.SIGALRM: "the backup exceeded its time limit. Check the load of the host and its disks.",
+    signal.SIGTERM: "the backup service was stopped before it finished. Start it again.",
+}
+
+
+class Interrupted(Exception):
+    """A signal has ended the backup."""
 
 
 def main(arguments: t.Sequence[str]) -> int:
     """Takes a backup with the settings in this file, and returns the exit code."""
     with open(arguments[0], encoding="utf-8") as file:
-        settings = json.loads("".join(line for line in file if not line.startswith("#")))
-    directory = settings["directory"]
-    previous = _previous_backup(directory)
+        backup = _Backup({**_DEFAULTS, **json.loads("".join(line for line in file if not line.startswith("#")))})
+    result = backup.result
     try:
-        newest = snapshot_data(_back_up(settings))
-        _save_result(directory, None, newest)
+        with _interruptible():
+            backup.run()
     except Exception as error:  # noqa: BLE001  # pylint: disable=broad-except  # whatever it was, somebody has to learn it
-        words = _words(error)
-        sys.stderr.write(f"{words}\n")
-        # On a disk that is full there is no new result, by which `check` knows that a backup is missing.
-        with contextlib.suppress(OSError):
-            _save_result(directory, words, previous)
+        result["error"] = _words(error)
+    backup.record(result)
+    for warning in dict.fromkeys(backup.warnings):
+        sys.stderr.write(f"{warning}\n")
+    failures = " ".join(label + result[name] for name, label in _FAILURES.items() if result.get(name))
+    if failures:
+        # The role shows the last line of the log.
+        sys.stderr.write(" ".join(failures.split()) + "\n")
         return 1
-    sys.stdout.write(f"{newest['path']}: {newest['size']} bytes, revision {newest['revision']}\n")
+    sys.stdout.write("{path}: {size} bytes, revision {revision}\n".format(**result["newest"]))
     return 0
 
 
-def _previous_backup(directory: str) -> dict[str, t.Any] | None:
-    """The newest backup according to the status file. An unusable file is logged, and does not stop the backup."""
-    try:
-        newest: dict[str, t.Any] | None = read_last_run(directory)["newest"]
-    except Refused as refused:
-        sys.stderr.write(f"{warning_text(refused.refusal)}\n")
-        return None
-    return newest
+class _Backup:
+    """One run. `result` collects the changes to the status file, so a failure keeps what the earlier steps found."""
+
+    def __init__(self, settings: t.Mapping[str, t.Any]) -> None:
+        self._settings = settings
+        self.result: dict[str, t.Any] = {"error": None, "deadline": None}
+        self.warnings: list[str] = []
+
+    def record(self, changes: t.Mapping[str, t.Any]) -> None:
+        self.warnings += update_last_run(self._settings["directory"], changes)
+
+    def run(self) -> None:
+        settings = self._settings
+        with contextlib.suppress(Refused):
+            # On a frequent schedule, the deadline of a killed run is replaced before it passes.
+            if "deadline" in read_last_run(settings["directory"]):
+                self.record({"error": "It was killed. Check the log of the backup service."})
+        snapshot = self._take()
+        self.result.update(newest=snapshot_data(snapshot))
+        self.result.update(self._rehearse(snapshot))
+        self.result["offsite_error"] = copy_offsite(settings["offsite_command"], snapshot, settings["offsite_timeout"])
+        if not self.result["rehearsal_error"]:
+            retention = Retention(settings["keep"], settings["keep_days"] or None)
+            self.warnings += remove_outdated(snapshot.path, snapshot.cluster_id, snapshot.revision, retention).warnings
+
+    def _take(self) -> Snapshot:
+        directory = self._settings["directory"]
+        self._limit_time(0)
+        with _connection(self._settings["connection"]) as connection, EndpointPool(connection) as pool:
+            size = max((status.db_size for status in observe(pool).statuses), default=0)
+            self._limit_time(size)
+            silence = self._settings["stall_timeout"] + size / SLOWEST_BYTES_PER_SECOND
+            taken = take_snapshot(pool, staging_path(directory), silence, check_mode=False)
+        self.warnings += taken.warnings
+        self.result["damaged_members"] = list(taken.damaged)
+        return place(t.cast(Snapshot, taken.snapshot), directory)
+
+    def _limit_time(self, size: int) -> None:
+        """The recorded deadline lets `check` report a run that was killed."""
+        seconds = backup_seconds(size)
+        if self._settings["offsite_command"]:
+            seconds += int(offsite_seconds(size, self._settings["offsite_timeout"]))
+        signal.alarm(seconds)
+        self.record({"deadline": int(time.time()) + seconds})
+
+    def _rehearse(self, snapshot: Snapshot) -> dict[str, t.Any]:
+        if not self._settings["rehearse_with"]:
+            return {"rehearsal_error": None}
+        try:
+            rehearse(snapshot, self._settings["rehearse_with"], member_paths=self._settings["member_paths"])
+        except Refused as refused:
+            return rehearsal_status(snapshot.path, _words(refused))
+        return rehearsal_status(snapshot.path, None)
 
 
-def _save_result(directory: str, error: str | None, newest: dict[str, t.Any] | None) -> None:
-    # A status file in a newer format stays as it is. _previous_backup has logged it, and `check` reports it.
-    with contextlib.suppress(Refused):
-        write_last_run(directory, error, newest)
+@contextlib.contextmanager
+def _interruptible() -> t.Iterator[None]:
+    def interrupt(number: int, _frame: object) -> None:
+        raise Interrupted(_SIGNALS[signal.Signals(number)])
+
+    with contextlib.ExitStack() as stack:
+        stack.callback(signal.alarm, signal.alarm(0))
+        for number in _SIGNALS:
+            stack.callback(signal.signal, number, signal.signal(number, interrupt))
+        yield
 
 
-def _back_up(settings: t.Mapping[str, t.Any]) -> Snapshot:
-    given, directory = settings["connection"], settings["directory"]
-    with EndpointPool(Connection(**{**given, "endpoints": tuple(given["endpoints"])})) as pool:
-        taken = take_snapshot(pool, staging_path(directory), _SECONDS_OF_SILENCE, check_mode=False)
-    snapshot = place(t.cast(Snapshot, taken.snapshot), directory)
-    retention = Retention(settings["keep"], settings["keep_days"] or None)
-    remove_outdated(snapshot.path, snapshot.cluster_id, snapshot.revision, retention)
-    for warning in unusable_records(snapshot.path, retention):
-        sys.stderr.write(f"{warning}\n")
-    return snapshot
+@contextlib.contextmanager
+def _connection(given: t.Mapping[str, t.Any]) -> t.Iterator[Connection]:
+    """The key `-` is read from standard input, where systemd provides a file that only root may open."""
+    options = {**given, "endpoints": tuple(given["endpoints"])}
+    with contextlib.ExitStack() as stack:
+        if given.get("client_key") == "-":
+            key = stack.enter_context(os.fdopen(os.memfd_create("key"), "wb", buffering=0))
+            key.write(sys.stdin.buffer.read())
+            options["client_key"] = f"/proc/self/fd/{key.fileno()}"
+        yield Connection(**options)
 
 
 def _words(error: Exception) -> str:

@@ -8,6 +8,7 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import glob
 import itertools
 import os
@@ -16,6 +17,9 @@ import tempfile
 import time
 import typing as t
 
+from .._formats.database import NoDatabase
+from .._formats.key_history import histories_differ
+from .._membership.snapshot_refusals import unusable_path
 from .._membership.snapshots import SECONDS_PER_DAY, Kept, Retention, Snapshot, outdated
 from .exceptions import Refused
 from .host_files import sync_directory
@@ -24,11 +28,14 @@ from .snapshot import require_room
 from .snapshot_records import (
     SUFFIX,
     abandoned_beside,
+    differs_from_record,
     kept_beside,
+    mismatch_warning,
     record_warnings,
     recorded_beside,
     remove,
     require_replaceable,
+    time_text,
     write_record,
 )
 
@@ -51,6 +58,22 @@ def arrival(directory: str, size: int) -> t.Iterator[str]:
         yield os.path.join(folder, ON_ITS_WAY)
     finally:
         shutil.rmtree(folder, ignore_errors=True)
+
+
+@contextlib.contextmanager
+def replacement(path: str) -> t.Iterator[str]:
+    """A temporary path whose file replaces `path` if the block succeeds. Raises Refused."""
+    require_replaceable(path)
+    directory = os.path.dirname(path)
+    if os.path.isdir(path) or not os.path.isdir(directory):
+        raise Refused(unusable_path(path, "it is not a file in an existing directory"))
+    try:
+        with arrival(directory, 0) as candidate:
+            yield candidate
+            os.rename(candidate, path)
+            sync_directory(directory)
+    except OSError as error:
+        raise unusable(path, error) from error
 
 
 def remove_leftovers(folders: str) -> None:
@@ -111,25 +134,68 @@ def _claimed(directory: str, taken_at: str) -> str:
     return path
 
 
+def rehearsal_status(path: str, error: str | None) -> dict[str, t.Any]:
+    """The fields of the status file for a rehearsal that has just ended. A failure keeps the last success."""
+    if error:
+        return {"rehearsal_error": f"{path}: {error}"}
+    return {"rehearsal_error": None, "rehearsed": {"at": time_text(time.time()), "path": path}}
+
+
+class Pruned(t.NamedTuple):
+    removed: list[str]
+    warnings: list[str]
+
+
 def remove_outdated(
     path: str, cluster_id: str | None, revision: int | None, retention: Retention, check_mode: bool = False
-) -> list[str]:
-    """Removes what is older than the snapshot at this path, which stays, and returns what that was. Raises Refused."""
+) -> Pruned:
+    """Applies retention in the directory of a verified snapshot, which stays. Raises Refused."""
     if retention == Retention():
-        return []
+        return Pruned([], [])
     newest = Kept(path, cluster_id or "", 0, revision)
     try:
-        paths = [*outdated(kept_beside(path, time.time()), newest, retention), *abandoned_beside(path)]
+        expired, replaced = _expired(newest, retention)
+        paths = [*expired, *abandoned_beside(path)]
         for one in () if check_mode else paths:
             remove(one)
+        others = (one for one in recorded_beside(path) if one != path)
+        return Pruned(paths, [*map(mismatch_warning, replaced), *record_warnings(*others)])
     except OSError as error:
         raise unusable(path, error) from error
-    return paths
 
 
-def unusable_records(path: str, retention: Retention) -> list[str]:
-    """Warnings about the record of this snapshot, and about the records that retention skips. Raises Refused."""
+def _expired(newest: Kept, retention: Retention) -> tuple[tuple[str, ...], list[str]]:
+    """The snapshots to remove, and those that were left out because they differ from their records.
+
+    Only files that the result depends on are hashed: those to be removed, and those that indicate a rebuild.
+    """
+    kept, differs = kept_beside(newest.path, time.time()), functools.lru_cache(maxsize=None)(differs_from_record)
+    replaced: list[str] = []
+    evidence: list[str] = []
+
+    def diverged(older: str, newer: str) -> bool:
+        found = _diverged(older, newer)
+        evidence.extend((older, newer) if found else ())
+        return found
+
+    while True:
+        expired = outdated([one for one in kept if one.path not in replaced], newest, retention, diverged)
+        more = sorted(filter(differs, {*expired, *evidence} - {newest.path, *replaced}))
+        if not more:
+            return expired, replaced
+        replaced += more
+
+
+def _diverged(older: str, newer: str) -> bool:
     try:
-        return record_warnings(path, *([] if retention == Retention() else recorded_beside(path)))
-    except OSError as error:
-        raise unusable(path, error) from error
+        with open(older, "rb") as old, open(newer, "rb") as new:
+            return histories_differ(
+                lambda position, size: os.pread(old.fileno(), size, position),
+                lambda position, size: os.pread(new.fileno(), size, position),
+            )
+    except FileNotFoundError:
+        # Check mode has taken no snapshot, or another task has pruned one.
+        return False
+    except (NoDatabase, ValueError):
+        # A damaged file may hide a rebuild, so the older backups stay.
+        return True

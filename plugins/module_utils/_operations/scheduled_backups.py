@@ -3,16 +3,16 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What a host tells of the backups that it takes by itself: its timer, and the file in which each run leaves its
-result.
-"""
+"""The state of the backup timer, and the status file in which a backup records its result."""
 
 from __future__ import annotations
 
+import contextlib
 import os
 import time
 import typing as t
 
+from .._membership.backups import HostBackups, backup_seconds, from_status
 from .exceptions import Refused
 from .service import Runner, find_service
 from .stored_format import Fields, StoredFormat, field, warning_text
@@ -20,13 +20,14 @@ from .stored_format import Fields, StoredFormat, field, warning_text
 LAST_RUN = "last_run.json"
 # systemd touches a file of this name whenever a persistent timer elapses (man systemd.timer, Persistent=).
 _STAMP = "/var/lib/systemd/timers/stamp-{}"
-# How long the unit of the role lets a run take.
-SECONDS_OF_A_RUN = 3600
+# Fields that are written only if they have a value. `deadline` is set while a scheduled backup runs.
+_OPTIONAL = {"rehearsed": dict, "rehearsal_error": str, "offsite_error": str, "damaged_members": list, "deadline": int}
+_ERRORS = ("error", "rehearsal_error", "offsite_error")
 _FORMAT = StoredFormat(
     "backup status file",
     version=1,
     if_newer="Upgrade the collection and run quorum.etcd.deploy. To stay on this release, delete the file.",
-    if_unreadable="Check the log of the backup service. The next scheduled backup replaces the file.",
+    if_unreadable="Check the log of the backup service. The next backup replaces the file.",
 )
 
 
@@ -35,15 +36,28 @@ def find_schedule(run: Runner, timer_file: str, directory: str, stamp: str = _ST
     name = os.path.basename(timer_file)
     timer = find_service(run, name)
     began, ended = _changed_at(stamp.format(name)), _changed_at(os.path.join(directory, LAST_RUN))
-    try:
-        last_run = read_last_run(directory)
-    except Refused as refused:
-        last_run = {"error": warning_text(refused.refusal), "newest": None}
+    last_run = _reported(directory)
+    deadline = last_run.pop("deadline", began + backup_seconds(0) if began > ended else float("inf"))
     return {
         "active": timer.state == "active" and timer.is_enabled and not timer.needs_reload,
-        "late": began > ended and time.time() - began > SECONDS_OF_A_RUN,
+        "late": time.time() > deadline,
+        "working": bool(last_run["newest"]) and not any(map(last_run.get, _ERRORS)),
         **last_run,
     }
+
+
+def controller_backups(directory: str) -> list[HostBackups]:
+    """The status of on-demand backups. Empty if this user sees no status file in the directory."""
+    if not directory or not os.path.exists(os.path.join(directory, LAST_RUN)):
+        return []
+    return [from_status("the controller", _reported(directory))]
+
+
+def _reported(directory: str) -> dict[str, t.Any]:
+    try:
+        return read_last_run(directory)
+    except Refused as refused:
+        return {"error": warning_text(refused.refusal), "newest": None}
 
 
 def _changed_at(path: str) -> float:
@@ -64,9 +78,31 @@ def _parse(fields: Fields) -> dict[str, t.Any]:
         # The status and check playbooks display these two.
         field(newest, "taken_at", str)
         field(newest, "size", int)
-    return {"error": field(fields, "error", str, nullable=True), "newest": newest}
+    optional = {name: field(fields, name, kind) for name, kind in _OPTIONAL.items() if fields.get(name) is not None}
+    for name in ("at", "path") if "rehearsed" in optional else ():
+        field(optional["rehearsed"], name, str)
+    return {"error": field(fields, "error", str, nullable=True), "newest": newest, **optional}
 
 
-def write_last_run(directory: str, error: str | None, newest: dict[str, t.Any] | None) -> None:
+def write_last_run(directory: str, error: str | None, newest: dict[str, t.Any] | None, **optional: t.Any) -> None:
     """Raises Refused, OSError."""
-    _FORMAT.write(os.path.join(directory, LAST_RUN), {"error": error, "newest": newest}, 0o644)
+    fields = {"error": error, "newest": newest, **{name: value for name, value in optional.items() if value}}
+    _FORMAT.write(os.path.join(directory, LAST_RUN), fields, 0o644)
+
+
+def update_last_run(directory: str, changes: Fields) -> list[str]:
+    """Changes these fields and keeps the others. Returns warnings: an unusable status file must not stop a backup."""
+    warnings = []
+    try:
+        before = read_last_run(directory)
+    except Refused as refused:
+        before = {"error": None, "newest": None}
+        warnings.append(warning_text(refused.refusal))
+    try:
+        if warnings or any((value or None) != before.get(name) for name, value in changes.items()):
+            # A file in a newer format stays as it is, and was reported above.
+            with contextlib.suppress(Refused):
+                write_last_run(directory, **{**before, **changes})
+    except OSError as error:
+        warnings.append(f"The backup status cannot be written in {directory}: {error.strerror}.")
+    return warnings

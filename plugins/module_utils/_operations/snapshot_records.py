@@ -10,12 +10,14 @@ from __future__ import annotations
 import calendar
 import contextlib
 import fcntl
+import hashlib
 import os
 import time
 import typing as t
 
 from .._formats.database import NoDatabase, newest_meta
 from .._membership.model import Member, hex_id
+from .._membership.refusal import RECORD_UNREADABLE, Refusal
 from .._membership.snapshots import Kept, Snapshot
 from .exceptions import Refused
 from .stored_format import Fields, StoredFormat, field, warning_text
@@ -96,15 +98,41 @@ def read_record(path: str) -> Record | None:
         return None
 
 
-def record_warnings(*paths: str) -> list[str]:
-    """One warning for each of these snapshots whose record is unreadable or has a newer format."""
+def record_warnings(*snapshots: Snapshot | str) -> list[str]:
+    """One warning for each snapshot whose record is unreadable, has a newer format or describes another file.
+
+    For a path, only the size is compared with the record. For a verified snapshot, the checksum is compared too.
+    """
+    checksums = {one.path: one.sha256 for one in snapshots if not isinstance(one, str)}
     warnings = []
-    for path in sorted(set(paths)):
+    for path in sorted({*checksums, *(one for one in snapshots if isinstance(one, str))}):
         try:
-            _FORMAT.read(path + SUFFIX, _parse)
+            record = _FORMAT.read(path + SUFFIX, _parse)
+            if record and (record.size, record.sha256) != (os.path.getsize(path), checksums.get(path, record.sha256)):
+                warnings.append(mismatch_warning(path))
         except Refused as refused:
             warnings.append(warning_text(refused.refusal))
+        except FileNotFoundError:
+            continue
     return warnings
+
+
+def mismatch_warning(path: str) -> str:
+    message = f"the backup record {path}{SUFFIX} is ignored, because its size or checksum does not match the snapshot"
+    next_step = "The snapshot was replaced or damaged, and is not pruned. Verify it, or delete both files."
+    return warning_text(Refusal(RECORD_UNREADABLE, message, next_step))
+
+
+def differs_from_record(path: str) -> bool:
+    """Whether the file has another checksum than its record states. Reads the whole file. Raises OSError."""
+    record, checksum = read_record(path), hashlib.sha256()
+    try:
+        with open(path, "rb") as file:
+            for chunk in iter(lambda: file.read(1024 * 1024), b""):
+                checksum.update(chunk)
+    except FileNotFoundError:
+        return False
+    return record is not None and record.sha256 != checksum.hexdigest()
 
 
 def _parse(fields: Fields) -> Record:
@@ -160,10 +188,10 @@ def _kept(path: str, now: float) -> Kept | None:
     try:
         if record is None or os.path.getsize(path) != record.size:
             return None
-        taken_at = _seconds(record.taken_at or "")
+        taken_at, written = _seconds(record.taken_at or ""), os.path.getmtime(path)
     except (OSError, ValueError):
         return None
-    return Kept(path, record.cluster_id or "", now - taken_at, record.revision)
+    return Kept(path, record.cluster_id or "", now - taken_at, record.revision, written)
 
 
 def abandoned_beside(path: str) -> list[str]:

@@ -109,6 +109,13 @@ etcd_cluster_backup_schedule: ""
 etcd_cluster_backup_host_dir: "/var/backups/{{ etcd_cluster_service }}"
 etcd_cluster_backup_keep: 7
 etcd_cluster_backup_keep_days: 0
+etcd_cluster_backup_rehearse: false
+etcd_cluster_backup_offsite_command: []
+etcd_cluster_backup_host_offsite_command: "{{ etcd_cluster_backup_offsite_command }}"
+etcd_cluster_backup_offsite_timeout: 0
+
+# An existing backup that the playbook `backup` rehearses instead of taking a new one
+etcd_cluster_rehearse_from: ""
 
 # Where the playbook `monitor` puts the files for Prometheus and Grafana
 etcd_cluster_monitoring_dir: "{{ etcd_cluster__beside_inventory ~ '/etcd-monitoring'

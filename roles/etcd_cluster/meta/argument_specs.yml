@@ -379,6 +379,30 @@ argument_specs:
             stays.
         type: int
         default: 0
+      etcd_cluster_backup_rehearse:
+        description:
+          - Whether to test each new backup by starting a temporary etcd on it. If that fails, no old backup is deleted.
+        type: bool
+        default: false
+      etcd_cluster_backup_offsite_command:
+        description:
+          - A program and its arguments, run without a shell after each verified backup, on the machine that stores it.
+            C({path}), C({directory}) and C({name}) stand for the backup's path, directory and file name.
+        type: list
+        elements: str
+        default: []
+      etcd_cluster_backup_host_offsite_command:
+        description:
+          - The off-site command for scheduled backups, if the hosts need another one than the controller.
+        type: list
+        elements: str
+        default: "{{ etcd_cluster_backup_offsite_command }}"
+      etcd_cluster_backup_offsite_timeout:
+        description:
+          - Seconds after which the off-site command is killed. C(0) allows 600 seconds, plus one for each MiB of the
+            backup.
+        type: int
+        default: 0
       etcd_cluster_request_timeout:
         description:
           - Seconds that one request to one member may take.
@@ -391,7 +415,8 @@ argument_specs:
         default: 120
       etcd_cluster_stall_timeout:
         description:
-          - Seconds without progress after which the role gives up on a joining member.
+          - Seconds without progress after which the role gives up on a joining member, or on a member that sends a
+            backup.
         type: int
         default: 60
       etcd_cluster_wait_for_run:
@@ -458,7 +483,14 @@ argument_specs:
     author:
       - The quorum.etcd founders (@quorum-etcd)
     version_added: 0.1.0
-    options: *options
+    options:
+      <<: *options
+      etcd_cluster_rehearse_from:
+        description:
+          - An existing backup on the controller. The playbook C(backup) then tests that it restores, and takes no new
+            backup.
+        type: str
+        default: ""
 
   monitor:
     short_description: Write the files for Prometheus and Grafana

@@ -15,9 +15,14 @@
 
     - name: Take a backup
       ansible.builtin.import_tasks: common/take_backup.yml
+      vars:
+        etcd_cluster__existing_backup: "{{ etcd_cluster__options.rehearse_from }}"
 
     - name: Show where it is
       quorum.etcd.show:
-        text: "{{ etcd_cluster__backup_text }}"
+        text: >-
+          {{ (etcd_cluster__backup.path ~ ' is intact.' if etcd_cluster__options.rehearse_from
+              else etcd_cluster__backup_text)
+             ~ (' It restored in a rehearsal.' if etcd_cluster__backed_up.rehearsed else '') }}
       run_once: true
       when: not ansible_check_mode

@@ -49,7 +49,8 @@
                  groups[etcd_cluster__options.group]
                    | reject('in', etcd_cluster__reached | map(attribute='inventory_hostname') | list) | list,
                  etcd_cluster__reached | selectattr('etcd_cluster__handshakes', 'defined')
-                   | map(attribute='etcd_cluster__handshakes') | list) }}
+                   | map(attribute='etcd_cluster__handshakes') | list,
+                 etcd_cluster__options.backup_dir | default('')) }}
 
     - name: Stop if somebody has to act
       ansible.builtin.fail:

@@ -30,5 +30,6 @@
       quorum.etcd.show:
         text: >-
           {{ etcd_cluster__status
-             | quorum.etcd.status_table(etcd_cluster__reached | map(attribute='etcd_cluster__found') | list) }}
+             | quorum.etcd.status_table(etcd_cluster__reached | map(attribute='etcd_cluster__found') | list,
+                                        etcd_cluster__options.backup_dir | default('')) }}
       run_once: true

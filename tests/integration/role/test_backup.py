@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import gzip
 import json
 import stat
 import subprocess
@@ -17,7 +18,7 @@ import pytest
 import yaml
 from ansible_collections.quorum.etcd.plugins.lookup.backup_program import program
 
-from etcd_testbed import Cluster
+from etcd_testbed import Cluster, releases
 from tests.ansible_playbook import PlaybookRun, TaskEnded
 
 Play = Callable[..., dict[str, Any]]
@@ -91,6 +92,32 @@ def test_check_mode_takes_none_and_old_ones_go_once_a_new_one_is_there(etcd_clus
     first, second = (backup(etcd_cluster, **given) for _time in range(2))
     assert second["removed"] == [first["snapshot"]["path"]]
     assert snapshots_in(directory) == [Path(second["snapshot"]["path"]).name]
+
+
+@pytest.mark.expensive
+@pytest.mark.timeout(600)
+@pytest.mark.etcd(size=1)
+def test_on_demand_results_reach_check_and_status(etcd_cluster, backup, play, tmp_path):
+    given = {"etcd_cluster_backup_keep": 1, "etcd_cluster_program_dir": str(tmp_path)}
+    good = backup(etcd_cluster, etcd_cluster_backup_offsite_command=["cp", "{path}", f"{tmp_path}/copy"], **given)
+    failed = backup(
+        etcd_cluster, etcd_cluster_backup_rehearse=True, etcd_cluster_backup_offsite_command=["false"], **given
+    )
+    assert (failed["refusal"]["code"], failed["removed"]) == ("rehearsal_failed", [])
+    report = play("quorum.etcd.check", "Stop if somebody has to act", etcd_cluster)["msg"]
+    assert failed["offsite_error"] in report
+    assert failed["refusal"]["message"] in report
+
+    (tmp_path / "etcd").symlink_to(releases.find(etcd_cluster.version).etcd)
+    archive = tmp_path / "copy.gz"
+    archive.write_bytes(gzip.compress((tmp_path / "copy").read_bytes()))
+    assert not backup(etcd_cluster, "--check", etcd_cluster_rehearse_from=str(archive), **given)["rehearsed"]
+    existing = backup(etcd_cluster, etcd_cluster_rehearse_from=str(archive), **given)
+    assert (existing["rehearsed"], existing["snapshot"]["sha256"]) == (True, good["snapshot"]["sha256"])
+    assert str(archive) in str(play("quorum.etcd.status", "Show the members", etcd_cluster))
+
+    assert len(backup(etcd_cluster, etcd_cluster_backup_rehearse=True, **given)["removed"]) == 2
+    assert "msg" not in play("quorum.etcd.check", "Stop if somebody has to act", etcd_cluster)
 
 
 # -- backups that a host takes by itself -------------------------------------------------------------------------------

@@ -33,6 +33,7 @@ COMMANDS = (
     "java",
     "curl",
     "promtool",
+    "rclone",
     "go",
 )
 NEEDED = (
@@ -159,7 +160,7 @@ def test_what_is_missing_is_installed_and_the_engine_started_and_stopped(machine
 
     assert first.returncode == 0, first
     assert machine.installed == (
-        "mmdebstrap debian-archive-keyring chromium default-jre-headless curl prometheus golang-go "
+        "mmdebstrap debian-archive-keyring chromium default-jre-headless curl prometheus rclone golang-go "
         "fuse-overlayfs iptables"
     )
     assert "machine: starting dockerd" in first.stdout

@@ -140,11 +140,11 @@ def test_retention_skips_and_reports_only_the_unusable_record(snapshot, record, 
 def test_backup_to_the_controller_continues_with_a_warning(snapshot, record, code):
     metadata = json.loads(record.read_text())
     spoil(record, code)
-    action = mock.Mock(_connection=mock.Mock(fetch_file=shutil.copy))
+    action = mock.Mock(_connection=mock.Mock(fetch_file=shutil.copy), _task=mock.Mock(check_mode=False))
+    action._execute_module.return_value = {"snapshot": metadata, "rehearsed": False, "damaged_members": []}
+    arguments = {"staging": str(snapshot), "dest": str(snapshot.parent), "keep": 1, "offsite_command": []}
     with mock.patch.object(etcd_backup, "Display") as display:
-        result = etcd_backup.ActionModule._fetched(
-            action, str(snapshot), str(snapshot.parent), metadata, etcd_backup.Retention(1)
-        )
+        result = etcd_backup.ActionModule._back_up(action, arguments, {})
     assert set(snapshot.parent.glob("*.db")) - {Path(result["snapshot"]["path"])} == {snapshot}
     assert_reported(*display().warning.call_args.args, code, record)
 
@@ -172,7 +172,12 @@ def test_interrupted_run_of_a_newer_release_does_not_stop_backups(record, run_ba
 
 @pytest.mark.parametrize(
     ("fields", "code"),
-    [({"format_version": 2}, NEWER), ({"newest": {"size": 1}}, UNREADABLE), ({"error": 1}, UNREADABLE)],
+    [
+        ({"format_version": 2}, NEWER),
+        ({"newest": {"size": 1}}, UNREADABLE),
+        ({"error": 1}, UNREADABLE),
+        ({"rehearsed": {"at": 1}}, UNREADABLE),
+    ],
 )
 def test_check_reports_an_unusable_last_run(snapshot, tmp_path, fields, code):
     path = snapshot.with_name("last_run.json")
@@ -202,3 +207,24 @@ def test_unusable_lease_is_never_changed(stored, name, state, check_mode, code):
     # The action plugin neither waits nor turns the refusal into a warning.
     action = mock.Mock(_task=mock.Mock(check_mode=check_mode), _try=mock.Mock(side_effect=[run.json]))
     assert etcd_host_lease.ActionModule._take_or_wait(action, {}) == run.json
+
+
+def test_record_of_another_file_is_reported(snapshot, record):
+    update(record, sha256="0" * 64)
+    run = run_main("etcd_snapshot", {"dest": str(snapshot), "state": "verified", "keep": 1})
+    assert run["snapshot"]["cluster_id"] is None
+    assert_reported(run.warnings, UNREADABLE, record)
+
+
+@pytest.mark.parametrize(
+    "change", [lambda data: data[:-1], lambda data: data[:-1] + b"?", lambda data: bytes(len(data))]
+)
+def test_retention_keeps_a_file_that_differs_from_its_record(snapshot, record, change):
+    old, changed = snapshot.with_name("2020.db"), snapshot.with_name("2021.db")
+    for path in (old, changed):
+        shutil.copy(snapshot, path)
+        update(Path(shutil.copy(record, f"{path}.json")), taken_at=f"{path.stem}-01-01T00:00:00Z")
+    changed.write_bytes(change(changed.read_bytes()))
+    run = run_main("etcd_snapshot", {"dest": str(snapshot), "state": "verified", "keep": 1})
+    assert run["removed"] == [str(old)]
+    assert_reported(run.warnings, UNREADABLE, changed)

@@ -12,13 +12,13 @@
   vars:
     etcd_cluster__parts: &parts [certificates, settings, unit]
 
-- name: Apply the change, and schedule backups
+- name: Apply the change
   ansible.builtin.include_tasks: common/install_and_move.yml
   vars:
     etcd_cluster__parts: *parts
   when: >-
     etcd_cluster__plan.plan | length > 0 or etcd_cluster__changing_hosts | length > 0 or etcd_cluster__unit_is_due
-    or etcd_cluster__was_killed or etcd_cluster__schedule_is_due or etcd_cluster__schedule_is_over
+    or etcd_cluster__was_killed or etcd_cluster__schedule_is_over
 
 - name: Prove that the members can shake hands
   ansible.builtin.import_tasks: tls/prove_handshakes.yml
@@ -32,3 +32,8 @@
     - etcd_cluster__restored_snapshot is not defined
     - not ansible_check_mode
   run_once: true
+
+# Last, so that the test backup runs in the final configuration and its failure leaves nothing else undone.
+- name: Schedule backups
+  ansible.builtin.include_tasks: install/schedule_backups.yml
+  when: etcd_cluster__schedule_is_due

@@ -14,10 +14,6 @@
   ansible.builtin.include_tasks: common/verify.yml
   when: etcd_cluster__plan.plan | length > 0 and not ansible_check_mode
 
-- name: Schedule backups
-  ansible.builtin.include_tasks: install/schedule_backups.yml
-  when: etcd_cluster__schedule_is_due
-
 - name: End the schedule of backups
   ansible.builtin.include_tasks: install/unschedule_backups.yml
   when: etcd_cluster__schedule_is_over

@@ -20,24 +20,30 @@
     daemon_reload: true
   when: not ansible_check_mode
 
-# Not on all hosts at once, since it is work for the members.
-- name: Prove that the host can take backups
+# No rescue section: with any_errors_fatal, every host would enter it.
+- name: Test the scheduled backup
   when: not ansible_check_mode
-  throttle: 1
   block:
-    - name: Take a first backup
-      ansible.builtin.systemd_service:
-        name: "{{ etcd_cluster__backup_service }}"
-        state: started
-  rescue:
+    # One host at a time, because a backup puts load on the members.
+    - name: Take a first backup # noqa: command-instead-of-module
+      ansible.builtin.command:
+        argv: [systemctl, start, "{{ etcd_cluster__backup_service }}.service"]
+      register: etcd_cluster__first_backup
+      changed_when: true
+      failed_when: false
+      throttle: 1
+
     - name: Read its log
       ansible.builtin.command: >-
         journalctl --identifier {{ etcd_cluster__backup_service }} --lines 1 --output cat --no-pager
       register: etcd_cluster__backup_log
       changed_when: false
       failed_when: false
+      when: etcd_cluster__first_backup.rc != 0
 
     - name: Stop if it failed
       ansible.builtin.fail:
         msg: >-
-          The cluster is deployed, and its first scheduled backup failed: {{ etcd_cluster__backup_log.stdout }}
+          The cluster is deployed, but the test of the scheduled backup failed on {{ inventory_hostname }}. Fix the
+          cause and run quorum.etcd.deploy: {{ etcd_cluster__backup_log.stdout or etcd_cluster__first_backup.stderr }}
+      when: etcd_cluster__first_backup.rc != 0

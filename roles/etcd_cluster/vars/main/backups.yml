@@ -13,21 +13,31 @@ etcd_cluster__backup_files:
     content: "{{ lookup('ansible.builtin.template', 'backup.service.j2') }}"
   - path: "{{ etcd_cluster__backup_timer_file }}"
     content: "{{ lookup('ansible.builtin.template', 'backup.timer.j2') }}"
-# It runs as etcd does, with the certificate that etcd itself uses as a client.
 etcd_cluster__backup_settings: >-
   {{ {'directory': etcd_cluster__options.backup_host_dir, 'keep': etcd_cluster__options.backup_keep,
       'keep_days': etcd_cluster__options.backup_keep_days, 'connection': etcd_cluster__backup_connection,
+      'stall_timeout': etcd_cluster__options.stall_timeout,
+      'rehearse_with': etcd_cluster__program if etcd_cluster__options.backup_rehearse else '',
+      'member_paths': [etcd_cluster__options.data_dir, etcd_cluster__options.wal_dir] | select | list,
+      'offsite_command': etcd_cluster__options.backup_host_offsite_command,
+      'offsite_timeout': etcd_cluster__options.backup_offsite_timeout,
       'files': etcd_cluster__backup_files | to_json | hash('sha256')} }}
+# With authentication, etcd's gateway rejects a certificate with a common name, which a server certificate may have.
+# The client certificate has none, and the unit passes its key on standard input.
 etcd_cluster__backup_connection: >-
-  {{ {'endpoints': etcd_cluster__connection.endpoints, 'request_timeout': etcd_cluster__options.request_timeout}
-     | combine({'ca_cert': etcd_cluster__pki ~ '/ca.crt', 'client_cert': etcd_cluster__pki ~ '/server.crt',
-                'client_key': etcd_cluster__pki ~ '/server.key'} if etcd_cluster__options.tls else {},
+  {{ {'endpoints': etcd_cluster__connection.endpoints,
+      'request_timeout': [etcd_cluster__options.request_timeout, 30] | max}
+     | combine({'ca_cert': etcd_cluster__pki ~ '/ca.crt',
+                'client_cert': etcd_cluster__pki ~ ('/client.crt' if etcd_cluster__root_password else '/server.crt'),
+                'client_key': '-' if etcd_cluster__root_password else etcd_cluster__pki ~ '/server.key'}
+               if etcd_cluster__options.tls else {},
                {'username': 'root', 'password': etcd_cluster__root_password} if etcd_cluster__root_password else {}) }}
 etcd_cluster__backup_settings_text: "{{ lookup('ansible.builtin.template', 'backup.conf.j2') }}"
 # The text is looked up by its name, since a template evaluates all that it names itself, also without a schedule.
 etcd_cluster__schedule_is_due: >-
   {{ etcd_cluster__options.backup_schedule | length > 0
      and (not (etcd_cluster__found.backups or {'active': false}).active
+          or not etcd_cluster__found.backups.working
           or etcd_cluster__found.files[etcd_cluster__backup_settings_file]
              != lookup('ansible.builtin.vars', 'etcd_cluster__backup_settings_text') | hash('sha256')) }}
 etcd_cluster__schedule_is_over: >-

@@ -6,11 +6,16 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._membership import role_types
 from ansible_collections.quorum.etcd.plugins.module_utils._membership.backups import (
     HostBackups,
     backup_problems,
+    backup_seconds,
+    backup_summary,
     backups_on,
+    from_status,
     newest_backup,
+    offsite_seconds,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._membership.sizes import size_text
 
@@ -70,3 +75,42 @@ def test_what_etcd_host_info_returned_is_understood(told, running, understood):
 )
 def test_sizes_have_four_characters_and_a_unit(number, text):
     assert size_text(number) == text
+
+
+def test_each_failed_step_is_reported():
+    status = {"rehearsal_error": "panic", "offsite_error": "denied", "damaged_members": ["n3"]}
+    problems = backup_problems([from_status("n1", {**told_by_host(), **status})])
+    assert all(word in text for word, text in zip(("panic", "denied", "n3"), problems, strict=True))
+
+
+def test_summary_names_the_latest_rehearsal():
+    found = [
+        HostBackups("n1", rehearsed_at=f"2026-12-{day}T03:00:00Z", rehearsed_path=f"/{day}.db") for day in (19, 18)
+    ]
+    when, which = backup_summary(found)
+    assert ("2026-12-19 03:00" in when, "/19.db" in which) == (True, True)
+    assert backup_summary([HostBackups("n1")]) == backup_summary([]) == []
+
+
+def test_time_limits_grow_with_the_database():
+    assert backup_seconds(8 << 30) - backup_seconds(0) == offsite_seconds(8 << 30, 0) - offsite_seconds(0, 0) == 8192
+    assert offsite_seconds(8 << 30, 5) == 5
+
+
+@pytest.mark.parametrize(
+    ("given", "parsed"),
+    [
+        (None, []),
+        ("", []),
+        ('["cp", "a,b"]', ["cp", "a,b"]),
+        (["/my bin/cp", " ", 1, 1], ["/my bin/cp", " ", "1", "1"]),
+    ],
+)
+def test_offsite_command_is_an_argument_list(given, parsed):
+    assert role_types.command(given) == parsed
+
+
+@pytest.mark.parametrize("given", ["cp a b", ["cp a b"], [""], ["./up"], [True], ["cp", {"path": None}], ["cp", "\0"]])
+def test_ambiguous_offsite_command_is_rejected(given):
+    with pytest.raises(role_types.ConversionError):
+        role_types.command(given)

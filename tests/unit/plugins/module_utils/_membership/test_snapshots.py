@@ -104,13 +104,13 @@ def test_snapshots_of_other_clusters_stay(ours, theirs):
 @pytest.mark.parametrize(
     ("revisions", "left"),
     [
-        ((700, 800, 5, 10, 900, 1000, 1100), [800, 5, 10, 1000, 1100]),
+        ((700, 800, 5, 10, 900, 1000, 1100), [700, 800, 5, 10, 1000, 1100]),
         # Somebody has loaded the data again after the first backup.
-        ((700, 800, 5, 2000, 3000, 4000), [800, 5, 2000, 3000, 4000]),
+        ((700, 800, 5, 2000, 3000, 4000), [700, 800, 5, 2000, 3000, 4000]),
     ],
 )
-def test_a_cluster_that_began_anew_does_not_push_out_the_last_backup_of_the_old_one(revisions, left):
-    """One backup a day, and the newest two are kept: of the old cluster its last one stays, for good."""
+def test_a_cluster_that_began_anew_does_not_push_out_the_backups_of_the_old_one(revisions, left):
+    """One backup a day, and the newest two are kept: those of the old cluster stay for good."""
     there: list[Kept] = []
     for day, revision in zip(range(len(revisions), 0, -1), revisions):
         new = kept(day)._replace(revision=revision)
@@ -137,3 +137,14 @@ def test_room():
     assert too_little_room("/backup", 5, 5) is None
     found = too_little_room("/backup", 2147483680, 1073741824)
     assert found.message == "the snapshot needs 2147483680 bytes in /backup, and 1073741824 are free"
+
+
+def test_contents_reveal_a_rebuild_that_revisions_do_not():
+    there = [kept(day)._replace(revision=100 - day) for day in range(6)]
+    gone = outdated(there, there[0], Retention(keep=1, days=0), lambda *pair: pair == ("/backup/4", "/backup/3"))
+    assert gone == ("/backup/1",)
+
+
+def test_backups_of_one_second_are_not_mistaken_for_a_rebuild():
+    there = [Kept(f"/backup/{number}", "c1", 0, revision=10**number, written=number) for number in range(3)]
+    assert outdated(there, there[2], Retention(keep=1)) == ("/backup/1", "/backup/0")

@@ -32,5 +32,7 @@ def test_only_what_killed_runs_have_left_is_removed(monkeypatch, tmp_path: Path,
     (now / ON_ITS_WAY).touch()
     monkeypatch.setattr(etcd_snapshot, "provide_snapshot", lambda _params, _check_mode: {})
 
-    etcd_backup.stage_backup({"staging": str(now / ON_ITS_WAY), "data_dir": None}, check_mode)
+    etcd_backup.stage_backup(
+        {"staging": str(now / ON_ITS_WAY), "data_dir": None, "src": None, "rehearse_with": None}, check_mode
+    )
     assert {path.name for path in tmp_path.iterdir()} == {now.name, *left}

@@ -76,7 +76,7 @@ def test_an_old_backup_that_another_task_removes_meanwhile_is_gone(monkeypatch, 
     """A good new one is not reported as failed for that."""
     old = str(tmp_path / "old.db")
     monkeypatch.setattr(backups, "kept_beside", lambda _path, _now: [Kept(old, "c1", 60)])
-    assert backups.remove_outdated(str(tmp_path / "new.db"), "c1", 7, Retention(keep=1)) == [old]
+    assert backups.remove_outdated(str(tmp_path / "new.db"), "c1", 7, Retention(keep=1)).removed == [old]
 
 
 @pytest.fixture
@@ -93,11 +93,17 @@ def stamp(tmp_path: Path) -> str:
 def test_a_host_tells_how_its_last_backup_ended(tmp_path: Path, stamp: str, state: str, error: str | None):
     write_last_run(str(tmp_path), error, NEWEST)
     found = find_schedule(lambda _command: (0, TIMER.format(state), ""), "etcd-backup.timer", str(tmp_path), stamp)
-    assert found == {"active": state == "active", "late": False, "error": error, "newest": NEWEST}
+    assert found == {"active": state == "active", "late": False, "working": not error, "error": error, "newest": NEWEST}
 
 
 def test_a_backup_that_began_long_ago_and_left_no_result_is_late(tmp_path: Path, stamp: str):
     (tmp_path / LAST_RUN).write_text(json.dumps({"error": None, "newest": None}))
     os.utime(tmp_path / LAST_RUN, (YESTERDAY - 60, YESTERDAY - 60))
     found = find_schedule(lambda _command: (1, "", ""), "etcd-backup.timer", str(tmp_path), stamp)
-    assert found == {"active": False, "late": True, "error": None, "newest": None}
+    assert found == {"active": False, "late": True, "working": False, "error": None, "newest": None}
+
+
+@pytest.mark.parametrize(("seconds_left", "late"), [(3600, False), (-1, True)])
+def test_a_running_backup_is_late_only_after_its_deadline(tmp_path, stamp, seconds_left, late):
+    write_last_run(str(tmp_path), None, NEWEST, deadline=int(time.time()) + seconds_left)
+    assert find_schedule(lambda _command: (1, "", ""), "etcd-backup.timer", str(tmp_path), stamp)["late"] is late

@@ -1,0 +1,81 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a scheduled backup records and keeps when one of its steps fails."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._module import scheduled_backup
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.scheduled_backups import read_last_run
+
+from etcd_testbed import waiting
+from tests.unit.plugins.module_utils._operations.scripted_cluster import ScriptedEndpoint
+from tests.unit.plugins.module_utils._operations.test_snapshot import blobs
+
+
+@pytest.fixture
+def back_up(tmp_path, connections):
+    """Runs a backup with keep=1, and returns the exit code, the status, and the number of backups."""
+
+    def run(**given):
+        settings = {"directory": str(tmp_path), "keep": 1, "keep_days": 0, "connection": {"endpoints": []}, **given}
+        (tmp_path / "backup.conf").write_text(json.dumps(settings))
+        code = scheduled_backup.main([str(tmp_path / "backup.conf")])
+        return code, read_last_run(str(tmp_path)), len(list(tmp_path.glob("*.db")))
+
+    assert run()[0] == 0
+    return run
+
+
+def test_failed_rehearsal_suspends_retention(back_up):
+    code, status, count = back_up(rehearse_with="/bin/false")
+    assert (code, status["error"], count) == (1, None, 2)
+    assert status["newest"]["path"] in status["rehearsal_error"]
+    code, status, count = back_up()
+    assert (code, set(status), count) == (0, {"error", "newest"}, 1)
+
+
+@pytest.mark.parametrize("damaged", [1, 3])
+def test_damaged_copies_are_never_kept_or_uploaded(back_up, snapshot, monkeypatch, tmp_path, damaged):
+    good, (previous,) = snapshot.read_bytes()[:-32], tmp_path.glob("*.db")
+    copies = iter([good[:8192].ljust(len(good), b"\0")] * damaged + [good])
+    monkeypatch.setattr(ScriptedEndpoint, "snapshot", lambda *_: blobs(next(copies)))
+    code, status, count = back_up(offsite_command=["cp", "{path}", "{directory}/uploaded"])
+    if damaged == 3:
+        assert (code, count, previous.exists(), (tmp_path / "uploaded").exists()) == (1, 1, True, False)
+    else:
+        assert (code, count, len(status["damaged_members"])) == (0, 1, 1)
+        assert (tmp_path / "uploaded").read_bytes() == snapshot.read_bytes()
+
+
+def test_offsite_arguments_reach_the_program_unchanged(back_up):
+    code, status, _count = back_up(offsite_command=["cp", "{path}", "{directory}/{name} $HOME;{a,b}"])
+    assert code == 0
+    assert Path(status["newest"]["path"] + " $HOME;{a,b}").is_file()
+
+
+@pytest.mark.parametrize(
+    ("command", "cause"), [(["sh", "-c", "seq 99999; exit 3", "secret"], "99999"), (["/missing", "secret"], "/missing")]
+)
+def test_failed_offsite_command_is_recorded(back_up, command, cause):
+    code, status, count = back_up(offsite_command=command)
+    assert (code, status["error"], count) == (1, None, 1)
+    assert cause in status["offsite_error"][:1000]
+    assert "secret" not in status["offsite_error"]
+
+
+def test_offsite_timeout_kills_child_processes(back_up, tmp_path):
+    command = ["sh", "-c", "sleep 600 & echo $! > {directory}/pid; wait"]
+    assert back_up(offsite_command=command, offsite_timeout=1)[1]["offsite_error"]
+    child = Path("/proc", (tmp_path / "pid").read_text().strip(), "exe")
+    waiting.until("the child to end", lambda: "it runs" if child.exists() else None, waiting.DEADLINE_SECONDS)
+
+
+@pytest.mark.parametrize("name", ["ALRM", "TERM"])
+def test_interrupted_backup_records_an_error(back_up, name):
+    code, status, count = back_up(offsite_command=["sh", "-c", f"kill -{name} $PPID"])
+    assert (code, bool(status["error"]), "deadline" in status, count) == (1, True, False, 2)
