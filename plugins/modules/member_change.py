@@ -71,6 +71,13 @@ options:
     description:
       - The member's data directory. Required for O(state=staged).
     type: path
+  obsolete:
+    description:
+      - Files and empty directories that O(state=staged) removes at once, in this order. A rollback does not restore
+        them. Symbolic links, and the files directly below one, are left alone.
+    type: list
+    elements: path
+    default: []
   only:
     description:
       - Limits O(state=activated) and O(state=committed) to these live paths. Other files stay staged.

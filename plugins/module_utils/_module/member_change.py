@@ -41,6 +41,7 @@ OPTIONS: dict[str, t.Any] = {
     "settings_file": {"type": "path"},
     "data_dir": {"type": "path"},
     "only": {"type": "list", "elements": "path", **VERBATIM},
+    "obsolete": {"type": "list", "elements": "path", "default": [], **VERBATIM},
     "restart": {"type": "str", "default": UNLESS_READY, "choices": [ALWAYS, IF_CHANGED, UNLESS_READY]},
     "peer_urls": {"type": "list", "elements": "str", "default": []},
     "listen_urls": {"type": "list", "elements": "str"},
@@ -65,6 +66,7 @@ def change_member(module: AnsibleModule) -> Result:
             require_lease(module, params["service"])
         if params["state"] == "staged":
             result = _stage(module, change)
+            result["changed"] |= _remove_obsolete(params["obsolete"], module.check_mode)
         elif module.check_mode:
             would_start = params["state"] == "started" and not find_service(runner_of(module), change.service).pid
             result = {"changed": would_start or os.path.exists(change.record)}
@@ -117,6 +119,20 @@ def _stage(module: AnsibleModule, change: Change) -> Result:
         change.discard()
         raise
     return result
+
+
+def _remove_obsolete(paths: t.Sequence[str], check: bool) -> bool:
+    """Returns whether there was anything to remove. Paths in a directory that is a symbolic link are left alone."""
+    changed = False
+    for path in paths:
+        is_directory = os.path.isdir(path)
+        is_linked = os.path.islink(path) or os.path.islink(os.path.dirname(path))
+        if is_linked or not os.path.exists(path) or (is_directory and os.listdir(path)):
+            continue
+        changed = True
+        if not check:
+            (os.rmdir if is_directory else os.unlink)(path)
+    return changed
 
 
 def _advance(module: AnsibleModule, change: Change) -> Result:
