@@ -16,6 +16,8 @@ description:
     A new certificate must come from a CA that every running member trusts already. A new CA bundle must contain the CAs
     of all certificates that are in use. Otherwise the module refuses.
   - It compares the names and key identifiers in the certificates. It needs no key, and verifies no signature.
+  - A private CA that was extended with the same key and subject counts as the same CA. If a private CA that signs has
+    expired, O(renew=due) is refused with V(unusable_certificate), and the other values plan the recovery.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
@@ -159,15 +161,37 @@ rolling:
 unusable:
   description: >-
     Of RV(renews), the members that run with certificates that nobody accepts, for example because they have expired.
-    Replace these certificates first, on all hosts at once. Before that, the cluster may not answer.
+    Replace these certificates first, on all hosts at once. Before that, the cluster may not answer. It also
+    includes RV(restart_together).
   type: list
   elements: str
   returned: success
   sample: []
+expired_cas:
+  description: >-
+    The expired private CAs to extend with M(quorum.etcd.etcd_ca_extend), by their paths in O(ca_certificates). Plan
+    again afterwards. Empty with O(renew=due).
+  type: list
+  elements: str
+  returned: success
+  sample: [ca, peer-ca]
+restart_together:
+  description: >-
+    The members to restart or start at the same time with their new files, because a private CA on the hosts has
+    expired. Their own clocks decide that, so O(quorum.etcd.etcd_host_info#module:expiry_files) must name the bundles.
+  type: list
+  elements: str
+  returned: success
+  sample: [n1, n2, n3]
+ca_problem:
+  description: The expired private CAs that running members depend on, and the next step. Empty if there are none.
+  type: str
+  returned: success
+  sample: ""
 cut_off:
   description: >-
     Which certificates have to be replaced before anybody can query the cluster, in a form to be shown. Empty while the
-    members that others accept are a quorum.
+    members that others accept are a quorum, unless an expired CA has to be recovered.
   type: str
   returned: success
   sample: ""

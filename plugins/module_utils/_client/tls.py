@@ -14,10 +14,12 @@ from __future__ import annotations
 
 import socket
 import ssl
+import time
 import typing as t
 
 from .._formats import pem
 from .._formats.tls_files import BUNDLE, CERTIFICATE, KEY, contents
+from .._formats.x509 import NoCertificate, read_certificates
 from .tls_loading import load_cas, load_identity
 
 if t.TYPE_CHECKING:
@@ -189,7 +191,7 @@ def _explain_certificate(error: ssl.SSLCertVerificationError, connection: Connec
             "Use an endpoint that the certificate names.",
         )
     if error.verify_code == _EXPIRED:
-        return "the server's certificate has expired", "Renew it, and check this host's clock."
+        return _explain_expiry(connection.ca_cert)
     source = connection.ca_cert or "the system's trust store (ca_cert is not set)"
     if error.verify_code == SELF_SIGNED:
         return (
@@ -202,6 +204,22 @@ def _explain_certificate(error: ssl.SSLCertVerificationError, connection: Connec
     return (
         f"the server's certificate is not trusted by {source}: {error.verify_message}",
         "Set ca_cert to the CA that signed it.",
+    )
+
+
+def _explain_expiry(ca_cert: str | None) -> tuple[str, str]:
+    """OpenSSL reports an expired CA and an expired server certificate with the same code."""
+    try:
+        bundle = read_certificates(read_file(ca_cert, "ca_cert")) if ca_cert else []
+    except (TlsSettingsError, NoCertificate):
+        bundle = []
+    expired = [one.common_name or "without a name" for one in bundle if one.is_ca and one.not_after <= time.time()]
+    if not expired:
+        return "the server's certificate has expired", "Renew it, and check this host's clock."
+    cause = f"the CA {', '.join(dict.fromkeys(expired))} in {ca_cert} has expired"
+    return (
+        cause if len(expired) == len(bundle) else f"the server's certificate chain is out of date, and {cause}",
+        "Check the clock. For a private CA of the role, run quorum.etcd.rotate_certificates; otherwise renew ca_cert.",
     )
 
 

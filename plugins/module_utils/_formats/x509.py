@@ -73,6 +73,7 @@ class Certificate:
     declares_ca: bool = False
     unsupported_key: str = ""
     unsupported_signature: str = ""
+    public_key: str = ""
 
 
 def read_certificate(pem: bytes) -> Certificate:
@@ -110,6 +111,7 @@ def read_der(content: bytes) -> Certificate:
             declares_ca=declares_ca,
             unsupported_key=unsupported_key(values(fields[5][1])[0][1]),
             unsupported_signature=unsupported_signature(fields[1][1]),
+            public_key=fields[5][1].hex(),
         )
     except (IndexError, ValueError) as error:
         raise NoCertificate(f"its certificate cannot be read ({error})") from error

@@ -14,14 +14,15 @@ from __future__ import annotations
 
 import hashlib
 import typing as t
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from . import refusal as codes
+from .ca_expiry import CaExpiry, ca_expiry_of, has_expired
 from .expiry import Expiring, expiry_lines
 from .quorum import Quorum
 from .refusal import Refusal
 from .renewal import CA_REPLACED
-from .trust import Chain, TlsFiles, refuse_cut_off
+from .trust import Chain, Signed, TlsFiles, refuse_cut_off
 
 CA = "ca"
 PEER_CA = "peer-ca"
@@ -54,6 +55,7 @@ _MARK_LENGTH = 16
 class CaState:
     """The CAs of a cluster: the certificates that members are to trust (PEM, by CA), and the CA that signs: its path
     and its certificate. `elsewhere` are CAs (PEM) in other directories, where an operator may look for lost ones.
+    `certificates` are all private CAs (PEM) by path.
     """
 
     stage: str = SETTLED
@@ -61,6 +63,7 @@ class CaState:
     signers: t.Mapping[str, str] = field(default_factory=dict)
     signing: t.Mapping[str, str] = field(default_factory=dict)
     elsewhere: t.Mapping[str, str] = field(default_factory=dict)
+    certificates: t.Mapping[str, str] = field(default_factory=dict)
 
     @property
     def exists(self) -> bool:
@@ -91,6 +94,7 @@ def private_cas(found: t.Mapping[str, str], elsewhere: t.Mapping[str, str] | Non
         signers=signers,
         signing={name: found[path] for name, path in signers.items() if path in found},
         elsewhere=elsewhere or {},
+        certificates=found,
     )
 
 
@@ -124,6 +128,7 @@ class HostCertificates:
     somebody else made for it, by file name. With the `unusable` kinds of certificates etcd cannot serve.
 
     `mark` is the trust mark of its running process; `outdated` names the settings that the process was started without.
+    It `starts_at_boot` if it has a member's data and its unit is enabled.
     """
 
     name: str
@@ -136,16 +141,21 @@ class HostCertificates:
     given: t.Mapping[str, str] = field(default_factory=dict)
     unusable: tuple[str, ...] = ()
     expiring: tuple[Expiring, ...] = ()
+    starts_at_boot: bool = False
+    ca_expiry: CaExpiry = field(default_factory=CaExpiry)
 
     @property
     def serves_tls(self) -> bool:
         """Whether its member runs and has what it serves with. No other one can prove a new certificate."""
-        return self.is_running and not self.missing and not self.unusable
+        return self.is_running and not self.missing and not self.serves_unusable
 
     @property
     def serves_unusable(self) -> bool:
         """Whether its member runs with certificates that nobody accepts."""
-        return self.is_running and not self.missing and bool(self.unusable)
+        return self.is_running and not self.missing and bool(self.unusable or self.ca_expiry.certificates)
+
+    def depends_on_expired(self, found: Expiring) -> bool:
+        return found.is_expired_ca and found.file in self.ca_expiry.affected_bundles
 
     @property
     def reasons(self) -> t.Mapping[str, str]:
@@ -184,9 +194,32 @@ class HostPlan:
 
 
 @dataclass(frozen=True)
+class CaRecovery:
+    """The recovery from expired private CAs: the paths of the CAs to `extend`, and the members to `restart` together.
+
+    `problem` names the expired CAs that running members depend on.
+    """
+
+    extend: tuple[str, ...] = ()
+    restart: tuple[str, ...] = ()
+    problem: str = ""
+
+    @property
+    def text(self) -> str:
+        lines = [f"The expired CA {path}.crt would be extended with the same key.\n" for path in self.extend]
+        if self.restart:
+            lines.append(
+                f"Because a CA on the hosts has expired, {', '.join(self.restart)} would be restarted at the same time "
+                "with valid CAs and certificates. The remaining steps can be checked only after that.\n"
+            )
+        return "".join(lines)
+
+
+@dataclass(frozen=True)
 class CertificatePlan:
     """What is to be done. `restarts_all` says whether every member is to be restarted for its CAs, `text` what a
-    rotation would do, empty for nothing. `warnings` name what expires and is not renewed.
+    rotation would do, empty for nothing. `warnings` name what expires and is not renewed. `changes_trust` says
+    whether a running member needs a rolling restart for a new CA bundle.
     """
 
     hosts: tuple[HostPlan, ...]
@@ -195,6 +228,8 @@ class CertificatePlan:
     renew: str = DUE
     is_private: bool = True
     warnings: tuple[str, ...] = ()
+    recovery: CaRecovery = field(default_factory=CaRecovery)
+    changes_trust: bool = False
 
     @property
     def rolling(self) -> tuple[str, ...]:
@@ -206,11 +241,17 @@ class CertificatePlan:
         """Of those that are due, the members that nobody can reach over TLS: with new certificates they can be, and
         until then perhaps the whole cluster cannot.
         """
-        return tuple(host.name for host in self.hosts if host.renews and host.serves_unusable)
+        return tuple(
+            host.name
+            for host in self.hosts
+            if (host.renews and host.serves_unusable) or host.name in self.recovery.restart
+        )
 
     @property
     def cut_off(self) -> str:
         """What has to be replaced before anybody can query the cluster; empty while a quorum can be reached."""
+        if self.recovery.text:
+            return self.recovery.text
         accepted = sum(1 for host in self.hosts if host.serves_tls)
         if not self.unusable or Quorum(accepted + len(self.unusable), accepted).holds:
             return ""
@@ -240,7 +281,9 @@ class CertificatePlan:
         """
         if not self.is_private or (self.renew == ROTATE_CA and not self.restarts_all):
             return host.outdated
-        return (TRUST_MARK,) if self.renew == ROTATE_CA else ()
+        if self.renew == ROTATE_CA:
+            return (TRUST_MARK,)
+        return host.outdated if self.renew == ALL and self.changes_trust else ()
 
 
 _CUT_OFF_NOW = "Nobody can query the cluster, because the members do not accept these certificates:"
@@ -251,12 +294,19 @@ Reader = t.Callable[[str, str, str], Chain]
 
 
 def plan_certificates(
-    ca: CaState, hosts: t.Sequence[HostCertificates], intent: Intent, read: Reader
+    ca: CaState, hosts: t.Sequence[HostCertificates], intent: Intent, read: Reader, now: float = 0.0
 ) -> CertificatePlan | Refusal:
-    """What is to be done, or why it must not be. `read` takes the name of a host, of a file, and its contents."""
+    """What is to be done, or why it must not be. `read` takes the name of a host, of a file, and its contents.
+
+    `now` is the time in seconds since the epoch.
+    """
     refusal = _refuse_lost_ca(ca, hosts, read) if intent.is_private else None
+    expired = _expired_cas(ca, read, now)
+    refusal = refusal or _refuse_expired_ca(ca, expired, intent)
     if refusal is not None:
         return refusal
+    if intent.is_private:
+        hosts = [_with_ca_expiry(ca, host, read, now) for host in hosts]
     plans = tuple(_plan_host(ca, host, intent) for host in hosts)
     have = [_has(host, read) for host in hosts]
     for host, plan in zip(hosts, plans):
@@ -271,15 +321,74 @@ def plan_certificates(
         renew=intent.renew,
         is_private=intent.is_private,
         warnings=_warnings(hosts, plans, intent),
+        recovery=_plan_recovery(expired, hosts, intent),
+        changes_trust=_changes_trust(hosts, plans),
+    )
+
+
+def _changes_trust(hosts: t.Sequence[HostCertificates], plans: t.Sequence[HostPlan]) -> bool:
+    return any(
+        plan.installs_ca and TRUST_MARK in host.outdated and not host.ca_expiry.bundles
+        for host, plan in zip(hosts, plans)
+    )
+
+
+def _expired_cas(ca: CaState, read: Reader, now: float) -> tuple[str, ...]:
+    """The paths of the expired CAs that sign now or later. A CA that a rotation has retired stays expired."""
+    return tuple(
+        path
+        for name in CAS
+        for path in _paths(name)
+        if path in ca.certificates
+        and (path != name or ca.signers[name] == name)
+        and has_expired(read(_CA_DIRECTORY, f"{name}.crt", ca.certificates[path])[:1], now)
+    )
+
+
+def _refuse_expired_ca(ca: CaState, expired: t.Sequence[str], intent: Intent) -> Refusal | None:
+    files = [f"{path}.crt" for path in expired if path in ca.signers.values()]
+    if not files or intent.renew != DUE:
+        return None
+    noun, verb = ("CA", "has") if len(files) == 1 else ("CAs", "have")
+    return Refusal(
+        codes.UNUSABLE_CERTIFICATE,
+        f"the private {noun} {' and '.join(files)} in etcd_cluster_ca_dir {verb} expired",
+        "Check the clocks of the hosts, then run quorum.etcd.rotate_certificates. It extends expired CAs and restarts "
+        "all members at the same time; data and IDs are kept.",
+    )
+
+
+def _with_ca_expiry(ca: CaState, host: HostCertificates, read: Reader, now: float) -> HostCertificates:
+    reported = {one.file for one in host.expiring if one.is_expired_ca}
+    if not reported:
+        return host
+    signing = {f"{name}.crt": read(_CA_DIRECTORY, f"{name}.crt", text)[:1] for name, text in ca.signing.items()}
+    return replace(host, ca_expiry=ca_expiry_of(_has(host, read), reported, signing, now))
+
+
+def _plan_recovery(expired: tuple[str, ...], hosts: t.Sequence[HostCertificates], intent: Intent) -> CaRecovery:
+    running = [host for host in hosts if host.is_running]
+    restart = {host.name for host in running if host.ca_expiry.bundles}
+    # Restarted members may need the stopped ones for a quorum. Otherwise deploy leaves those to the cluster plan.
+    if restart or (intent.renew != DUE and any(host.ca_expiry.affected_bundles for host in hosts)):
+        restart |= {host.name for host in hosts if host.starts_at_boot and not host.is_running}
+    in_use = (one for host in running for one in host.expiring if host.depends_on_expired(one))
+    return CaRecovery(
+        extend=() if intent.renew == DUE else expired,
+        restart=tuple(host.name for host in hosts if host.name in restart),
+        problem=" ".join(expiry_lines(in_use, "Run quorum.etcd.rotate_certificates first.")),
     )
 
 
 def _warnings(hosts: t.Sequence[HostCertificates], plans: t.Sequence[HostPlan], intent: Intent) -> tuple[str, ...]:
     stays = [
-        one for host, plan in zip(hosts, plans) for one in host.expiring if one.is_ca or one.file not in plan.reasons
+        one
+        for host, plan in zip(hosts, plans)
+        for one in host.expiring
+        if (one.is_ca or one.file not in plan.reasons) and not host.depends_on_expired(one)
     ]
     advice = _REPLACE_PRIVATE_CA if intent.is_private else _GIVE_ANOTHER
-    return tuple(f"{line} {advice}" for line in expiry_lines(stays))
+    return expiry_lines(stays, advice)
 
 
 def _plan_host(ca: CaState, host: HostCertificates, intent: Intent) -> HostPlan:
@@ -322,21 +431,46 @@ def _tls_files(name: str, files: t.Mapping[str, str], read: Reader, is_current: 
 
 
 def _refuse_lost_ca(ca: CaState, hosts: t.Sequence[HostCertificates], read: Reader) -> Refusal | None:
-    def fingerprints(place: str, name: str, text: str | None) -> set[str]:
-        return {one.fingerprint for one in read(place, f"{name}.crt", text)} if text else set()
-
     for host in hosts:
         for name in CAS:
-            has = fingerprints(host.name, name, host.files.get(f"{name}.crt"))
-            if has and not has & fingerprints("the private CAs", name, ca.bundle(name)):
-                places = [place for place, text in ca.elsewhere.items() if has & fingerprints(place, name, text)]
-                return Refusal(
-                    codes.CA_LOST,
-                    f"{host.name} trusts a CA ({name}.crt) that is not among the private CAs of this cluster",
-                    f"{_where(places)} If its certificates were given, set etcd_cluster_certificates to "
-                    "given. The running members would not trust other CAs.",
-                )
+            refusal = _refuse_bundle(ca, host, name, read)
+            if refusal is not None:
+                return refusal
     return None
+
+
+def _refuse_bundle(ca: CaState, host: HostCertificates, name: str, read: Reader) -> Refusal | None:
+    file = f"{name}.crt"
+    if not host.files.get(file):
+        return None
+    trusted = read(host.name, file, host.files[file])
+    if not trusted:
+        return Refusal(
+            codes.CA_LOST,
+            f"{file} of {host.name} is damaged, so it is unknown which CA the member trusts",
+            f"Copy {file} from another member, or from etcd_cluster_ca_dir, then run this again.",
+        )
+
+    def holds(place: str, text: str, matches: t.Callable[[Signed, Signed], bool]) -> bool:
+        return bool(text) and any(matches(one, other) for one in read(place, file, text) for other in trusted)
+
+    if holds(_CA_DIRECTORY, ca.bundle(name), Signed.is_same_ca):
+        return None
+    message = f"{host.name} trusts a CA ({file}) that is not among the private CAs of this cluster"
+    if holds(_CA_DIRECTORY, ca.bundle(name), Signed.has_key_of):
+        return Refusal(
+            codes.CA_LOST,
+            message,
+            f"{file} in etcd_cluster_ca_dir has the same key, but a different subject, key identifier or CA flag. "
+            "Restore the previous certificate, and extend it with quorum.etcd.etcd_ca_extend.",
+        )
+    places = [place for place, text in ca.elsewhere.items() if holds(place, text, Signed.is_same_ca)]
+    return Refusal(
+        codes.CA_LOST,
+        message,
+        f"{_where(places)} If its certificates were given, set etcd_cluster_certificates to given. The running members "
+        "would not trust other CAs.",
+    )
 
 
 def _where(places: t.Sequence[str]) -> str:
@@ -346,6 +480,7 @@ def _where(places: t.Sequence[str]) -> str:
     return "Set etcd_cluster_ca_host and etcd_cluster_ca_dir to where the CAs are kept, or restore them from a backup."
 
 
+_CA_DIRECTORY = "the private CAs"
 _REPLACE_PRIVATE_CA = "Run quorum.etcd.rotate_certificates with etcd_cluster_rotate_ca."
 _GIVE_ANOTHER = "Provide another one."
 _CREATE = "new CAs would be created"
@@ -354,6 +489,7 @@ _RENEW_ALL = (
     "the keys and certificates of every host would be renewed by the new CAs, one host at a time, without a restart"
 )
 _TRUST_NEW = "every member would be restarted, one at a time, to trust only the new CAs"
+_TRUST_CURRENT = "members would be restarted, one at a time, to trust the current CAs"
 _TRUST_GIVEN = "members would be restarted, one at a time, to trust the given CAs"
 
 
@@ -369,6 +505,8 @@ def _steps(
     due = ", ".join(plan.name for plan in plans if plan.renews)
     leaves = f"the keys and certificates of {due} would be renewed, one host at a time, without a restart"
     renew_due = (leaves,) if due else ()
+    if intent.is_private and intent.renew == ALL and _changes_trust(hosts, plans):
+        return (*renew_due, _TRUST_CURRENT)
     if intent.renew != ROTATE_CA:
         is_outdated = any(host.is_running and host.outdated for host in hosts)
         return (_TRUST_GIVEN, *renew_due) if is_outdated and not intent.is_private else renew_due

@@ -13,6 +13,8 @@ from dataclasses import dataclass
 
 from .renewal import SECONDS_A_DAY, Issued
 
+_RECOVER_CA = "If it is a private CA of the role, run quorum.etcd.rotate_certificates."
+
 
 @dataclass(frozen=True)
 class Expiring:
@@ -26,19 +28,28 @@ class Expiring:
     is_ca: bool = False
     common_name: str = ""
 
+    @property
+    def is_expired_ca(self) -> bool:
+        return self.is_ca and self.days < 0
+
 
 def days_left(issued: Issued, now: float) -> int:
     """Whole days from `now` (seconds since the epoch) until a certificate expires, negative once it has."""
     return math.floor((issued.not_after - now) / SECONDS_A_DAY)
 
 
-def expiry_lines(found: t.Iterable[Expiring]) -> tuple[str, ...]:
-    """A sentence for each certificate, with all hosts for which it is true; the soonest first."""
+def expiry_lines(found: t.Iterable[Expiring], advice: str = "") -> tuple[str, ...]:
+    """A sentence for each certificate, with all hosts for which it is true; the soonest first.
+
+    `advice` follows each sentence. Without it, only an expired CA gets a next step.
+    """
     hosts: dict[tuple[int, str, str], list[str]] = {}
     for one in found:
-        hosts.setdefault((one.days, _subject(one), _when(one.days)), []).append(one.host)
+        next_step = advice or (_RECOVER_CA if one.is_expired_ca else "")
+        hosts.setdefault((one.days, _subject(one), next_step), []).append(one.host)
     return tuple(
-        f"{what} on {', '.join(sorted(names))} {when}." for (_days, what, when), names in sorted(hosts.items())
+        f"{what} on {', '.join(sorted(names))} {_when(days)}. {next_step}".rstrip()
+        for (days, what, next_step), names in sorted(hosts.items())
     )
 
 

@@ -12,6 +12,7 @@ already, and a new CA bundle must hold the CAs of all certificates that are in u
 
 from __future__ import annotations
 
+import math
 import typing as t
 from dataclasses import dataclass, field
 
@@ -32,6 +33,19 @@ class Signed:
     signing_key: str = ""
     declares_ca: bool = True
     fingerprint: str = field(default="", compare=False)
+    public_key: str = field(default="", compare=False)
+    not_after: float = field(default=math.inf, compare=False)
+
+    def is_same_ca(self, other: Signed) -> bool:
+        """Whether both verify the same certificates, as a CA does before and after its validity is extended."""
+        if self.fingerprint == other.fingerprint:
+            return True
+        identifiers_agree = not (self.key and other.key) or self.key == other.key
+        is_alike = (self.subject, self.declares_ca) == (other.subject, other.declares_ca)
+        return self.has_key_of(other) and is_alike and identifiers_agree
+
+    def has_key_of(self, other: Signed) -> bool:
+        return bool(self.public_key) and self.public_key == other.public_key
 
     def is_signed_by(self, ca: Signed) -> bool:
         """Whether it says so. One that signed itself was signed by no other, even by one of the same name."""

@@ -7,10 +7,14 @@
 
 from __future__ import annotations
 
+import contextlib
+import functools
+import time
 import typing as t
 
 from .._client import errors
 from .._client.errors import EtcdError
+from .._formats.pem import certificate_texts
 from .._formats.x509 import NoCertificate, read_certificates
 from .._membership.certificates import (
     CA_OF,
@@ -23,8 +27,9 @@ from .._membership.certificates import (
     private_cas,
 )
 from .._membership.expiry import expiring_on
+from .._membership.hosts import DATA
 from .._membership.refusal import Refusal
-from .._membership.trust import Chain
+from .._membership.trust import BUNDLE_OF, Chain
 from .._operations.exceptions import Refused
 from .._operations.file_facts import signed
 from .results import Result
@@ -36,7 +41,7 @@ def plan_for_hosts(params: t.Mapping[str, t.Any]) -> Result:
     ca = private_cas(certificates, params["elsewhere"]) if params["private"] else given_cas(certificates)
     hosts = [_host(found) for found in params["hosts"]]
     intent = Intent(params["private"], params["renew"], params["keep_old_ca"])
-    plan = plan_certificates(ca, hosts, intent, read_chain)
+    plan = plan_certificates(ca, hosts, intent, functools.partial(_read_intact, intent.is_private), time.time())
     if isinstance(plan, Refusal):
         raise Refused(plan)
     return {"changed": False, "stage": ca.stage, **_data(plan, hosts, params["hosts"])}
@@ -58,6 +63,9 @@ def _data(plan: CertificatePlan, hosts: t.Sequence[HostCertificates], found: t.S
         "rolling": list(plan.rolling),
         "unusable": list(plan.unusable),
         "cut_off": plan.cut_off,
+        "expired_cas": list(plan.recovery.extend),
+        "restart_together": list(plan.recovery.restart),
+        "ca_problem": plan.recovery.problem,
         "due": [
             {"name": host.name, "file": file, "reason": reason}
             for host in plan.hosts
@@ -86,6 +94,7 @@ def _host(found: t.Mapping[str, t.Any]) -> HostCertificates:
             given={_file(one["path"]): one["given"] for one in found["certificates"] if one["given"]},
             unusable=tuple(_kind(one["path"]) for one in found["certificates"] if not one["usable"]),
             expiring=tuple(expiring_on(found)),
+            starts_at_boot=found["service"].get("enabled", False) and found["host"]["data_dir"]["state"] == DATA,
         )
     except (AttributeError, KeyError, TypeError) as problem:
         words = f"one of the hosts is not a result of etcd_host_info: {problem!r} is missing or of another type"
@@ -99,6 +108,20 @@ def _file(path: str) -> str:
 def _kind(path: str) -> str:
     kind = _file(path).rpartition(".")[0]
     return kind if kind in CA_OF else path
+
+
+def _read_intact(is_private: bool, name: str, file: str, text: str) -> Chain:
+    """Like read_chain, but skips the damaged parts of a CA bundle. For private CAs the result may be empty."""
+    try:
+        return read_chain(name, file, text)
+    except EtcdError:
+        intact: Chain = ()
+        for block, _ending in certificate_texts(text):
+            with contextlib.suppress(EtcdError):
+                intact += read_chain(name, file, block)
+        if file in BUNDLE_OF.values() and (intact or is_private):
+            return intact
+        raise
 
 
 def read_chain(name: str, file: str, text: str) -> Chain:

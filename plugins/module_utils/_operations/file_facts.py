@@ -65,6 +65,8 @@ def signed(certificate: Certificate) -> Signed:
         certificate.authority_key_identifier,
         certificate.declares_ca,
         certificate.fingerprint,
+        certificate.public_key,
+        certificate.not_after,
     )
 
 

@@ -1,5 +1,6 @@
 ---
-# Stages and tests `etcd_cluster__parts` on all hosts. No live file changes.
+# Stages and tests `etcd_cluster__parts` on all hosts. No live file changes. For the part `trust_mark`, the caller sets
+# `etcd_cluster__marked_settings`.
 - name: Stage and test the change
   vars:
     etcd_cluster__all_settings: "{{ etcd_cluster__options.evaluated.etcd_cluster__all_settings }}"
@@ -20,8 +21,13 @@
           {{ (etcd_cluster__bundles if etcd_cluster__new_certificates.installs_ca else [])
              + (etcd_cluster__leaf_files if etcd_cluster__new_certificates.renews else [])
              + ([etcd_cluster__settings] if 'settings' in etcd_cluster__parts else [])
+             + ([etcd_cluster__marked_settings] if 'trust_mark' in etcd_cluster__parts else [])
              + (etcd_cluster__unit_files if 'unit' in etcd_cluster__parts else []) }}
         secrets: "{{ etcd_cluster__leaf_keys if etcd_cluster__new_certificates.renews else {} }}"
+        # Earlier releases staged private keys here, and a killed run left them behind.
+        obsolete: >-
+          {{ [etcd_cluster__pki ~ '/new/'] | product(etcd_cluster__leaf_names, ['', '.new']) | map('join') | list
+             + [etcd_cluster__pki ~ '/new'] }}
       register: etcd_cluster__change
       when: not ansible_check_mode or etcd_cluster__is_configured
 

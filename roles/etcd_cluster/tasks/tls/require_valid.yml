@@ -1,5 +1,11 @@
 ---
 # Connections that are open go on with certificates that have expired. A member that is restarted does not get in again.
+- name: Stop if a running member depends on an expired CA
+  ansible.builtin.fail:
+    msg: "{{ etcd_cluster__certificate_plan.ca_problem }}"
+  when: etcd_cluster__options.tls and etcd_cluster__certificate_plan.ca_problem | length > 0
+  run_once: true
+
 - name: Stop if a certificate has to be replaced before a restart
   ansible.builtin.fail:
     msg: >-

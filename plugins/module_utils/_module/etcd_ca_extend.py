@@ -1,0 +1,75 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""etcd_ca_extend: from its parameters to its return values."""
+
+from __future__ import annotations
+
+import os
+import tempfile
+import time
+import typing as t
+
+from .._formats.x509 import NoCertificate, read_certificate
+from .._membership.ca_directory import CaKey, protection_of
+from .._membership.renewal import SECONDS_A_DAY
+from .._operations.ca_extension import CannotExtend, extend
+from .._operations.file_facts import read_bytes
+from .arguments import VERBATIM
+
+if t.TYPE_CHECKING:
+    from ansible.module_utils.basic import AnsibleModule
+
+    from .results import Result
+
+ARGUMENTS: dict[str, t.Any] = {
+    "path": {"type": "path", "required": True},
+    "days": {"type": "int", "default": 3650},
+    "expires_within_days": {"type": "float", "default": 30.0},
+    "passphrase": {"type": "str", "no_log": True},
+    "key_content": {"type": "str", "no_log": True, **VERBATIM},
+}
+# X.509 dates end with the year 9999.
+_LAST_SECOND = 253402300799
+
+
+def extend_ca(module: AnsibleModule) -> None:
+    """Exits with the expiry date, or fails without a change."""
+    path = module.params["path"]
+    try:
+        module.exit_json(**_extend_if_due(module, path, time.time()))
+    except OSError as error:
+        module.fail_json(msg=f"{error.filename or path}: {error.strerror}. Check the path and its permissions.")
+    except NoCertificate as problem:
+        module.fail_json(msg=f"{path} cannot be used: {problem}. Restore it from a backup.")
+    except CannotExtend as problem:
+        module.fail_json(msg=str(problem))
+
+
+def _extend_if_due(module: AnsibleModule, path: str, now: float) -> Result:
+    params = module.params
+    if not 0 <= params["expires_within_days"] < params["days"]:
+        raise CannotExtend("expires_within_days must be at least 0 and less than days. Correct one of them.")
+    data = read_bytes(path)
+    not_after = read_certificate(data).not_after
+    is_due = not_after <= now + params["expires_within_days"] * SECONDS_A_DAY
+    if is_due:
+        not_after = min(int(now) + params["days"] * SECONDS_A_DAY, _LAST_SECOND)
+        key_path = os.path.splitext(path)[0] + ".key"
+        key_text = params["key_content"] or read_bytes(key_path).decode("utf-8", "ignore")
+        key = CaKey(key_path, protection_of(key_text))
+        text = extend(path, data, key, key_text, params["passphrase"] or "", not_after)
+        if not module.check_mode:
+            _replace(module, os.path.realpath(path), text)
+    return {"changed": is_due, "not_after": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(not_after))}
+
+
+def _replace(module: AnsibleModule, path: str, text: str) -> None:
+    with tempfile.NamedTemporaryFile(dir=os.path.dirname(path), prefix=".extended-", delete=False) as file:
+        module.add_cleanup_file(file.name)
+        file.write(text.encode())
+        file.flush()
+        os.fsync(file.fileno())
+    module.atomic_move(file.name, path)

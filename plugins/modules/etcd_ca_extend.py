@@ -1,0 +1,85 @@
+#!/usr/bin/python
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: etcd_ca_extend
+short_description: Extend the validity of a private CA with the same key
+version_added: 0.1.0
+description:
+  - Signs a self-signed CA certificate again with a later expiry date, if it has expired or expires soon.
+  - The key, subject, serial number and extensions are kept, so the certificates that the CA has signed stay valid.
+  - Members and clients need the new file. The playbooks C(quorum.etcd.deploy) and C(quorum.etcd.rotate_certificates)
+    install it on the members.
+author:
+  - The quorum.etcd founders (@quorum-etcd)
+requirements:
+  - cryptography
+extends_documentation_fragment:
+  - quorum.etcd._attributes
+attributes:
+  check_mode:
+    support: full
+  diff_mode:
+    support: none
+  idempotent:
+    support: full
+options:
+  path:
+    description:
+      - The CA certificate, which is replaced atomically. Its key is the file beside it with the suffix C(.key).
+    type: path
+    required: true
+  days:
+    description:
+      - How many days from now the extended certificate is valid.
+    type: int
+    default: 3650
+  expires_within_days:
+    description:
+      - Extend the certificate only if it has expired, or expires within this many days. Must be less than O(days).
+    type: float
+    default: 30
+  passphrase:
+    description:
+      - The passphrase of the key, if it is encrypted with one.
+    type: str
+  key_content:
+    description:
+      - The key in PEM form, instead of the key file. Use it for a key that is encrypted with ansible-vault.
+    type: str
+seealso:
+  - module: quorum.etcd.etcd_ca_info
+  - module: quorum.etcd.etcd_certificate_plan
+"""
+
+EXAMPLES = r"""
+- name: Extend the CA for servers and clients if it expires within 90 days
+  quorum.etcd.etcd_ca_extend:
+    path: /home/ops/etcd-ca/orders/ca.crt
+    expires_within_days: 90
+  delegate_to: localhost
+  run_once: true
+"""
+
+RETURN = r"""
+not_after:
+  description: When the certificate expires after this task, in UTC.
+  type: str
+  returned: success
+  sample: "2036-01-31T12:00:00Z"
+"""
+
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_ca_extend import ARGUMENTS, extend_ca
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
+
+
+def main() -> None:
+    extend_ca(EtcdModule(argument_spec=ARGUMENTS, supports_check_mode=True))
+
+
+if __name__ == "__main__":
+    main()
