@@ -84,6 +84,7 @@ options:
               - empty
               - data
               - incomplete
+              - staged
               - unreadable
             required: true
           member_id:
@@ -104,7 +105,7 @@ options:
             type: str
           reason:
             description:
-              - Why the data directory is incomplete or unreadable.
+              - Why the data directory is incomplete, staged or unreadable.
             type: str
       running:
         description:
@@ -328,6 +329,12 @@ options:
       - A text that tells the new cluster from others. It is the
         O(quorum.etcd.etcd_snapshot_restore#module:initial_cluster_token) of the restore.
     type: str
+  assume_stopped:
+    description:
+      - Plans the restore from O(restore_from) without contacting any member, as if all were stopped. Use it after
+        M(quorum.etcd.etcd_recovery_plan) has found that the quorum is lost.
+    type: bool
+    default: false
   wait_timeout:
     description:
       - Seconds to wait for temporary conditions to end, such as an election.
@@ -627,11 +634,13 @@ def main() -> None:
             "serve_both": {"type": "bool", "default": False},
             "restore_from": {"type": "dict", "context": {"form": "snapshot", "keep_empty": True}},
             "restore_token": {"type": "str", "no_log": False, **VERBATIM},
+            "assume_stopped": {"type": "bool", "default": False},
             **ACCEPT,
             "wait_timeout": {"type": "float", "default": 30.0},
             **CONNECTION,
         },
         mutually_exclusive=[("rebuild", "upgrade_to", "downgrade_to", "restore_from")],
+        required_if=[("assume_stopped", True, ("restore_from",))],
         required_together=CONNECTION_TOGETHER,
         supports_check_mode=True,
     )

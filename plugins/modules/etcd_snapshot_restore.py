@@ -13,7 +13,7 @@ description:
   - Makes the data directory with which a member of a new cluster starts, from a snapshot on this host. Run it on the
     host of every member, with the same snapshot, O(initial_cluster) and O(initial_cluster_token), while no etcd runs.
     Then start all members.
-  - It needs no program of etcd, and works for every release from 3.4 to 3.7.
+  - It needs no program of etcd, and works for every release from 3.4 to 3.7. A newer storage version is refused.
   - Nothing of the old cluster's members stays in the data, with any release. C(etcdctl snapshot restore) of etcd 3.4
     leaves them in the database.
   - The revision goes up by O(bump_revision), and all revisions before it are compacted. So watchers and caches notice
@@ -48,18 +48,44 @@ options:
     default: restored
   snapshot:
     description:
-      - The snapshot, a file on this host. It has to end with the checksum that etcd puts there.
+      - The snapshot, a file on this host. Its checksum and every page and record are verified first.
+      - It may be compressed with gzip, or be the only database in a zip, tar or gzip-compressed tar archive. The format
+        is detected from the content. It is unpacked to a temporary file on the disk of O(data_dir).
     type: path
     required: true
+  max_size:
+    description:
+      - The largest size to which an archive or a copied database is unpacked, in bytes or with a unit such as V(32GiB).
+      - If it is not set, the limit is 16 GiB.
+    type: bytes
+    version_added: 0.2.0
+  skip_hash_check:
+    description:
+      - Accept a database without a checksum, such as a copy of C(member/snap/db). Such a copy lacks the writes that
+        were only in the write-ahead log, and changed values in it cannot be detected.
+      - A snapshot with a wrong checksum is always refused.
+    type: bool
+    default: false
+    version_added: 0.2.0
+  rehearse_with:
+    description:
+      - An etcd binary. Before the data is staged, a throwaway process of this binary must start on a restored copy and
+        serve a read. It listens only on private Unix sockets.
+      - No rehearsal runs in check mode, or if the data is already staged or in place.
+    type: str
+    version_added: 0.2.0
   data_dir:
     description:
-      - The data directory of the member. If it exists, its owner becomes the owner of the new data.
+      - The data directory of the member. If it exists, its owner becomes the owner of the new data. If root owns it,
+        the owner of the old data is kept.
+      - Symbolic links at O(data_dir), O(wal_dir), C(member) and C(member/wal) are kept, and their targets are restored.
     type: path
     required: true
   wal_dir:
     description:
       - The directory of the write-ahead log, as in etcd's flag C(--wal-dir), if it is not in O(data_dir).
       - It cannot be in C(member) of O(data_dir), unless it is etcd's default, C(member/wal).
+      - It is renamed, so it cannot be a mount point. Use a subdirectory of the mount point.
     type: path
   name:
     description:
@@ -86,7 +112,7 @@ options:
   bump_revision:
     description:
       - How far the revision goes up. It has to be more than the number of revisions since the snapshot was taken. With
-        V(0) the revision stays that of the snapshot, and watchers may miss changes.
+        V(0) the revision stays that of the snapshot, and watchers may miss changes. The sum may not exceed 2^62.
     type: int
     default: 1000000000
   replace:
@@ -169,6 +195,12 @@ authentication:
   type: bool
   returned: success
   sample: false
+rehearsed:
+  description: Whether this task rehearsed the restore with O(rehearse_with).
+  type: bool
+  returned: success
+  sample: true
+  version_added: 0.2.0
 was_in_place:
   description: Whether the data directory held this member already. Nothing has to be done then.
   type: bool
@@ -210,6 +242,9 @@ def main() -> None:
     module = EtcdModule(
         argument_spec={
             "snapshot": {"type": "path", "required": True},
+            "max_size": {"type": "bytes", "context": {"form": "size"}},
+            "skip_hash_check": {"type": "bool", "default": False},
+            "rehearse_with": {"type": "str", "context": {"form": "command"}},
             "data_dir": {"type": "path", "required": True},
             "wal_dir": {"type": "path"},
             "name": {"type": "str", "required": True},

@@ -64,7 +64,12 @@ MESSAGES: dict[str, dict[str, Field]] = {
     },
     "AuthenticateRequest": {"name": Field(1, STRING), "password": Field(2, STRING)},
     "AuthenticateResponse": {"header": _HEADER, "token": Field(2, STRING)},
-    "RangeRequest": {"key": Field(1, BYTES), "limit": Field(3, INT64), "keys_only": Field(8, BOOL)},
+    "RangeRequest": {
+        "key": Field(1, BYTES),
+        "range_end": Field(2, BYTES),
+        "limit": Field(3, INT64),
+        "keys_only": Field(8, BOOL),
+    },
     "RangeResponse": {"header": _HEADER},
     "StatusRequest": {},
     "StatusResponse": {

@@ -22,6 +22,7 @@ from .convergence import DesiredMember, moves
 from .host_refusals import (
     data_lost,
     foreign_data,
+    interrupted_restore,
     is_stale,
     moved,
     names,
@@ -93,7 +94,13 @@ def deploy(cluster: Cluster | None, hosts: t.Sequence[Host], consents: Consents)
     """What makes these hosts the members of the cluster; `cluster` is None where every one of their endpoints refused
     the connection.
     """
-    refusal = namesakes(hosts) or twins(hosts) or moved(hosts, consents) or data_lost(cluster, hosts, consents)
+    refusal = (
+        namesakes(hosts)
+        or twins(hosts)
+        or moved(hosts, consents)
+        or interrupted_restore(cluster, hosts)
+        or data_lost(cluster, hosts, consents)
+    )
     if refusal:
         return refusal
     if cluster is None:

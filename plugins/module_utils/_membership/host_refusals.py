@@ -10,7 +10,7 @@ from __future__ import annotations
 import typing as t
 
 from . import refusal as codes
-from .hosts import DATA, INCOMPLETE, UNREADABLE, Consents, Host
+from .hosts import DATA, INCOMPLETE, STAGED, UNREADABLE, Consents, Host
 from .model import Cluster, hex_id
 from .peer_urls import addresses
 from .refusal import Refusal
@@ -130,6 +130,19 @@ def _other_place(host: Host, here: str, process: str, settings: str, holds_somet
     return settings if here and settings != here and (holds_something or not has_moved) else ""
 
 
+def interrupted_restore(cluster: Cluster | None, hosts: t.Sequence[Host]) -> Refusal | None:
+    """Refuses to bootstrap or start a cluster while a host has only the staged data of a restore."""
+    staged = [host for host in hosts if host.data_dir.state == STAGED]
+    if cluster is not None or not staged:
+        return None
+    return Refusal(
+        codes.RESTORE_INTERRUPTED,
+        "; ".join(f"on {host.name}, {host.data_dir.reason}" for host in staged),
+        "Finish it: run quorum.etcd.restore with the same snapshot. After quorum.etcd.recover, that is the newest file "
+        "in etcd_cluster_backup_dir. Data from before the restore is in member-before-restore-*.",
+    )
+
+
 def data_lost(cluster: Cluster | None, hosts: t.Sequence[Host], consents: Consents) -> Refusal | None:
     """A host that was a member and whose data directory is empty: its disk may not be mounted. Started anew, it would
     have forgotten what it acknowledged; and all of them started anew would be another cluster.
@@ -223,7 +236,7 @@ def is_stale(cluster: Cluster, host: Host) -> bool:
     """Whether a host's data are none that this cluster knows."""
     data = host.data_dir
     return not data.is_vacant and (
-        data.state in (UNREADABLE, INCOMPLETE)
+        data.state in (UNREADABLE, INCOMPLETE, STAGED)
         or data.cluster_id != cluster.cluster_id
         or cluster.member(data.member_id) is None
     )
@@ -245,7 +258,7 @@ def foreign_data(cluster: Cluster, host: Host, consents: Consents) -> Refusal | 
 
 def _refuse_stale(cluster: Cluster, host: Host, may_wipe: bool) -> Refusal | None:
     data = host.data_dir
-    if data.state in (UNREADABLE, INCOMPLETE):
+    if data.state in (UNREADABLE, INCOMPLETE, STAGED):
         return (
             None
             if may_wipe

@@ -17,6 +17,8 @@ EMPTY = "empty"
 DATA = "data"
 INCOMPLETE = "incomplete"
 UNREADABLE = "unreadable"
+# No complete data is in place, and a restore has staged new data.
+STAGED = "staged"
 
 NEW = "new"
 

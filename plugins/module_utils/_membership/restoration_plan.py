@@ -18,7 +18,7 @@ import typing as t
 from . import refusal as codes
 from .deployment import Deployment, Verdict
 from .host_refusals import moved, names, namesakes
-from .hosts import DATA, Consents, Host
+from .hosts import DATA, STAGED, Consents, Host
 from .model import Cluster, hex_id
 from .move import RESTORE, START, Move
 from .quorum import Quorum, quorum_of
@@ -111,7 +111,7 @@ def _replaces(cluster: Cluster | None, others: t.Sequence[Host], source: Source,
     if cluster is not None and cluster.cluster_id != source.cluster_id:
         quorum = quorum_of(cluster)
         return _named_first(_words_of(cluster, quorum), consents, quorum)
-    held = [host for host in others if not host.data_dir.is_vacant]
+    held = [host for host in others if not host.data_dir.is_vacant and host.data_dir.state != STAGED]
     if held:
         has = "has" if len(held) == 1 else "have"
         return _named_first(f"{names(held)} still {has} the data of a cluster that does not answer", consents)

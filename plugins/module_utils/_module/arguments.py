@@ -91,6 +91,7 @@ _AT_LEAST: dict[str, float] = {
     "min_size": 0,
     "keep": 1,
     "keep_days": 0,
+    "max_size": 1,
 }
 
 

@@ -19,6 +19,7 @@ from .._membership.masking import is_masked, masked_result
 from .._membership.model import Cluster, hex_id
 from .._membership.move import DOWNGRADE, RESTART, RESTORE
 from .._membership.quorum import is_healthy, is_healthy_cluster
+from .._membership.refusal import Refusal
 from .._membership.report import cluster_data, finding_data, member_data, move_data
 from .._membership.upgrade import UPGRADE, upgrade
 from .._operations.deployment import Decision, Planner, decide
@@ -28,7 +29,7 @@ from .arguments import VERBATIM, connection_of
 from .identity_options import peer_urls_of
 from .results import Result
 
-_STATES = ["absent", "empty", "data", "incomplete", "unreadable"]
+_STATES = ["absent", "empty", "data", "incomplete", "staged", "unreadable"]
 
 HOSTS: dict[str, dict[str, t.Any]] = {
     "name": {"type": "str", "required": True},
@@ -95,10 +96,7 @@ CERTIFICATES: dict[str, dict[str, t.Any]] = {
 def plan_deployment(params: t.Mapping[str, t.Any]) -> Result:
     """What makes the hosts the cluster. Raises Refused, EtcdError, InvalidEndpoint."""
     hosts = tuple(host_of(one) for one in params["hosts"])
-    connection = connection_of(params)
-    known = tuple(url for host in params["hosts"] for url in host["client_urls"])
-    with EndpointPool(replace(connection, endpoints=(*connection.endpoints, *known))) as pool:
-        decision = decide(pool, planner_of(params, hosts), params["wait_timeout"])
+    decision = _decide(params, planner_of(params, hosts))
     result = result_of(decision, hosts, [DueCertificate(**one) for one in params["certificates"]])
     names = [host.name for host in hosts]
     if params["rebuild"] and params["rebuild"] not in names:
@@ -107,6 +105,18 @@ def plan_deployment(params: t.Mapping[str, t.Any]) -> Result:
         )
     _refuse_masked(result, params["password"] or "")
     return result
+
+
+def _decide(params: t.Mapping[str, t.Any], planner: Planner) -> Decision:
+    if params["assume_stopped"]:
+        verdict = planner(None)
+        if isinstance(verdict, Refusal):
+            raise Refused(verdict)
+        return Decision(None, verdict)
+    connection = connection_of(params)
+    known = tuple(url for host in params["hosts"] for url in host["client_urls"])
+    with EndpointPool(replace(connection, endpoints=(*connection.endpoints, *known))) as pool:
+        return decide(pool, planner, params["wait_timeout"])
 
 
 # What a playbook that carries out the plan reads. The rest is for people.

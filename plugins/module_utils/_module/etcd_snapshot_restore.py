@@ -13,11 +13,14 @@ from .._formats.first_files import BUMP, FirstMember, NewCluster, restored_clust
 from .._membership import refusal as codes
 from .._membership.model import hex_id
 from .._membership.refusal import Refusal
-from .._membership.restoration import too_new
+from .._membership.restoration import revision_overflow, shared_address, too_new
 from .._membership.versions import minor_of
 from .._operations.exceptions import Refused
-from .._operations.restore import Restoration, Restored, restore, separate_log, stage
-from .._operations.saved_snapshot import read_snapshot
+from .._operations.restore import Restoration, Restored, restore, stage
+from .._operations.restore_paths import nearest_existing, require_replaceable, resolve_layout
+from .._operations.restore_writer import NewMember
+from .._operations.saved_snapshot import unusable
+from .._operations.snapshot_input import open_snapshot
 from .._operations.snapshot_records import record_warnings
 from .identity_options import peer_urls_of
 from .results import Result
@@ -33,21 +36,30 @@ def restore_member(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     if params["release"] and minor_of(params["release"]) is None:
         message = f"{params['release']!r} is not a release of etcd"
         raise Refused(Refusal(codes.VERSION_UNSUPPORTED, message, "Set release to a version such as 3.6.16."))
-    snapshot, bump = read_snapshot(params["snapshot"]), params["bump_revision"]
-    refusal = too_new(snapshot.path, snapshot.storage_version or snapshot.cluster_version, params["release"])
+    refusal = shared_address(initial_cluster)
     if refusal:
         raise Refused(refusal)
-    wanted = Restoration(
-        snapshot,
-        params["data_dir"],
-        separate_log(params["data_dir"], params["wal_dir"]),
-        params["name"],
-        restored_cluster(initial_cluster, params["initial_cluster_token"], snapshot.sha256, bump),
-        bump,
-        params["replace"],
-    )
-    make = stage if params["state"] == "staged" else restore
-    return _result(wanted, make(wanted, check_mode))
+    try:
+        return _restore(params, initial_cluster, check_mode)
+    except OSError as error:
+        raise unusable(params["data_dir"], error) from error
+
+
+def _restore(params: t.Mapping[str, t.Any], members: t.Mapping[str, tuple[str, ...]], check_mode: bool) -> Result:
+    path, bump = params["snapshot"], params["bump_revision"]
+    layout = resolve_layout(params["data_dir"], params["wal_dir"] or "")
+    require_replaceable(layout, path)
+    scratch = None if check_mode else nearest_existing(layout.data_dir)
+    with open_snapshot(path, scratch, params.get("max_size"), bool(params.get("skip_hash_check"))) as snapshot:
+        refusal = too_new(path, snapshot.storage_version or snapshot.cluster_version, params["release"])
+        refusal = refusal or revision_overflow(snapshot.revision or 0, bump)
+        if refusal:
+            raise Refused(refusal)
+        cluster = restored_cluster(members, params["initial_cluster_token"], snapshot.sha256, bump)
+        member = NewMember(snapshot, params["name"], cluster, bump)
+        wanted = Restoration(member, layout, params["replace"], params.get("rehearse_with"))
+        make = stage if params["state"] == "staged" else restore
+        return _result(member, make(wanted, check_mode))
 
 
 def _not_a_member(name: str, initial_cluster: t.Iterable[str]) -> Refusal:
@@ -58,13 +70,14 @@ def _not_a_member(name: str, initial_cluster: t.Iterable[str]) -> Refusal:
     )
 
 
-def _result(wanted: Restoration, restored: Restored) -> Result:
+def _result(wanted: NewMember, restored: Restored) -> Result:
     before, cluster = restored.before, wanted.cluster
     after = f"member {wanted.name} of the cluster {hex_id(cluster.cluster_id)}\n"
     held = f"data of the cluster {hex_id(before.cluster_id)}\n" if before.cluster_id else "no data\n"
     return {
         "changed": restored.changed,
         "was_in_place": restored.was_in_place,
+        "rehearsed": restored.rehearsed,
         "cluster_id": hex_id(cluster.cluster_id),
         "member": _member(cluster.member(wanted.name)),
         "members": _members(cluster),

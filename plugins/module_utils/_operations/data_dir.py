@@ -11,12 +11,14 @@ import os
 
 from .._formats.database import NoDatabase, has_held_keys
 from .._formats.write_ahead_log import HEAD_BYTES, NoIdentity, identity_of
-from .._membership.hosts import ABSENT, DATA, EMPTY, INCOMPLETE, UNREADABLE, DataDir
+from .._membership.hosts import ABSENT, DATA, EMPTY, INCOMPLETE, STAGED, UNREADABLE, DataDir
 
 # A join that failed leaves a new database behind, and nothing is lost with it. One that was not even written to its end
 # takes a few pages on the disk, whatever its length.
 _FRESH_DATABASE_PAGES = 16
 _BLOCK_BYTES = 512
+
+STAGED_SUFFIX = ".new"
 
 
 def examine(data_dir: str, wal_dir: str = "") -> DataDir:
@@ -25,8 +27,12 @@ def examine(data_dir: str, wal_dir: str = "") -> DataDir:
     try:
         segments = _names(log, ".wal")
         snap = os.path.join(data_dir, "member", "snap")
+        has_database = os.path.exists(os.path.join(snap, "db"))
+        staged = [] if segments and has_database else _staged(data_dir, wal_dir)
+        if staged:
+            return DataDir(STAGED, reason=f"an interrupted restore left its data in {' and '.join(staged)}")
         # Etcd creates the database first (server/etcdserver/bootstrap.go): only another disk has one without the other.
-        if segments and wal_dir and not os.path.exists(os.path.join(snap, "db")):
+        if segments and wal_dir and not has_database:
             return DataDir(
                 INCOMPLETE, reason=f"the write-ahead log is in {log}, but there is no database in {data_dir}"
             )
@@ -48,6 +54,22 @@ def holds_log(wal_dir: str) -> bool:
 def log_directory(data_dir: str, wal_dir: str = "") -> str:
     """Where etcd keeps its write-ahead log, by its flags `--data-dir` and `--wal-dir`."""
     return os.path.normpath(wal_dir or os.path.join(data_dir, "member", "wal"))
+
+
+def real_directories(data_dir: str, wal_dir: str) -> tuple[str, str]:
+    """The member directory and the WAL directory, with symbolic links resolved."""
+    member = os.path.realpath(os.path.join(data_dir, "member"))
+    default = os.path.join(member, "wal")
+    wal = os.path.realpath(wal_dir or default)
+    # Between the renames of a restore, a link at member/wal exists only in the staged directory.
+    link = os.path.join(member + STAGED_SUFFIX, "wal")
+    return member, os.path.realpath(link) if wal == default and os.path.islink(link) else wal
+
+
+def _staged(data_dir: str, wal_dir: str) -> list[str]:
+    """The directories that a restore has written and not yet moved into place."""
+    paths = (path + STAGED_SUFFIX for path in real_directories(data_dir, wal_dir))
+    return [path for path in paths if os.path.isdir(path)]
 
 
 def _identified(log: str, segments: list[str]) -> DataDir:

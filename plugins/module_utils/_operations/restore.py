@@ -3,89 +3,49 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Making the data directory of a member of a new cluster from a snapshot, without any program of etcd.
+"""Replaces a member's data with a restored snapshot.
 
-Everything is written beside its place first, so that what can fail does so while the old data are still there. Then
-these are renamed, and the new ones take their place. A run that was killed is finished by the next.
+The new data is staged next to the old, so that everything that can fail happens first. Then the directories are
+renamed. An interrupted run is finished by the next.
 """
 
 from __future__ import annotations
 
 import contextlib
-import fcntl
 import itertools
 import os
 import shutil
-import struct
 import time
 import typing as t
 
-from .._formats.database import ReadAt
-from .._formats.database_changes import Transaction
-from .._formats.database_pages import DamagedPage
-from .._formats.first_files import LOG_NAME, NewCluster, first_log, first_snapshot, members_bucket, raft_state
+from .._formats.first_files import LOG_NAME
 from .._formats.write_ahead_log import HEAD_BYTES, NoIdentity, identity_of
 from .._membership.hosts import DATA, DataDir
 from .._membership.model import hex_id
 from .._membership.restoration import data_in_the_way, data_in_use
-from .._membership.snapshot_refusals import too_little_room, unusable_path
-from .._membership.snapshots import Snapshot
-from .data_dir import examine, log_directory
+from .._membership.snapshot_refusals import too_little_room
+from .data_dir import STAGED_SUFFIX, examine
 from .exceptions import Refused
-from .saved_snapshot import CHECKSUM_BYTES, damaged_before, unusable
+from .host_files import sync_directory
+from .rehearsal import rehearse
+from .restore_paths import Layout, nearest_existing
+from .restore_writer import WAL_SEGMENT_BYTES, NewMember, write_member
+from .snapshot_input import is_in_use
 
-# What etcd reserves for a file of its log (server/storage/wal/wal.go SegmentSizeBytes).
-_LOG_BYTES = 64_000_000
-_REVISION = struct.Struct(">QcQ")
-_NEW = ".new"
 _KEPT = "-before-restore-"
 
 
 class Restoration(t.NamedTuple):
-    """What is to be made. `bump` is how far the revision goes up, so that no client finds an older one than it has
-    seen. `may_replace` says that data which are there may be renamed.
-    """
+    """`may_replace` allows existing data to be renamed. `rehearse_with` is an etcd binary."""
 
-    snapshot: Snapshot
-    data_dir: str
-    wal_dir: str
-    name: str
-    cluster: NewCluster
-    bump: int
+    member: NewMember
+    layout: Layout
     may_replace: bool = False
-
-    @property
-    def revision(self) -> int:
-        return (self.snapshot.revision or 0) + self.bump
-
-    @property
-    def member_id(self) -> int:
-        return self.cluster.member(self.name).member_id
-
-    @property
-    def member(self) -> str:
-        return os.path.join(self.data_dir, "member")
-
-    @property
-    def log(self) -> str:
-        return log_directory(self.data_dir, self.wal_dir)
+    rehearse_with: str | None = None
 
     def is_in(self, found: DataDir) -> bool:
         """Whether the data directory holds this very member."""
-        wanted = (DATA, self.member_id, self.cluster.cluster_id)
-        return (found.state, found.member_id, found.cluster_id) == wanted
-
-
-def separate_log(data_dir: str, wal_dir: str | None) -> str:
-    """The directory of the log where it is not in the member's own, else empty: the two are replaced one after the
-    other. Raises Refused.
-    """
-    if not wal_dir or os.path.abspath(wal_dir) == os.path.abspath(log_directory(data_dir)):
-        return ""
-    member = os.path.abspath(os.path.join(data_dir, "member"))
-    if os.path.commonpath((member, os.path.abspath(wal_dir))) == member:
-        raise Refused(unusable_path(wal_dir, f"{member} is replaced as a whole. Give a directory outside it"))
-    return wal_dir
+        return found.state == DATA and (found.member_id, found.cluster_id) == self.member.identity
 
 
 class Restored(t.NamedTuple):
@@ -97,104 +57,76 @@ class Restored(t.NamedTuple):
     changed: bool
     kept: tuple[str, ...] = ()
     was_in_place: bool = False
-
-
-def _reader(file: t.BinaryIO) -> ReadAt:
-    return lambda position, size: os.pread(file.fileno(), size, position)
+    rehearsed: bool = False
 
 
 def stage(wanted: Restoration, check: bool = False) -> Restored:
-    """Writes the new data beside their place, unless they are there or in it. Etcd may run meanwhile. With `check` it
-    only looks. Raises Refused.
-    """
-    with _refusing(wanted):
-        found = examine(wanted.data_dir, wanted.wal_dir)
-        if wanted.is_in(found) or _is_staged(wanted):
-            return Restored(found, False, was_in_place=wanted.is_in(found))
-        if not found.is_vacant and not wanted.may_replace:
-            whose = f"those of the cluster {hex_id(found.cluster_id)}" if found.state == DATA else found.reason
-            raise Refused(data_in_the_way(wanted.data_dir, whose))
-        if not check:
-            _remove_unfinished(wanted)
-        _require_room(wanted)
-        if not check:
-            _write(wanted)
+    """Rehearses and stages the new data, unless it is staged or in place. etcd may run. Raises Refused, OSError."""
+    layout = wanted.layout
+    found = examine(layout.data_dir, layout.wal_dir)
+    if wanted.is_in(found) or _is_staged(wanted):
+        return Restored(found, False, was_in_place=wanted.is_in(found))
+    if not wanted.may_replace and not found.is_vacant and any(map(os.path.exists, layout.replaced)):
+        whose = f"those of the cluster {hex_id(found.cluster_id)}" if found.state == DATA else found.reason
+        raise Refused(data_in_the_way(layout.data_dir, whose))
+    if not check:
+        _remove_staged(layout)
+    _require_room(wanted)
+    if check:
         return Restored(found, True)
+    # Before staging, so that both use the same disk space in turn.
+    if wanted.rehearse_with:
+        rehearse(wanted.member.snapshot, wanted.rehearse_with, nearest_existing(os.path.dirname(layout.member)))
+    _write_staged(wanted)
+    return Restored(found, True, rehearsed=bool(wanted.rehearse_with))
 
 
-def restore(wanted: Restoration, check: bool = False, now: float | None = None) -> Restored:
-    """Makes the data directory, unless it holds this very member already. With `check` it only looks. Raises
-    Refused.
-    """
-    with _refusing(wanted):
-        found = examine(wanted.data_dir, wanted.wal_dir)
-        if wanted.is_in(found):
-            return Restored(found, False, was_in_place=True)
-        if _is_in_use(_database(wanted.member)):
-            raise Refused(data_in_use(wanted.data_dir))
-        stage(wanted, check)
-        when = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(now))
-        olds = {place: _unused(place + _KEPT + when) for place in _due(wanted) if os.path.lexists(place)}
-        if not check:
-            due = _due(wanted)
-            for place in due:
-                _give_to_owner(wanted.data_dir, place + _NEW)
-            for place, kept in olds.items():
-                _rename(place, kept)
-            for place in due:
-                _rename(place + _NEW, place)
-        return Restored(found, True, tuple(olds.values()))
+def restore(wanted: Restoration, check: bool = False) -> Restored:
+    """Stages the new data and moves it into place, unless it is there. Raises Refused, OSError."""
+    layout = wanted.layout
+    found = examine(layout.data_dir, layout.wal_dir)
+    if wanted.is_in(found):
+        return Restored(found, False, was_in_place=True)
+    _require_stopped(layout)
+    staged = stage(wanted, check)
+    # Staging can take minutes.
+    _require_stopped(layout)
+    due = [place for place in layout.replaced if staged.changed or os.path.isdir(place + STAGED_SUFFIX)]
+    when = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime())
+    olds = {place: _unused(place + _KEPT + when) for place in due if os.path.lexists(place)}
+    if not check:
+        for place in due:
+            _set_owner(layout, place + STAGED_SUFFIX)
+        for place, kept in olds.items():
+            _rename(place, kept)
+        for place in due:
+            _rename(place + STAGED_SUFFIX, place)
+    return staged._replace(changed=True, kept=tuple(olds.values()))
 
 
-@contextlib.contextmanager
-def _refusing(wanted: Restoration) -> t.Iterator[None]:
-    try:
-        yield
-    except OSError as error:
-        raise unusable(wanted.data_dir, error) from error
-    except DamagedPage as error:
-        raise damaged_before(wanted.snapshot.path, str(error)) from error
-
-
-# What is there
+def _require_stopped(layout: Layout) -> None:
+    if is_in_use(layout.database):
+        raise Refused(data_in_use(layout.data_dir))
 
 
 def _is_staged(wanted: Restoration) -> bool:
-    """Whether the new data are whole, beside their place or in part in it already. The log is written last."""
-    log = wanted.log + _NEW if wanted.wal_dir else os.path.join(wanted.member + _NEW, "wal")
+    """Whether the new data is complete. Its database may already be in place, but only once the old WAL is gone."""
+    layout = wanted.layout
+    is_half_placed = os.path.exists(layout.database) and not os.path.exists(layout.wal)
+    if not is_half_placed and not os.path.isdir(layout.member + STAGED_SUFFIX):
+        return False
     try:
-        with open(os.path.join(log, LOG_NAME), "rb") as file:
-            return identity_of(file.read(HEAD_BYTES)) == (wanted.member_id, wanted.cluster.cluster_id)
+        with open(os.path.join(layout.staged_wal, LOG_NAME), "rb") as file:
+            return identity_of(file.read(HEAD_BYTES)) == wanted.member.identity
     except (OSError, NoIdentity):
         return False
-
-
-def _due(wanted: Restoration) -> list[str]:
-    """The places to which new data have to go yet. The log is the last: the unit of the role starts no etcd without it,
-    and where only it is missing a run was killed in between.
-    """
-    places = [wanted.member, *([wanted.log] if wanted.wal_dir else [])]
-    staged = [place for place in places if os.path.isdir(place + _NEW)]
-    return staged or places
-
-
-def _is_in_use(database: str) -> bool:
-    """Whether an etcd has it open (bbolt 1.5.0 bolt_unix.go flock)."""
-    try:
-        with open(database, "rb") as file:
-            fcntl.flock(file.fileno(), fcntl.LOCK_SH | fcntl.LOCK_NB)
-    except FileNotFoundError:
-        return False
-    except BlockingIOError:
-        return True
-    return False
 
 
 def _require_room(wanted: Restoration) -> None:
     """Raises Refused where a file system is too full for what is written to it. Log and database may share one."""
     needed: dict[int, tuple[str, int]] = {}
-    for place, size in ((wanted.data_dir, wanted.snapshot.size), (os.path.dirname(wanted.log), _LOG_BYTES)):
-        directory = _existing(place)
+    for place, size in ((wanted.layout.member, wanted.member.snapshot.size), (wanted.layout.wal, WAL_SEGMENT_BYTES)):
+        directory = nearest_existing(os.path.dirname(place))
         device = os.stat(directory).st_dev
         first, before = needed.get(device, (directory, 0))
         needed[device] = first, before + size
@@ -210,101 +142,34 @@ def _unused(path: str) -> str:
     return next(name for name in itertools.chain((path,), numbered) if not os.path.lexists(name))
 
 
-def _existing(directory: str) -> str:
-    """The directory, or the first one above it that exists."""
-    return directory if os.path.isdir(directory) else _existing(os.path.dirname(directory))
+def _remove_staged(layout: Layout) -> None:
+    """The WAL goes first, because it marks the staged data as complete."""
+    for directory in (layout.staged_wal, layout.member + STAGED_SUFFIX):
+        with contextlib.suppress(FileNotFoundError):
+            shutil.rmtree(directory)
 
 
-# What is written
+def _write_staged(wanted: Restoration) -> None:
+    layout = wanted.layout
+    member = layout.member + STAGED_SUFFIX
+    for directory in (layout.data_dir, member):
+        os.makedirs(directory, 0o700, exist_ok=True)
+    if layout.has_linked_wal:
+        os.symlink(layout.wal, os.path.join(member, "wal"))
+    write_member(wanted.member, member, layout.staged_wal)
 
 
-def _remove_unfinished(wanted: Restoration) -> None:
-    """What a killed run has left beside the places of the data."""
-    for place in (wanted.member, wanted.log):
-        if os.path.isdir(place + _NEW):
-            shutil.rmtree(place + _NEW)
-
-
-def _write(wanted: Restoration) -> None:
-    """Writes the new data beside their places."""
-    os.makedirs(wanted.data_dir, 0o700, exist_ok=True)
-    member = wanted.member + _NEW
-    log = wanted.log + _NEW if wanted.wal_dir else os.path.join(member, "wal")
-    snap = os.path.join(member, "snap")
-    for directory in (member, snap, log):
-        os.makedirs(directory, 0o700)
-    _write_database(wanted, _database(member))
-    name, content = first_snapshot(wanted.cluster)
-    _write_file(os.path.join(snap, name), content)
-    _sync(snap)
-    _write_file(os.path.join(log, LOG_NAME), first_log(wanted.cluster, wanted.name), _LOG_BYTES)
-    _sync(log)
-    _sync(member)
-
-
-def _database(member: str) -> str:
-    return os.path.join(member, "snap", "db")
-
-
-def _write_database(wanted: Restoration, path: str) -> None:
-    shutil.copyfile(wanted.snapshot.path, path)
-    os.chmod(path, 0o600)
-    with open(path, "r+b") as file:
-        file.truncate(wanted.snapshot.size - CHECKSUM_BYTES)
-        for piece in _changed(wanted, _reader(file)).pieces():
-            os.pwrite(file.fileno(), piece.content, piece.position)
-        os.fsync(file.fileno())
-
-
-def _changed(wanted: Restoration, read_at: ReadAt) -> Transaction:
-    """The database of the snapshot as that of a member of the new cluster: nothing in it is about the old one."""
-    database = Transaction(read_at)
-    database.replace(b"members", members_bucket(wanted.cluster))
-    database.replace(b"members_removed", {})
-    # Alarms name members of the old cluster. Where there is still too little room, etcd raises them again.
-    database.replace(b"alarm", {})
-    cluster = database.values(b"cluster")
-    cluster.pop(b"downgrade", None)
-    database.replace(b"cluster", cluster)
-    meta = {**database.values(b"meta"), **raft_state(wanted.cluster)}
-    if wanted.bump:
-        # Like `etcdutl snapshot restore --bump-revision --mark-compacted`: watchers and caches are told that what they
-        # know is gone (etcdutl/snapshot/v3_snapshot.go modifyLatestRevision).
-        key = _REVISION.pack(wanted.revision, b"_", 0)
-        database.append(b"key", key, b"")
-        meta[b"scheduledCompactRev"] = key
-    database.replace(b"meta", meta)
-    return database
-
-
-def _write_file(path: str, content: bytes, reserved: int = 0) -> None:
-    with open(path, "xb") as file:
-        os.fchmod(file.fileno(), 0o600)
-        if reserved:
-            os.posix_fallocate(file.fileno(), 0, reserved)
-        file.write(content)
-        file.flush()
-        os.fsync(file.fileno())
-
-
-def _give_to_owner(data_dir: str, directory: str) -> None:
-    """Lets the owner of the data directory own all that is in another one; only root can."""
-    owner = os.stat(data_dir)
+def _set_owner(layout: Layout, directory: str) -> None:
+    """Gives `directory` to the owner of the data directory or, if that is root, to the owner of the old data."""
+    candidates = [os.stat(path) for path in (layout.data_dir, layout.member, directory) if os.path.exists(path)]
+    owner = next((one for one in candidates if one.st_uid), candidates[0])
     if os.geteuid() != 0:
         return
     for parent, _directories, files in os.walk(directory):
         for path in (parent, *(os.path.join(parent, name) for name in files)):
-            os.chown(path, owner.st_uid, owner.st_gid)
+            os.lchown(path, owner.st_uid, owner.st_gid)
 
 
 def _rename(path: str, place: str) -> None:
     os.rename(path, place)
-    _sync(os.path.dirname(place))
-
-
-def _sync(directory: str) -> None:
-    descriptor = os.open(directory, os.O_RDONLY)
-    try:
-        os.fsync(descriptor)
-    finally:
-        os.close(descriptor)
+    sync_directory(os.path.dirname(place))

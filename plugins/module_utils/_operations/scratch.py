@@ -27,10 +27,14 @@ class NoSpace(Exception):
 
 
 @contextlib.contextmanager
-def scratch_directory(size: int, member_paths: t.Iterable[str] = ()) -> t.Iterator[str]:
-    """An empty directory with `size` bytes free, if possible not on the disks of `member_paths`. Raises NoSpace."""
-    _remove_leftovers()
-    parent = _choose_parent(size, {os.stat(path).st_dev for path in member_paths if os.path.exists(path)})
+def scratch_directory(size: int, member_paths: t.Iterable[str] = (), parent: str | None = None) -> t.Iterator[str]:
+    """An empty directory with `size` bytes free, if possible not on the disks of `member_paths`.
+
+    It is created in `parent`, or else in one of PARENTS. Raises NoSpace.
+    """
+    parents = (parent,) if parent else PARENTS
+    _remove_leftovers(parents)
+    parent = _choose_parent(parents, size, {os.stat(path).st_dev for path in member_paths if os.path.exists(path)})
     with contextlib.ExitStack() as stack:
         outer = ""
         # A concurrent run may remove the directory as a leftover before it is locked.
@@ -46,17 +50,17 @@ def scratch_directory(size: int, member_paths: t.Iterable[str] = ()) -> t.Iterat
         yield inner
 
 
-def _choose_parent(size: int, member_devices: t.Container[int]) -> str:
-    shared = {path: os.stat(path).st_dev in member_devices for path in PARENTS if os.access(path, os.W_OK)}
+def _choose_parent(parents: t.Sequence[str], size: int, member_devices: t.Container[int]) -> str:
+    shared = {path: os.stat(path).st_dev in member_devices for path in parents if os.access(path, os.W_OK)}
     for path in sorted(shared, key=shared.__getitem__):
         if shutil.disk_usage(path).free >= size + (_MEMBER_RESERVE if shared[path] else 0):
             return path
-    raise NoSpace(f"none of {', '.join(PARENTS)} has {size >> 20} MiB of disk space to spare")
+    raise NoSpace(f"{size >> 20} MiB of writable disk space are not available in {' or '.join(parents)}")
 
 
-def _remove_leftovers() -> None:
-    for parent in PARENTS:
-        for path in glob.glob(os.path.join(parent, _PREFIX + "*")):
+def _remove_leftovers(parents: t.Iterable[str]) -> None:
+    for parent in parents:
+        for path in glob.glob(os.path.join(glob.escape(parent), _PREFIX + "*")):
             with contextlib.suppress(OSError), _locked(path, fcntl.LOCK_EX | fcntl.LOCK_NB) as descriptor:
                 if os.fstat(descriptor).st_uid == os.geteuid():
                     shutil.rmtree(path)

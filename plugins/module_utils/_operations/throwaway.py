@@ -87,6 +87,9 @@ def running(
         except (OSError, ValueError, subprocess.SubprocessError) as error:
             raise NotStarted(f"{command[0]} cannot be started: {getattr(error, 'strerror', error)}") from error
         try:
+            # If memory runs out, the kernel kills this process instead of the member on the same host.
+            with contextlib.suppress(OSError), open(f"/proc/{process.pid}/oom_score_adj", "wb") as score:
+                score.write(b"1000")
             yield Throwaway(process, log)
         finally:
             process.kill()

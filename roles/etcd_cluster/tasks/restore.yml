@@ -21,6 +21,8 @@
       quorum.etcd.etcd_snapshot:
         dest: "{{ etcd_cluster__options.restore_from }}"
         state: verified
+        max_size: "{{ etcd_cluster__options.restore_max_size }}"
+        skip_hash_check: "{{ etcd_cluster__options.restore_skip_hash_check }}"
       register: etcd_cluster__verified_file
       run_once: true
       delegate_to: localhost

@@ -15,15 +15,12 @@ import os
 import shutil
 import subprocess
 import urllib.request
-from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
-from typing import Any
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.database_pages import Database
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.first_files import LOG_NAME
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_snapshot_restore import restore_member
 from ansible_collections.quorum.etcd.plugins.module_utils._operations import restore as operation
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.exceptions import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.offline import read_data_directory
@@ -32,38 +29,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.saved_snap
 from etcd_testbed import Cluster, Member, releases
 from etcd_testbed.gateway import GatewayError
 from tests.integration.differences import one_of_each_minor
-
-BUMP = 1_000_000_000
-URLS = {f"n{number}": [f"http://10.0.0.{number}:2380"] for number in (1, 2, 3)}
-
-
-def save(cluster: Cluster, path: Path) -> Path:
-    """A snapshot, by etcd's own tool."""
-    subprocess.run(
-        [releases.find(cluster.version).etcdctl, "--endpoints", cluster.live_endpoints[0], "snapshot", "save", path],
-        env={**os.environ, "ETCDCTL_API": "3"},
-        capture_output=True,
-        check=True,
-    )
-    return path
-
-
-def restored(
-    snapshot: Path, data_dir: Path, name: str = "n1", check_mode: bool = False, **options: Any
-) -> dict[str, Any]:
-    given = {
-        "state": "restored",
-        "snapshot": str(snapshot),
-        "data_dir": str(data_dir),
-        "wal_dir": None,
-        "name": name,
-        "initial_cluster": URLS,
-        "initial_cluster_token": "orders",
-        "release": None,
-        "bump_revision": BUMP,
-        "replace": False,
-    }
-    return restore_member({**given, **options}, check_mode)
+from tests.integration.role.restoring import BUMP, URLS, restored, save, small_snapshot
 
 
 def keys_of(data_dir: Path) -> dict[str, dict[bytes, bytes]]:
@@ -74,11 +40,8 @@ def keys_of(data_dir: Path) -> dict[str, dict[bytes, bytes]]:
 
 
 @pytest.fixture(scope="module")
-def snapshot(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
-    with Cluster(1) as cluster:
-        for number in range(300):
-            cluster.put(f"key{number}", "x" * 100)
-        yield save(cluster, tmp_path_factory.mktemp("snapshots") / "whole.db")
+def snapshot(tmp_path_factory):
+    return small_snapshot(tmp_path_factory.mktemp("snapshots"))
 
 
 @pytest.mark.parametrize("version", one_of_each_minor("3.4"))
@@ -192,30 +155,6 @@ def test_check_mode_says_the_same_and_writes_nothing(snapshot, tmp_path):
     assert told == restored(snapshot, tmp_path / "data")
 
 
-@pytest.mark.parametrize("apart", [False, True])
-@pytest.mark.parametrize("killed_at", range(6))
-def test_a_run_that_was_killed_is_finished_by_the_next(snapshot, tmp_path, monkeypatch, apart, killed_at):
-    """Killed before each of its renames, with old data in the way."""
-    place = {"wal_dir": str(tmp_path / "log/wal")} if apart else {}
-    restored(snapshot, tmp_path / "data", initial_cluster_token="the old cluster", **place)
-    renames = iter(range(killed_at + 1))
-
-    def rename(path: str, target: str) -> None:
-        if next(renames) == killed_at:
-            raise KeyboardInterrupt
-        os.rename(path, target)
-
-    with monkeypatch.context() as patched:
-        patched.setattr(operation, "_rename", rename)
-        with suppress(KeyboardInterrupt):
-            restored(snapshot, tmp_path / "data", replace=True, **place)
-    made = restored(snapshot, tmp_path / "data", replace=True, **place)
-    found = read_data_directory(str(tmp_path / "data"), place.get("wal_dir", ""))
-    assert (f"{found.cluster_id:x}", found.damaged) == (made["cluster_id"], ())
-    assert len(list(tmp_path.rglob("*-before-restore-*"))) == (2 if apart else 1)
-    assert not list(tmp_path.rglob("*.new"))
-
-
 def test_new_data_are_staged_while_etcd_runs_and_placed_when_it_does_not(tmp_path):
     with Cluster(1) as cluster:
         cluster.put("key", "value")
@@ -257,7 +196,7 @@ def test_a_database_that_was_damaged_before_the_snapshot_was_taken_is_refused_in
     """Its checksum is right, and each page is the one that it should be, but one names what is outside of it."""
     content = bytearray(snapshot.read_bytes()[:-32])
     database = Database(lambda position, size: bytes(content[position : position + size]))
-    first_element = database.way_to_last(b"key")[-1].number * database.meta.page_size + 16
+    first_element = database.last_branches(b"key")[-1][-1].number * database.meta.page_size + 16
     content[first_element + 4 : first_element + 8] = b"\xff" * 4
     (tmp_path / "spoilt.db").write_bytes(content + hashlib.sha256(content).digest())
     with pytest.raises(Refused, match="the member that gave it has a damaged database") as refused:
@@ -281,7 +220,7 @@ def test_old_data_stay_in_their_place_where_the_new_ones_cannot_be_given_to_thei
         raise PermissionError(errno.EPERM, os.strerror(errno.EPERM), path)
 
     monkeypatch.setattr(os, "geteuid", lambda: 0)
-    monkeypatch.setattr(os, "chown", refuse)
+    monkeypatch.setattr(os, "lchown", refuse)
     with pytest.raises(Refused, match="Operation not permitted"):
         restored(snapshot, tmp_path / "data", replace=True)
     assert f"{read_data_directory(str(tmp_path / 'data')).cluster_id:x}" == before

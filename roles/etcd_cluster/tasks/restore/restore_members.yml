@@ -18,6 +18,8 @@
       initial_cluster_token: "{{ etcd_cluster__restore_token }}"
       release: "{{ etcd_cluster__found.version or (etcd_cluster__installed | default({'version': omit})).version }}"
       replace: true
+      max_size: "{{ etcd_cluster__options.restore_max_size }}"
+      skip_hash_check: "{{ etcd_cluster__options.restore_skip_hash_check }}"
   block:
     # A run that goes on where another one was killed needs no room for it again.
     - name: Find the copy that a killed run has left
@@ -45,7 +47,9 @@
         - etcd_cluster__data_room is not skipped
         - etcd_cluster__data_room.stdout_lines | last | int < etcd_cluster__needed_room | int
       vars:
-        etcd_cluster__needed_room: "{{ 2 * etcd_cluster__restored_snapshot.size + 64000000 }}"
+        # An earlier run from an archive may have staged the data already. The module checks the space that it needs.
+        etcd_cluster__needed_room: >-
+          {{ (1 if etcd_cluster__old_copy.stat.exists else 2) * etcd_cluster__restored_snapshot.size + 128000000 }}
 
     - name: Copy the snapshot to the host
       ansible.builtin.copy:
@@ -56,9 +60,10 @@
         mode: "0600"
       diff: false
 
-    - name: Write the new data beside the old
+    - name: Rehearse the restore, and stage the new data
       quorum.etcd.etcd_snapshot_restore:
         state: staged
+        rehearse_with: "{{ etcd_cluster__program }}"
       register: etcd_cluster__staged_data
 
     - name: Renew the lease before etcd is stopped

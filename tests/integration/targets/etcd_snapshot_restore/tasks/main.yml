@@ -42,3 +42,16 @@
         initial_cluster_token: another
       register: refused
       failed_when: refused.refusal.code != 'stale_data'
+
+    - name: Compress the snapshot
+      ansible.builtin.command:
+        argv: [gzip, --keep, "{{ output_dir }}/cluster.db"]
+        creates: "{{ output_dir }}/cluster.db.gz"
+
+    - name: Restore the archive with etcd's form of initial_cluster
+      quorum.etcd.etcd_snapshot_restore:
+        snapshot: "{{ output_dir }}/cluster.db.gz"
+        max_size: 1GiB
+        initial_cluster: n1=http://127.0.0.1:12380
+      register: unpacked
+      failed_when: not unpacked.was_in_place

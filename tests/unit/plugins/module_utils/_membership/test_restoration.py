@@ -8,12 +8,15 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._membership import restoration as rules
+from ansible_collections.quorum.etcd.plugins.module_utils._membership.deployment import deploy
 from ansible_collections.quorum.etcd.plugins.module_utils._membership.deployment_text import plan_text
 from ansible_collections.quorum.etcd.plugins.module_utils._membership.hosts import (
     ABSENT,
     DATA,
     EMPTY,
     INCOMPLETE,
+    STAGED,
     Consents,
     DataDir,
     Host,
@@ -183,3 +186,51 @@ def test_the_plan_as_text():
     assert not isinstance(found, Refusal)
     assert found.sequence == ()
     assert f"    + m1  restore               {url('m1')}" in plan_text(None, trio(fresh), found).splitlines()
+
+
+def staged(name):
+    return fresh(name, data_dir=DataDir(STAGED), past=Past(is_unfinished=True))
+
+
+@pytest.mark.parametrize("other", [staged, fresh, emptied, member, restored])
+@pytest.mark.parametrize("consents", [NONE, NAMED])
+def test_deploy_refuses_after_an_interrupted_restore(other, consents):
+    assert deploy(None, [staged("m1"), other("m2"), other("m3")], consents).code == "restore_interrupted"
+
+
+def test_staged_data_is_stale_while_a_cluster_answers():
+    assert deploy(ALIVE, [member("m1"), member("m2"), member("m3"), staged("m4")], NONE).code == "stale_data"
+
+
+def test_interrupted_restore_on_new_hosts_resumes_without_consent():
+    assert verdict(None, *trio(staged)) == ALL
+
+
+@pytest.mark.parametrize("version", ["3.99.0", "4.0.0", "unknown"])
+def test_unknown_storage_version_is_refused_with_any_binary(version):
+    source = SOURCE._replace(release=version)
+    assert verdict(None, fresh("m1", release=version), source=source) == "version_unsupported"
+
+
+def test_members_cannot_share_an_address():
+    assert rules.shared_address({"a": ("http://a:1", "https://a:1"), "b": ("http://a:2",)}) is None
+    assert rules.shared_address({"a": ("http://a:1",), "b": ("https://a:1",)}).code == "invalid_peer_url"
+
+
+def test_revision_limit():
+    assert rules.revision_overflow(5, 2**62 - 5) is None
+    assert rules.revision_overflow(2**62 + 1, 0) is None
+    assert rules.revision_overflow(6, 2**62 - 5).code == "revision_too_large"
+
+
+def test_input_refusals_name_their_subject():
+    refusals = {
+        "snapshot_damaged": rules.no_checksum("/a.db"),
+        "snapshot_too_large": rules.too_large("/a.db", 1),
+        "not_a_snapshot": rules.unusable_archive("/a.db", "is empty"),
+        "too_little_room": rules.no_scratch_space("unpack /a.db", "the disk is full"),
+        "rehearsal_failed": rules.rehearsal_failed("cannot open /a.db"),
+    }
+    for code, found in refusals.items():
+        assert found.code == code
+        assert "/a.db" in found.message

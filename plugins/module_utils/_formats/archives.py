@@ -1,0 +1,115 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Finds the bbolt databases in a gzip, zip or tar file by content. Entry names are never used as paths."""
+
+from __future__ import annotations
+
+import gzip
+import io
+import itertools
+import tarfile
+import typing as t
+import zipfile
+import zlib
+
+HEAD_BYTES = 512
+_CHUNK_BYTES = 1024 * 1024
+# The offset and the bytes that identify each format.
+_MAGIC = {
+    "database": (16, b"\xed\xda\x0c\xed"),
+    "gzip": (0, b"\x1f\x8b"),
+    "zip": (0, b"PK\x03\x04"),
+    "tar": (257, b"ustar"),
+}
+
+DAMAGE = (EOFError, zlib.error, gzip.BadGzipFile, zipfile.BadZipFile, tarfile.TarError)
+"""The exceptions that reading a truncated or corrupt archive raises."""
+
+
+class Unsupported(Exception):
+    """A zip file without a directory, or with an encrypted entry or an unknown compression method."""
+
+
+class TooLarge(Exception):
+    """The unpacked data exceeds the limit."""
+
+
+class Entry(t.NamedTuple):
+    """`chunks` is valid until the next entry is requested."""
+
+    name: str
+    chunks: t.Iterator[bytes]
+
+
+class _Readable(t.Protocol):
+    def read(self, size: int, /) -> bytes:
+        """Returns fewer than `size` bytes only at the end."""
+
+
+class _Limited:
+    def __init__(self, stream: _Readable, limit: int) -> None:
+        self._stream = stream
+        self._left = limit
+
+    def read(self, size: int) -> bytes:
+        chunk = self._stream.read(size)
+        self._left -= len(chunk)
+        if self._left < 0:
+            raise TooLarge
+        return chunk
+
+
+def format_of(head: bytes) -> str | None:
+    """`database`, `gzip`, `zip` or `tar`, from the first HEAD_BYTES of a file."""
+    return next((name for name, (offset, magic) in _MAGIC.items() if head.startswith(magic, offset)), None)
+
+
+def databases(file: io.BufferedIOBase, limit: int) -> t.Iterator[Entry]:
+    """Streams each database in the file. A plain database yields itself. Raises Unsupported, TooLarge and DAMAGE."""
+    for name, stream in _entries(file, limit):
+        limited = _Limited(stream, limit)
+        head = limited.read(HEAD_BYTES)
+        if format_of(head) == "database":
+            yield Entry(name, itertools.chain((head,), _chunks(limited)))
+
+
+def _chunks(stream: _Readable) -> t.Iterator[bytes]:
+    return iter(lambda: stream.read(_CHUNK_BYTES), b"")
+
+
+def _peek_format(file: io.BufferedIOBase) -> str | None:
+    head = file.read(HEAD_BYTES)
+    file.seek(0)
+    return format_of(head)
+
+
+def _entries(file: io.BufferedIOBase, limit: int) -> t.Iterable[tuple[str, _Readable]]:
+    outer = _peek_format(file)
+    if outer == "zip":
+        return _zip_entries(file)
+    content = gzip.GzipFile(fileobj=file) if outer == "gzip" else file
+    return _tar_entries(_Limited(content, limit)) if _peek_format(content) == "tar" else [("", content)]
+
+
+def _zip_entries(file: io.BufferedIOBase) -> t.Iterator[tuple[str, _Readable]]:
+    try:
+        with zipfile.ZipFile(file) as archive:
+            for entry in archive.infolist():
+                with archive.open(entry) as stream:
+                    yield entry.filename, stream
+    except (zipfile.BadZipFile, RuntimeError, ValueError) as error:
+        raise Unsupported(str(error)) from error
+
+
+def _tar_entries(stream: _Readable) -> t.Iterator[tuple[str, _Readable]]:
+    with tarfile.open(fileobj=t.cast("t.BinaryIO", stream), mode="r|") as archive:
+        for entry in archive:
+            content = archive.extractfile(entry) if entry.isfile() else None
+            if content:
+                yield entry.name, content
+    # gzip verifies its checksum only at the end of the stream.
+    while stream.read(_CHUNK_BYTES):
+        pass
