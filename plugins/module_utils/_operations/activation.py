@@ -197,7 +197,7 @@ class Activation:
                     return None
                 if time.monotonic() >= deadline:
                     message = f"start {self._unit}: it does not listen at {', '.join(urls)} after {self._seconds:.0f} s"
-                    raise NotReady(RESTART_FAILED, message, next_step=error.next_step) from error
+                    raise NotReady(RESTART_FAILED, message, next_step=error.next_step) from None
 
     def _settings(self) -> dict[str, str]:
         return rollback.relevant(variables_in(self._change.settings_file))

@@ -86,6 +86,15 @@ CASES = {
     "start_timeout": unit("TimeoutStartSec", "1ms", "time"),
     "another_user": unit("ExecStartPre", "/bin/false", "status=1", system_user="nobody", system_group="nogroup"),
     "new_peer_port": unit("ExecStartPre", "/bin/false", "status=1", peer_port=2390),
+    "peer_url_of_another_service": Case(
+        ROLLED_BACK,
+        str(BUSY_PORT),
+        {
+            "peer_urls": ["https://{{ etcd_address }}:" + str(BUSY_PORT)],
+            "listen_peer_urls": ["https://0.0.0.0:2390"],
+            "wait_timeout": 20,
+        },
+    ),
     "peers_on_loopback": Case(
         ROLLED_BACK, "2380", {"listen_peer_urls": ["https://127.0.0.1:2380"], "wait_timeout": 20}
     ),
