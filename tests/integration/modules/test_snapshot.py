@@ -189,7 +189,7 @@ def test_a_gateway_serves_where_something_in_between_knows_no_grpc(cluster: Clus
 
 @each_transport_of_the_stream
 def test_memory_does_not_grow_with_the_database(transport: str, tmp_path: Path):
-    """It has 16 MiB; `make bench ARGS=snapshot` measures 1 GiB."""
+    """It has 16 MiB; `make bench ARGS=snapshot` measures 2 GiB."""
     with Cluster(1, flags=flags(1)) as cluster:
         arguments = {**cluster.connection, "dest": str(tmp_path / "etcd.db"), "force": True, "transport": transport}
         small = run_measured(MODULE, arguments)
@@ -216,7 +216,7 @@ BAD = {
     "empty": (lambda content: b"", "not_a_snapshot", "it is empty"),
     "foreign": (lambda content: b"PK" * 40_000, "not_a_snapshot", "it has no meta page"),
     "cut off": (lambda content: content[:-4096], "snapshot_damaged", "it was cut off"),
-    "without its checksum": (lambda content: content[:-32], "snapshot_damaged", "it has no checksum"),
+    "without its checksum": (lambda content: content[:-32], "snapshot_damaged", "has no checksum"),
     "with another first byte": (lambda content: flipped(content, 0), "snapshot_damaged", "its SHA-256 should be"),
     "with another byte in a meta page": (lambda content: flipped(content, 30), "snapshot_damaged", "its SHA-256"),
     "with another last byte": (lambda content: flipped(content, -1 % len(content)), "snapshot_damaged", "its SHA-256"),
