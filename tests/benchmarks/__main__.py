@@ -38,7 +38,7 @@ def main() -> int:
         "availability": lambda: _availability(
             arguments.rounds or 5, arguments.release or list(RELEASES), arguments.plot
         ),
-        "snapshot": lambda: snapshot.measure(arguments.rounds or 5),
+        "snapshot": lambda: snapshot.measure(arguments.rounds or 5, arguments.size or snapshot.SIZES),
         "role": lambda: _role(arguments.rounds or 5, arguments.growth),
         "suite": suite.measure,
     }
@@ -68,6 +68,12 @@ def _role(rounds: int, growth: bool) -> list[Target]:
     return role.measure(rounds, growth)
 
 
+def _size(text: str) -> int:
+    if not text.isdecimal() or not int(text):
+        raise argparse.ArgumentTypeError(f"{text!r} is not a positive number of MiB")
+    return int(text)
+
+
 def _arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="python -m tests.benchmarks", description=__doc__)
     parser.add_argument("benchmark", nargs="*", choices=[[], *BENCHMARKS], metavar="|".join(BENCHMARKS))
@@ -83,6 +89,13 @@ def _arguments() -> argparse.Namespace:
         "--growth",
         action="store_true",
         help="role: also with 7 and 9 hosts, and with 10 clusters in the inventory, which takes long",
+    )
+    parser.add_argument(
+        "--size",
+        type=_size,
+        action="append",
+        metavar="MIB",
+        help=f"snapshot: database size in MiB, may be repeated {snapshot.SIZES}",
     )
     parser.add_argument("--plot", type=Path, default=PLOT, help="where the picture of the availability benchmark goes")
     return parser.parse_args()

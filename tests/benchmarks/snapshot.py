@@ -1,16 +1,20 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A snapshot of a large database by the module and by etcdctl, in turns, and the memory that the module takes."""
+"""Backup, restore and rehearsal of many small keys, measured in turns with etcdctl and etcdutl."""
 
 from __future__ import annotations
 
 import base64
 import os
+import random
+import shutil
 import statistics
 import subprocess
 import tempfile
 import time
+from collections.abc import Sequence
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import ansible.modules.ping
@@ -18,13 +22,19 @@ import ansible.modules.ping
 from etcd_testbed import Cluster, releases
 from tests.peak_memory import ROOT, run_measured
 
-from .figures import Target, tell_targets
+from .figures import Target, milliseconds, tell_targets
 
 MIB = 1024 * 1024
-PIECES, PIECE = 32, 32 * MIB
-MOST_TIMES_ETCDCTL = 1.1
+PIECE = 32 * MIB
+SIZES = (200, 2048)
+VALUE_SIZES = range(16, 257)
+KEYS_PER_TRANSACTION = 4096
+MAX_BACKUP_RATIO, MAX_RESTORE_RATIO = 1.1, 1.5
+# Time per MiB at the largest size, divided by that at the smallest. Linear growth gives 1; the rest allows for noise.
+MAX_GROWTH = 1.25
 MOST_MEBIBYTES_ABOVE_PING = 64
 MODULE = ROOT / "plugins" / "modules" / "etcd_snapshot.py"
+RESTORE_MODULE = MODULE.with_name("etcd_snapshot_restore.py")
 
 
 def fill(cluster: Cluster, pieces: int, size: int = PIECE) -> None:
@@ -40,39 +50,102 @@ def flags(pieces: int) -> dict[str, object]:
     return {"max_request_bytes": 2 * PIECE, "quota_backend_bytes": 2 * (pieces + 1) * PIECE}
 
 
-def measure(rounds: int) -> list[Target]:
-    with tempfile.TemporaryDirectory() as folder, Cluster(1, flags=flags(PIECES)) as cluster:
-        fill(cluster, PIECES)
-        ping = run_measured(Path(ansible.modules.ping.__file__), {}).mebibytes
-        ours, theirs, memory = [], [], []
-        for number in range(rounds):
-            theirs.append(_etcdctl(cluster, Path(folder) / "etcdctl.db"))
-            arguments = {**cluster.connection, "dest": f"{folder}/module.db", "force": True}
-            found = run_measured(MODULE, arguments)
-            ours.append(found.seconds)
-            memory.append(found.mebibytes)
-            size = found.result["snapshot"]["size"]
-            print(f"{number + 1}. {size // MIB} MiB: etcdctl {theirs[-1]:.1f} s, etcd_snapshot {ours[-1]:.1f} s")
-    targets = [
-        Target(
-            "etcd_snapshot against etcdctl",
-            MOST_TIMES_ETCDCTL,
-            statistics.median(ours) / statistics.median(theirs),
-            "times",
-        ),
-        Target("its memory above that of ping", MOST_MEBIBYTES_ABOVE_PING, max(memory) - ping, "MiB"),
-    ]
+def measure(rounds: int, sizes: Sequence[int] = SIZES) -> list[Target]:
+    """Grows one database through `sizes`, in MiB, and measures at each. Module times include Python's start."""
+    sizes = sorted(set(sizes))
+    settings = {
+        "max_txn_ops": KEYS_PER_TRANSACTION,
+        "quota_backend_bytes": (2 * sizes[-1] + 64) * MIB,
+        "log_level": "error",
+    }
+    ping = run_measured(Path(ansible.modules.ping.__file__), {}).mebibytes
+    targets, seconds_per_mib, transactions = [], [], 0
+    with Cluster(1, flags=settings, timing="default") as cluster:
+        for size in sizes:
+            transactions = _fill_with_small_keys(cluster, size * MIB, transactions)
+            actual = _database_size(cluster) / MIB
+            print(f"\netcd {cluster.version}, {actual:.0f} MiB, {transactions * KEYS_PER_TRANSACTION} keys", flush=True)
+            samples, memory = zip(*(_round(cluster) for _ in range(rounds)), strict=True)
+            print(f"{f'{rounds} rounds, ms':24}{'median':>7}{'min':>7}{'max':>7}")
+            median = {}
+            for name in samples[0]:
+                seconds = [sample[name] for sample in samples]
+                median[name] = statistics.median(seconds)
+                print(f"{name:24}{milliseconds(seconds)}")
+            backup = median["backup"] / (median["etcdctl save"] + median["etcdutl status"])
+            restore = median["restore"] / median["etcdutl restore"]
+            targets += [
+                Target(f"{size} MiB: backup against save + status", MAX_BACKUP_RATIO, backup, "times"),
+                Target(f"{size} MiB: restore against etcdutl", MAX_RESTORE_RATIO, restore, "times"),
+                Target(f"{size} MiB: memory above ping", MOST_MEBIBYTES_ABOVE_PING, max(memory) - ping, "MiB"),
+            ]
+            seconds_per_mib.append({name: median[name] / actual for name in ("backup", "restore")})
+    if len(sizes) > 1:
+        targets += [
+            Target(f"{name}: growth of the time per MiB", MAX_GROWTH, seconds_per_mib[-1][name] / first, "times")
+            for name, first in seconds_per_mib[0].items()
+        ]
     tell_targets(targets)
     return targets
 
 
-def _etcdctl(cluster: Cluster, path: Path) -> float:
-    path.unlink(missing_ok=True)
-    began = time.monotonic()
-    subprocess.run(
-        [releases.find(cluster.version).etcdctl, "--endpoints", cluster.endpoints[0], "snapshot", "save", path],
-        env={**os.environ, "ETCDCTL_API": "3"},
-        capture_output=True,
-        check=True,
-    )
-    return time.monotonic() - began
+def _fill_with_small_keys(cluster: Cluster, size: int, transactions: int) -> int:
+    """Adds keys until the database has `size` bytes. Takes and returns the number of transactions so far."""
+    url, draw = cluster.leader.client_url, random.Random(0)
+    values = [base64.b64encode(draw.randbytes(draw.choice(VALUE_SIZES))).decode() for _ in range(KEYS_PER_TRANSACTION)]
+
+    def write(transaction: int) -> None:
+        puts = [
+            {"request_put": {"key": base64.b64encode(b"/bench/%d/%d" % (transaction, number)).decode(), "value": value}}
+            for number, value in enumerate(values)
+        ]
+        cluster.gateway_of(url).call("/kv/txn", {"success": puts}, timeout=120)
+
+    with ThreadPoolExecutor(4) as writers:
+        while _database_size(cluster) < size:
+            list(writers.map(write, range(transactions, transactions + 4)))
+            transactions += 4
+    return transactions
+
+
+def _database_size(cluster: Cluster) -> int:
+    return int(cluster.members[0].gateway.call("/maintenance/status", timeout=120)["dbSize"])
+
+
+def _round(cluster: Cluster) -> tuple[dict[str, float], float]:
+    """Returns the seconds of each operation, and the peak memory of our modules in MiB."""
+    release = releases.find(cluster.version)
+    etcdutl = release.etcd.with_name("etcdutl")
+    seconds, memory = {}, []
+
+    def tool(name: str, *command: str | Path) -> None:
+        began = time.monotonic()
+        subprocess.run(command, capture_output=True, check=True)
+        seconds[name] = time.monotonic() - began
+
+    def module(name: str, file: Path, /, **arguments: object) -> None:
+        measured = run_measured(file, arguments)
+        seconds[name] = measured.seconds
+        memory.append(measured.mebibytes)
+
+    with tempfile.TemporaryDirectory() as folder:
+        path, data_dir = f"{folder}/etcd.db", f"{folder}/data"
+        tool("etcdctl save", release.etcdctl, "--endpoints", cluster.endpoints[0], "snapshot", "save", path)
+        tool("etcdutl status", etcdutl, "snapshot", "status", path)
+        os.unlink(path)
+        module("backup", MODULE, **cluster.connection, dest=path)
+
+        restore = (etcdutl, "snapshot", "restore", path, "--data-dir", data_dir)
+        tool("etcdutl restore", *restore)
+        shutil.rmtree(data_dir)
+        # For comparison only: our restore bumps the revision by default.
+        tool("etcdutl restore, bumped", *restore, "--bump-revision", "1000000000", "--mark-compacted")
+        shutil.rmtree(data_dir)
+        members = {"n1": [cluster.members[0].peer_url]}
+        module("restore", RESTORE_MODULE, snapshot=path, data_dir=data_dir, name="n1", initial_cluster=members)
+        shutil.rmtree(data_dir)
+
+        module("verify", MODULE, dest=path, state="verified")
+        module("verify and rehearse", MODULE, dest=path, state="verified", rehearse_with=str(release.etcd))
+    seconds["rehearsal alone"] = seconds["verify and rehearse"] - seconds["verify"]
+    return seconds, max(memory)
