@@ -87,6 +87,7 @@ class PlaybookRun:
             MARK: self._mark,
         }
         self.exit_code: int | None = None
+        self.text: list[str] = []
 
     def __iter__(self) -> Iterator[Event]:
         process = None
@@ -110,7 +111,6 @@ class PlaybookRun:
                 process.stdout.close()
 
     def _events(self, process: subprocess.Popen[str]) -> Iterator[Event]:
-        noise: list[str] = []
         seen = False
         for line in process.stdout or ():
             event = _event(line)
@@ -118,15 +118,22 @@ class PlaybookRun:
                 seen = True
                 yield event
             elif not line.startswith("{"):
-                noise.append(line)
+                self.text.append(line)
         self.exit_code = process.wait()
         if self.exit_code and not seen:
-            raise PlaybookBroken("".join(noise).strip() or f"ansible-playbook ended with {self.exit_code}")
+            raise PlaybookBroken("".join(self.text).strip() or f"ansible-playbook ended with {self.exit_code}")
 
 
 def run(arguments: Sequence[str], directory: Path, environment: Mapping[str, str] | None = None) -> list[TaskEnded]:
     """Runs a playbook to its end and returns what its tasks came to, failed ones included."""
     return [event for event in PlaybookRun(arguments, directory, environment) if isinstance(event, TaskEnded)]
+
+
+def printed(arguments: Sequence[str], directory: Path) -> str:
+    """Runs a playbook and returns its plain text output."""
+    playbook = PlaybookRun(arguments, directory)
+    list(playbook)
+    return "".join(playbook.text)
 
 
 def ansible_environment(directory: Path) -> dict[str, str]:

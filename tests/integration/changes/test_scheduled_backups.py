@@ -12,6 +12,7 @@ import subprocess
 import pytest
 
 from etcd_testbed import certificates
+from tests.ansible_playbook import printed
 from tests.integration.changes.deployment import NAMES, PREPARE, Deployment
 from tests.integration.site import hosts_with_systemd
 
@@ -89,7 +90,7 @@ def test_offsite_copy_is_encrypted_and_restores(site, tmp_path):
     status = json.loads(on_n2(site, "systemctl start etcd-backup && cat /var/backups/etcd/last_run.json"))
     path = status["newest"]["path"]
     assert status["rehearsed"]["path"] == path
-    assert path in str(site.run("status", **GIVEN)[-1].result)
+    assert path in printed(site.arguments("status", **GIVEN), tmp_path)
     assert on_n2(site, f"grep -rl before-the-backup /srv/offsite {path}") == path
 
     etcdctl(site, "put key after-the-backup")

@@ -41,6 +41,9 @@ def test_lease_outlasts_a_long_defragmentation(etcd_cluster, lease, monkeypatch,
         if taken_over:
             change(lambda found: replace(found, holder=replace(HOLDER, run_id="theirs")))
 
+    # Each physical compaction commits, which releases the pages that the previous one has freed.
+    for value in ("x" * 500_000, "", "", ""):
+        etcd_cluster.etcdctl("compact", "--physical", str(etcd_cluster.put("key", value)))
     monkeypatch.setattr(TransportEndpoint, "defragment", defragment)
     options = {"threshold": 0, "min_size": 0, "accept": ["would_stop_writes"], "lease": lease}
     run = run_main("etcd_defrag", {"endpoints": etcd_cluster.endpoints, **options})

@@ -36,7 +36,7 @@ def compact(cluster):
     cluster.etcdctl("compact", "--physical", str(cluster.put("last", "")))
 
 
-@pytest.mark.parametrize("compacted", [False, True])
+@pytest.mark.parametrize("compacted", [False, pytest.param(True, marks=pytest.mark.expensive)])
 def test_rebuild_is_detected_after_the_revision_has_passed_the_old_one(etcd_cluster, take, tmp_path, compacted):
     for _ in range(2):
         write(etcd_cluster, "old", 10)
