@@ -5,7 +5,8 @@ minor_changes:
     ``status`` shows when a backup last restored.
   - The command in ``etcd_cluster_backup_offsite_command`` runs after each verified backup.
   - The ``check`` playbook reports a failed rehearsal or off-site command, and a member that sent a damaged database.
-  - etcd_alarm, etcd_defrag - the option ``lease`` renews the lease of a run while the module works. ``maintain`` uses it.
+  - etcd_alarm, etcd_defrag - the option ``lease`` renews the lease of a run while the module works.
+    ``maintain`` uses it.
 bugfixes:
   - Retention keeps all backups from before a cluster was rebuilt empty with the same ID, also if the new cluster has
     already passed the old revision.
