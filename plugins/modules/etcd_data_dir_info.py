@@ -15,7 +15,8 @@ description:
   - It reads etcd's own files, of every release from 3.4 to 3.7. What it cannot read, it returns as null, and says why
     in RV(directory.damaged).
   - While an etcd runs, the answer is true of a moment. RV(directory.in_use) says so.
-  - It never reads values of keys, and no hashes of passwords.
+  - It verifies every record of the write-ahead log, which can take a few seconds per segment.
+  - It returns no values of keys, and no hashes of passwords.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
@@ -102,6 +103,7 @@ directory:
     database_in_use: null
     database_keys: null
     damaged: []
+    database_readable: true
   contains:
     in_use:
       description: Whether an etcd has the database open.
@@ -303,8 +305,16 @@ directory:
       type: int
       returned: always
       sample: null
+    database_readable:
+      description: Whether nothing in RV(directory.damaged) concerns the database. Not all its pages are read.
+      type: bool
+      returned: always
+      sample: true
     damaged:
-      description: What cannot be read, and why.
+      description:
+        - What cannot be read, and why. This includes a corrupt record or missing segment of the write-ahead log, and a
+          log that ends before RV(directory.known_commit).
+        - An incomplete last write is not damage. It is reported in RV(directory.torn).
       type: list
       elements: str
       returned: always

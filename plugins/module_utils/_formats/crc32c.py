@@ -7,19 +7,52 @@
 
 from __future__ import annotations
 
+import typing as t
 from functools import lru_cache
 
 _POLYNOMIAL = 0x82F63B78
 _ALL_ONES = 0xFFFFFFFF
+# The polynomial divides x^209 + x^144 + x^54 + x^39 + x^14 + 1, also with every exponent multiplied by a power of two.
+_DEGREE = 209
+_DISTANCES = tuple(_DEGREE - exponent for exponent in (144, 54, 39, 14, 0))
+_FOLD_ABOVE_BYTES = 4096
 
 
 def crc32c(content: bytes, crc: int = 0) -> int:
-    """The checksum of what `crc` is the checksum of, with `content` after it. Takes 0.1 s for a megabyte."""
+    """The checksum of what `crc` is the checksum of, with `content` after it."""
     table = _table()
     crc ^= _ALL_ONES
+    while len(content) > _FOLD_ABOVE_BYTES:
+        content, crc = _fold(content, crc), 0
     for byte in content:
         crc = table[(crc ^ byte) & 0xFF] ^ crc >> 8
     return crc ^ _ALL_ONES
+
+
+def all_match(records: t.Iterable[tuple[bytes, int, int]]) -> bool:
+    """Whether `crc32c(content, before) == after` for each (content, before, after). Faster than a call for each.
+
+    With both checksums mixed in, a valid record is a multiple of the polynomial, and so is a concatenation of them.
+    """
+    multiples = b"".join(
+        (int.from_bytes(content + (after ^ _ALL_ONES).to_bytes(4, "little"), "little") ^ before ^ _ALL_ONES).to_bytes(
+            len(content) + 4, "little"
+        )
+        for content, before, after in records
+    )
+    return crc32c(multiples, _ALL_ONES) == _ALL_ONES
+
+
+def _fold(content: bytes, register: int) -> bytes:
+    """Shorter content with the same remainder: long division by the sparse multiple, with a block as each digit."""
+    size = 1 << (len(content) // (4 * _DEGREE)).bit_length() - 1
+    end = len(content) - len(content) % size
+    blocks = [int.from_bytes(content[at : at + size], "little") for at in range(0, end, size)]
+    blocks[0] ^= register
+    for number in range(len(blocks) - _DEGREE):
+        for distance in _DISTANCES:
+            blocks[number + distance] ^= blocks[number]
+    return b"".join(block.to_bytes(size, "little") for block in blocks[-_DEGREE:]) + content[end:]
 
 
 @lru_cache(maxsize=1)

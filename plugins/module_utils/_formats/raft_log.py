@@ -7,8 +7,7 @@
 that etcd had before 3.6.
 
 Reads what etcd reads at its start (etcd 3.7.3 server/storage/wal/wal.go ReadAll and ValidSnapshotEntries, decoder.go;
-the same from 3.4 to 3.7), but checks only the checksums of what the answer depends on, and that of the last record,
-which may be half written.
+the same from 3.4 to 3.7), and verifies the checksum of every record.
 """
 
 from __future__ import annotations
@@ -17,24 +16,30 @@ import re
 import typing as t
 from dataclasses import dataclass, field
 
-from .crc32c import crc32c
+from .crc32c import all_match, crc32c
 from .stored_members import MemberChange, NoMember, attributes_set, attributes_set_in_v2, configuration_change
 from .wire_format import Fields, Malformed, decode, read_varint
-from .write_ahead_log import Torn, end_of_frame, frames, start_of_frame
+from .write_ahead_log import Torn, end_of_frame, frames
 
-ENTRY, STATE, _CHECKSUM, _SNAPSHOT = 2, 3, 4, 5
+_METADATA, ENTRY, STATE, _CHECKSUM, _SNAPSHOT = 1, 2, 3, 4, 5
 _NORMAL_ENTRY, _CONFIGURATION_ENTRY = 0, 1
 _SECTOR_BYTES = 512
+_BATCH_BYTES = 1 << 20
+_CHECKSUM_MASK = 0xFFFFFFFF
 
 _VARINT = rb"[\x80-\xff]{0,9}[\x00-\x7f]"
-# Nearly all records are of these two kinds, and there may be a million of them. The groups: checksum, index, and the
-# field after the id of what the entry holds, where it is one of a change of members (0x10), of a request of the old
-# form (0x12), or the header before a request of etcd's own bookkeeping (0xa2).
-_ENTRY_RECORD = re.compile(
-    rb"\x08\x02\x10(V)\x1aV(?:\x08\x00)?\x10V\x18(V)(?:\x22V(?:\x08V)?([\x10\x12\xa2])?)?".replace(b"V", _VARINT),
+# The groups: type, checksum, and length of the data that follow.
+_RECORD_HEAD = re.compile(rb"\x08([\x01-\x05])\x10(V)\x1a(V)".replace(b"V", _VARINT))
+# There may be a million entries. The groups: index, and the field after the id of what the entry holds, where it is one
+# of a change of members (0x10), of a request of the old form (0x12), or the header before a request of etcd's own
+# bookkeeping (0xa2).
+_ENTRY_HEAD = re.compile(rb"(?:\x08\x00)?\x10V\x18(V)(?:\x22V(?:\x08V)?([\x10\x12\xa2])?)?".replace(b"V", _VARINT))
+# A record of raft's state, its padding, and the start of the next frame. The group is the commit index.
+_STATE_BEFORE_FRAME = re.compile(
+    rb"\x08\x03\x10V\x1aV\x08V(?:\x10V)?\x18(V)\x00{0,7}.{4}\x00{3}[\x00\x81-\x87]\x08".replace(b"V", _VARINT),
     re.DOTALL,
 )
-_STATE_RECORD = re.compile(rb"\x08\x03\x10(V)\x1a".replace(b"V", _VARINT), re.DOTALL)
+_LONGEST_MATCH = 128
 
 
 class Damaged(ValueError):
@@ -94,9 +99,50 @@ def read_log(segments: t.Iterable[tuple[str, t.Iterable[bytes]]]) -> RaftLog:
         raise Damaged(f"{name} cannot be read: {error}") from error
 
 
+def synced_beyond(index: int, pieces: t.Iterable[bytes]) -> bool:
+    """Whether the unreadable rest of a segment shows that entries after `index` were synced to disk.
+
+    A power cut can leave holes in the last write only. Etcd ends a write with raft's state, and syncs entries before it
+    writes again (wal.go Save). So a state that commits later entries, with another record after it, rules that out.
+    """
+    window = b""
+    for piece in pieces:
+        window = window[-_LONGEST_MATCH:] + piece
+        if any(read_varint(state.group(1), 0)[0] > index for state in _STATE_BEFORE_FRAME.finditer(window)):
+            return True
+    return False
+
+
+def _batches(pieces: t.Iterable[bytes]) -> t.Iterator[list[tuple[int, bytes]]]:
+    """The frames of a segment, in groups whose checksums are verified together. Raises Torn after the last group."""
+    batch: list[tuple[int, bytes]] = []
+    try:
+        for frame in frames(pieces):
+            batch.append(frame)
+            if frame[0] - batch[0][0] > _BATCH_BYTES:
+                yield batch
+                batch = []
+    except Torn:
+        yield batch
+        raise
+    yield batch
+
+
+def _parse(content: bytes) -> tuple[int, int, bytes]:
+    """Type, checksum and data of a record. The type is 0 if it is malformed."""
+    try:
+        head = _RECORD_HEAD.match(content)
+        if head and read_varint(head.group(3), 0)[0] == len(content) - head.end():
+            return content[1], read_varint(head.group(2), 0)[0] & _CHECKSUM_MASK, content[head.end() :]
+        record = decode("Record", content)
+    except Malformed:
+        return 0, 0, b""
+    return record.get("type", 0), record.get("crc", 0) & _CHECKSUM_MASK, record.get("data", b"")
+
+
 class _Reading:
     """What was read of a log so far. `_checksum` is that of everything up to the last record. `_state` and `_entry` are
-    the last records of their kinds, each with the checksum of everything before it.
+    the data of the last records of their kinds.
     """
 
     def __init__(self) -> None:
@@ -104,15 +150,15 @@ class _Reading:
         self._newest_snapshot = 0
         self._requests: list[V2Request] = []
         self._changes: list[MemberChange] = []
-        self._state = self._entry = (0, b"")
+        self._state = self._entry = self._metadata = b""
         self._last_entry = 0
         self._checksum = 0
         self._end = 0
 
     def result(self, torn: str = "") -> RaftLog:
-        """Raises Damaged and Malformed."""
-        state = decode("HardState", _checked(*self._state, "of raft's last state"))
-        entry = decode("Entry", _checked(*self._entry, "of its last entry"))
+        """Raises Malformed."""
+        state = decode("HardState", self._state)
+        entry = decode("Entry", self._entry)
         commit = state.get("commit", 0)
         snapshots = tuple((term, index) for term, index in self._snapshots if index <= commit)
         last = (entry.get("Index", 0), entry.get("Term", 0))
@@ -134,72 +180,58 @@ class _Reading:
 
     def read(self, pieces: t.Iterable[bytes]) -> str:
         """Takes up a segment. Returns what is wrong with it where only its end is missing. Raises Damaged."""
-        held: tuple[int, bytes] | None = None
-        problem = ""
+        self._end = 0
         try:
-            try:
-                for following in frames(pieces):
-                    if held:
-                        self._take(*held)
-                    held = following
-            except Torn as error:
-                problem = str(error)
-            if held:
-                self._take(*held, is_last=True)
-                self._end = end_of_frame(*held)
-        except _HalfWritten as error:
-            self._end = start_of_frame(held[0]) if held else 0
+            for batch in _batches(pieces):
+                self._take_batch(batch)
+        except (Torn, _HalfWritten) as error:
             return str(error)
-        return problem
+        return ""
 
-    def _take(self, position: int, content: bytes, is_last: bool = False) -> None:
-        if not is_last and (self._is_plain_entry(content) or self._is_state(content)):
-            return
-        try:
-            self._take_whole(position, content, is_last)
-        except Malformed as error:
-            raise _damage(position, content, f"makes no sense ({error})") from error
+    def _take_batch(self, batch: list[tuple[int, bytes]]) -> None:
+        records = [_parse(content) for _position, content in batch]
+        previous = [self._checksum, *(record[1] for record in records)]
+        is_verified = all_match(
+            (data, before, checksum) for (kind, checksum, data), before in zip(records, previous) if kind != _CHECKSUM
+        )
+        for (position, content), (kind, checksum, data) in zip(batch, records):
+            if not _METADATA <= kind <= _SNAPSHOT:
+                raise _damage(position, content, "makes no sense")
+            # The first record of a segment continues the checksum of the one before, which may not have been read.
+            if kind == _CHECKSUM:
+                if self._checksum not in (0, checksum):
+                    raise _damage(position, content, "does not continue the checksum of the segment before")
+            elif not is_verified and crc32c(data, self._checksum) != checksum:
+                raise _damage(position, content, "does not have the checksum that it should")
+            try:
+                self._take(kind, data)
+            except Malformed as error:
+                raise Damaged(f"its record at byte {position} makes no sense ({error})") from error
+            self._checksum, self._end = checksum, end_of_frame(position, content)
 
-    def _is_plain_entry(self, content: bytes) -> bool:
-        """Whether it is the record of an entry that needs no closer look; it is then taken."""
-        found = _ENTRY_RECORD.match(content)
-        if not found or found.group(3):
-            return False
-        self._append(read_varint(found.group(2), 0)[0], content)
-        self._checksum = read_varint(found.group(1), 0)[0]
-        return True
-
-    def _is_state(self, content: bytes) -> bool:
-        """Whether it is a record of raft's state, of which only the last one counts; it is then taken."""
-        found = _STATE_RECORD.match(content)
-        if not found:
-            return False
-        self._state = (self._checksum, content)
-        self._checksum = read_varint(found.group(1), 0)[0]
-        return True
-
-    def _take_whole(self, position: int, content: bytes, is_last: bool) -> None:
-        record = decode("Record", content)
-        kind, checksum, data = record.get("type"), record.get("crc", 0), record.get("data", b"")
-        # The first record of a segment continues the checksum of the one before, which may not have been read.
-        if kind != _CHECKSUM and (is_last or kind in (ENTRY, _SNAPSHOT)) and crc32c(data, self._checksum) != checksum:
-            raise _damage(position, content, "does not have the checksum that it should")
-        if kind == _CHECKSUM and self._checksum not in (0, checksum):
-            raise _damage(position, content, "does not continue the checksum of the segment before")
-        if kind == _SNAPSHOT:
+    def _take(self, kind: int, data: bytes) -> None:
+        if kind == ENTRY:
+            self._take_entry(data)
+        elif kind == STATE:
+            self._state = data
+        elif kind == _SNAPSHOT:
             snapshot = decode("SnapshotRecord", data)
             self._snapshots.append((snapshot.get("term", 0), snapshot.get("index", 0)))
             self._newest_snapshot = max(self._newest_snapshot, snapshot.get("index", 0))
-        elif kind == STATE:
-            self._state = (self._checksum, content)
-        elif kind == ENTRY:
-            self._take_entry(data, content)
-        self._checksum = checksum
+        elif kind == _METADATA:
+            # The checksum does not cover the type of a record.
+            if self._metadata not in (b"", data):
+                raise Damaged("its metadata records differ")
+            self._metadata = data
 
-    def _take_entry(self, data: bytes, record: bytes) -> None:
+    def _take_entry(self, data: bytes) -> None:
+        head = _ENTRY_HEAD.match(data)
+        if head and not head.group(2):
+            self._append(read_varint(head.group(1), 0)[0], data)
+            return
         entry = decode("Entry", data)
         index = entry.get("Index", 0)
-        self._append(index, record)
+        self._append(index, data)
         kind = entry.get("Type", _NORMAL_ENTRY)
         if kind == _NORMAL_ENTRY:
             self._take_request(index, entry.get("Data", b""))
@@ -219,7 +251,7 @@ class _Reading:
         else:
             self._changes.extend(attributes_set(index, data))
 
-    def _append(self, index: int, record: bytes) -> None:
+    def _append(self, index: int, data: bytes) -> None:
         last = self._last_entry
         # An entry of a later term takes the place of one that was never committed, and of all after it.
         if index <= last:
@@ -228,7 +260,7 @@ class _Reading:
         elif last and index > last + 1 and index > 1 + self._newest_snapshot:
             raise Damaged(f"entry {index} follows entry {last}, and those between them are missing")
         self._last_entry = index
-        self._entry = (self._checksum, record)
+        self._entry = data
 
 
 def _drop_from(index: int, found: list[t.Any]) -> None:
@@ -247,15 +279,6 @@ def v2_request(data: bytes) -> Fields | None:
         return decode("InternalRaftRequest", data).get("v2")
     except Malformed:
         return decode("V2Request", data)
-
-
-def _checked(before: int, content: bytes, what: str) -> bytes:
-    """The data of a record that is counted on, by the checksum of everything before it. Raises Damaged."""
-    record = decode("Record", content)
-    data: bytes = record.get("data", b"")
-    if content and crc32c(data, before) != record.get("crc", 0):
-        raise Damaged(f"the record {what} does not have the checksum that it should")
-    return data
 
 
 def _damage(position: int, content: bytes, problem: str) -> Damaged:

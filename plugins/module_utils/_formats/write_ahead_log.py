@@ -63,11 +63,6 @@ def framed(record: bytes) -> bytes:
     return _LENGTH.pack(length) + record + bytes(padding)
 
 
-def start_of_frame(position: int) -> int:
-    """Where the frame of the record at this position begins."""
-    return position - LENGTH_BYTES
-
-
 def end_of_frame(position: int, record: bytes) -> int:
     """Where the frame of the record at this position ends."""
     return position + len(record) + -len(record) % LENGTH_BYTES

@@ -24,6 +24,7 @@ class DataDirectory:
     From the database: `consistent_index` is that of the last entry that is in it, `stored_members` and `stored_removed`
     are its buckets, which etcd before 3.6 only writes and does not read. Sizes are in bytes. `database_keys` and
     `database_in_use` are None unless they were asked for. `alarms` are ids of members, each with its alarm.
+    `database_readable` says that nothing in `damaged` concerns the database.
 
     `in_use` says that an etcd has the database open: then all of this is true of a moment.
     """
@@ -58,6 +59,7 @@ class DataDirectory:
     database_in_use: int | None = None
     database_keys: int | None = None
     damaged: tuple[str, ...] = ()
+    database_readable: bool = False
 
     @property
     def known_commit(self) -> int | None:

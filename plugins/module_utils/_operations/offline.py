@@ -13,6 +13,7 @@ from __future__ import annotations
 
 import fcntl
 import os
+import time
 import typing as t
 from contextlib import contextmanager
 from dataclasses import replace
@@ -22,6 +23,7 @@ from .._formats.database_content import DatabaseContent, count_keys, read_conten
 from .._formats.database_pages import DamagedPage
 from .._formats.raft_log import RaftLog
 from .._formats.stored_members import Members, NoMember, StoredMember, applied, members_in_v2
+from .._membership import versions
 from .._membership.data_directory import DataDirectory, known_commit
 from .._membership.model import Member
 from .data_dir import examine
@@ -29,6 +31,7 @@ from .raft_files import Raft, Unreadable, read_raft
 
 # A member that runs commits to its database ten times in a second at most, and only if something changed.
 _ATTEMPTS = 5
+_LOG_WRITE_SECONDS = 1.0
 
 
 def read_data_directory(data_dir: str, wal_dir: str = "", counts_keys: bool = False) -> DataDirectory:
@@ -44,18 +47,36 @@ def read_directory_and_log(
 ) -> tuple[DataDirectory, RaftLog | None]:
     """As `read_data_directory`, with the log as it was read; None where it cannot be read."""
     found = examine(data_dir, wal_dir)
+    content, directory = _with_database(DataDirectory(), database_in(data_dir), counts_keys)
     directory = replace(
-        DataDirectory(),
+        directory,
         cluster_id=found.cluster_id or None,
         member_id=found.member_id or None,
-        damaged=(found.reason,) if found.reason else (),
+        database_readable=not directory.damaged,
+        damaged=(found.reason, *directory.damaged) if found.reason else directory.damaged,
     )
-    content, directory = _with_database(directory, _database_in(data_dir), counts_keys)
     try:
         raft = read_raft(data_dir, wal_dir)
+        # A follower can apply committed entries while it is still writing them to its log.
+        if directory.in_use and _missing_from(raft, directory):
+            time.sleep(_LOG_WRITE_SECONDS)
+            raft = read_raft(data_dir, wal_dir)
     except Unreadable as error:
         return directory if str(error) in directory.damaged else _damaged(directory, str(error)), None
-    return _with_log(directory, raft, content), raft.log
+    missing = _missing_from(raft, directory)
+    return _with_log(_damaged(directory, missing) if missing else directory, raft, content), raft.log
+
+
+def _missing_from(raft: Raft, directory: DataDirectory) -> str:
+    """Why a log whose records are all valid is incomplete. Empty if it is complete."""
+    committed = known_commit(raft.log.commit, directory.consistent_index) or 0
+    if raft.log.last_index < committed:
+        return f"the write-ahead log ends with entry {raft.log.last_index}, but entry {committed} was committed"
+    minor = versions.minor_of(directory.cluster_version or "")
+    # From 3.7 on, etcd starts without this file.
+    if raft.snapshot is None and not raft.is_whole and minor is not None and minor < (3, 7):
+        return "the .snap file from which the write-ahead log continues is missing or damaged"
+    return ""
 
 
 def _with_database(
@@ -85,13 +106,13 @@ def _with_database(
 def read_database(data_dir: str) -> DatabaseContent | None:
     """What the database of a member holds; None where it cannot be read."""
     try:
-        with _opened(_database_in(data_dir)) as (read_at, _size, in_use):
+        with _opened(database_in(data_dir)) as (read_at, _size, in_use):
             return _stable_content(read_at, in_use)
     except (OSError, NoDatabase):
         return None
 
 
-def _database_in(data_dir: str) -> str:
+def database_in(data_dir: str) -> str:
     return os.path.join(data_dir, "member", "snap", "db")
 
 

@@ -5,7 +5,7 @@
 # Do not use this from other collections or standalone plugins/modules!
 """What the snapshots and the write-ahead log of a member hold, while its etcd runs or not. Changes nothing.
 
-A log of 64 MB with small entries takes about a second.
+A log of 64 MB with small entries takes a few seconds.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ import re
 import typing as t
 from dataclasses import dataclass
 
-from .._formats.raft_log import Damaged, RaftLog, read_log
+from .._formats.raft_log import Damaged, RaftLog, read_log, synced_beyond
 from .._formats.snapshot_file import SnapshotFile, named, read_snapshot
 from .._formats.stored_members import ATTRIBUTES
 from .._formats.v2_store import NoStore, custom_keys, is_custom, key_of, only_reads
@@ -40,8 +40,9 @@ class _Segment:
     sequence: int
     first_index: int
 
-    def pieces(self) -> t.Iterator[bytes]:
+    def pieces(self, start: int = 0) -> t.Iterator[bytes]:
         with open(self.path, "rb") as file:
+            file.seek(start)
             yield from iter(lambda: file.read(_PIECE_BYTES), b"")
 
 
@@ -60,8 +61,11 @@ class Unreadable(Exception):
 
 
 def read_raft(data_dir: str, wal_dir: str = "") -> Raft:
-    """What log and snapshots of a data directory hold. Raises Unreadable."""
-    return _attempted(data_dir, wal_dir, lambda raft, _first: raft)
+    """What log and snapshots of a data directory hold. Raises Unreadable.
+
+    Reads every segment, as etcd does at its start (wal.go ValidSnapshotEntries).
+    """
+    return _attempted(data_dir, wal_dir, _complete)
 
 
 def examine_raft_files(data_dir: str, wal_dir: str = "") -> RaftFiles:
@@ -72,7 +76,7 @@ def examine_raft_files(data_dir: str, wal_dir: str = "") -> RaftFiles:
         return RaftFiles(reason=str(error))
 
 
-def _attempted(data_dir: str, wal_dir: str, judge: t.Callable[[Raft, str], T]) -> T:
+def _attempted(data_dir: str, wal_dir: str, judge: t.Callable[[list[_Segment], str], T]) -> T:
     log = log_directory(data_dir, wal_dir)
     problem = ""
     for _attempt in range(_ATTEMPTS):
@@ -80,31 +84,45 @@ def _attempted(data_dir: str, wal_dir: str, judge: t.Callable[[Raft, str], T]) -
             segments = _segments(log)
             if not segments:
                 raise Unreadable(f"there is no write-ahead log in {log}")
-            return judge(_found(segments, os.path.join(data_dir, "member", "snap")), segments[0].path)
+            return judge(segments, os.path.join(data_dir, "member", "snap"))
         except (Damaged, NoStore) as error:
+            if problem == str(error):
+                break
             problem = str(error)
         except OSError as error:
             problem = f"{error.filename or log} cannot be read: {error.strerror}"
     raise Unreadable(problem)
 
 
-def _found(segments: list[_Segment], snap: str) -> Raft:
+def _complete(segments: list[_Segment], snap: str) -> Raft:
+    """Raises OSError and Damaged."""
+    log = _read(segments, -1)
+    # Etcd writes the first records of a segment before it gives the file its name (wal.go cut).
+    if not log.end:
+        raise Damaged(f"{segments[-1].path} holds no records")
+    if segments[0].first_index > (log.snapshots[-1][1] if log.snapshots else 0):
+        raise Damaged(f"the segment before {segments[0].path} is missing")
+    return _found(segments, snap, lambda _index: log)
+
+
+def _found(segments: list[_Segment], snap: str, log_after: t.Callable[[int], RaftLog]) -> Raft:
     """Raises OSError and Damaged."""
     is_whole = not segments[0].first_index
     # Up to 3.6 etcd starts from the newest file of a snapshot that its log knows; without one it reads all of its log
     # (etcd 3.6.16 server/etcdserver/bootstrap.go recoverSnapshot).
     for name, term, index in _snapshot_names(snap):
-        found = _read(segments, index)
+        found = log_after(index)
         snapshot = _snapshot(os.path.join(snap, name)) if (term, index) in found.snapshots else None
         if snapshot:
             return Raft(found, snapshot, is_whole)
-    return Raft(_read(segments, 0), None, is_whole)
+    return Raft(log_after(0), None, is_whole)
 
 
-def _files(raft: Raft, first: str) -> RaftFiles:
-    """Raises Damaged and NoStore."""
+def _files(segments: list[_Segment], snap: str) -> RaftFiles:
+    """Raises OSError, Damaged and NoStore."""
+    raft = _found(segments, snap, lambda index: _read(segments, index))
     if raft.snapshot is None and not raft.is_whole:
-        raise Damaged(f"there is no snapshot of what was before {first}")
+        raise Damaged(f"there is no snapshot of what was before {segments[0].path}")
     log, snapshot = raft.log, raft.snapshot or SnapshotFile(0, 0, b"")
     # From 3.7 on the log alone says which snapshot is the newest; the file is not looked at (etcd 3.7.3
     # server/etcdserver/bootstrap.go recoverSnapshot).
@@ -127,13 +145,22 @@ def _files(raft: Raft, first: str) -> RaftFiles:
 
 
 def _read(segments: list[_Segment], index: int) -> RaftLog:
-    """The log from the entry after this index on. Raises OSError and Damaged."""
+    """The log from the entry after this index on. Raises OSError, Damaged and Unreadable."""
     before = [segment for segment in segments if segment.first_index <= index]
     wanted = segments[max(0, len(before) - 1) :]
     for segment, following in zip(wanted, wanted[1:]):
         if following.sequence != segment.sequence + 1:
             raise Damaged(f"the file between {segment.path} and {following.path} is missing")
-    return read_log((segment.path, segment.pieces()) for segment in wanted)
+    log = read_log((segment.path, segment.pieces()) for segment in wanted)
+    last = wanted[-1]
+    # A running member may have completed the record in the meantime, so the segment is read again.
+    if (
+        log.torn
+        and synced_beyond(log.last_index, last.pieces(log.end))
+        and read_log([(last.path, last.pieces())]).end == log.end
+    ):
+        raise Unreadable(f"{last.path} is damaged after entry {log.last_index}, and has later entries: {log.torn}")
+    return log
 
 
 def _segments(log: str) -> list[_Segment]:

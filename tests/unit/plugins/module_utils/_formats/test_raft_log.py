@@ -5,8 +5,10 @@
 
 from __future__ import annotations
 
+import random
+
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.crc32c import crc32c
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.crc32c import all_match, crc32c
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft_log import Damaged, RaftLog, V2Request, read_log
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import encode
 from hypothesis import given
@@ -54,6 +56,22 @@ def log() -> LogBytes:
 def test_the_checksum_is_that_of_rfc_3720():
     assert crc32c(b"123456789") == 0xE3069283
     assert crc32c(b"6789", crc32c(b"12345")) == 0xE3069283
+
+
+@pytest.mark.parametrize("size", [4096, 4097, 6688, 50_001, 300_000])
+def test_long_content_has_the_checksum_of_its_short_pieces(size):
+    content, expected = random.Random(size).randbytes(size), 0xDEADBEEF
+    for at in range(0, size, 1000):
+        expected = crc32c(content[at : at + 1000], expected)
+    assert crc32c(content, 0xDEADBEEF) == expected
+
+
+def test_checksums_are_verified_together():
+    valid = [(content, 7, crc32c(content, 7)) for content in (b"", b"a", b"value" * 2000)]
+    wrong = (b"b", 7, crc32c(b"a", 7))
+    assert all_match(valid)
+    assert not all_match([*valid, wrong])
+    assert not all_match([wrong, wrong, *valid])
 
 
 def test_a_request_of_version_2_is_found_and_what_today_writes_is_not(log):
@@ -162,7 +180,7 @@ def test_a_state_of_raft_that_is_no_message_is_damage(log):
     assert log.segments[-1][end - 2 : end] == b"\x18\x04"
     log.segments[-1][end - 2] = 0x1F
     log.entry(5)
-    with pytest.raises(Damaged, match=r"0\.wal cannot be read: the record of raft's last state does not have"):
+    with pytest.raises(Damaged, match=r"0\.wal cannot be read: its record at byte \d+ does not have"):
         read(log)
 
 
@@ -179,10 +197,9 @@ def test_a_log_that_never_goes_on_takes_no_long_time():
     for index in range(1, 3000):
         log.entry(index, VERSION)
         log.snapshot(10_000 + index)
-    start = len(log.segments[-1])
-    log.entry(3000)
-    log.entry(3002)
-    log.segments[-1] += log.segments[-1][start:] * 20_000
+    for _turn in range(20_000):
+        log.entry(3000)
+        log.entry(3002)
     log.entry(3003)
     with cpu_budget(steps=300_000_000):
         assert read(log).last_index == 3003
@@ -245,7 +262,7 @@ def test_whatever_was_written_is_read(steps, piece):
 @pytest.mark.parametrize("ago", [0, 1, 5])
 @pytest.mark.parametrize("what", ["entry", "state"])
 def test_the_last_entry_and_the_last_state_are_what_was_written_or_damage(log, what, ago):
-    """Also where other records follow, whose own checksums are not looked at."""
+    """Also where other records follow."""
     log.entry(5, PUT, term=1)
     log.state(5, term=9)
     position = log.starts[-1 if what == "state" else -2]
@@ -262,7 +279,6 @@ def test_the_last_entry_and_the_last_state_are_what_was_written_or_damage(log, w
 
 
 def test_a_change_of_members_is_not_taken_for_another_entry(log):
-    """The records between others are not checked, but those that count are known by what they hold."""
     log.entry(5, REMOVAL, kind=CONFIGURATION_CHANGE)
     log.state(5)
     log.entry(6)

@@ -127,6 +127,7 @@ def test_the_log_alone_says_who_the_members_are(disk):
         database_size=disk.database({3: [FIRST, SECOND]}).used * 4096,
         database_in_use=disk.database({3: [FIRST, SECOND]}).used * 4096,
         database_keys=201,
+        database_readable=True,
     )
 
 
