@@ -35,7 +35,7 @@ attributes:
 options:
   data_dir:
     description:
-      - The data directory. No etcd may run with it.
+      - The data directory. No etcd may run with it, unless O(rehearse_with) is set.
     type: path
     required: true
   wal_dir:
@@ -58,6 +58,21 @@ options:
       - Makes a new snapshot also if O(dest) exists, and replaces it once the new one is whole.
     type: bool
     default: false
+  database_only:
+    description:
+      - Makes the snapshot from the database alone, and ignores the write-ahead log. Use it if the log is damaged or
+        missing.
+      - Writes that only the log held are lost, even if they were acknowledged.
+      - Without a readable log, C(cluster_id) and C(member) of RV(snapshot) can be null.
+    type: bool
+    default: false
+  rehearse_with:
+    description:
+      - Path of an etcd binary. A new snapshot is only saved after a temporary etcd has started from it and served a
+        read. This needs disk space for a second copy of the database in O(data_dir).
+      - With this option the member may still be running, so that you can test its data before you stop it. Its database
+        must not change during the copy, which is the case without a quorum.
+    type: path
   wait_timeout:
     description:
       - Seconds that etcd may take to bring its log into its database.
@@ -139,6 +154,8 @@ def main() -> None:
             "program": {"type": "path", "default": "/usr/bin/etcd", "context": {"form": "command"}},
             "dest": {"type": "path", "required": True},
             "force": {"type": "bool", "default": False},
+            "database_only": {"type": "bool", "default": False},
+            "rehearse_with": {"type": "path", "context": {"form": "command"}},
             "wait_timeout": {"type": "float", "default": 600.0},
         },
         supports_check_mode=True,

@@ -57,7 +57,7 @@ options:
         description:
           - What the data directory is, as C(host.data_dir.state) of M(quorum.etcd.etcd_host_info) says.
         type: str
-        choices: [absent, empty, data, incomplete, unreadable]
+        choices: [absent, empty, data, incomplete, staged, unreadable]
         required: true
       directory:
         description:
@@ -74,6 +74,13 @@ options:
     description:
       - Name of the member from whose data a new cluster is to be made. This is your consent to it.
     type: str
+  database_only:
+    description:
+      - Consent to use the database of O(survivor) alone if its write-ahead log is damaged or missing. Writes that only
+        the log held are lost. Without it, the module refuses such a survivor with C(data_damaged).
+      - Has no effect if the log is intact.
+    type: bool
+    default: false
 seealso:
   - module: quorum.etcd.etcd_data_dir_info
   - module: quorum.etcd.etcd_data_dir_snapshot
@@ -118,6 +125,12 @@ survivor:
   type: str
   returned: success
   sample: n1
+database_only:
+  description: Whether the survivor's database must be used without its log. Pass it to
+    M(quorum.etcd.etcd_data_dir_snapshot).
+  type: bool
+  returned: success
+  sample: false
 text:
   description: What is left on each host, and what may be lost, for people.
   type: str
@@ -181,6 +194,7 @@ def main() -> None:
             "hosts": {"type": "list", "elements": "dict", "required": True, "options": HOSTS},
             "unreachable": {"type": "list", "elements": "str", "default": []},
             "survivor": {"type": "str"},
+            "database_only": {"type": "bool", "default": False},
             **ACCEPT,
             **CONNECTION,
         },

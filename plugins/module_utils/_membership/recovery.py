@@ -13,6 +13,7 @@ What a log calls committed says less, since etcd writes that down later.
 from __future__ import annotations
 
 import typing as t
+from dataclasses import replace
 
 from . import refusal as codes
 from .data_directory import DataDirectory
@@ -26,6 +27,7 @@ START = "start"
 RECOVER = "recover"
 
 OPTION = "etcd_cluster_recover_from"
+DATABASE_OPTION = "etcd_cluster_recover_database_only"
 
 
 class Remains(t.NamedTuple):
@@ -50,18 +52,26 @@ class Remains(t.NamedTuple):
         return bool(found.cluster_id and found.member_id and found.members_at_last_index and not found.damaged)
 
     @property
+    def has_database_only(self) -> bool:
+        """Whether its log is damaged or missing, while its database can be read."""
+        return not self.is_vacant and has_database_only(self.directory)
+
+    @property
     def is_untouched(self) -> bool:
         """Whether its data were restored from a snapshot, and no cluster has gone on with them yet. Then its log has
         one entry for each member, and no more.
         """
-        return self.position == (1, len(self.directory.members_at_last_index or ()))
+        return self.has_data and self.position == (1, len(self.directory.members_at_last_index or ()))
 
 
 class Consent(t.NamedTuple):
-    """The member that the user names as the survivor, and the refusal codes that are accepted."""
+    """The member that the user names as the survivor, the refusal codes that are accepted, and whether the survivor's
+    database may be used without its log if that is damaged.
+    """
 
     survivor: str = ""
     accept: frozenset[str] = frozenset()
+    database_only: bool = False
 
 
 class Loss(t.NamedTuple):
@@ -109,6 +119,9 @@ def recover(cluster: Cluster | None, hosts: t.Sequence[Remains], consent: Consen
     if isinstance(found, Refusal):
         return found
     named = next((host for host in found.candidates if host.name == consent.survivor), None)
+    chosen = named or found.best
+    if chosen.has_database_only and not (named and consent.database_only):
+        return _can_return(cluster, found) or _damaged_log(chosen, found)
     if named is None:
         return _can_return(cluster, found) or _unconfirmed(found)
     if named.is_untouched and len(found.candidates) == len(hosts) and not found.loss.unread:
@@ -122,7 +135,9 @@ def recover(cluster: Cluster | None, hosts: t.Sequence[Remains], consent: Consen
 
 def assess(hosts: t.Sequence[Remains], survivor: str = "") -> Assessment | Refusal:
     """What is left of the cluster whose data the named host has, or all hosts that have any."""
+    # Intact logs come first, so that they win a tie.
     with_data = [host for host in hosts if host.has_data]
+    with_data += [_by_database(host, hosts) for host in hosts if host.has_database_only]
     named = next((host for host in with_data if host.name == survivor), None)
     if not with_data or (survivor and named is None):
         return _no_survivor(survivor, with_data)
@@ -135,7 +150,37 @@ def assess(hosts: t.Sequence[Remains], survivor: str = "") -> Assessment | Refus
     best = max(of_cluster, key=lambda host: host.position)
     ids = {member.member_id for member in best.directory.members_at_last_index or ()}
     candidates = tuple(host for host in of_cluster if host.directory.member_id in ids or host is named)
-    return Assessment(candidates, best, _loss(best, candidates))
+    intact = [host for host in candidates if host.has_data]
+    return Assessment(candidates, best, _loss(max(intact, key=lambda host: host.position, default=best), intact))
+
+
+def has_database_only(found: DataDirectory) -> bool:
+    """Whether the log is damaged or missing, while the database of a member can be read."""
+    return bool(found.damaged and found.database_readable and found.stored_members)
+
+
+def _by_database(host: Remains, hosts: t.Sequence[Remains]) -> Remains:
+    """The host with the identity, position and members that its database has, in place of those of its log."""
+    found = host.directory
+    members = found.stored_members or ()
+    if found.storage_version is None:
+        # Before 3.6, the database may still list a promoted member as a learner.
+        members = tuple(replace(member, is_learner=False) for member in members)
+    ids = {member.member_id for member in members}
+    peers = [one.directory for one in hosts if one.directory.member_id in ids]
+    # 3.4 stores no term in the database. With the highest known term, the index decides.
+    highest_term = max(one.directory.last_term or 0 for one in hosts)
+    return host._replace(
+        directory=replace(
+            found,
+            cluster_id=found.cluster_id or next((peer.cluster_id for peer in peers), None),
+            member_id=found.member_id or next((one.member_id for one in members if one.name == host.name), None),
+            last_term=found.database_term or highest_term,
+            last_index=found.consistent_index,
+            members=members,
+            members_at_last_index=members,
+        )
+    )
 
 
 def _loss(best: Remains, candidates: t.Sequence[Remains]) -> Loss:
@@ -176,7 +221,8 @@ def _no_survivor(survivor: str, with_data: t.Sequence[Remains]) -> Refusal:
 
 def _several_clusters(clusters: t.Collection[int], with_data: t.Sequence[Remains]) -> Refusal:
     held = "; ".join(
-        f"{hex_id(one)}: {', '.join(host.name for host in with_data if host.directory.cluster_id == one)}"
+        f"{hex_id(one) if one else 'unknown'}: "
+        + ", ".join(host.name for host in with_data if (host.directory.cluster_id or 0) == one)
         for one in sorted(clusters)
     )
     return Refusal(
@@ -193,7 +239,7 @@ def _can_return(cluster: Cluster | None, found: Assessment) -> Refusal | None:
     quorum = Quorum(len(found.loss.voters), len(found.loss.voters) - len(lost))
     if not quorum.holds:
         return None
-    stopped = [host.name for host in found.candidates if not host.is_running]
+    stopped = [host.name for host in found.candidates if host.has_data and not host.is_running]
     return Refusal(
         codes.QUORUM_CAN_RETURN,
         f"{quorum.healthy} of {quorum.voters} voters still have their data, and {quorum.size} are a quorum, so the "
@@ -222,10 +268,49 @@ def _behind(named: Remains, best: Remains) -> Refusal | None:
     (term, index), (best_term, best_index) = named.position, best.position
     return Refusal(
         codes.SURVIVOR_BEHIND,
-        f"the log of {named.name} ends with entry {index} of term {term}, and that of {best.name} with entry "
+        f"the {_source(named)} of {named.name} ends with entry {index} of term {term}, and "
+        f"{'that' if _source(named) == _source(best) else 'the ' + _source(best)} of {best.name} with entry "
         f"{best_index} of term {best_term}, so acknowledged writes would be lost",
-        f"Recover from {best.name}: -e {OPTION}={best.name}",
+        f"Recover from {best.name}: {_arguments(best)}",
     )
+
+
+def _source(host: Remains) -> str:
+    return "database" if host.has_database_only else "log"
+
+
+def _arguments(host: Remains) -> str:
+    return f"-e {OPTION}={host.name}" + (f" -e {DATABASE_OPTION}=true" if host.has_database_only else "")
+
+
+def database_loss(found: DataDirectory) -> str:
+    """What may be lost if the database is used without the log."""
+    return (
+        f"The database holds the writes up to revision {found.revision} (entry {found.consistent_index}). Later writes "
+        "are lost without the log, even if they were acknowledged."
+    )
+
+
+def _damaged_log(host: Remains, found: Assessment) -> Refusal:
+    best = found.best
+    return Refusal(
+        codes.DATA_DAMAGED,
+        f"the write-ahead log of {host.name} cannot be used: {'; '.join(host.directory.damaged)}",
+        f"Recover from {best.name}, whose log is intact: {_arguments(best)}"
+        if best.has_data
+        else f"{database_loss(host.directory)} If no other member will ever come back, recover from the database "
+        f"alone: {_arguments(host)}",
+        before=found.loss.quorum,
+    )
+
+
+def unusable_directory(data_dir: str, found: DataDirectory) -> Refusal:
+    """As `data_damaged`, and offers the database alone where that can be read."""
+    refusal = data_damaged(data_dir, found.damaged)
+    if not has_database_only(found):
+        return refusal
+    offer = f"Use the data of another member, or set database_only to use the database alone. {database_loss(found)}"
+    return Refusal(refusal.code, refusal.message, offer)
 
 
 def data_damaged(data_dir: str, problems: t.Sequence[str]) -> Refusal:

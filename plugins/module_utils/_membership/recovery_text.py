@@ -12,7 +12,7 @@ from __future__ import annotations
 import textwrap
 import typing as t
 
-from .recovery import Assessment, Loss, Remains, assess
+from .recovery import Assessment, Loss, Remains, assess, database_loss
 from .refusal import Refusal
 
 _COLUMNS = 80
@@ -27,8 +27,13 @@ def recovery_text(hosts: t.Sequence[Remains], unreachable: t.Sequence[str], surv
     widths = [max(map(len, column)) for column in zip(*rows)]
     lines = [_GAP.join(cell.ljust(width) for cell, width in zip(row, widths)).rstrip() for row in rows]
     damage = [f"{host.name}: {why}" for host in hosts if not host.is_vacant for why in host.directory.damaged]
+    damage += [
+        f"{host.name}: the last write to its log is incomplete, and is ignored: {host.directory.torn}"
+        for host in hosts
+        if host.has_data and host.directory.torn
+    ]
     found = assess(hosts, survivor)
-    judged = [] if isinstance(found, Refusal) else [_choice(found), _loss(found.loss, found.best.name)]
+    judged = [] if isinstance(found, Refusal) else _outcome(found, survivor)
     for paragraph in (*damage, *judged):
         lines += ["", *textwrap.wrap(paragraph, _COLUMNS, break_long_words=False, break_on_hyphens=False)]
     return "\n".join(lines) + "\n"
@@ -50,9 +55,17 @@ def _row(host: Remains) -> tuple[str, ...]:
     )
 
 
+def _outcome(found: Assessment, survivor: str) -> list[str]:
+    chosen = next((host for host in found.candidates if host.name == survivor), found.best)
+    for host in (chosen, found.best):
+        if host.has_database_only:
+            return [f"Only the database of {host.name} can be used. {database_loss(host.directory)}"]
+    return [_choice(found), _loss(found.loss, found.best.name)]
+
+
 def _choice(found: Assessment) -> str:
     term, index = found.best.position
-    level = [host.name for host in found.candidates if host.position == found.best.position]
+    level = [host.name for host in found.candidates if host.has_data and host.position == found.best.position]
     whose = f"The log of {level[0]} goes" if len(level) == 1 else f"The logs of {', '.join(level)} go"
     return f"{whose} furthest: to entry {index} of term {term}."
 

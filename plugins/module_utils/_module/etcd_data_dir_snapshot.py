@@ -22,9 +22,11 @@ def provide_snapshot(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     path = os.path.abspath(params["dest"])
     exists = os.path.lexists(path)
     is_due = params["force"] or not exists
-    member = StoppedMember(params["data_dir"], params["wal_dir"] or "", params["program"])
+    member = StoppedMember(params["data_dir"], params["wal_dir"] or "", params["program"], params["database_only"])
     snapshot: Snapshot | None = (
-        save_stopped_member(member, path, params["wait_timeout"], check_mode) if is_due else read_snapshot(path)
+        save_stopped_member(member, path, params["wait_timeout"], check_mode, params["rehearse_with"])
+        if is_due
+        else read_snapshot(path)
     )
     return {
         "changed": is_due,

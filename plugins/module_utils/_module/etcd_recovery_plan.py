@@ -18,12 +18,16 @@ from .._operations.recovery import decide
 from .arguments import connection_of
 from .results import Result
 
-_FIGURES = ("commit_index", "last_index", "last_term", "consistent_index", "revision")
+_FIGURES = ("commit_index", "database_term", "last_index", "last_term", "consistent_index", "revision")
 
 HOSTS: dict[str, dict[str, t.Any]] = {
     "name": {"type": "str", "required": True},
     "running": {"type": "bool", "required": True},
-    "state": {"type": "str", "choices": ["absent", "empty", "data", "incomplete", "unreadable"], "required": True},
+    "state": {
+        "type": "str",
+        "choices": ["absent", "empty", "data", "incomplete", "staged", "unreadable"],
+        "required": True,
+    },
     "directory": {"type": "dict", "required": True},
 }
 
@@ -33,9 +37,11 @@ def plan_recovery(params: t.Mapping[str, t.Any]) -> Result:
     hosts = [_remains(one) for one in params["hosts"]]
     connection = connection_of(params)
     # Also of the members on hosts that cannot be reached: they may be alive.
-    members = [member for host in hosts for member in host.directory.members_at_last_index or ()]
+    directories = [host.directory for host in hosts]
+    members = [member for one in directories for member in one.members_at_last_index or ()]
+    members += [member for one in directories if one.damaged for member in one.stored_members or ()]
     known = tuple(url for member in members for url in member.client_urls)
-    consent = Consent(params["survivor"] or "", frozenset(params["accept"]))
+    consent = Consent(params["survivor"] or "", frozenset(params["accept"]), params["database_only"])
     with EndpointPool(replace(connection, endpoints=(*connection.endpoints, *known))) as pool:
         recovery, text = decide(pool, hosts, params["unreachable"], consent)
     survivor = recovery.survivor
@@ -43,6 +49,7 @@ def plan_recovery(params: t.Mapping[str, t.Any]) -> Result:
         "changed": recovery.action != NOTHING,
         "action": recovery.action,
         "survivor": survivor.name if survivor else None,
+        "database_only": bool(survivor and survivor.has_database_only),
         "text": text,
         "diff": {"prepared": text},
         "warnings": list(recovery.warnings),
@@ -61,6 +68,10 @@ def _remains(found: t.Mapping[str, t.Any]) -> Remains:
             member_id=_number(directory.get("member_id")),
             members=_members(directory.get("members")),
             members_at_last_index=_members(directory.get("members_at_last_index")),
+            stored_members=_members(directory.get("stored_members")),
+            storage_version=directory.get("storage_version"),
+            database_readable=bool(directory.get("database_readable")),
+            torn=directory.get("torn") or "",
             damaged=tuple(directory.get("damaged") or ()),
             **{name: directory.get(name) for name in _FIGURES},
         ),

@@ -14,6 +14,7 @@ import shutil
 import typing as t
 
 from .data_dir import log_directory
+from .offline import database_in
 
 # Files that etcd never writes to again. It only deletes them, so another name for them is enough.
 _FINISHED = ".snap"
@@ -39,8 +40,11 @@ def room_for_copy(data_dir: str, wal_dir: str, end: LogEnd) -> int:
     return databases + len(_segments(log_directory(data_dir, wal_dir))) * _RESERVED_BYTES + end.position
 
 
-def copy_data_dir(data_dir: str, wal_dir: str, copy: str, end: LogEnd) -> None:
-    """Makes the copy, which must not exist yet, with its log inside. Raises OSError."""
+def copy_data_dir(data_dir: str, wal_dir: str, copy: str, end: LogEnd, in_use: bool = False) -> None:
+    """Makes the copy, which must not exist yet, with its log inside. Raises OSError.
+
+    A running etcd locks its segments, and a hard link would share the lock. So they are copied if it is `in_use`.
+    """
     snap, log, copied_log = _snap(data_dir), log_directory(data_dir, wal_dir), log_directory(copy)
     os.makedirs(_snap(copy), 0o700)
     os.mkdir(copied_log, 0o700)
@@ -48,12 +52,18 @@ def copy_data_dir(data_dir: str, wal_dir: str, copy: str, end: LogEnd) -> None:
         (_copy if _is_written(name) else _link)(os.path.join(snap, name), os.path.join(_snap(copy), name))
     *finished, last = _segments(log)
     for name in finished:
-        _link(os.path.join(log, name), os.path.join(copied_log, name))
+        (_copy if in_use else _link)(os.path.join(log, name), os.path.join(copied_log, name))
     with open(os.path.join(log, last), "rb") as source, open(os.path.join(copied_log, last), "xb") as target:
         os.fchmod(target.fileno(), 0o600)
         for size in _pieces(end.position):
             target.write(source.read(size))
         target.write(end.addition)
+
+
+def copy_database(data_dir: str, copy: str) -> None:
+    """Makes a copy that holds the database alone. Raises OSError."""
+    os.makedirs(_snap(copy), 0o700)
+    _copy(database_in(data_dir), database_in(copy))
 
 
 def _snap(data_dir: str) -> str:

@@ -14,7 +14,7 @@ import pytest
 
 from etcd_testbed import Cluster, Member, releases
 from tests.ansible_playbook import run
-from tests.integration.differences import oldest_and_newest
+from tests.integration.differences import oldest_and_newest, one_of_each_minor
 from tests.integration.modules.driver import Run, run_main
 
 
@@ -31,11 +31,10 @@ def plan(cluster: Cluster, reached: list[Member], **options: Any) -> Run:
     return run_main("etcd_recovery_plan", {"hosts": hosts, "endpoints": endpoints, "request_timeout": 2, **options})
 
 
-def save(cluster: Cluster, survivor: Member, path: Path) -> Run:
+def save(cluster: Cluster, survivor: Member, path: Path, **options: Any) -> Run:
     program = str(releases.find(cluster.version).etcd)
-    return run_main(
-        "etcd_data_dir_snapshot", {"data_dir": str(survivor.data_dir), "program": program, "dest": str(path)}
-    )
+    arguments = {"data_dir": str(survivor.data_dir), "program": program, "dest": str(path)}
+    return run_main("etcd_data_dir_snapshot", {**arguments, **options})
 
 
 def restore(members: list[Member], initial: list[Member], path: Path) -> None:
@@ -112,6 +111,50 @@ def test_a_run_that_was_killed_while_it_replaced_the_data_goes_on_from_the_new_o
         cluster.wait_healthy()
         assert cluster.get("key") == "acknowledged"
         assert len(cluster.member_list()) == 3
+
+
+@pytest.mark.expensive
+@pytest.mark.parametrize("version", one_of_each_minor("3.4"))
+def test_a_survivor_with_a_damaged_log_is_recovered_from_its_database(version, tmp_path):
+    with Cluster(1, version=version) as cluster:
+        (member,) = cluster.members
+        for number in range(50):
+            cluster.put(f"key{number}", "x" * 500)
+        member.stop()
+        (segment,) = member.data_dir.glob("member/wal/*.wal")
+        with segment.open("r+b") as file:
+            os.pwrite(file.fileno(), bytes(4096), 12288)
+        # The log alone shows the damage.
+        assert remains(member)["directory"]["last_index"] is None
+        assert plan(cluster, [member], survivor=member.name).refusal == "data_damaged"
+        assert save(cluster, member, tmp_path / "zeros.db").refusal == "data_damaged"
+        assert plan(cluster, [member], survivor=member.name, database_only=True)["database_only"]
+        zeros = save(cluster, member, tmp_path / "zeros.db", database_only=True)["snapshot"]
+        shutil.rmtree(segment.parent)
+        missing = save(cluster, member, tmp_path / "missing.db", database_only=True)["snapshot"]
+        assert (zeros["member"], missing["member"], missing["sha256"]) == (member.name, None, zeros["sha256"])
+        restore([member], [member], tmp_path / "missing.db")
+        start([member])
+        cluster.wait_healthy()
+        assert cluster.get("key49") == "x" * 500
+
+
+@pytest.mark.expensive
+@pytest.mark.parametrize("version", oldest_and_newest("3.4"))
+def test_a_running_survivor_with_several_segments_is_rehearsed(version, tmp_path):
+    with Cluster(2, version=version) as cluster:
+        survivor, lost = cluster.leader, cluster.followers[0]
+        for number in range(70):
+            cluster.put(f"key{number}", "x" * 1_000_000)
+        lost.kill()
+        assert len(list(survivor.data_dir.glob("member/wal/*.wal"))) > 1
+        assert save(cluster, survivor, tmp_path / "trial.db", rehearse_with="/bin/false").refusal == "rehearsal_failed"
+        assert not list(tmp_path.iterdir())
+        trial = save(cluster, survivor, tmp_path / "trial.db", rehearse_with=str(releases.find(version).etcd))
+        assert trial["snapshot"]["revision"] >= 71
+        assert [path.name for path in survivor.data_dir.iterdir()] == ["member"]
+        lost.restart()
+        cluster.wait_healthy()
 
 
 @pytest.mark.skipif("CI" not in os.environ and not shutil.which("ssh"), reason="needs an SSH client")

@@ -17,6 +17,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._membership.recovery i
     Remains,
     data_damaged,
     recover,
+    unusable_directory,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._membership.recovery_text import recovery_text
 from ansible_collections.quorum.etcd.plugins.module_utils._membership.refusal import Refusal
@@ -268,3 +269,67 @@ def test_the_text_names_damage_and_learners():
 def test_a_directory_that_cannot_be_used_says_why():
     assert "its log ends" in data_damaged("/data", ("its log ends",)).message
     assert "who its member is" in data_damaged("/data", ()).message
+
+
+# A damaged log
+
+
+def without_log(name, index=100, members=THREE, **more):
+    directory = DataDirectory(
+        consistent_index=index,
+        revision=index - 10,
+        stored_members=members,
+        database_readable=True,
+        damaged=("no log",),
+    )
+    return Remains(name, False, False, replace(directory, **more))
+
+
+@pytest.mark.parametrize("consent", [Consent(), Consent("m1"), Consent(database_only=True)])
+def test_the_database_alone_needs_the_name_and_the_consent(consent):
+    hosts = [without_log("m1", storage_version="3.6.0", database_term=3), blank("m2")]
+    found = recover(None, hosts, consent)
+    assert found.code == "data_damaged"
+    assert found.next_step.endswith("recover_from=m1 -e etcd_cluster_recover_database_only=true")
+    assert "revision 90" in found.next_step
+    assert "revision 90" in words(hosts)
+    allowed = recover(None, hosts, Consent("m1", database_only=True))
+    assert (allowed.action, allowed.survivor.has_database_only) == ("recover", True)
+
+
+def test_the_consent_does_not_discard_an_intact_log():
+    assert not recover(None, [left("m1")], Consent("m1", database_only=True)).survivor.has_database_only
+
+
+def test_a_database_is_compared_with_the_intact_logs():
+    assert refused([without_log("m1"), left("m2")]).next_step.endswith("=m2")
+    behind = [without_log("m1", 99), left("m2")]
+    assert refused(behind, "m1").next_step.endswith("=m2")
+    assert recover(None, behind, Consent("m1", database_only=True)).code == "survivor_behind"
+    ahead = [without_log("m1", 101), left("m2")]
+    assert verdict(ahead, "m2") == "survivor_behind"
+    assert verdict(ahead, "m2", ("survivor_behind",)) == "recover m2"
+
+
+@pytest.mark.parametrize("database_only", [True, False])
+def test_a_quorum_of_intact_logs_is_started_instead(database_only):
+    hosts = [without_log("m1", 101), left("m2"), left("m3")]
+    found = recover(None, hosts, Consent("m1", database_only=database_only))
+    assert (found.code, "m1" in found.next_step) == ("quorum_can_return", False)
+
+
+def test_an_interrupted_recovery_continues_from_the_database():
+    hosts = [without_log("m1"), left("m2", 3, term=1, cluster_id=7, member_id=7777)]
+    assert verdict(hosts) == "cluster_id_mismatch"
+    assert recover(None, hosts, Consent("m1", database_only=True)).survivor.name == "m1"
+
+
+@pytest.mark.parametrize("readable", [True, False])
+def test_only_a_readable_database_is_offered(readable):
+    host = without_log("m1", database_readable=readable)
+    assert ("database_only" in unusable_directory("/data", host.directory).next_step) == readable
+    assert verdict([host], "m1") == ("data_damaged" if readable else "no_survivor")
+
+
+def test_the_text_reports_a_torn_tail():
+    assert "byte 4096" in words([left("m1", torn="byte 4096")])
