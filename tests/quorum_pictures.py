@@ -93,8 +93,8 @@ def pictures() -> dict[str, list[Frame]]:
         ],
         "recover": [
             Frame("n2 and n3 are lost", observed(("n1",), down=("n2", "n3"))),
-            Frame("n1 is a new cluster", observed(("n1",))),
-            *joining("n2", ("n1",)),
+            Frame("stop n1, take a snapshot", observed((), down=three)),
+            Frame("restore it on all hosts", observed(three)),
         ],
     }
 

@@ -7,6 +7,10 @@
   ansible.builtin.include_tasks: moves/start_existing.yml
   when: etcd_cluster__plan.start | length > 0
 
+- name: Stop the old cluster, and take the final snapshot of the survivor
+  ansible.builtin.include_tasks: recover/stop_and_save.yml
+  when: etcd_cluster__plan.restore | length > 0 and etcd_cluster__survivor is defined
+
 - name: Restore the members from a snapshot
   ansible.builtin.include_tasks: restore/restore_members.yml
   when: etcd_cluster__plan.restore | length > 0

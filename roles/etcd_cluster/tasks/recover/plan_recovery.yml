@@ -22,6 +22,7 @@
     hosts: "{{ etcd_cluster__reached | map(attribute='etcd_cluster__remains') | list }}"
     unreachable: "{{ etcd_cluster__left_out }}"
     survivor: "{{ etcd_cluster__options.recover_from or omit }}"
+    database_only: "{{ etcd_cluster__options.recover_database_only }}"
     accept: "{{ etcd_cluster__options.accept }}"
   register: etcd_cluster__recovery
   run_once: true
