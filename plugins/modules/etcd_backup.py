@@ -52,6 +52,7 @@ options:
       - Path of an etcd binary on the host. The module restores the backup to a temporary directory there, starts this
         binary on it without a network port, and reads from it. Check mode skips this.
       - If the rehearsal fails, the task fails. The new backup is kept, and no old one is removed.
+      - With O(data_dir), a backup that fails the rehearsal is not kept, and the member may still be running.
     type: path
   src:
     description:

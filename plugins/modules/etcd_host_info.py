@@ -269,8 +269,9 @@ host:
           sample: /var/lib/etcd/member/wal
         state:
           description:
-            - One of V(absent), V(empty), V(data), V(incomplete) and V(unreadable). A failed first start leaves an empty
-              data directory.
+            - One of V(absent), V(empty), V(data), V(incomplete), V(staged) and V(unreadable).
+            - V(staged) means that an interrupted restore has written new data, and no complete data is in place.
+            - A failed first start leaves an empty data directory.
             - A database without its write-ahead log is incomplete, and so is a log in O(wal_dir) without its database.
           type: str
           returned: always
@@ -296,7 +297,7 @@ host:
           returned: always
           sample: null
         reason:
-          description: Why the data directory is incomplete or unreadable. Null when it is neither.
+          description: Why the data directory is incomplete, staged or unreadable. Otherwise null.
           type: str
           returned: always
           sample: null

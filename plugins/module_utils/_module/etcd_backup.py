@@ -31,10 +31,12 @@ def stage_backup(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     if params["src"]:
         return {"changed": False, "removed": [], "damaged_members": [], **_existing(params)}
     provide = (etcd_data_dir_snapshot if params["data_dir"] else etcd_snapshot).provide_snapshot
-    fixed = {"dest": path, "state": "present", "force": True, "keep": None, "keep_days": None, "rehearse_with": None}
-    taken = {"rehearsed": False, "damaged_members": [], **provide({**params, **fixed}, check_mode)}
+    fixed = {"dest": path, "state": "present", "force": True, "keep": None, "keep_days": None}
+    # etcd_data_dir_snapshot rehearses by itself, and only then accepts a running member.
+    options = {**params, **fixed, "rehearse_with": params["rehearse_with"] if params["data_dir"] else None}
+    taken = {"rehearsed": False, "damaged_members": [], **provide(options, check_mode)}
     if params["rehearse_with"] and not check_mode:
-        taken.update(_rehearse(path, params["rehearse_with"]))
+        taken.update({"rehearsed": True} if params["data_dir"] else _rehearse(path, params["rehearse_with"]))
     if not check_mode and os.geteuid() == 0:
         # Ansible fetches it as the user that it logs in as, and not as root. The directory is that user's.
         owner = os.stat(folder)

@@ -32,5 +32,5 @@ def provide_snapshot(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
         "changed": is_due,
         "snapshot": snapshot_data(snapshot) if snapshot else None,
         "diff": {"before": f"{path}\n" if exists else "", "after": f"{path}\n"},
-        "warnings": record_warnings(path),
+        "warnings": record_warnings(snapshot or path),
     }

@@ -86,7 +86,7 @@ def _result(wanted: NewMember, restored: Restored) -> Result:
         "authentication": wanted.snapshot.authentication,
         "kept": list(restored.kept),
         "diff": {"before": held if restored.changed else after, "after": after},
-        "warnings": record_warnings(wanted.snapshot.path),
+        "warnings": record_warnings(wanted.snapshot),
     }
 
 
