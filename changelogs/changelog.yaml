@@ -25,6 +25,8 @@ releases:
       - etcd_served_certificate - takes a list of ``certificates`` instead of one
         certificate.
       bugfixes:
+      - A backup record that does not match its snapshot causes a warning, and retention
+        keeps that snapshot.
       - A backup schedule that systemd has rejected can be removed.
       - A binary that was replaced by an identical file no longer causes a restart.
       - A boolean given for a number, and a boolean, list or dictionary given for
@@ -41,6 +43,17 @@ releases:
       - An unreadable backup record or ``last_run.json`` is reported as ``record_unreadable``
         instead of being ignored. Backups and restores continue with a warning. The
         ``check`` playbook fails for an unreadable ``last_run.json``.
+      - Playbooks and modules name an expired CA, instead of reporting that the server's
+        certificate has expired.
+      - Retention keeps all backups from before a cluster was rebuilt empty with the
+        same ID, also if the new cluster has already passed the old revision.
+      - Scheduled backups no longer run at idle priority, and their time limits grow
+        with the database.
+      - Scheduled backups work with authentication and a server certificate that has
+        a common name.
+      - The ``deploy`` playbook enables authentication before it tests scheduled backups,
+        reports only the hosts whose test failed, and tests them again in the next
+        run.
       - The module options ``ca_cert``, ``client_cert`` and ``client_key`` accept
         the same PEM and DER formats as the role.
       - With authentication on, a task that began during an election failed. Now it
@@ -62,6 +75,8 @@ releases:
       - etcd_certificate_check - names the file formats, keys and signatures that
         etcd does not support, accepts an X.509 v1 root CA, and no longer reports
         a certificate with the subject of its CA as signed by another CA.
+      - etcd_certificate_plan - a damaged CA bundle on a host is refused with ``ca_lost``,
+        and the message says that it is damaged.
       - etcd_cluster role - ``check`` also says why a host cannot join if, for example,
         a certificate expires.
       - etcd_cluster role - ``check`` fails if the cluster cannot be made to agree
@@ -102,6 +117,8 @@ releases:
         one run, instead of in two.
       - etcd_cluster role - a numeric root password gets an error that says to quote
         it.
+      - etcd_cluster role - a private CA that was extended with the same key is installed
+        on the hosts instead of being refused with ``ca_lost``.
       - etcd_cluster role - a restore finds out before it copies the snapshot whether
         the disks have room for it.
       - etcd_cluster role - a restore that was interrupted leaves no copy of the snapshot
@@ -138,6 +155,8 @@ releases:
       - etcd_cluster role - refuses listeners that collide, a number of revisions
         that is a duration, and a log file that the unit does not let etcd write.
         It takes ``localhost`` as an address to listen on.
+      - etcd_cluster role - removes the private keys that a killed run of an earlier
+        release left in ``pki/new``.
       - etcd_cluster role - says also with etcd 3.4 if an etcd does not start because
         its member was removed.
       - etcd_cluster role - starts no shell any more on the hosts.
@@ -173,6 +192,9 @@ releases:
       - etcd_cluster_plan, etcd_cluster role - without a quorum, the data of a member
         that joined after the one that answers was cut off are no longer called stale,
         and are not wiped. The members are started first.
+      - etcd_data_dir_info - ``damaged`` reports zeros and flipped bits in any segment
+        of the write-ahead log, missing segments, and a log that ends before the database's
+        consistent index.
       - etcd_data_dir_snapshot - relative paths in ``data_dir`` and ``program`` work.
       - etcd_downgrade - waits for an election also if authentication is on.
       - etcd_gate, etcd_cluster role - members with the alarm NOSPACE can be restarted
@@ -186,6 +208,9 @@ releases:
       - etcd_host_info - on systems with pages of 16 or 64 KiB, the database that
         a failed join leaves behind is no longer taken for data whose write-ahead
         log is missing.
+      - etcd_host_info - report the data directory of an interrupted restore as ``staged``.
+        The deploy playbook refuses with ``restore_interrupted`` instead of bootstrapping
+        an empty cluster.
       - etcd_host_info - with ``raft_files``, a damaged record of raft's state, and
         entries that are missing between others, are now told as damage.
       - etcd_host_info - works if etcd has a capability, such as ``CAP_IPC_LOCK``.
@@ -224,8 +249,19 @@ releases:
         has expired is not taken for a lost one.
       - etcd_served_certificate - a member's handshake with itself succeeds on a secondary
         address, and if the host's name resolves to 127.0.1.1.
+      - etcd_snapshot - never send HashKV to a member whose snapshot is damaged, which
+        crashed that member, and warn when HashKV fails.
+      - etcd_snapshot, etcd_backup, etcd_snapshot_restore - verify every page and
+        record of a snapshot. A damaged database with a correct checksum used to pass.
+        A backup now skips a damaged member, reports it, and uses another member.
+      - etcd_snapshot, etcd_snapshot_restore - accept databases with pages larger
+        than 128 MiB, such as one with four 34 MB values, and restore them without
+        loading those values into memory.
       - etcd_snapshot_restore - an invalid ``release`` is refused instead of disabling
         the version check.
+      - etcd_snapshot_restore - refuse unknown storage versions, duplicate peer addresses,
+        an overflowing ``bump_revision`` and directories that cannot be renamed, and
+        keep symbolic links to other disks.
       - etcd_snapshot_restore - takes ``wal_dir`` for what it is if it is etcd's default,
         and refuses another one in the member's directory.
       - event source ``etcd_cluster`` - a member that was removed is not told as healthy
@@ -297,6 +333,10 @@ releases:
       - Backup records, ``last_run.json`` and leases have a ``format_version``. A
         file without it has version 1. A file with a newer version is reported as
         ``format_too_new``, and is never overwritten, taken over or pruned.
+      - Backups can be tested with a temporary etcd. Use ``etcd_cluster_backup_rehearse``
+        for new backups, ``etcd_cluster_rehearse_from`` for an existing file, or ``rehearse_with``
+        of ``etcd_snapshot`` and ``etcd_backup``. ``status`` shows when a backup last
+        restored.
       - Event-Driven Ansible - the rulebook ``replace_after_approval`` replaces a
         member that stays down, once a person has approved the plan.
       - Execution environments - the packages for ``transport=grpc`` and for the role's
@@ -305,7 +345,11 @@ releases:
         spaces, comma-separated lists with spaces, empty strings for unset options,
         sizes such as ``8GiB`` and releases such as ``v3.6.16``. An unquoted numeric
         name or password causes a warning.
+      - The ``check`` playbook reports a failed rehearsal or off-site command, and
+        a member that sent a damaged database.
       - The collection depends on ``community.crypto``.
+      - The command in ``etcd_cluster_backup_offsite_command`` runs after each verified
+        backup.
       - The role stages settings, the unit, certificates and binaries on all hosts,
         tests them with etcd and systemd, and activates them one member at a time.
         A member that does not return is rolled back (``rolled_back``, ``rollback_failed``,
@@ -328,6 +372,8 @@ releases:
         safe. For NOSPACE it compacts (if you let it) and defragments, and proves
         that every member is below 90 per cent of its quota. For CORRUPT it compares
         the keyspaces.
+      - etcd_alarm, etcd_defrag - the option ``lease`` renews the lease of a run while
+        the module works. ``maintain`` uses it.
       - etcd_authentication - new module, which enables authentication. It refuses
         if clients use the cluster (``would_lock_out_clients``), or if the user root
         exists, perhaps with another password (``root_password_unknown``).
@@ -341,6 +387,8 @@ releases:
         and warns of a bad place.
       - etcd_certificate_check - refuses keys and certificates that etcd could not
         use, and names every problem, before a host is touched or a member uses them.
+      - etcd_certificate_plan - returns ``expired_cas``, ``restart_together`` and
+        ``ca_problem``.
       - etcd_certificate_plan - returns ``unusable``, the members that run with certificates
         that nobody accepts, and ``cut_off``, which of these certificates have to
         be replaced before the cluster can be queried.
@@ -502,6 +550,7 @@ releases:
       - etcd_cluster_info, status - with authentication on and no quorum they show
         what each endpoint tells without a login. All modules refuse with ``no_quorum``,
         and say which endpoints answer.
+      - etcd_cluster_plan - add the option ``assume_stopped``.
       - etcd_cluster_plan - has the options ``cluster_name``, ``forget`` and ``hosts[].past``.
       - etcd_cluster_plan - if all hosts have other addresses than their members are
         known at, the refusal says so.
@@ -518,6 +567,8 @@ releases:
       - etcd_cluster_plan - shows the ``certificates`` to renew in its plan.
       - etcd_cluster_plan - takes these findings as ``hosts[].raft_files``.
       - etcd_cluster_plan - warn if ``rebuild`` names no host.
+      - etcd_data_dir_info - return ``database_readable``.
+      - etcd_data_dir_snapshot - add the options ``database_only`` and ``rehearse_with``.
       - etcd_data_dir_snapshot - if the temporary etcd fails, report its fatal line
         instead of the end of its stack trace.
       - etcd_defrag - new module, which defragments the members that are worth it,
@@ -561,6 +612,9 @@ releases:
       - etcd_member, etcd_cluster_plan - refuse a password that Ansible would mask
         in the result (``masked_result``), before anything is changed. etcd_cluster
         refuses such a password and such a passphrase of the CAs.
+      - etcd_recovery_plan - add the option and return value ``database_only``. A
+        survivor with a damaged log and a readable database is refused with ``data_damaged``
+        instead of ``no_survivor``, and counts for ``survivor_behind``.
       - etcd_restart - new module, which restarts the member of a host while the other
         members keep the quorum, and waits until the member is back. A task of a killed
         run restarts nothing once another run has taken the lease.
@@ -572,8 +626,13 @@ releases:
         checks it, says what it holds, and removes old ones.
       - etcd_snapshot_restore - ``initial_cluster`` accepts etcd's ``n1=URL,n2=URL``
         format.
+      - etcd_snapshot_restore - add ``rehearse_with``. The restore playbook rehearses
+        on every host before it stops a member.
+      - etcd_snapshot_restore and the restore playbook - accept gzip, zip and tar
+        archives up to ``max_size``, and a copied ``member/snap/db`` with ``skip_hash_check``.
       - evaluate - new module, which evaluates variables once. The role uses it, so
         a run with nothing to do costs the controller less of its processor.
+      - member_change - the new option ``obsolete`` removes leftover files.
       - playbook ``check`` - fails when a database takes 90 per cent of its quota,
         from where ``maintain`` makes room.
       - playbooks - fail if the inventory has no hosts in the group, instead of doing
@@ -581,6 +640,13 @@ releases:
       - restart, deploy - a host whose program was replaced by one that is older than
         the data of the cluster is refused with ``version_unsupported``, before any
         member is touched; once a downgrade has lowered the data, it is restarted.
+      - role etcd_cluster - ``recover`` rehearses a trial snapshot, installs etcd,
+        and checks the configuration and the disk space before it stops any member.
+      - role etcd_cluster - with ``etcd_cluster_recover_database_only``, ``recover``
+        uses the database of a survivor whose write-ahead log is damaged or missing.
+      - rotate_certificates - recovers a cluster whose private CAs or certificates
+        have expired, and keeps its data and IDs. The new module ``etcd_ca_extend``
+        extends a CA with the same key.
       - same_release - new test plugin, which says whether a program is a release
         of etcd, whoever built it.
       - settings_as_environment - the new option ``release`` gives settings the names
@@ -641,13 +707,18 @@ releases:
     - 16-ecosystem.yml
     - 16-second-reading.yml
     - 17-outages.yml
+    - backups.yml
     - certificate-formats.yml
     - deprecated-names.yml
+    - expired-ca.yml
     - log-complaints.yml
     - member-preflight.yml
     - module-options.yml
+    - recover-damaged-log.yml
+    - restore-input.yml
     - role-variables.yml
     - rollback.yml
+    - snapshot-verification.yml
     - stored-formats.yml
     - test-tiers.yml
     - testbed-timing.yml
@@ -661,6 +732,9 @@ releases:
       namespace: ''
     - description: Back up an etcd cluster to the controller
       name: etcd_backup
+      namespace: ''
+    - description: Extend the validity of a private CA with the same key
+      name: etcd_ca_extend
       namespace: ''
     - description: Read the certificates of a cluster's CAs
       name: etcd_ca_info

@@ -52,7 +52,7 @@ def test_tasks_vars_and_templates_read_only_parsed_options_and_convert_none():
 
 def test_the_parser_has_every_variable_with_its_documented_type():
     assert {*TYPES, *SECRETS} == set(OPTIONS)
-    samples = {"bool": "y", "int": "5", "list": "a,b", "dict": "a=b"}
+    samples = {"bool": "y", "int": "5", "list": '["a", "b"]', "dict": "a=b"}
     for name, option in OPTIONS.items():
         if option["type"] in samples:
             assert type(TYPES[name](samples[option["type"]])).__name__ == option["type"], name
