@@ -8,7 +8,6 @@
 from __future__ import annotations
 
 import os
-import struct
 import time
 import typing as t
 
@@ -39,7 +38,8 @@ _HEADERS = (
     ("content-type", "application/grpc"),
     ("te", "trailers"),
 )
-_GRPC_PREFIX = struct.Struct(">xI")
+# A zero byte for no compression, then the length in four bytes.
+_PREFIX_BYTES = 5
 
 
 def rehearse(
@@ -80,8 +80,8 @@ def _pending(member: NewMember, work: str, deadline: float) -> str:
     try:
         with client_socket(work) as sock:
             call = Http2Call(sock, deadline)
-            call.request(_HEADERS, _GRPC_PREFIX.pack(len(request)) + request)
-            response = b"".join(call.content())[_GRPC_PREFIX.size :]
+            call.request(_HEADERS, len(request).to_bytes(_PREFIX_BYTES, "big") + request)
+            response = b"".join(call.content())[_PREFIX_BYTES:]
         revision = wire_format.decode("RangeResponse", response)["header"]["revision"]
     except (OSError, NotHttp2, Reset, wire_format.Malformed, KeyError):
         return "it did not answer a read"
