@@ -196,3 +196,14 @@ def test_keys_that_an_earlier_release_staged_are_removed(site):
     assert site.failures("deploy") == []
     assert site.shell(f"ls {PKI}/new 2>/dev/null || echo gone") == {"n1": "gone", "n2": "gone", "n3": "notes"}
     assert site.pids == state[2]
+
+
+def test_lost_quorum_is_recovered_after_the_cas_were_extended(deployment):
+    keys = [stored for _cluster, _member, stored in deployment.identity()]
+    deployment.expire(*CAS, running=False, leaves=True)
+    deployment.shell("rm -r /var/lib/etcd/data/member", ["n2", "n3"])
+    for name in CAS:
+        deployment.extend_with_openssl(name)
+    assert deployment.failures("recover", recover_from="n1") == []
+    deployment.update_client()
+    assert [stored for _cluster, _member, stored in deployment.identity()] == keys
