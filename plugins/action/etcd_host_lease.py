@@ -42,7 +42,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             return {**result, "failed": True, "msg": str(problem)}
         host, last = self._host(task_vars or {}), self._task.args.pop("last", None) or {}
         if self._is_still_good(host, last):
-            return {**result, "changed": False, "holder": last["holder"], "renewed": last["renewed"]}
+            return {**result, "changed": False, **{key: last.get(key) for key in ("holder", "renewed", "directory")}}
         now = _now()
         took = self._take_or_wait(task_vars)
         renewed = {} if took.get("failed") or now is None else {"renewed": {"host": host, "at": now}}

@@ -173,6 +173,12 @@ holder:
     process_start: "3664635"
     boot_id: 591e255e-951d-407a-a90a-1b80662c1140
     pid_namespace: pid:[4026531836]
+directory:
+  description: The directory of the lease on the host.
+  type: str
+  returned: when this run holds the lease
+  sample: /run/quorum-etcd
+  version_added: 0.2.0
 renewed:
   description: Of which host the lease was asked for last, and when by the clock of the controller, for O(last).
   type: dict

@@ -75,7 +75,7 @@ def settle_lease(module: AnsibleModule) -> None:
     elif decision is None or decision.is_released:
         module.exit_json(changed=False, holder=None)
     else:
-        module.exit_json(changed=False, holder=holder_data(decision.holder))
+        module.exit_json(changed=False, holder=holder_data(decision.holder), directory=params["directory"])
 
 
 def _refusal_data(refusal: Refusal) -> dict[str, t.Any]:
