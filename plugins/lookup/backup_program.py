@@ -39,7 +39,7 @@ import io
 import re
 import typing as t
 import zipfile
-from pathlib import Path
+from pathlib import Path, PurePosixPath
 
 from ansible.plugins.lookup import LookupBase
 
@@ -86,7 +86,7 @@ def _imports(name: str, text: str) -> t.Iterator[str]:
 def program() -> bytes:
     """Not compressed, since not every zlib makes the same of a text."""
     parts = needed(ENTRY)
-    folders = {PACKAGE, *(f"{PACKAGE}/{name.partition('.')[0]}" for name in parts)}
+    folders = {str(PACKAGE / folder) for name in parts for folder in PurePosixPath(*name.split(".")).parents}
     files = {
         "__main__.py": MAIN,
         **{f"{folder}/__init__.py": "" for folder in folders},
