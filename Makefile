@@ -52,7 +52,7 @@ test-all: environment ## Every test, on every supported etcd release [PART="lint
 unit: environment ## Tests of the collection's parts, no cluster needed [ARGS="-k name"] [COVERAGE=1]
 	@$(PYTEST) tests/unit -q -n $$(nproc) --dist worksteal $(if $(COVERAGE),--cov --cov-report=) $(ARGS)
 	@if [ "$(COVERAGE)" = 1 ]; then .venv/bin/coverage report; fi
-	@if [ -n "$(COVERAGE)" ]; then .venv/bin/coverage report --include='*/_membership/*' --fail-under=100; fi
+	@if [ -n "$(COVERAGE)" ]; then .venv/bin/coverage report --include='*/_core/*' --fail-under=100; fi
 
 # One process: Hypothesis draws constants from the imported modules, so the order of the tests affects the examples.
 .PHONY: properties

@@ -8,7 +8,7 @@ from __future__ import annotations
 from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
-from ansible_collections.quorum.etcd.plugins.module_utils._membership import role_parser
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options import parser
 
 PARSE_OPTIONS = {
     "name": "Parse the options",
@@ -25,8 +25,8 @@ def with_options(variables):
         try:
             return Templar(loader=DataLoader(), variables={**variables, **values}).template(variables[name])
         except AnsibleError as error:
-            raise role_parser.EvaluationError(str(error)) from error
+            raise parser.EvaluationError(str(error)) from error
 
-    values = role_parser.parse(variables, read).values
-    options = {name.removeprefix(role_parser.PREFIX): value for name, value in values.items()}
+    values = parser.parse(variables, read).values
+    options = {name.removeprefix(parser.PREFIX): value for name, value in values.items()}
     return {**variables, "etcd_cluster__options": options}

@@ -16,13 +16,13 @@ from typing import NamedTuple
 import matplotlib
 
 matplotlib.use("agg")
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.decision import plan
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.identity import Identity
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.model import Cluster, Member, Status
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.plan import ABSENT, PRESENT, PROMOTED, Goal, Plan
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.projection import project
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.quorum import is_healthy, quorum_of
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.steps import ADD_VOTER, Step
+from ansible_collections.quorum.etcd.plugins.module_utils._core.member.decision import plan
+from ansible_collections.quorum.etcd.plugins.module_utils._core.member.identity import Identity
+from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import ABSENT, PRESENT, PROMOTED, Goal, Plan
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Cluster, Member, Status
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.projection import project
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.quorum import is_healthy, quorum_of
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.steps import ADD_VOTER, Step
 from matplotlib import pyplot as plt  # the backend is chosen before
 from matplotlib.patches import Circle, FancyBboxPatch
 

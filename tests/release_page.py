@@ -15,13 +15,13 @@ from typing import Any
 ROOT = Path(__file__).resolve().parents[1]
 PAGE = ROOT / "docs" / "releases.md"
 COLLECTIONS = ROOT / ".cache" / "collections"
-PACKAGE = "ansible_collections.quorum.etcd.plugins.module_utils._membership"
+PACKAGE = "ansible_collections.quorum.etcd.plugins.module_utils._core"
 OLDEST = (3, 4)
 HEAD = """\
 # What each release of etcd does to you
 
 This page is generated from the data by which the collection decides (`versions.py` and `flags.py` in
-`plugins/module_utils/_membership/`), where each row also has its source in etcd. Releases before 3.4 are left out. The
+`plugins/module_utils/_core/`), where each row also has its source in etcd. Releases before 3.4 are left out. The
 guides of [upgrades](guide-upgrade.md) and [downgrades](guide-downgrade.md) say how the playbooks use it.
 """
 

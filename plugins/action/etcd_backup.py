@@ -9,26 +9,26 @@ import typing as t
 
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
-from ansible_collections.quorum.etcd.plugins.module_utils._membership import role_types
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.snapshots import Retention, Snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.snapshots import Retention, Snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options import converters
 from ansible_collections.quorum.etcd.plugins.module_utils._module.option_forms import InvalidOption, parse_options
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import failure
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.backups import (
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.backups import (
     ON_ITS_WAY,
     accept,
     arrival,
     rehearsal_status,
     remove_outdated,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.exceptions import Refused
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.offsite import copy_offsite
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.saved_snapshot import unusable
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.scheduled_backups import update_last_run
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.snapshot_input import open_snapshot
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.snapshot_records import (
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.offsite import copy_offsite
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.scheduled_backups import update_last_run
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_input import open_snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import (
     record_warnings,
     snapshot_data,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import unusable
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
 
 Result = t.Dict[str, t.Any]
 
@@ -108,8 +108,8 @@ def _parse(given: Result) -> Result:
         if arguments.get(name, least) < least:
             raise InvalidOption(f"{name} is {arguments[name]:g}: it has to be a number of at least {least}")
     try:
-        return {**arguments, "offsite_command": role_types.command(arguments.get("offsite_command"))}
-    except role_types.ConversionError as problem:
+        return {**arguments, "offsite_command": converters.command(arguments.get("offsite_command"))}
+    except converters.ConversionError as problem:
         raise InvalidOption(f"offsite_command is invalid. {problem}") from None
 
 

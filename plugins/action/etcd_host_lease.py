@@ -11,11 +11,11 @@ import typing as t
 from ansible import context
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.refusal import RUN_IN_PROGRESS
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.run_lease import holder_data, holder_of, is_fresh
+from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.run_lease import holder_data, holder_of, is_fresh
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import RUN_IN_PROGRESS
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_host_lease import OPTIONS
 from ansible_collections.quorum.etcd.plugins.module_utils._module.option_forms import InvalidOption, parse_options
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.controller import died_here, this_run
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.lease.controller import died_here, this_run
 
 PAUSE = 3.0
 # How often a run that waits says so.

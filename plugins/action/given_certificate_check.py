@@ -12,7 +12,7 @@ from ansible.utils.display import Display
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_certificate_check import CERTIFICATE, check_files
 from ansible_collections.quorum.etcd.plugins.module_utils._module.option_forms import InvalidOption, parse_options
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import failure
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.exceptions import Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
 
 # The lookup resolves relative paths.
 PATHS = {name: {"type": "str", "required": True} for name in ("certificate", "key", "ca_cert")}

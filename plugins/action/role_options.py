@@ -14,14 +14,10 @@ from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure, AnsibleE
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 from ansible.utils.unsafe_proxy import wrap_var
-from ansible_collections.quorum.etcd.plugins.module_utils._membership import (
-    deprecated_names,
-    role_controller,
-    role_entry_points,
-    role_parser,
-)
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.member_address import PLACEHOLDER
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.role_options import ALL_SETTINGS
+from ansible_collections.quorum.etcd.plugins.module_utils._core.config.member_address import PLACEHOLDER
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options import controller as role_controller
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options import deprecated_names, entry_points, parser
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options.validation import ALL_SETTINGS
 
 ARGUMENTS = {
     "entry_point": {"type": "str", "required": True},
@@ -45,39 +41,37 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         self._facts: dict[str, t.Any] = {}
         self._variables = {
             **self._task_vars,
-            **{role_parser.PREFIX + name: wrap_var(value) for name, value in arguments["overrides"].items()},
+            **{parser.PREFIX + name: wrap_var(value) for name, value in arguments["overrides"].items()},
             "ansible_search_path": self._task.get_search_path(),
             # Hides the result of an earlier use of the role.
             OPTIONS: {},
         }
         # The placeholder shows whether the address is unset, and which URLs are derived from it.
         parsed = self._parse(PLACEHOLDER)
-        scope = role_entry_points.scope_of(arguments["entry_point"], parsed.values)
+        scope = entry_points.scope_of(arguments["entry_point"], parsed.values)
         address = ""
         if parsed.values.get("etcd_cluster_address") == PLACEHOLDER:
             address = self._default_address(parsed, scope, ignore_errors=arguments["entry_point"] == "monitor")
             parsed = self._parse(address)
         try:
             return {**result, **self._check(parsed, scope, arguments), "default_address": address}
-        except role_parser.EvaluationError as error:
+        except parser.EvaluationError as error:
             raise AnsibleActionFail("\n".join(parsed.errors.values()) or str(error)) from None
 
-    def _check(
-        self, parsed: role_parser.Parsed, scope: role_entry_points.Scope, arguments: dict[str, t.Any]
-    ) -> dict[str, t.Any]:
+    def _check(self, parsed: parser.Parsed, scope: entry_points.Scope, arguments: dict[str, t.Any]) -> dict[str, t.Any]:
         controller = self._controller(parsed, arguments["unreachable"])
         parsed.values.update(role_controller.absolute_paths(parsed.values, controller))
-        secrets = {name: self._evaluate(name, parsed.values) for name in role_parser.SECRETS}
+        secrets = {name: self._evaluate(name, parsed.values) for name in parser.SECRETS}
         all_settings = self._derive(ALL_SETTINGS, parsed) if scope.needs_all_hosts and not parsed.errors else {}
-        for warning in role_parser.unknown_variables(map(str, self._task_vars)):
+        for warning in parser.unknown_variables(map(str, self._task_vars)):
             Display().warning(warning)
         used = {**parsed.values, deprecated_names.ENTRY_POINT: arguments["entry_point"]}
         for message in deprecated_names.deprecations(used):
             Display().deprecated(message, version="10.0.0", collection_name="quorum.etcd")
-        problems = role_entry_points.problems(scope, parsed, secrets, all_settings, controller)
+        problems = entry_points.problems(scope, parsed, secrets, all_settings, controller)
         if problems:
             return {"failed": True, "msg": "\n".join(problems)}
-        for warning in role_entry_points.warnings(scope, parsed, secrets):
+        for warning in entry_points.warnings(scope, parsed, secrets):
             Display().warning(warning)
         return {
             **_options(parsed),
@@ -87,8 +81,8 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             "_ansible_verbose_override": True,
         }
 
-    def _parse(self, default_address: str) -> role_parser.Parsed:
-        return role_parser.parse(
+    def _parse(self, default_address: str) -> parser.Parsed:
+        return parser.parse(
             self._variables, lambda name, values: self._evaluate(name, {**values, DEFAULT_ADDRESS: default_address})
         )
 
@@ -104,15 +98,15 @@ class ActionModule(ActionBase):  # type: ignore[misc]
                 value = self._templar.template(value)
             return json.loads(json.dumps(value, default=_serializable))
         except (AnsibleError, TypeError) as error:
-            raise role_parser.EvaluationError(str(error)) from None
+            raise parser.EvaluationError(str(error)) from None
         finally:
             self._templar.available_variables = original
 
-    def _derive(self, name: str, parsed: role_parser.Parsed) -> t.Any:
+    def _derive(self, name: str, parsed: parser.Parsed) -> t.Any:
         """An internal variable of the role, as tasks will see it."""
         return self._evaluate(name, {**parsed.values, OPTIONS: _options(parsed)})
 
-    def _default_address(self, parsed: role_parser.Parsed, scope: role_entry_points.Scope, ignore_errors: bool) -> str:
+    def _default_address(self, parsed: parser.Parsed, scope: entry_points.Scope, ignore_errors: bool) -> str:
         """The address of the existing member, else the one in the inventory, else that of the default route."""
         address: str = self._evaluate(DEFAULT_ADDRESS, {})
         try:
@@ -127,12 +121,12 @@ class ActionModule(ActionBase):  # type: ignore[misc]
                 raise
         return address
 
-    def _existing_address(self, parsed: role_parser.Parsed, ignore_errors: bool) -> str:
+    def _existing_address(self, parsed: parser.Parsed, ignore_errors: bool) -> str:
         try:
             query = self._derive("etcd_cluster__address_query", parsed)
             given = {name: value for name, value in query.items() if value}
             return str(self._run_module("quorum.etcd.member_address_info", given)["address"] or "")
-        except role_parser.EvaluationError:
+        except parser.EvaluationError:
             return ""  # The invalid option is reported later.
         except AnsibleError as error:
             if not ignore_errors or isinstance(error, AnsibleConnectionFailure):
@@ -149,7 +143,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         self._facts.update(result.get("ansible_facts", {}))
         return result
 
-    def _controller(self, parsed: role_parser.Parsed, unreachable: list[str]) -> role_controller.Controller:
+    def _controller(self, parsed: parser.Parsed, unreachable: list[str]) -> role_controller.Controller:
         return role_controller.Controller(
             host=self._task_vars["inventory_hostname"],
             groups=self._task_vars["groups"],
@@ -174,8 +168,8 @@ def _absolute_path(path: str) -> str:
     return str(Path(os.path.expanduser(path)).absolute())
 
 
-def _options(parsed: role_parser.Parsed) -> dict[str, t.Any]:
-    return {name[len(role_parser.PREFIX) :]: value for name, value in parsed.values.items()}
+def _options(parsed: parser.Parsed) -> dict[str, t.Any]:
+    return {name[len(parser.PREFIX) :]: value for name, value in parsed.values.items()}
 
 
 def _serializable(value: t.Any) -> t.Any:

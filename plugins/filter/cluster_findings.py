@@ -82,7 +82,7 @@ import typing as t
 from ansible.errors import AnsibleFilterError
 
 if t.TYPE_CHECKING:
-    from ansible_collections.quorum.etcd.plugins.module_utils._membership.findings import Findings
+    from ansible_collections.quorum.etcd.plugins.module_utils._core.health.findings import Findings
 
 Found = t.Mapping[str, t.Any]
 
@@ -96,11 +96,13 @@ def cluster_findings(
 ) -> dict[str, t.Any]:
     """See DOCUMENTATION. Raises AnsibleFilterError for what is no result of these modules."""
     # Imported here, since each worker of Ansible that needs one filter of a collection loads all of them.
-    from ansible_collections.quorum.etcd.plugins.module_utils._membership.backups import backup_summary, backups_on
-    from ansible_collections.quorum.etcd.plugins.module_utils._membership.concerns import Concern
-    from ansible_collections.quorum.etcd.plugins.module_utils._membership.expiry import expiring_on
-    from ansible_collections.quorum.etcd.plugins.module_utils._membership.findings import Seen, findings_of
-    from ansible_collections.quorum.etcd.plugins.module_utils._operations.scheduled_backups import controller_backups
+    from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.backups import backup_summary, backups_on
+    from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import Concern
+    from ansible_collections.quorum.etcd.plugins.module_utils._core.health.findings import Seen, findings_of
+    from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.expiry import expiring_on
+    from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.scheduled_backups import (
+        controller_backups,
+    )
 
     try:
         answered = "concerns" in cluster

@@ -54,7 +54,7 @@ _value:
 import typing as t
 
 from ansible.errors import AnsibleFilterError
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.etcd_log import complaints
+from ansible_collections.quorum.etcd.plugins.module_utils._core.service.etcd_log import complaints
 
 
 def log_complaints(lines: t.Sequence[str], most: int = 4) -> list[str]:

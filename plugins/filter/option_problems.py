@@ -68,11 +68,8 @@ def option_problems(
 ) -> list[str]:
     """See DOCUMENTATION. Raises AnsibleFilterError for what is no dictionary."""
     # Imported here, since each worker of Ansible that needs one filter of a collection loads all of them.
-    from ansible_collections.quorum.etcd.plugins.module_utils._membership import (
-        deprecated_names,
-        role_options,
-        settings,
-    )
+    from ansible_collections.quorum.etcd.plugins.module_utils._core.config import settings
+    from ansible_collections.quorum.etcd.plugins.module_utils._core.options import deprecated_names, validation
 
     if not isinstance(options, t.Mapping):
         raise AnsibleFilterError(f"option_problems needs a dictionary of variables, not {options!r}")
@@ -81,7 +78,7 @@ def option_problems(
         Display().warning(deprecation)
     for message in deprecated_names.deprecations(options):
         Display().deprecated(message, version="10.0.0", collection_name="quorum.etcd")
-    return [*role_options.problems(options, str(release or "")), *role_options.secret_problems(secrets or {}, options)]
+    return [*validation.problems(options, str(release or "")), *validation.secret_problems(secrets or {}, options)]
 
 
 class FilterModule:

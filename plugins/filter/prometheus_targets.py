@@ -58,7 +58,7 @@ from ansible.errors import AnsibleFilterError
 def prometheus_targets(members: t.Sequence[t.Mapping[str, t.Any]], cluster: str) -> list[dict[str, t.Any]]:
     """See DOCUMENTATION. Raises AnsibleFilterError for members that lack something."""
     # Imported here, since each worker of Ansible that needs one filter of a collection loads all of them.
-    from ansible_collections.quorum.etcd.plugins.module_utils._membership.monitoring import (
+    from ansible_collections.quorum.etcd.plugins.module_utils._core.output.monitoring import (
         ScrapedMember,
         scrape_targets,
     )

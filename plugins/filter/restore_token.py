@@ -59,8 +59,9 @@ def restore_token(
 ) -> str:
     """See DOCUMENTATION."""
     # Imported here, since each worker of Ansible that needs one filter of a collection loads all of them.
+    from ansible_collections.quorum.etcd.plugins.module_utils._core.options import converters
+    from ansible_collections.quorum.etcd.plugins.module_utils._core.state import model, peer_urls
     from ansible_collections.quorum.etcd.plugins.module_utils._formats.first_files import restored_cluster
-    from ansible_collections.quorum.etcd.plugins.module_utils._membership import model, peer_urls, role_types
 
     try:
         members = {host["name"]: peer_urls.normalise(list(host["peer_urls"])) for host in hosts}
@@ -70,7 +71,7 @@ def restore_token(
         raise AnsibleFilterError(
             f"restore_token needs the results of etcd_host_info and etcd_snapshot: {error!r}"
         ) from None
-    tokens = [f"{name}{one}" for one in role_types.equivalent_restore_labels(str(label))]
+    tokens = [f"{name}{one}" for one in converters.equivalent_restore_labels(str(label))]
     used = (token for token in tokens if model.hex_id(restored_cluster(members, token, sha256).cluster_id) in existing)
     return next(used, tokens[0])
 

@@ -60,11 +60,12 @@ from ansible.errors import AnsibleFilterError
 def settings_as_environment(settings: t.Any, release: str | None = "") -> dict[str, str]:
     """See DOCUMENTATION. Raises AnsibleFilterError for what is no dictionary of plain values."""
     # Imported here, since each worker of Ansible that needs one filter of a collection loads all of them.
-    from ansible_collections.quorum.etcd.plugins.module_utils._membership import environment, role_settings
+    from ansible_collections.quorum.etcd.plugins.module_utils._core.config import environment
+    from ansible_collections.quorum.etcd.plugins.module_utils._core.options import etcd_settings
 
     if not isinstance(settings, t.Mapping):
         raise AnsibleFilterError(f"settings_as_environment needs a dictionary of settings, not {settings!r}")
-    settings = role_settings.convert(settings)
+    settings = etcd_settings.convert(settings)
     for name, value in settings.items():
         if not all(map(environment.is_one_line, value if isinstance(value, (list, tuple)) else [value])):
             raise AnsibleFilterError(f"the setting {name} must be a plain value in one line, not {value!r}")

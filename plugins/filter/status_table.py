@@ -77,13 +77,15 @@ Row = t.Tuple[str, ...]
 def status_table(cluster: t.Any, hosts: t.Sequence[Found] = (), backup_dir: str = "") -> str:
     """See DOCUMENTATION. Raises AnsibleFilterError for what is no result of etcd_cluster_info."""
     # Imported here, since each worker of Ansible that needs one filter of a collection loads all of them.
-    from ansible_collections.quorum.etcd.plugins.module_utils._membership.backups import (
+    from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.backups import (
         backup_problems,
         backup_summary,
         backups_on,
     )
-    from ansible_collections.quorum.etcd.plugins.module_utils._membership.expiry import expiring_on, expiry_lines
-    from ansible_collections.quorum.etcd.plugins.module_utils._operations.scheduled_backups import controller_backups
+    from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.expiry import expiring_on, expiry_lines
+    from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.scheduled_backups import (
+        controller_backups,
+    )
 
     try:
         if "endpoints" in cluster:
@@ -200,7 +202,7 @@ def _state(member: Found) -> str:
 
 
 def _bytes(number: int | None) -> str:
-    from ansible_collections.quorum.etcd.plugins.module_utils._membership.sizes import size_text
+    from ansible_collections.quorum.etcd.plugins.module_utils._core.state.sizes import size_text
 
     return UNKNOWN if number is None else size_text(number)
 

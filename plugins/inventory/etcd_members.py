@@ -138,7 +138,7 @@ import typing as t
 from ansible.errors import AnsibleError, AnsibleParserError
 from ansible.plugins.inventory import BaseInventoryPlugin, Cacheable, Constructable
 from ansible.utils.unsafe_proxy import wrap_var
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.inventory import InventoryHost, Naming, hosts_of
+from ansible_collections.quorum.etcd.plugins.module_utils._core.output.inventory import InventoryHost, Naming, hosts_of
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import CONNECTION
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_members import (
     NoInventory,

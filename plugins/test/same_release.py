@@ -53,7 +53,7 @@ import typing as t
 def same_release(version: str | None, release: str) -> bool:
     """See DOCUMENTATION."""
     # Imported here, since each worker of Ansible that needs a test loads it anew.
-    from ansible_collections.quorum.etcd.plugins.module_utils._membership import versions
+    from ansible_collections.quorum.etcd.plugins.module_utils._core.state import versions
 
     return versions.same_release(str(version or ""), str(release))
 

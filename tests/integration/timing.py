@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterator
 from unittest import mock
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.waiting import Waiting
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.waiting import Waiting
 
 from etcd_testbed import Cluster, waiting
 from etcd_testbed.writer import Writer

@@ -42,22 +42,22 @@ class Part:
 PARTS = (
     Part(
         "The planner",
-        "plugins/module_utils/_membership",
+        "plugins/module_utils/_core",
         (
             (
-                f"{UNIT}/_membership/test_cases.py",
-                f"{UNIT}/_membership/test_quorum.py",
-                f"{UNIT}/_membership/test_gate.py",
-                f"{UNIT}/_membership/test_joiner_release.py",
+                f"{UNIT}/_core/member/test_cases.py",
+                f"{UNIT}/_core/state/test_quorum.py",
+                f"{UNIT}/_core/member/test_gate.py",
+                f"{UNIT}/_core/member/test_join_version.py",
             ),
-            ("tests/unit/test_small_scope.py", f"{UNIT}/_operations/test_apply.py", f"{UNIT}/_membership"),
+            ("tests/unit/test_small_scope.py", f"{UNIT}/_operations/member/test_apply.py", f"{UNIT}/_core"),
         ),
     ),
     Part(
         "The apply loop",
         "plugins/module_utils/_operations",
         (
-            (f"{UNIT}/_operations/test_apply.py",),
+            (f"{UNIT}/_operations/member/test_apply.py",),
             (
                 f"{MODULES}/test_member_add.py",
                 f"{MODULES}/test_member_promote.py",

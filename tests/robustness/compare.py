@@ -12,8 +12,8 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from itertools import zip_longest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._membership import versions
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.versions import ReleaseRule
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state import versions
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.versions import ReleaseRule
 
 from .carry_out import PASSED_OVER, Report
 from .operator import UNKNOWN_OUTCOME

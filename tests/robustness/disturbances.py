@@ -12,7 +12,7 @@ from __future__ import annotations
 import contextlib
 from typing import TYPE_CHECKING
 
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.lock import LEASE_ID
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.lock import LEASE_ID
 
 from etcd_testbed import waiting
 from etcd_testbed.catalogue import numbers

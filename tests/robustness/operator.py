@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from typing import Any, Protocol
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import TIMEOUT
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.refusal import CLUSTER_UNSETTLED, CODES, FINAL
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import CLUSTER_UNSETTLED, CODES, FINAL
 
 from etcd_testbed import Cluster, Member
 from etcd_testbed.cluster import HEALTH_INTERVAL

@@ -10,8 +10,8 @@ from contextlib import suppress
 from random import Random
 from typing import Any
 
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.identity import Identity
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.plan import ABSENT, PRESENT, PROMOTED, Goal
+from ansible_collections.quorum.etcd.plugins.module_utils._core.member.identity import Identity
+from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import ABSENT, PRESENT, PROMOTED, Goal
 
 from etcd_testbed import Cluster, Member, waiting
 from etcd_testbed.gateway import GatewayError

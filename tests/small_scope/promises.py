@@ -8,11 +8,12 @@ from __future__ import annotations
 import contextlib
 import typing as t
 
-from ansible_collections.quorum.etcd.plugins.module_utils._membership import refusal, steps
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.decision import plan
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.plan import ABSENT, PRESENT, PROMOTED, Plan
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.refusal import Refusal
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.steps import Step
+from ansible_collections.quorum.etcd.plugins.module_utils._core.member.decision import plan
+from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import ABSENT, PRESENT, PROMOTED, Plan
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import refusal
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state import steps
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.steps import Step
 
 from . import etcd
 from .etcd import Cluster, State, TurnedDown

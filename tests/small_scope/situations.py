@@ -8,9 +8,9 @@ from __future__ import annotations
 import typing as t
 from itertools import combinations_with_replacement, product
 
-from ansible_collections.quorum.etcd.plugins.module_utils._membership import model
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.identity import Identity
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.plan import ABSENT, PRESENT, PROMOTED, Goal
+from ansible_collections.quorum.etcd.plugins.module_utils._core.member.identity import Identity
+from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import ABSENT, PRESENT, PROMOTED, Goal
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state import model
 
 from .etcd import CONNECTED, IN_STEP, RELEASES, Cluster, Member, State, majority
 

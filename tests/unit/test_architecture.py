@@ -18,15 +18,15 @@ import pytest
 ROOT = Path(__file__).resolve().parents[2]
 PLUGINS = ROOT / "plugins"
 ROOMS = PLUGINS / "module_utils"
-CORE = sorted((ROOMS / "_membership").rglob("*.py"))
+CORE = sorted((ROOMS / "_core").rglob("*.py"))
 
 # What each room may import of ours besides itself. `_client` shares the core's values, not its decisions.
 ARROWS = {
-    "_membership": set(),
+    "_core": set(),
     "_formats": set(),
-    "_client": {"_formats", "_membership.model"},
-    "_operations": {"_client", "_formats", "_membership"},
-    "_module": {"_operations", "_client", "_formats", "_membership"},
+    "_client": {"_formats", "_core.state.model"},
+    "_operations": {"_client", "_formats", "_core"},
+    "_module": {"_operations", "_client", "_formats", "_core"},
 }
 # What the core may use of the standard library: values and text, no clock, no environment, no files, no network.
 PURE = {
@@ -108,7 +108,7 @@ def imports_of(path: Path) -> set[str]:
 
 
 def own_imports(path: Path) -> set[str]:
-    """What a file imports of ours, seen from `module_utils` (`_membership.model`); other places keep their full
+    """What a file imports of ours, seen from `module_utils` (`_core.state.model`); other places keep their full
     name.
     """
     prefix = "ansible_collections.quorum.etcd."
@@ -134,7 +134,7 @@ def test_the_core_imports_without_ansible_network_clock_and_environment():
 
 @pytest.mark.parametrize("path", CORE, ids=lambda path: path.name)
 def test_the_core_uses_only_the_pure_part_of_the_standard_library(path):
-    ours = "ansible_collections.quorum.etcd.plugins.module_utils._membership"
+    ours = "ansible_collections.quorum.etcd.plugins.module_utils._core"
     foreign = {name for name in imports_of(path) if name not in PURE | PURE_PARTS and not may_import(name, {ours})}
     assert not foreign
 
@@ -181,4 +181,4 @@ def test_a_module_is_thin(path):
 @pytest.mark.parametrize("path", sorted(PLUGINS.glob("inventory/[!_]*.py")), ids=lambda path: path.stem)
 def test_an_inventory_asks_no_etcd_itself(path):
     """It takes its options from Ansible and gives it hosts; what lies between is of `_module` and of the core."""
-    assert {name for name in own_imports(path) if not may_import(name, {"_module", "_membership"})} == set()
+    assert {name for name in own_imports(path) if not may_import(name, {"_module", "_core"})} == set()

@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 import yaml
 from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
-from ansible_collections.quorum.etcd.plugins.module_utils._membership import refusal
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import refusal
 
 from tests.documentation import (
     action_of,

@@ -9,31 +9,33 @@ import re
 from pathlib import Path
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._membership import refusal as codes
-from ansible_collections.quorum.etcd.plugins.module_utils._membership import snapshot_refusals
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.alarms import Allowed, plan_disarming
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.authentication import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup import snapshot_refusals
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.recovery import data_damaged
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.restore_checks import data_in_use
+from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.authentication import (
     Authentication,
     plan_authentication,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.defragmentation import plan_defragmentation
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.downgrade import enabled
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.downgrade_plan import downgrade
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.hosts import RaftFiles
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.identity import Identity
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.plan import LEADER, Goal
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.recovery import data_damaged
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.refusal import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health.alarms import Allowed, plan_disarming
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health.defragmentation import plan_defragmentation
+from ansible_collections.quorum.etcd.plugins.module_utils._core.member.identity import Identity
+from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import LEADER, Goal
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import refusal as codes
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import (
     CODES,
     ELECTION,
     FINAL,
     WAIT,
     Refusal,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.restoration import data_in_use
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.upgrade import upgrade
+from ansible_collections.quorum.etcd.plugins.module_utils._core.rollout.downgrade import enabled
+from ansible_collections.quorum.etcd.plugins.module_utils._core.rollout.downgrade_plan import downgrade
+from ansible_collections.quorum.etcd.plugins.module_utils._core.rollout.upgrade import upgrade
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts import RaftFiles
 
-from tests.unit.plugins.module_utils._membership.clusters import (
+from tests.unit.plugins.module_utils._core.backup.test_recovery import FIVE, blank, left
+from tests.unit.plugins.module_utils._core.backup.test_recovery import refused as refused_recovery
+from tests.unit.plugins.module_utils._core.clusters import (
     absent,
     alarmed,
     cluster,
@@ -51,10 +53,8 @@ from tests.unit.plugins.module_utils._membership.clusters import (
     url,
     voters,
 )
-from tests.unit.plugins.module_utils._membership.test_maintenance import ALWAYS, CORRUPT, MIB, hashes, refused, sized
-from tests.unit.plugins.module_utils._membership.test_recovery import FIVE, blank, left
-from tests.unit.plugins.module_utils._membership.test_recovery import refused as refused_recovery
-from tests.unit.plugins.module_utils._membership.test_upgrade import host, with_storage
+from tests.unit.plugins.module_utils._core.health.test_maintenance import ALWAYS, CORRUPT, MIB, hashes, refused, sized
+from tests.unit.plugins.module_utils._core.rollout.test_upgrade import host, with_storage
 
 PAGE = (Path(__file__).resolve().parents[2] / "docs" / "refusals.md").read_text()
 WAITS = {FINAL: "no", ELECTION: "5 s", WAIT: "`wait_timeout`"}

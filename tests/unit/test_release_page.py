@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.etcd.plugins.module_utils._membership import versions
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state import versions
 
 from tests import release_page
 

@@ -10,8 +10,8 @@ from pathlib import Path
 
 import jinja2
 import yaml
-from ansible_collections.quorum.etcd.plugins.module_utils._membership import role_types
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.role_parser import PREFIX, SECRETS, TYPES
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options import converters
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options.parser import PREFIX, SECRETS, TYPES
 from jinja2 import nodes
 
 ROLE = Path(__file__).resolve().parents[2] / "roles" / "etcd_cluster"
@@ -60,7 +60,7 @@ def test_the_parser_has_every_variable_with_its_documented_type():
 
 def test_defaults_are_derived_from_parsed_values():
     parts = yaml.safe_load(INPUT.read_text())
-    assert set(parts["etcd_cluster__true"]) == role_types.TRUE
+    assert set(parts["etcd_cluster__true"]) == converters.TRUE
 
     def sources(template):
         names = set(re.findall(r"etcd_cluster_\w+", str(template)))

@@ -8,9 +8,8 @@ five. And the promises themselves: each is broken by a plan that breaks it.
 from __future__ import annotations
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._membership import steps
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.identity import Identity
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.plan import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.member.identity import Identity
+from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import (
     ABSENT,
     PRESENT,
     PROMOTED,
@@ -18,8 +17,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._membership.plan impor
     Plan,
     Verdict,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.refusal import WOULD_LOSE_QUORUM, Refusal
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.steps import Step
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import WOULD_LOSE_QUORUM, Refusal
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state import steps
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.steps import Step
 
 from tests.small_scope import promises
 from tests.small_scope.etcd import Cluster, Member, State, release_of

@@ -12,7 +12,7 @@ import typing as t
 from dataclasses import dataclass
 
 if t.TYPE_CHECKING:
-    from .._membership.model import Alarm, MemberList, Status
+    from .._core.state.model import Alarm, MemberList, Status
 
 
 @dataclass(frozen=True)

@@ -15,8 +15,8 @@ import re
 import time
 import typing as t
 
+from .._core.state.model import OpenFigures, OpenHealth
 from .._formats.prometheus_text import samples
-from .._membership.model import OpenFigures, OpenHealth
 from . import errors
 from .addresses import parse_endpoint
 from .http1 import HttpConnection, NotHttp

@@ -12,7 +12,7 @@ from __future__ import annotations
 import time
 import typing as t
 
-from .._membership.model import Probe, hex_id
+from .._core.state.model import Probe, hex_id
 from .addresses import Address, InvalidEndpoint, parse_endpoint
 from .http1 import HttpConnection, NotHttp
 from .tcp import TIMED_OUT, open_tcp, remaining, unconnected_words, words_of

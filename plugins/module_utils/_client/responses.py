@@ -13,7 +13,7 @@ from __future__ import annotations
 
 import typing as t
 
-from .._membership.model import Alarm, Member, MemberList, Status
+from .._core.state.model import Alarm, Member, MemberList, Status
 from . import errors
 from .endpoint import KeyspaceHash
 from .transport import Fields, failure

@@ -16,7 +16,7 @@ from .endpoint import Endpoint
 from .transport import Fields, Transport
 
 if t.TYPE_CHECKING:
-    from .._membership.model import Alarm, MemberList, Status
+    from .._core.state.model import Alarm, MemberList, Status
     from .endpoint import Blob, Connection, KeyspaceHash
     from .login import Login
     from .tokens import Tokens

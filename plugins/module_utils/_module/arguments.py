@@ -14,7 +14,7 @@ from ansible.module_utils.common.parameters import AnsibleFallbackNotFound
 
 from .._client.addresses import InvalidEndpoint
 from .._client.endpoint import Connection
-from .._membership.refusal import ACCEPTABLE
+from .._core.refusals.refusal import ACCEPTABLE
 
 # Parts of option specifications. option_forms.py describes `context`.
 KEEP_EMPTY = {"context": {"keep_empty": True}}

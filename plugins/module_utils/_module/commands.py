@@ -12,7 +12,7 @@ import typing as t
 if t.TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
 
-    from .._operations.service import Runner
+    from .._operations.host.service import Runner
 
 
 def runner_of(module: AnsibleModule) -> Runner:

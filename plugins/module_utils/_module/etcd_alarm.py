@@ -9,17 +9,17 @@ from __future__ import annotations
 
 import typing as t
 
-from .._membership.alarms import Allowed, Hash, alarms_text, plan_disarming
-from .._membership.model import CORRUPT, Cluster
-from .._membership.plan import Plan, Verdict
-from .._membership.quorum import alarms_of, has_alarm
-from .._membership.report import cluster_data, in_order, member_data, member_status_data
-from .._membership.steps import Step
-from .._operations.endpoint_pool import EndpointPool
-from .._operations.keyspace import compare_keyspaces
-from .._operations.maintenance import Outcome, maintain
-from .._operations.observe import observe
-from .._operations.open_pages import with_figures
+from .._core.health.alarms import Allowed, Hash, alarms_text, plan_disarming
+from .._core.member.plan import Plan, Verdict
+from .._core.output.report import cluster_data, in_order, member_data, member_status_data
+from .._core.state.model import CORRUPT, Cluster
+from .._core.state.quorum import alarms_of, has_alarm
+from .._core.state.steps import Step
+from .._operations.admin.maintenance import Outcome, maintain
+from .._operations.cluster.endpoint_pool import EndpointPool
+from .._operations.cluster.keyspace import compare_keyspaces
+from .._operations.cluster.observe import observe
+from .._operations.cluster.unauthenticated import with_figures
 from .arguments import connection_of
 from .maintenance import foreseen, maintenance_data, under_lease
 from .results import Result

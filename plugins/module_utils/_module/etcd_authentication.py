@@ -10,11 +10,11 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from .._membership.authentication import ROOT, picture
-from .._membership.report import step_data
-from .._membership.steps import Step
-from .._operations.authentication import enable_authentication
-from .._operations.endpoint_pool import EndpointPool
+from .._core.deploy.authentication import ROOT, picture
+from .._core.output.report import step_data
+from .._core.state.steps import Step
+from .._operations.admin.authentication import enable_authentication
+from .._operations.cluster.endpoint_pool import EndpointPool
 from .arguments import connection_of
 from .results import Result
 

@@ -10,11 +10,11 @@ from __future__ import annotations
 import os
 import typing as t
 
-from .._operations.backups import remove_leftovers
-from .._operations.exceptions import Refused
-from .._operations.rehearsal import rehearse
-from .._operations.saved_snapshot import read_snapshot
-from .._operations.snapshot import require_room
+from .._operations.backup.backups import remove_leftovers
+from .._operations.backup.snapshot import require_room
+from .._operations.backup.verification import read_snapshot
+from .._operations.cluster.exceptions import Refused
+from .._operations.restore.rehearsal import rehearse
 from . import etcd_data_dir_snapshot, etcd_snapshot
 from .results import Result, failure
 

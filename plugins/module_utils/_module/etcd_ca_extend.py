@@ -12,11 +12,11 @@ import tempfile
 import time
 import typing as t
 
+from .._core.tls.ca_directory import CaKey, protection_of
+from .._core.tls.renewal import SECONDS_A_DAY
 from .._formats.x509 import NoCertificate, read_certificate
-from .._membership.ca_directory import CaKey, protection_of
-from .._membership.renewal import SECONDS_A_DAY
-from .._operations.ca_extension import CannotExtend, extend
-from .._operations.file_facts import read_bytes
+from .._operations.host.file_facts import read_bytes
+from .._operations.tls.ca_extension import CannotExtend, extend
 from .arguments import VERBATIM
 
 if t.TYPE_CHECKING:

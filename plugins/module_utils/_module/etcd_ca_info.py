@@ -11,12 +11,12 @@ import contextlib
 import os
 import typing as t
 
+from .._core.tls.ca_directory import is_vault, problems_of, warnings_of
+from .._core.tls.certificates import CA_PATHS, CAS, CaState, given_cas, private_cas
 from .._formats.pem import PemError
 from .._formats.tls_files import BUNDLE, normalize
-from .._membership.ca_directory import is_vault, problems_of, warnings_of
-from .._membership.certificates import CA_PATHS, CAS, CaState, given_cas, private_cas
-from .._operations.ca_directory import access_to, observe_ca_directory
-from .._operations.file_facts import read_bytes
+from .._operations.host.file_facts import read_bytes
+from .._operations.tls.ca_directory import access_to, observe_ca_directory
 
 if t.TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule

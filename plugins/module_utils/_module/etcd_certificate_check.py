@@ -10,11 +10,11 @@ from __future__ import annotations
 import time
 import typing as t
 
-from .._membership.certificate_problems import Use
-from .._membership.refusal import UNUSABLE_CERTIFICATE, Refusal
-from .._membership.trust import BUNDLE_OF, Chain, TlsFiles, refuse_cut_off
-from .._operations.certificate_files import Reader, find_problems, read_unchanged
-from .._operations.exceptions import Refused
+from .._core.refusals.refusal import UNUSABLE_CERTIFICATE, Refusal
+from .._core.tls.certificate_problems import Use
+from .._core.tls.trust import BUNDLE_OF, Chain, TlsFiles, refuse_cut_off
+from .._operations.cluster.exceptions import Refused
+from .._operations.tls.certificate_files import Reader, find_problems, read_unchanged
 from .etcd_certificate_plan import read_chain
 from .results import Result
 

@@ -14,9 +14,9 @@ import typing as t
 
 from .._client import errors
 from .._client.errors import EtcdError
-from .._formats.pem import certificate_texts
-from .._formats.x509 import NoCertificate, read_certificates
-from .._membership.certificates import (
+from .._core.refusals.refusal import Refusal
+from .._core.state.hosts import DATA
+from .._core.tls.certificates import (
     CA_OF,
     LEAF_FILES,
     CertificatePlan,
@@ -26,12 +26,12 @@ from .._membership.certificates import (
     plan_certificates,
     private_cas,
 )
-from .._membership.expiry import expiring_on
-from .._membership.hosts import DATA
-from .._membership.refusal import Refusal
-from .._membership.trust import BUNDLE_OF, Chain
-from .._operations.exceptions import Refused
-from .._operations.file_facts import signed
+from .._core.tls.expiry import expiring_on
+from .._core.tls.trust import BUNDLE_OF, Chain
+from .._formats.pem import certificate_texts
+from .._formats.x509 import NoCertificate, read_certificates
+from .._operations.cluster.exceptions import Refused
+from .._operations.host.file_facts import signed
 from .results import Result
 
 

@@ -9,22 +9,22 @@ from __future__ import annotations
 
 import typing as t
 
-from .._membership.concerns import concerns
-from .._membership.join import EXISTING, initial_cluster, names_for_joining
-from .._membership.model import Cluster, hex_id
-from .._membership.quorum import is_healthy_cluster
-from .._membership.releases import versions_data
-from .._membership.report import cluster_data, in_order, member_status_data
-from .._operations.endpoint_pool import EndpointPool
-from .._operations.expiring import expiring_certificates
-from .._operations.keyspace import KeyspaceComparison, compare_keyspaces
-from .._operations.observe import observe
-from .._operations.open_pages import with_figures
+from .._core.health.concerns import concerns
+from .._core.member.join import EXISTING, initial_cluster, names_for_joining
+from .._core.output.report import cluster_data, in_order, member_status_data
+from .._core.state.model import Cluster, hex_id
+from .._core.state.quorum import is_healthy_cluster
+from .._core.state.version_skew import versions_data
+from .._operations.cluster.endpoint_pool import EndpointPool
+from .._operations.cluster.keyspace import KeyspaceComparison, compare_keyspaces
+from .._operations.cluster.observe import observe
+from .._operations.cluster.unauthenticated import with_figures
+from .._operations.tls.expiring import expiring_certificates
 from .arguments import connection_of
 from .results import Result
 
 if t.TYPE_CHECKING:
-    from .._membership.expiry import Expiring
+    from .._core.tls.expiry import Expiring
 
 
 def describe_cluster(params: t.Mapping[str, t.Any]) -> Result:
@@ -78,8 +78,8 @@ def _wanted(desired: t.Sequence[t.Mapping[str, t.Any]]) -> tuple[tuple[str, tupl
 
 
 def _way_to(cluster: Cluster, wanted: tuple[tuple[str, tuple[str, ...]], ...]) -> Result:
-    from .._membership.convergence import DesiredMember, moves  # pylint: disable=import-outside-toplevel
-    from .._membership.report import move_data, refusal_data  # pylint: disable=import-outside-toplevel
+    from .._core.deploy.convergence import DesiredMember, moves  # pylint: disable=import-outside-toplevel
+    from .._core.output.report import move_data, refusal_data  # pylint: disable=import-outside-toplevel
 
     way = moves(cluster, tuple(DesiredMember(name, urls) for name, urls in wanted))
     blocked = next((move.refusal for move in way if move.refusal is not None), None)

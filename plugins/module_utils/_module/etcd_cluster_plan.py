@@ -10,21 +10,21 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from .._membership.deployment import BOOTSTRAP, WIPE, Deployment, deploy, serve_both
-from .._membership.deployment_text import DueCertificate, plan_text
-from .._membership.downgrade_plan import downgrade
-from .._membership.hosts import Consents, DataDir, FirstStart, Host, Past, RaftFiles
-from .._membership.leadership import without_nospace
-from .._membership.masking import is_masked, masked_result
-from .._membership.model import Cluster, hex_id
-from .._membership.move import DOWNGRADE, RESTART, RESTORE
-from .._membership.quorum import is_healthy, is_healthy_cluster
-from .._membership.refusal import Refusal
-from .._membership.report import cluster_data, finding_data, member_data, move_data
-from .._membership.upgrade import UPGRADE, upgrade
-from .._operations.deployment import Decision, Planner, decide
-from .._operations.endpoint_pool import EndpointPool
-from .._operations.exceptions import Refused
+from .._core.deploy.deployment import BOOTSTRAP, WIPE, Deployment, deploy, serve_both
+from .._core.deploy.move import DOWNGRADE, RESTART, RESTORE
+from .._core.member.leadership import without_nospace
+from .._core.member.masking import is_masked, masked_result
+from .._core.output.deployment_text import DueCertificate, plan_text
+from .._core.output.report import cluster_data, finding_data, member_data, move_data
+from .._core.refusals.refusal import Refusal
+from .._core.rollout.downgrade_plan import downgrade
+from .._core.rollout.upgrade import UPGRADE, upgrade
+from .._core.state.hosts import Consents, DataDir, FirstStart, Host, Past, RaftFiles
+from .._core.state.model import Cluster, hex_id
+from .._core.state.quorum import is_healthy, is_healthy_cluster
+from .._operations.admin.deployment import Decision, Planner, decide
+from .._operations.cluster.endpoint_pool import EndpointPool
+from .._operations.cluster.exceptions import Refused
 from .arguments import VERBATIM, connection_of
 from .identity_options import peer_urls_of
 from .results import Result

@@ -10,8 +10,8 @@ from __future__ import annotations
 import typing as t
 from dataclasses import asdict
 
-from .._membership.model import Member, hex_id
-from .._operations.offline import read_data_directory
+from .._core.state.model import Member, hex_id
+from .._operations.host.offline import read_data_directory
 
 Result = t.Dict[str, t.Any]
 

@@ -10,10 +10,10 @@ from __future__ import annotations
 import os
 import typing as t
 
-from .._membership.snapshots import Snapshot
-from .._operations.data_dir_snapshot import StoppedMember, save_stopped_member
-from .._operations.saved_snapshot import read_snapshot
-from .._operations.snapshot_records import record_warnings, snapshot_data
+from .._core.backup.snapshots import Snapshot
+from .._operations.backup.snapshot_records import record_warnings, snapshot_data
+from .._operations.backup.verification import read_snapshot
+from .._operations.restore.data_dir_snapshot import StoppedMember, save_stopped_member
 from .results import Result
 
 

@@ -9,11 +9,11 @@ from __future__ import annotations
 
 import typing as t
 
-from .._membership.defragmentation import Skip, Threshold, left_alone, plan_defragmentation
-from .._membership.model import Cluster, hex_id
-from .._membership.report import in_order
-from .._operations.endpoint_pool import EndpointPool
-from .._operations.maintenance import maintain
+from .._core.health.defragmentation import Skip, Threshold, left_alone, plan_defragmentation
+from .._core.output.report import in_order
+from .._core.state.model import Cluster, hex_id
+from .._operations.admin.maintenance import maintain
+from .._operations.cluster.endpoint_pool import EndpointPool
 from .arguments import connection_of
 from .maintenance import foreseen, maintenance_data, under_lease
 from .results import Result

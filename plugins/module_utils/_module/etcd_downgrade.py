@@ -9,13 +9,13 @@ from __future__ import annotations
 
 import typing as t
 
-from .._membership import downgrade as rules
-from .._membership.report import cluster_data, in_order, member_status_data, step_data
-from .._membership.versions import Minor
-from .._operations import downgrade
-from .._operations.downgrade import Outcome
-from .._operations.endpoint_pool import EndpointPool
-from .._operations.exceptions import Refused
+from .._core.output.report import cluster_data, in_order, member_status_data, step_data
+from .._core.rollout import downgrade as rules
+from .._core.state.versions import Minor
+from .._operations.admin import downgrade
+from .._operations.admin.downgrade import Outcome
+from .._operations.cluster.endpoint_pool import EndpointPool
+from .._operations.cluster.exceptions import Refused
 from .arguments import connection_of
 from .results import Result, waits_data
 

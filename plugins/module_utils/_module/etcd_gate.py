@@ -9,11 +9,11 @@ from __future__ import annotations
 
 import typing as t
 
-from .._membership.identity import Identity
-from .._membership.plan import STOPPABLE, Goal
-from .._operations.apply import apply
-from .._operations.endpoint_pool import EndpointPool
-from .._operations.startup import wait_for_answer
+from .._core.member.identity import Identity
+from .._core.member.plan import STOPPABLE, Goal
+from .._operations.cluster.endpoint_pool import EndpointPool
+from .._operations.cluster.startup import wait_for_answer
+from .._operations.member.apply import apply
 from .arguments import connection_of
 from .outcome import outcome_data
 from .results import Result

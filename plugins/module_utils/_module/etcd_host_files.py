@@ -11,7 +11,7 @@ import base64
 import re
 import typing as t
 
-from .._operations.host_files import Access, Difference, Directory, File, HostFileProblem, Rename, settle
+from .._operations.host.host_files import Access, Difference, Directory, File, HostFileProblem, Rename, settle
 from .arguments import VERBATIM
 
 if t.TYPE_CHECKING:

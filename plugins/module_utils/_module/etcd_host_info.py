@@ -12,13 +12,13 @@ import sys
 import time
 import typing as t
 
-from .._membership.environment import environment_of
-from .._membership.hosts import DATA
-from .._membership.model import hex_id
-from .._operations.data_dir import examine, holds_log, log_directory
-from .._operations.file_facts import Wanted, certificate_due, checksum, expiring, is_usable, text_of
-from .._operations.raft_files import examine_raft_files
-from .._operations.service import (
+from .._core.config.environment import environment_of
+from .._core.state.hosts import DATA
+from .._core.state.model import hex_id
+from .._operations.host.data_dir import examine, holds_log, log_directory
+from .._operations.host.file_facts import Wanted, certificate_due, checksum, expiring, is_usable, text_of
+from .._operations.host.raft_files import examine_raft_files
+from .._operations.host.service import (
     Places,
     Runner,
     can_sandbox,
@@ -30,7 +30,7 @@ from .._operations.service import (
     release_of,
     variables_in,
 )
-from .._operations.system_facts import has_group, has_user, packages_not_held
+from .._operations.host.system_facts import has_group, has_user, packages_not_held
 from .arguments import VERBATIM
 from .deprecation import DEPRECATED
 
@@ -125,7 +125,7 @@ def _backups(params: t.Mapping[str, t.Any], run: Runner) -> Result | None:
     if not os.path.exists(params["backup_timer"]):
         return None
     # Only here: few hosts take backups by themselves.
-    from .._operations.scheduled_backups import find_schedule  # pylint: disable=import-outside-toplevel
+    from .._operations.backup.scheduled_backups import find_schedule  # pylint: disable=import-outside-toplevel
 
     return find_schedule(run, params["backup_timer"], params["backup_dir"])
 
@@ -164,7 +164,7 @@ def _data_dir(path: str, wal_dir: str, is_running: bool) -> Result:
 
 def _database(data_dir: str) -> DatabaseContent | None:
     # Most runs do without.
-    from .._operations.offline import read_database  # pylint: disable=import-outside-toplevel
+    from .._operations.host.offline import read_database  # pylint: disable=import-outside-toplevel
 
     return read_database(data_dir)
 

@@ -10,11 +10,11 @@ from __future__ import annotations
 import re
 import typing as t
 
-from .._membership import run_lease
-from .._membership.refusal import Refusal
-from .._membership.run_lease import Holder, Instant, Lease, holder_data, holder_of
-from .._operations.lease_file import DIRECTORY, Decision, LeaseProblem, change
-from .._operations.stored_format import warning_text
+from .._core.deploy import run_lease
+from .._core.deploy.run_lease import Holder, Instant, Lease, holder_data, holder_of
+from .._core.refusals.refusal import Refusal
+from .._operations.host.stored_format import warning_text
+from .._operations.lease.lease_file import DIRECTORY, Decision, LeaseProblem, change
 
 if t.TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule

@@ -9,14 +9,14 @@ from __future__ import annotations
 
 import typing as t
 
-from .._membership import refusal as codes
-from .._membership.identity import Identity, InvalidMemberIDError, member_id_readings
-from .._membership.plan import FOLLOWER, LEADER, Goal
-from .._membership.refusal import Refusal
-from .._operations.apply import apply
-from .._operations.endpoint_pool import EndpointPool
-from .._operations.exceptions import Refused
-from .._operations.observe import observe
+from .._core.member.identity import Identity, InvalidMemberIDError, member_id_readings
+from .._core.member.plan import FOLLOWER, LEADER, Goal
+from .._core.refusals import refusal as codes
+from .._core.refusals.refusal import Refusal
+from .._operations.cluster.endpoint_pool import EndpointPool
+from .._operations.cluster.exceptions import Refused
+from .._operations.cluster.observe import observe
+from .._operations.member.apply import apply
 from .arguments import connection_of
 from .outcome import outcome_data
 from .results import Result

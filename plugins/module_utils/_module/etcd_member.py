@@ -9,10 +9,10 @@ from __future__ import annotations
 
 import typing as t
 
-from .._membership.plan import Goal
-from .._membership.report import joining_data
-from .._operations.apply import apply
-from .._operations.endpoint_pool import EndpointPool
+from .._core.member.plan import Goal
+from .._core.output.report import joining_data
+from .._operations.cluster.endpoint_pool import EndpointPool
+from .._operations.member.apply import apply
 from .arguments import connection_of
 from .identity_options import identity_of
 from .outcome import outcome_data

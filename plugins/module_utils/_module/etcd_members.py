@@ -15,7 +15,7 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
 from .._client.addresses import InvalidEndpoint
 from .._client.errors import EtcdError
-from .._operations.exceptions import Refused
+from .._operations.cluster.exceptions import Refused
 from .arguments import CONNECTION, CONNECTION_TOGETHER, out_of_range
 from .etcd_cluster_info import describe_cluster
 from .results import Result, failure

@@ -10,11 +10,11 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from .._membership.data_directory import DataDirectory
-from .._membership.model import Member
-from .._membership.recovery import NOTHING, Consent, Remains
-from .._operations.endpoint_pool import EndpointPool
-from .._operations.recovery import decide
+from .._core.backup.recovery import NOTHING, Consent, Remains
+from .._core.state.data_directory import DataDirectory
+from .._core.state.model import Member
+from .._operations.cluster.endpoint_pool import EndpointPool
+from .._operations.restore.recovery import decide
 from .arguments import connection_of
 from .results import Result
 

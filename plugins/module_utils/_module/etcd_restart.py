@@ -10,14 +10,14 @@ from __future__ import annotations
 import contextlib
 import typing as t
 
-from .._membership.identity import Identity
-from .._membership.plan import STOPPABLE, Goal
-from .._operations.activation import Activation
-from .._operations.endpoint_pool import EndpointPool
-from .._operations.exceptions import ApplyFailed
-from .._operations.restart import Patience, restart, roll_back, running_member
-from .._operations.staged_files import STAGED, Change
-from .._operations.unit_control import restart_unit
+from .._core.member.identity import Identity
+from .._core.member.plan import STOPPABLE, Goal
+from .._operations.cluster.endpoint_pool import EndpointPool
+from .._operations.cluster.exceptions import ApplyFailed
+from .._operations.member.restart import Patience, restart, roll_back, running_member
+from .._operations.service.activation import Activation
+from .._operations.service.staged_files import STAGED, Change
+from .._operations.service.unit_control import restart_unit
 from .arguments import connection_of
 from .commands import runner_of
 from .member_change import opened, require_lease
@@ -27,7 +27,7 @@ from .results import Result
 if t.TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
 
-    from .._membership.model import Member
+    from .._core.state.model import Member
 
 
 def restart_member(module: AnsibleModule) -> Result:

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
-from .._operations.served_certificate import Proof, prove
+from .._operations.tls.served_certificate import Proof, prove
 from .results import Result
 
 

@@ -11,15 +11,15 @@ import contextlib
 import os
 import typing as t
 
-from .._membership.model import hex_id
-from .._membership.snapshots import Retention, Snapshot
-from .._operations.backups import remove_outdated, replacement
-from .._operations.endpoint_pool import EndpointPool
-from .._operations.rehearsal import rehearse
-from .._operations.saved_snapshot import read_snapshot
-from .._operations.snapshot import Taken, take_snapshot
-from .._operations.snapshot_input import open_snapshot
-from .._operations.snapshot_records import record_warnings, snapshot_data, write_record
+from .._core.backup.snapshots import Retention, Snapshot
+from .._core.state.model import hex_id
+from .._operations.backup.backups import remove_outdated, replacement
+from .._operations.backup.snapshot import Taken, take_snapshot
+from .._operations.backup.snapshot_input import open_snapshot
+from .._operations.backup.snapshot_records import record_warnings, snapshot_data, write_record
+from .._operations.backup.verification import read_snapshot
+from .._operations.cluster.endpoint_pool import EndpointPool
+from .._operations.restore.rehearsal import rehearse
 from .arguments import connection_of
 from .results import Result
 

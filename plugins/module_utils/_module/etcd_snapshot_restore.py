@@ -9,19 +9,19 @@ from __future__ import annotations
 
 import typing as t
 
+from .._core.backup.restore_checks import revision_overflow, shared_address, too_new
+from .._core.refusals import refusal as codes
+from .._core.refusals.refusal import Refusal
+from .._core.state.model import hex_id
+from .._core.state.versions import minor_of
 from .._formats.first_files import BUMP, FirstMember, NewCluster, restored_cluster
-from .._membership import refusal as codes
-from .._membership.model import hex_id
-from .._membership.refusal import Refusal
-from .._membership.restoration import revision_overflow, shared_address, too_new
-from .._membership.versions import minor_of
-from .._operations.exceptions import Refused
-from .._operations.restore import Restoration, Restored, restore, stage
-from .._operations.restore_paths import nearest_existing, require_replaceable, resolve_layout
-from .._operations.restore_writer import NewMember
-from .._operations.saved_snapshot import unusable
-from .._operations.snapshot_input import open_snapshot
-from .._operations.snapshot_records import record_warnings
+from .._operations.backup.snapshot_input import open_snapshot
+from .._operations.backup.snapshot_records import record_warnings
+from .._operations.backup.verification import unusable
+from .._operations.cluster.exceptions import Refused
+from .._operations.restore.paths import nearest_existing, require_replaceable, resolve_layout
+from .._operations.restore.restore import Restoration, Restored, restore, stage
+from .._operations.restore.writer import NewMember
 from .identity_options import peer_urls_of
 from .results import Result
 

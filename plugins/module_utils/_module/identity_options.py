@@ -9,13 +9,13 @@ from __future__ import annotations
 
 import typing as t
 
-from .._membership import refusal as codes
-from .._membership.identity import Identity, InvalidMemberIDError, member_id_readings
-from .._membership.join import is_readable
-from .._membership.peer_urls import InvalidPeerURLError, normalise
-from .._membership.plan import PRESENT
-from .._membership.refusal import Refusal
-from .._operations.exceptions import Refused
+from .._core.member.identity import Identity, InvalidMemberIDError, member_id_readings
+from .._core.member.join import is_readable
+from .._core.member.plan import PRESENT
+from .._core.refusals import refusal as codes
+from .._core.refusals.refusal import Refusal
+from .._core.state.peer_urls import InvalidPeerURLError, normalise
+from .._operations.cluster.exceptions import Refused
 
 
 def identity_of(params: t.Mapping[str, t.Any]) -> Identity:

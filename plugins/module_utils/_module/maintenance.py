@@ -10,13 +10,13 @@ from __future__ import annotations
 import contextlib
 import typing as t
 
-from .._membership.model import Cluster
-from .._membership.plan import Verdict
-from .._membership.report import cluster_data, step_data
-from .._membership.steps import Step
-from .._operations.lease_file import DIRECTORY
-from .._operations.lease_renewal import LeaseRenewal
-from .._operations.maintenance import Outcome
+from .._core.member.plan import Verdict
+from .._core.output.report import cluster_data, step_data
+from .._core.state.model import Cluster
+from .._core.state.steps import Step
+from .._operations.admin.maintenance import Outcome
+from .._operations.lease.lease_file import DIRECTORY
+from .._operations.lease.lease_renewal import LeaseRenewal
 from .results import Result, freed_data, waits_data
 
 Planner = t.Callable[[Cluster, t.Sequence[Step]], Verdict]

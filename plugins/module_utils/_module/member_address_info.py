@@ -9,10 +9,10 @@ from __future__ import annotations
 
 import typing as t
 
+from .._core.config.member_address import kept_address
 from .._formats.x509 import NoCertificate, read_certificate
-from .._membership.member_address import kept_address
-from .._operations.local_address import is_local
-from .._operations.service import variables_in
+from .._operations.host.local_address import is_local
+from .._operations.host.service import variables_in
 
 
 def find_address(params: t.Mapping[str, t.Any]) -> str | None:

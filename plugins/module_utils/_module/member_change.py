@@ -12,14 +12,14 @@ import os
 import typing as t
 
 from .._client.errors import EtcdError
-from .._membership.refusal import Refusal
-from .._membership.run_lease import lost
-from .._operations import lease_file
-from .._operations.activation import ALWAYS, IF_CHANGED, UNLESS_READY, Activation
-from .._operations.exceptions import Refused
-from .._operations.host_files import HostFileProblem
-from .._operations.service import find_service, replaced_binary
-from .._operations.staged_files import Change, open_change
+from .._core.deploy.run_lease import lost
+from .._core.refusals.refusal import Refusal
+from .._operations.cluster.exceptions import Refused
+from .._operations.host.host_files import HostFileProblem
+from .._operations.host.service import find_service, replaced_binary
+from .._operations.lease import lease_file
+from .._operations.service.activation import ALWAYS, IF_CHANGED, UNLESS_READY, Activation
+from .._operations.service.staged_files import Change, open_change
 from . import etcd_host_files
 from .arguments import VERBATIM
 from .commands import runner_of

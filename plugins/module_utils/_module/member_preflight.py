@@ -11,14 +11,14 @@ import os
 import typing as t
 
 from .._client.errors import PREFLIGHT_FAILED, EtcdError
-from .._membership.environment import text_of
-from .._membership.preflight import PreflightFailed
-from .._membership.unit_check import service_values
-from .._operations.preflight_ports import check_ports
-from .._operations.preflight_quota import check_changed_quota
-from .._operations.preflight_systemd import check_calendar, check_unit, live_unit
-from .._operations.service import Runner, find_service, variables_in
-from .._operations.trial import Candidate, run_trial
+from .._core.config.environment import text_of
+from .._core.service.preflight import PreflightFailed
+from .._core.service.unit_check import service_values
+from .._operations.host.service import Runner, find_service, variables_in
+from .._operations.service.preflight_ports import check_ports
+from .._operations.service.preflight_quota import check_changed_quota
+from .._operations.service.preflight_systemd import check_calendar, check_unit, live_unit
+from .._operations.service.trial import Candidate, run_trial
 from .results import Result
 
 

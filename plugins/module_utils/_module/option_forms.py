@@ -22,7 +22,7 @@ import typing as t
 
 from ansible.module_utils.common.validation import check_type_bool, check_type_dict, check_type_path
 
-from .._membership import role_types
+from .._core.options import converters
 
 Spec = t.Mapping[str, t.Any]
 
@@ -119,8 +119,8 @@ def _size(value: object) -> int:
     with contextlib.suppress(ValueError):
         return _int(value)
     try:
-        return _int(role_types.size(value))
-    except role_types.ConversionError as problem:
+        return _int(converters.size(value))
+    except converters.ConversionError as problem:
         raise ValueError(f"is {value!r}. {problem}") from None
 
 
@@ -202,7 +202,7 @@ _PARSERS: t.Mapping[str, t.Callable[[object], t.Any]] = {
     "dict": _dict,
     "secret": _exact_text,
     "size": _size,
-    "release": lambda value: role_types.version(_text(value)),
+    "release": lambda value: converters.version(_text(value)),
     "command": _command,
     "member_id": _text,
     "hex_id": _hex_id,

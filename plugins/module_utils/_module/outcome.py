@@ -7,8 +7,8 @@
 
 from __future__ import annotations
 
-from .._membership.report import cluster_data, diff_data, member_data, step_data
-from .._operations.apply import Outcome
+from .._core.output.report import cluster_data, diff_data, member_data, step_data
+from .._operations.member.apply import Outcome
 from .results import Result, waits_data
 
 

@@ -9,10 +9,10 @@ from __future__ import annotations
 
 import typing as t
 
+from .._core.backup.restore_plan import Source, restoration
+from .._core.state.hosts import Consents, Host
 from .._formats.first_files import restored_cluster
-from .._membership.hosts import Consents, Host
-from .._membership.restoration_plan import Source, restoration
-from .._operations.deployment import Planner
+from .._operations.admin.deployment import Planner
 
 
 def restoration_planner(params: t.Mapping[str, t.Any], hosts: tuple[Host, ...], consents: Consents) -> Planner:

@@ -11,15 +11,15 @@ import typing as t
 
 from .._client.addresses import InvalidEndpoint
 from .._client.errors import NOT_ETCD, PUBLIC_CODES, SERVER_ERROR, EtcdError
-from .._membership.model import hex_id
-from .._membership.report import cluster_data, finding_data, health_data, refusal_data, step_data
-from .._operations.exceptions import ApplyFailed, Freed, Refused, Wait
+from .._core.output.report import cluster_data, finding_data, health_data, refusal_data, step_data
+from .._core.state.model import hex_id
+from .._operations.cluster.exceptions import ApplyFailed, Freed, Refused, Wait
 from .arguments import out_of_range
 
 if t.TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
 
-    from .._membership.refusal import Refusal
+    from .._core.refusals.refusal import Refusal
 
 Result = t.Dict[str, t.Any]
 
@@ -75,7 +75,7 @@ def failure(cause: Exception) -> Result:
 
 def _checks(refusal: Refusal) -> Result:
     # Only here: most modules check nothing of a host.
-    from .._membership.check_table import checks_text  # pylint: disable=import-outside-toplevel
+    from .._core.refusals.check_table import checks_text  # pylint: disable=import-outside-toplevel
 
     return {"checks": [finding_data(one) for one in refusal.findings], "text": checks_text(refusal.findings)}
 

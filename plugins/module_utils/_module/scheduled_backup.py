@@ -21,18 +21,18 @@ import typing as t
 
 from .._client.endpoint import Connection
 from .._client.errors import EtcdError
-from .._membership.backups import backup_seconds, offsite_seconds
-from .._membership.snapshots import Retention, Snapshot
-from .._operations.backups import place, rehearsal_status, remove_outdated, staging_path
-from .._operations.endpoint_pool import EndpointPool
-from .._operations.exceptions import Refused
-from .._operations.observe import observe
-from .._operations.offsite import copy_offsite
-from .._operations.rehearsal import rehearse
-from .._operations.scheduled_backups import read_last_run, update_last_run
-from .._operations.snapshot import take_snapshot
-from .._operations.snapshot_records import snapshot_data
-from .._operations.waiting import SLOWEST_BYTES_PER_SECOND
+from .._core.backup.backups import backup_seconds, offsite_seconds
+from .._core.backup.snapshots import Retention, Snapshot
+from .._operations.backup.backups import place, rehearsal_status, remove_outdated, staging_path
+from .._operations.backup.offsite import copy_offsite
+from .._operations.backup.scheduled_backups import read_last_run, update_last_run
+from .._operations.backup.snapshot import take_snapshot
+from .._operations.backup.snapshot_records import snapshot_data
+from .._operations.cluster.endpoint_pool import EndpointPool
+from .._operations.cluster.exceptions import Refused
+from .._operations.cluster.observe import observe
+from .._operations.cluster.waiting import SLOWEST_BYTES_PER_SECOND
+from .._operations.restore.rehearsal import rehearse
 
 # For the settings that a backup.conf of an earlier release lacks.
 _DEFAULTS = {"stall_timeout": 60, "rehearse_with": "", "member_paths": (), "offsite_command": (), "offsite_timeout": 0}

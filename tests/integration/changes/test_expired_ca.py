@@ -12,7 +12,7 @@ import time
 from contextlib import closing
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.certificates import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.certificates import (
     CA_OF,
     CA_PATHS,
     CAS,

@@ -10,7 +10,7 @@ import itertools
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.model import Alarm, Member
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Alarm, Member
 
 from etcd_testbed import waiting
 from etcd_testbed.releases import numbers

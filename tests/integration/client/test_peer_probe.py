@@ -11,7 +11,7 @@ import pytest
 import trustme
 from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._client.peer_probe import probe_peer_url
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.model import Probe
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Probe
 
 from etcd_testbed import Cluster
 from etcd_testbed.certificates import ca_of_testbed

@@ -9,8 +9,8 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport_endpoint import TransportEndpoint
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.run_lease import Holder, Lease
-from ansible_collections.quorum.etcd.plugins.module_utils._operations import lease_file
+from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.run_lease import Holder, Lease
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.lease import lease_file
 
 from etcd_testbed import waiting
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.versions import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.versions import (
     REVISION_DIFFERS_AFTER_DEFRAG,
     parse,
 )

@@ -17,7 +17,8 @@ from pathlib import Path
 
 import pytest
 import trustme
-from ansible_collections.quorum.etcd.plugins.module_utils._operations import scratch, trial
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host import scratch
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.service import trial
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 

@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Connection, Endpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._client.login import Login
 from ansible_collections.quorum.etcd.plugins.module_utils._client.open_endpoint import open_endpoint
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.lock import MembershipLock
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.lock import MembershipLock
 
 from etcd_testbed import Cluster
 

@@ -13,11 +13,11 @@ from typing import Any
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import RESTART_FAILED, EtcdError
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.run_lease import Holder, take
+from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.run_lease import Holder, take
 from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_restart
-from ansible_collections.quorum.etcd.plugins.module_utils._operations import lease_file
-from ansible_collections.quorum.etcd.plugins.module_utils._operations import restart as operation
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.service import Service
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.service import Service
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.lease import lease_file
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.member import restart as operation
 
 from etcd_testbed import Cluster, Member
 from etcd_testbed.filling import MIB, fill

@@ -23,7 +23,7 @@ from typing import Any
 import pytest
 import trustme
 import yaml
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.snapshot_records import GROWING
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import GROWING
 
 from etcd_testbed import Cluster
 from etcd_testbed.certificates import ca_of_testbed

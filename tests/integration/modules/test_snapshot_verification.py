@@ -15,8 +15,8 @@ from collections import Counter
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.database_pages import Database
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.exceptions import Refused
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.saved_snapshot import read_snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
 
 from etcd_testbed import Cluster
 from tests.benchmarks.snapshot import MODULE, RESTORE_MODULE, fill, flags

@@ -15,7 +15,7 @@ from itertools import cycle, islice
 from pathlib import Path
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.quorum import Quorum
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.quorum import Quorum
 
 from etcd_testbed import waiting
 from tests.ansible_playbook import COLLECTIONS

@@ -13,8 +13,8 @@ import time
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client.tls_handshake import look_at
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.tls_files import normalize
-from ansible_collections.quorum.etcd.plugins.module_utils._operations import served_certificate
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.file_facts import is_usable
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.file_facts import is_usable
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.tls import served_certificate
 
 from etcd_testbed import releases, waiting
 from etcd_testbed.ports import PORTS

@@ -8,7 +8,7 @@ from __future__ import annotations
 import shutil
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.hosts import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts import (
     ABSENT,
     DATA,
     EMPTY,
@@ -16,8 +16,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._membership.hosts impo
     UNREADABLE,
     DataDir,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.data_dir import examine
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.raft_files import examine_raft_files
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.data_dir import examine
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.raft_files import examine_raft_files
 
 from etcd_testbed import Cluster
 from etcd_testbed.member import MemberExited

@@ -12,8 +12,8 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.recovery import Remains, assess
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.offline import read_data_directory
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.recovery import Remains, assess
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.offline import read_data_directory
 
 from etcd_testbed import Cluster, Member, releases
 from etcd_testbed.writer import Writer

@@ -15,9 +15,9 @@ import shutil
 import subprocess
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.model import Member as Listed
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Member as Listed
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_data_dir_info import describe_data_dir
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.offline import read_data_directory
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.offline import read_data_directory
 
 from etcd_testbed import Cluster, Member, releases, waiting
 from tests.integration.differences import STORED_PROMOTION, oldest_and_newest, one_of_each_minor, releases_of

@@ -9,8 +9,8 @@ import re
 import subprocess
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._membership import flags
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.flags import FLAGS
+from ansible_collections.quorum.etcd.plugins.module_utils._core.config import flags
+from ansible_collections.quorum.etcd.plugins.module_utils._core.config.flags import FLAGS
 
 from etcd_testbed import Cluster, releases
 from tests.integration.differences import one_of_each_minor

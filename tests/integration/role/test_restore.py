@@ -21,10 +21,10 @@ from pathlib import Path
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.database_pages import Database
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.first_files import LOG_NAME
-from ansible_collections.quorum.etcd.plugins.module_utils._operations import restore as operation
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.exceptions import Refused
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.offline import read_data_directory
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.saved_snapshot import read_snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.offline import read_data_directory
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import restore as operation
 
 from etcd_testbed import Cluster, Member, releases
 from etcd_testbed.gateway import GatewayError

@@ -11,7 +11,10 @@ import tracemalloc
 import zipfile
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.offline import read_data_directory, read_database
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.offline import (
+    read_data_directory,
+    read_database,
+)
 
 from etcd_testbed import Cluster, releases
 from tests.integration.differences import one_of_each_minor

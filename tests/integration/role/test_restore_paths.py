@@ -8,12 +8,15 @@ from contextlib import suppress
 from pathlib import Path
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.deployment import deploy
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.hosts import Consents, Host, Past
-from ansible_collections.quorum.etcd.plugins.module_utils._operations import restore as operation
-from ansible_collections.quorum.etcd.plugins.module_utils._operations import restore_paths
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.data_dir import examine
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.offline import read_data_directory, read_database
+from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.deployment import deploy
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts import Consents, Host, Past
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.data_dir import examine
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.offline import (
+    read_data_directory,
+    read_database,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import paths
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import restore as operation
 
 from tests.integration.role.restoring import BUMP, URLS, refusal, restored, small_snapshot
 
@@ -109,6 +112,6 @@ def test_unusable_layout_changes_nothing(snapshot, data_dir, wal_dir):
 def test_mount_point_is_refused_before_any_rename(snapshot, monkeypatch, wal_dir, mount):
     restored(snapshot, "data", initial_cluster_token="old", wal_dir=wal_dir)
     before = sorted(Path().rglob("*"))
-    monkeypatch.setattr(restore_paths, "_mount_points", lambda: ["/", str(Path(mount).absolute())])
+    monkeypatch.setattr(paths, "_mount_points", lambda: ["/", str(Path(mount).absolute())])
     assert refusal(snapshot, "data", wal_dir=wal_dir, replace=True) == "path_unusable"
     assert sorted(Path().rglob("*")) == before

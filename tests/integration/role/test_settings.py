@@ -9,8 +9,8 @@ import re
 from unittest import mock
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.environment import environment_of
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.settings import problems
+from ansible_collections.quorum.etcd.plugins.module_utils._core.config.environment import environment_of
+from ansible_collections.quorum.etcd.plugins.module_utils._core.config.settings import problems
 
 from etcd_testbed import Cluster
 from etcd_testbed.member import Member

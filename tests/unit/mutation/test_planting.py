@@ -19,8 +19,8 @@ from tests.mutation.planting import NotPlanted, NoVerdict, Verdict
 
 ROOT = Path(__file__).resolve().parents[3]
 SECONDS = 100.0
-HARMLESS = Fault("plugins/module_utils/_membership/quorum.py", "none", "class Quorum(", "class  Quorum(")
-PROPERTY_OF_A_QUORUM = ("tests/unit/plugins/module_utils/_membership/test_quorum.py",)
+HARMLESS = Fault("plugins/module_utils/_core/state/quorum.py", "none", "class Quorum(", "class  Quorum(")
+PROPERTY_OF_A_QUORUM = ("tests/unit/plugins/module_utils/_core/state/test_quorum.py",)
 
 
 @pytest.mark.parametrize("fault", FAULTS, ids=lambda fault: fault.name)

@@ -12,8 +12,8 @@ from pathlib import Path
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_snapshot, scheduled_backup
 
+from tests.unit.plugins.module_utils._operations.backup.test_snapshot import KeyspaceHash, blobs
 from tests.unit.plugins.module_utils._operations.scripted_cluster import ScriptedCluster, ScriptedEndpoint
-from tests.unit.plugins.module_utils._operations.test_snapshot import KeyspaceHash, blobs
 
 
 @pytest.fixture

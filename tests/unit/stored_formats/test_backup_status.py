@@ -10,11 +10,11 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._module import scheduled_backup
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.scheduled_backups import read_last_run
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.scheduled_backups import read_last_run
 
 from etcd_testbed import waiting
+from tests.unit.plugins.module_utils._operations.backup.test_snapshot import blobs
 from tests.unit.plugins.module_utils._operations.scripted_cluster import ScriptedEndpoint
-from tests.unit.plugins.module_utils._operations.test_snapshot import blobs
 
 
 @pytest.fixture

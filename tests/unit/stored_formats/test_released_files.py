@@ -13,15 +13,15 @@ import time
 import pytest
 from ansible_collections.quorum.etcd.plugins.lookup.backup_program import program
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.x509 import read_certificate
-from ansible_collections.quorum.etcd.plugins.module_utils._operations import lease_file
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.file_facts import Wanted, certificate_due
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.saved_snapshot import read_snapshot
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.scheduled_backups import (
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.scheduled_backups import (
     read_last_run,
     write_last_run,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.service import places_in, variables_in
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.snapshot_records import write_record
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import write_record
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.file_facts import Wanted, certificate_due
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.service import places_in, variables_in
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.lease import lease_file
 
 from tests.integration.modules.driver import run_main
 

@@ -12,13 +12,13 @@ from unittest import mock
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.action import etcd_backup, etcd_host_lease
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.backups import backup_problems, backups_on
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.backups import ON_ITS_WAY
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.scheduled_backups import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.backups import backup_problems, backups_on
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.backups import ON_ITS_WAY
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.scheduled_backups import (
     find_schedule,
     read_last_run,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.snapshot_records import (
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import (
     read_record,
     record_warnings,
 )

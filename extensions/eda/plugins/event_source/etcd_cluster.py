@@ -15,7 +15,7 @@ from typing import Any
 sys.path.append(str(Path(__file__).absolute().parents[7]))
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Connection
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.watch import Watch
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.admin.watch import Watch
 
 DOCUMENTATION = r"""
 ---

@@ -19,12 +19,12 @@ import pytest
 import yaml
 from ansible.template import Templar
 from ansible_collections.quorum.etcd.plugins.inventory import etcd_members
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.inventory import Naming, hosts_of
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.report import cluster_data, member_status_data
+from ansible_collections.quorum.etcd.plugins.module_utils._core.output.inventory import Naming, hosts_of
+from ansible_collections.quorum.etcd.plugins.module_utils._core.output.report import cluster_data, member_status_data
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import CONNECTION
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_members import connection_options
 
-from tests.unit.plugins.module_utils._membership.clusters import cluster, healthy
+from tests.unit.plugins.module_utils._core.clusters import cluster, healthy
 
 try:
     from ansible.template import is_trusted_as_template

@@ -10,7 +10,7 @@ import contextlib
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client import responses
 from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import KeyspaceHash
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.model import Alarm, Member, MemberList, Status
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Alarm, Member, MemberList, Status
 from hypothesis import given, settings
 from hypothesis import strategies as st
 

@@ -14,7 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint impor
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
 from ansible_collections.quorum.etcd.plugins.module_utils._client.login import Login
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport_endpoint import TransportEndpoint
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.model import Member, MemberList
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Member, MemberList
 
 from .scripted import URL, Scripted, refusal
 

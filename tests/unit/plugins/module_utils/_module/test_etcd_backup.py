@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_backup, etcd_snapshot
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.backups import ON_ITS_WAY
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.backups import ON_ITS_WAY
 
 OF_A_KILLED_RUN = "ansible-tmp-1734600000.0-77-123"
 OF_SOMEBODY_ELSE = "backups-of-orders"

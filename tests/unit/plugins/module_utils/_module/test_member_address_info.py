@@ -12,7 +12,7 @@ from unittest import mock
 import pytest
 import trustme
 from ansible_collections.quorum.etcd.plugins.module_utils._module import member_address_info
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.local_address import is_local
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.local_address import is_local
 
 
 @pytest.mark.parametrize(("host", "expected"), [("address.invalid", "10.0.0.1"), ("10.0.0.1", "10.0.0.9")])

@@ -64,7 +64,7 @@ def imported(archive: Path) -> tuple[dict[str, int], dict[str, list]]:
 
 def test_a_file_in_an_archive_is_compiled_once(archive):
     compiled, _found = imported(archive)
-    for folder in ("_client", "_membership"):
+    for folder in ("_client", "_core"):
         times = {path: count for path, count in compiled.items() if f"/{folder}/" in path}
         assert len(times) > 2
         assert set(times.values()) == {1}, times
@@ -73,10 +73,8 @@ def test_a_file_in_an_archive_is_compiled_once(archive):
 def test_a_module_knows_its_file_and_a_package_its_folder(archive):
     _compiled, found = imported(archive)
     place = archive / FOLDER
-    assert found[f"{PACKAGE}._membership.report"] == [str(place / "_membership/report.py")] * 2 + [[]]
-    assert found[f"{PACKAGE}._membership"] == [str(place / "_membership/__init__.py")] * 2 + [
-        [str(place / "_membership")]
-    ]
+    assert found[f"{PACKAGE}._core.output.report"] == [str(place / "_core/output/report.py")] * 2 + [[]]
+    assert found[f"{PACKAGE}._core"] == [str(place / "_core/__init__.py")] * 2 + [[str(place / "_core")]]
 
 
 def test_outside_an_archive_nothing_is_changed():

@@ -15,8 +15,8 @@ from typing import Any
 from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
 from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Connection, Endpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
-from ansible_collections.quorum.etcd.plugins.module_utils._membership.model import Alarm, Member, MemberList, Status
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.endpoint_pool import EndpointPool
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Alarm, Member, MemberList, Status
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.endpoint_pool import EndpointPool
 
 CLUSTER_ID = 0xC1
 OK = "ok"

@@ -1,0 +1,118 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The time limits of backups, and what `status` and `check` report about them."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..refusals.refusal import FORMAT_TOO_NEW, RECORD_UNREADABLE
+from ..state.sizes import size_text
+
+_MIB = 1024 * 1024
+
+
+def backup_seconds(size: int) -> int:
+    """The time limit for taking, verifying and rehearsing a scheduled backup of a database with `size` bytes."""
+    return 3600 + size // _MIB
+
+
+def offsite_seconds(size: int, timeout: float) -> float:
+    """The time limit of the off-site command. Without a `timeout`, it allows for an upload at 1 MiB/s."""
+    return timeout or 600 + size // _MIB
+
+
+class HostBackups(t.NamedTuple):
+    """The backups of a host: whether their timer runs, why the last run failed, and whether one is missing that was
+    due. Of the newest one the time, such as 2026-12-18T03:02:11Z, and the size in bytes; without one both are empty.
+    """
+
+    host: str
+    is_on: bool = True
+    error: str = ""
+    is_late: bool = False
+    taken_at: str = ""
+    size: int = 0
+    rehearsed_at: str = ""
+    rehearsed_path: str = ""
+    rehearsal_error: str = ""
+    offsite_error: str = ""
+    damaged_members: tuple[str, ...] = ()
+
+
+def backup_problems(found: t.Iterable[HostBackups]) -> tuple[str, ...]:
+    """The problems that need attention."""
+    return tuple(problem for one in found for problem in (_problem(one), *_other_problems(one)) if problem)
+
+
+def _other_problems(one: HostBackups) -> t.Iterator[str]:
+    if one.rehearsal_error:
+        yield f"The last restore rehearsal of a backup on {one.host} failed: {one.rehearsal_error}"
+    if one.offsite_error:
+        yield f"The last off-site copy from {one.host} failed: {one.offsite_error}"
+    for member in one.damaged_members:
+        yield f"The last backup on {one.host} found the database of {member} damaged. Run quorum.etcd.replace for it."
+
+
+def _problem(one: HostBackups) -> str:
+    if one.error.startswith((FORMAT_TOO_NEW, RECORD_UNREADABLE)):
+        return f"The result of the last backup on {one.host} is unknown: {one.error}"
+    if one.error:
+        return f"The last backup on {one.host} failed: {one.error}"
+    if not one.is_on:
+        return f"The timer of the backups on {one.host} does not run. Run quorum.etcd.deploy."
+    if one.is_late:
+        newest = f"of {_time(one.taken_at)}" if one.taken_at else "missing"
+        return f"The newest backup on {one.host} is {newest}, and one was due since. Look at the log of its service."
+    return ""
+
+
+def newest_backup(found: t.Iterable[HostBackups]) -> str:
+    """A sentence about the newest one of all hosts; empty if there is none."""
+    newest = max((one for one in found if one.taken_at), key=lambda one: one.taken_at, default=None)
+    if newest is None:
+        return ""
+    return f"The newest backup is of {_time(newest.taken_at)} on {newest.host}, {size_text(newest.size)}."
+
+
+def backup_summary(found: t.Sequence[HostBackups]) -> list[str]:
+    """Lines about the newest backup and the latest successful rehearsal."""
+    lines = [newest_backup(found)]
+    last = max(found, key=lambda one: one.rehearsed_at, default=None)
+    if last and last.rehearsed_at:
+        lines.append(f"A backup last restored in a rehearsal at {_time(last.rehearsed_at)}:")
+        lines.append(f"  {last.rehearsed_path} on {last.host}")
+    return list(filter(None, lines))
+
+
+def _time(taken_at: str) -> str:
+    """For people, who do not look for seconds."""
+    return f"{taken_at[:16].replace('T', ' ')} UTC"
+
+
+def backups_on(found: t.Mapping[str, t.Any]) -> t.Iterator[HostBackups]:
+    """Those of a host, from a result of etcd_host_info; none where it takes none by itself."""
+    told = found.get("backups")
+    if told:
+        # A stopped member has stopped its timer, and is reported itself.
+        is_on = told["active"] or not found["host"]["running"]
+        yield from_status(found["host"]["name"], told)._replace(is_on=is_on, is_late=told["late"])
+
+
+def from_status(host: str, status: t.Mapping[str, t.Any]) -> HostBackups:
+    """Converts the fields of a backup status file."""
+    newest, rehearsed = status["newest"] or {}, status.get("rehearsed") or {}
+    return HostBackups(
+        host,
+        error=status["error"] or "",
+        taken_at=newest.get("taken_at", ""),
+        size=newest.get("size", 0),
+        rehearsed_at=rehearsed.get("at", ""),
+        rehearsed_path=rehearsed.get("path", ""),
+        rehearsal_error=status.get("rehearsal_error") or "",
+        offsite_error=status.get("offsite_error") or "",
+        damaged_members=tuple(status.get("damaged_members") or ()),
+    )

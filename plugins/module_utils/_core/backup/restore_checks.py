@@ -1,0 +1,115 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Why a member is not restored from a snapshot on its host."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..refusals import refusal as codes
+from ..refusals.refusal import Refusal
+from ..state import peer_urls, versions
+
+# Revisions are signed 64-bit integers. This leaves half of their range for writes.
+_MAX_REVISION = 2**62
+
+
+def data_in_the_way(data_dir: str, whose: str) -> Refusal:
+    return Refusal(
+        codes.STALE_DATA,
+        f"{data_dir} already holds data: {whose}",
+        "Check whether they are still needed. To keep them under another name and restore, set replace.",
+    )
+
+
+def data_in_use(data_dir: str) -> Refusal:
+    return Refusal(
+        codes.DATA_IN_USE,
+        f"an etcd runs with the data in {data_dir}",
+        "Stop it first.",
+    )
+
+
+def too_new(path: str, held: str | None, release: str | None) -> Refusal | None:
+    """Refuses a snapshot that is newer than this collection knows, or than the binary that is to start with it.
+
+    `held` is its storage version or cluster version. A missing version is accepted.
+    """
+    snapshot, program = versions.minor_of(held or ""), versions.minor_of(release or "")
+    if held and (snapshot is None or snapshot > versions.NEWEST_TESTED):
+        return Refusal(
+            codes.VERSION_UNSUPPORTED,
+            f"{path} has the storage version {held}, and this release of quorum.etcd can restore only snapshots of "
+            f"etcd {versions.minor_words(versions.NEWEST_TESTED)} or older",
+            "Upgrade the collection, or run `etcdutl snapshot restore` of that etcd version on each host.",
+        )
+    if snapshot is None or program is None or snapshot <= program:
+        return None
+    needed = versions.minor_words(snapshot)
+    return Refusal(
+        codes.VERSION_UNSUPPORTED,
+        f"{path} is a snapshot of etcd {needed}, and etcd {release} would have to start with it",
+        f"Install etcd {needed} or newer first.",
+    )
+
+
+def shared_address(initial_cluster: t.Mapping[str, tuple[str, ...]]) -> Refusal | None:
+    """Refuses two members with the same peer address."""
+    owners: dict[str, str] = {}
+    for name, urls in initial_cluster.items():
+        for address in sorted(peer_urls.addresses(urls)):
+            if owners.setdefault(address, name) != name:
+                return Refusal(
+                    codes.INVALID_PEER_URL,
+                    f"initial_cluster gives the address {address} to both {owners[address]} and {name}",
+                    "Give each member its own peer URL.",
+                )
+    return None
+
+
+def revision_overflow(revision: int, bump: int) -> Refusal | None:
+    if not bump or revision + bump <= _MAX_REVISION:
+        return None
+    return Refusal(
+        codes.REVISION_TOO_LARGE,
+        f"bump_revision {bump} would raise the revision {revision} above 2^62, and etcd fails when it overflows",
+        "Use a smaller bump_revision. It only has to exceed the number of writes since the snapshot.",
+    )
+
+
+def no_checksum(path: str) -> Refusal:
+    return Refusal(
+        codes.SNAPSHOT_DAMAGED,
+        f"{path} has no checksum at its end: it was cut off, or is a copy of member/snap/db from a data directory",
+        "Use a snapshot if you have one. A copied database lacks the writes that were only in the WAL, and changed "
+        "values cannot be detected. To use it anyway, set skip_hash_check (etcd_cluster_restore_skip_hash_check).",
+    )
+
+
+def too_large(path: str, limit: int) -> Refusal:
+    return Refusal(
+        codes.SNAPSHOT_TOO_LARGE,
+        f"{path} unpacks to more than the limit of {limit} bytes",
+        "If this is the right file, raise max_size (etcd_cluster_restore_max_size).",
+    )
+
+
+def unusable_archive(path: str, problem: str) -> Refusal:
+    return Refusal(
+        codes.NOT_A_SNAPSHOT, f"the archive {path} {problem}", "Extract the snapshot to restore, and give its path."
+    )
+
+
+def no_scratch_space(purpose: str, problem: str) -> Refusal:
+    return Refusal(codes.TOO_LITTLE_ROOM, f"cannot {purpose}: {problem}", "Free disk space, then run this again.")
+
+
+def rehearsal_failed(cause: str) -> Refusal:
+    return Refusal(
+        codes.REHEARSAL_FAILED,
+        f"a throwaway etcd did not serve the restored snapshot: {cause}",
+        "If the cause is in the data, use another snapshot. Otherwise check the etcd binary and the free memory.",
+    )

@@ -1,0 +1,147 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""What happens to a cluster while somebody watches it: each event is told once."""
+
+from __future__ import annotations
+
+import typing as t
+from dataclasses import dataclass, field
+
+from ..state.model import Cluster, hex_id
+from ..state.quorum import ALARMED, READY_LAG, alarms_of, diagnosis, lag_of, quorum_of
+from ..state.versions import UNSOUND, affected
+from ..tls.expiry import Expiring, expiry_lines
+
+MEMBER_DOWN = "member_down"
+MEMBER_BACK = "member_back"
+QUORUM_AT_RISK = "quorum_at_risk"
+QUORUM_LOST = "quorum_lost"
+ACCESS_LOST = "access_lost"
+LEADER_CHANGED = "leader_changed"
+LEARNER_READY = "learner_ready"
+ALARM = "alarm"
+CERTIFICATE_EXPIRES = "certificate_expires"
+VERSION_RULE = "version_rule"
+KINDS = (
+    MEMBER_DOWN,
+    MEMBER_BACK,
+    QUORUM_AT_RISK,
+    QUORUM_LOST,
+    ACCESS_LOST,
+    LEADER_CHANGED,
+    LEARNER_READY,
+    ALARM,
+    CERTIFICATE_EXPIRES,
+    VERSION_RULE,
+)
+
+LOOKS = 2
+"""So many times running a state has to be found before it is told: around an election, members seem down."""
+
+
+@dataclass(frozen=True)
+class Event:
+    """`subject` is the member, file or release rule that it is about, empty for the cluster as a whole.
+
+    As a state that lasts, two of them are the same whatever their words are: those may change meanwhile.
+    """
+
+    kind: str
+    subject: str = ""
+    message: str = field(default="", compare=False)
+
+
+@dataclass(frozen=True)
+class Known:
+    """What was told so far: the states that last, and who leads. `unsure` says how often running a state was found to
+    be new, or over.
+    """
+
+    lasting: frozenset[Event] = frozenset()
+    leader_id: int = 0
+    unsure: t.Mapping[Event, int] = field(default_factory=dict)
+
+
+def states_of(cluster: Cluster, expiring: t.Iterable[Expiring] = ()) -> tuple[Event, ...]:
+    """All that is wrong with the cluster, or asks for somebody, as it is now."""
+    return (
+        *(state for find in _FINDERS for state in find(cluster)),
+        *(Event(CERTIFICATE_EXPIRES, f"{one.host}: {one.file}", *expiry_lines([one])) for one in expiring),
+    )
+
+
+def unseen(known: Known, kind: str, reason: str) -> tuple[Event, ...]:
+    """Nothing can be said of the members, so what was told of them stays.
+
+    `kind` is QUORUM_LOST where no endpoint answers: nobody here can write. It is ACCESS_LOST where somebody has to
+    correct how the cluster is reached: its quorum may well be whole.
+    """
+    return (*known.lasting, Event(kind, message=f"The cluster cannot be queried: {reason}"))
+
+
+def happened(
+    known: Known, found: t.Iterable[Event], leader: tuple[int, str] = (0, ""), members: t.Container[str] = ()
+) -> tuple[Known, list[Event]]:
+    """What is known now, and what is to be told. `leader` is the id and the name of who leads, if anybody does.
+    `members` are labels: who was removed is not back.
+    """
+    states = {state: state for state in found}
+    unsure = {state: known.unsure.get(state, 0) + 1 for state in known.lasting ^ frozenset(states)}
+    sure = {state for state, times in unsure.items() if times >= LOOKS}
+    events = [states[state] for state in states if state in sure]
+    events += [
+        Event(MEMBER_BACK, state.subject, f"{state.subject} is healthy again.")
+        for state in sorted(sure - set(states), key=lambda state: state.subject)
+        if state.kind == MEMBER_DOWN and state.subject in members
+    ]
+    leader_id, name = leader
+    if known.leader_id and leader_id not in (0, known.leader_id):
+        events.append(Event(LEADER_CHANGED, name, f"{name} leads now."))
+    return (
+        Known(
+            lasting=known.lasting ^ sure,
+            leader_id=leader_id or known.leader_id,
+            unsure={state: times for state, times in unsure.items() if state not in sure},
+        ),
+        events,
+    )
+
+
+def _members(cluster: Cluster) -> t.Iterator[Event]:
+    for member in cluster.members:
+        found = diagnosis(cluster, member)
+        status = cluster.status_of(member.member_id)
+        if found and member.is_started and found.kind != ALARMED:
+            yield Event(MEMBER_DOWN, member.label, f"{member.label} {found.words}: {quorum_of(cluster)}.")
+        elif member.is_learner and not found and status and lag_of(cluster, status) <= READY_LAG:
+            yield Event(LEARNER_READY, member.label, f"{member.label} has caught up and can be promoted.")
+
+
+def _quorum(cluster: Cluster) -> t.Iterator[Event]:
+    quorum = quorum_of(cluster)
+    if not cluster.has_quorum:
+        yield Event(QUORUM_LOST, message=f"Nothing can be written: {quorum}.")
+    elif quorum.fault_tolerance == 0 and quorum.voters > 2:
+        risk = "One more failure stops all writes" if quorum.holds else "Too few members can be reached from here"
+        yield Event(QUORUM_AT_RISK, message=f"{risk}: {quorum}.")
+
+
+def _alarms(cluster: Cluster) -> t.Iterator[Event]:
+    for alarm in alarms_of(cluster):
+        member = cluster.member(alarm.member_id)
+        label = member.label if member else hex_id(alarm.member_id)
+        yield Event(ALARM, f"{alarm.kind} {label}", f"{label} raised the alarm {alarm.kind}: nothing can be written.")
+
+
+def _releases(cluster: Cluster) -> t.Iterator[Event]:
+    for rule in UNSOUND:
+        releases = ", ".join(affected(rule, cluster.versions))
+        if releases:
+            remedy = f" It is fixed in {rule.fixed_releases}." if rule.fixed_releases else ""
+            yield Event(VERSION_RULE, rule.summary, f"With etcd {releases} {rule.summary}.{remedy}")
+
+
+_FINDERS: tuple[t.Callable[[Cluster], t.Iterator[Event]], ...] = (_quorum, _alarms, _members, _releases)

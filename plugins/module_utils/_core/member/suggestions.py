@@ -1,0 +1,77 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Suggests members for a name, ID or URL that matches none. Used only in messages, never to select a member.
+
+Edit distance is unsuitable: after etcd3 is removed, etcd1 and etcd2 are each one character away.
+"""
+
+from __future__ import annotations
+
+import re
+
+from ..state.model import Cluster, Member, hex_id
+from ..state.peer_urls import addresses
+from .identity import Identity, InvalidMemberIDError, member_id_readings
+
+# Shorter prefixes of an ID could be ordinary names, such as db01.
+_MIN_ID_PREFIX = 6
+
+
+def suggestion(cluster: Cluster, identity: Identity) -> str:
+    """A "Did you mean" question with a trailing space, or an empty string if no member is likely."""
+    likely = [
+        f"{member.name} (ID {hex_id(member.member_id)})" if member.name else f"the {member.label}"
+        for member in cluster.members
+        if _is_likely(member, identity)
+    ]
+    return f"Did you mean {' or '.join(likely)}? " if likely else ""
+
+
+def _is_likely(member: Member, identity: Identity) -> bool:
+    # The name may be a list, or a name=URL entry of an initial cluster.
+    words = [*re.findall(r"[^\s,='\"]+", identity.name.lower()), *identity.peer_urls]
+    return (
+        _same_name(identity.name, member.name)
+        or any(_refers_to(member, word) for word in words)
+        or _has_id(member, identity.member_ids)
+        # A name such as db1 is also a valid hexadecimal ID.
+        or any(number in identity.member_ids for number in _ids(member.name))
+    )
+
+
+def _refers_to(member: Member, word: str) -> bool:
+    own = addresses((*member.peer_urls, *member.client_urls))
+    (address,) = addresses((word if "://" in word else f"http://{word}",))
+    hosts = [one.rpartition(":")[0] for one in own]
+    return (
+        address in own
+        or any(_same_name(address, name) for name in (member.name, *hosts))
+        or _has_id(member, _ids(word))
+    )
+
+
+def _same_name(first: str, second: str) -> bool:
+    """Ignores letter case, punctuation, zero padding, and a domain that only one of the names has."""
+    short, full = sorted((_labels(first), _labels(second)), key=len)
+    is_address = any(re.fullmatch(r"[0-9.]+|.*:.*", name) for name in (first, second))
+    return any(short) and short == (full if is_address else full[: len(short)])
+
+
+def _labels(name: str) -> list[list[str]]:
+    labels = name.lower().rstrip(".").split(".")
+    return [[part.lstrip("0") for part in re.findall(r"\d+|[^\W\d_]+|:", label)] for label in labels]
+
+
+def _has_id(member: Member, numbers: tuple[int, ...]) -> bool:
+    prefixes = tuple(text for text in map(hex_id, numbers) if len(text) >= _MIN_ID_PREFIX)
+    return member.member_id in numbers or hex_id(member.member_id).startswith(prefixes)
+
+
+def _ids(text: str) -> tuple[int, ...]:
+    try:
+        return member_id_readings(text)
+    except InvalidMemberIDError:
+        return ()

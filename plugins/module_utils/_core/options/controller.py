@@ -1,0 +1,103 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Resolves and checks the role variables that refer to the inventory or to files on the controller."""
+
+from __future__ import annotations
+
+import re
+import typing as t
+from dataclasses import dataclass
+
+from .parser import CERTIFICATE_FILES, variables
+
+_PATHS = variables("backup_dir monitoring_dir restore_from rehearse_from")
+_ARCHIVE = "etcd_cluster_archive"
+
+
+@dataclass(frozen=True)
+class Controller:
+    """The inventory and the files of a run. `find_file` returns an absolute path, or empty text if there is no file."""
+
+    host: str
+    groups: t.Mapping[str, t.Sequence[str]]
+    hosts_in_run: t.Sequence[str]
+    find_file: t.Callable[[str], str]
+    absolute_path: t.Callable[[str], str]
+    inventory_dirs: t.Callable[[], t.Sequence[str]]
+    former_ca_dirs: t.Callable[[], t.Sequence[str]]
+
+
+def uses_certificates(values: t.Mapping[str, t.Any], source: str) -> bool:
+    return bool(values.get("etcd_cluster_tls")) and values.get("etcd_cluster_certificates") == source
+
+
+def absolute_paths(values: t.Mapping[str, t.Any], controller: Controller) -> dict[str, str]:
+    """The absolute form of each path on the controller. A file that is not found keeps its path."""
+    files = {name: controller.find_file(values[name]) or values[name] for name in _files(values)}
+    return {**files, **{name: controller.absolute_path(values[name]) for name in _PATHS if values.get(name)}}
+
+
+def _files(values: t.Mapping[str, t.Any]) -> list[str]:
+    names = list(CERTIFICATE_FILES) if uses_certificates(values, "given") else []
+    is_local = values.get(_ARCHIVE) and not re.match(r"(https?|ftp)://", values[_ARCHIVE])
+    if is_local and values.get("etcd_cluster_install_from") == "archive":
+        names.append(_ARCHIVE)
+    return [name for name in names if name in values]
+
+
+def problems(values: t.Mapping[str, t.Any], controller: Controller) -> list[str]:
+    """Why a run that plans for the whole group cannot start. A variable without a value is not checked."""
+    found = list(_missing_files(values, controller))
+    if "etcd_cluster_group" in values:
+        found += _group_problems(values["etcd_cluster_group"], controller)
+    if uses_certificates(values, "private_ca"):
+        found += _ca_problems(values, controller)
+    return found
+
+
+def _group_problems(group: str, controller: Controller) -> t.Iterator[str]:
+    hosts = controller.groups.get(group, ())
+    if controller.host not in hosts:
+        yield (
+            f"This host is not in the group {group}. Run the role on the hosts of that group, or set "
+            "etcd_cluster_group."
+        )
+    absent = [host for host in hosts if host not in controller.hosts_in_run]
+    if absent:
+        yield (
+            f"{', '.join(absent)} of the group {group} cannot be reached, or takes no part in this run. The plan is "
+            "only safe for the whole group. Run without --limit and without serial, and take a dead host out of the "
+            "group."
+        )
+
+
+def _missing_files(values: t.Mapping[str, t.Any], controller: Controller) -> t.Iterator[str]:
+    missing = [name for name in _files(values) if not controller.find_file(values[name])]
+    certificates = ", ".join(name for name in missing if name != _ARCHIVE)
+    if certificates:
+        yield f"With etcd_cluster_certificates set to given, set {certificates} to files that exist on the controller."
+    if _ARCHIVE in missing:
+        yield (
+            f"{_ARCHIVE} is {values[_ARCHIVE]}, and there is no such file on the controller. Set it to the path of a "
+            "release archive, or to its URL."
+        )
+
+
+def _ca_problems(values: t.Mapping[str, t.Any], controller: Controller) -> t.Iterator[str]:
+    host = values.get("etcd_cluster_ca_host", "localhost")
+    if host not in (*controller.groups["all"], "localhost", "127.0.0.1"):
+        yield (
+            f"etcd_cluster_ca_host is {host}, which is no host of the inventory. Set it to one, or to localhost for "
+            "the controller."
+        )
+    if values.get("etcd_cluster_ca_dir") == "" and controller.groups.get(values.get("etcd_cluster_group", "")):
+        inventories, former = ", ".join(controller.inventory_dirs()), ", ".join(controller.former_ca_dirs())
+        reason = f"the hosts of the group come from inventories in {inventories}"
+        yield (
+            f"Set etcd_cluster_ca_dir to a directory on {host} that survives, in which the private CAs are to be kept. "
+            f"There is no default, since {reason if inventories else 'the inventory is not in a file'}."
+            + (f" Running members trust the CAs of earlier runs, so move them there: {former}" if former else "")
+        )

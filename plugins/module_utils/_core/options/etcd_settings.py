@@ -1,0 +1,65 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Converts `etcd_cluster_settings` to the spellings that etcd reads. A value that etcd accepts is never changed."""
+
+from __future__ import annotations
+
+import re
+import typing as t
+
+from ..config import flags
+from ..config.environment import GO_BOOLEANS, gates_in, text_of
+from ..state.sizes import parse_size
+from . import converters
+
+_BYTES = frozenset(("quota-backend-bytes", "max-request-bytes"))
+_NUMBERS = flags.NUMBER | flags.SIGNED_NUMBER
+_DURATIONS = flags.DURATION | flags.NUMBER_OR_DURATION
+# etcd compares these values exactly. It reads log-level in any letter case.
+_LOWER_CASE = frozenset(("auto-compaction-mode", "log-format", "logger", "v2-deprecation"))
+_UPPER_CASE = frozenset(("tls-min-version", "tls-max-version"))
+
+
+def convert(value: t.Any) -> dict[t.Any, t.Any]:
+    return {key: _value(flags.flag_name(key), one) for key, one in converters.dictionary(value).items()}
+
+
+def _value(flag: str, value: t.Any) -> t.Any:
+    if flag == flags.FEATURE_GATES:
+        return _feature_gates(value)
+    if isinstance(value, float) and value.is_integer() and flag in _NUMBERS | _DURATIONS:
+        return int(value)
+    return _text(flag, value) if isinstance(value, str) else value
+
+
+def _text(flag: str, value: str) -> str | int:
+    word = value.strip()
+    if flag in flags.BOOLEAN:
+        return _switch(word)
+    if flag in _BYTES:
+        size = parse_size(word)
+        return word if size is None else size
+    if flag in _DURATIONS | _LOWER_CASE:
+        # 1M may mean a month, so it is not turned into a minute.
+        return word if re.search(r"[0-9] *M$", word) else word.lower().replace(" ", "")
+    if flag in _UPPER_CASE:
+        return word.upper()
+    return word if flag in _NUMBERS or flag == "log-level" else value
+
+
+def _switch(word: str) -> str:
+    if word in GO_BOOLEANS or word.lower() not in converters.TRUE | converters.FALSE:
+        return word
+    return text_of(converters.boolean(word))
+
+
+def _feature_gates(value: t.Any) -> t.Any:
+    if isinstance(value, t.Mapping):
+        value = [f"{name}={text_of(switch)}" for name, switch in value.items()]
+    given = gates_in(text_of(value))
+    known = {name.lower(): name for name in flags.FEATURES}
+    gates = tuple((known.get(name.lower(), name), _switch(switch)) for name, switch in given)
+    return value if gates == given else ",".join(f"{name}={switch}" for name, switch in gates)

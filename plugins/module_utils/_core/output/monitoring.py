@@ -1,0 +1,56 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Where Prometheus finds the metrics of each member."""
+
+from __future__ import annotations
+
+import re
+import typing as t
+from dataclasses import dataclass
+
+from ..state.peer_urls import EVERY_ADDRESS
+
+_LOOPBACK = re.compile(r"127[.]|localhost$|\[::1\]$")
+
+
+@dataclass(frozen=True)
+class ScrapedMember:
+    """A member as the inventory has it. `address` is where others reach its host, IPv6 in brackets."""
+
+    name: str
+    address: str
+    metrics_urls: t.Sequence[str]
+    client_urls: t.Sequence[str]
+
+
+def scrape_targets(cluster: str, members: t.Iterable[ScrapedMember]) -> list[dict[str, t.Any]]:
+    """The content of a file for Prometheus' file_sd_configs, with the labels that the alert rules go by.
+
+    A scheme given there counts more than that of the scrape configuration (prometheus scrape/target.go PopulateLabels).
+    """
+    return [
+        {
+            "targets": [address],
+            "labels": {"__scheme__": scheme, "cluster": cluster, "member": member.name},
+        }
+        for member in members
+        for scheme, address in [_scraped_url(member)]
+    ]
+
+
+def _scraped_url(member: ScrapedMember) -> tuple[str, str]:
+    """Scheme and address of the first metrics URL that other hosts reach, or of the first client URL. If all are
+    of the loopback interface, Prometheus runs on the host itself.
+    """
+    split = [_parts(url) for url in (*member.metrics_urls, *member.client_urls)]
+    scheme, host, port = next((parts for parts in split if not _LOOPBACK.match(parts[1])), split[0])
+    return scheme, f"{member.address if host in EVERY_ADDRESS else host}:{port}"
+
+
+def _parts(url: str) -> tuple[str, str, str]:
+    scheme, _separator, rest = url.strip().rstrip("/").partition("://")
+    host, _colon, port = rest.rpartition(":")
+    return scheme.lower(), host.lower(), port

@@ -1,0 +1,87 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""What is left of a cluster on its hosts, and what a recovery would lose, for people, at most 80 columns where names
+allow it.
+"""
+
+from __future__ import annotations
+
+import textwrap
+import typing as t
+
+from ..backup.recovery import Assessment, Loss, Remains, assess, database_loss
+from ..refusals.refusal import Refusal
+
+_COLUMNS = 80
+_GAP = "  "
+_HEAD = ("HOST", "ETCD", "ROLE", "TERM", "LAST ENTRY", "COMMITTED", "REVISION")
+_UNKNOWN = "-"
+
+
+def recovery_text(hosts: t.Sequence[Remains], unreachable: t.Sequence[str], survivor: str = "") -> str:
+    """What each host has, whose data go furthest, and what may be missing in them."""
+    rows = [_HEAD, *map(_row, hosts), *((name, "unreachable", *[_UNKNOWN] * 5) for name in unreachable)]
+    widths = [max(map(len, column)) for column in zip(*rows)]
+    lines = [_GAP.join(cell.ljust(width) for cell, width in zip(row, widths)).rstrip() for row in rows]
+    damage = [f"{host.name}: {why}" for host in hosts if not host.is_vacant for why in host.directory.damaged]
+    damage += [
+        f"{host.name}: the last write to its log is incomplete, and is ignored: {host.directory.torn}"
+        for host in hosts
+        if host.has_data and host.directory.torn
+    ]
+    found = assess(hosts, survivor)
+    judged = [] if isinstance(found, Refusal) else _outcome(found, survivor)
+    for paragraph in (*damage, *judged):
+        lines += ["", *textwrap.wrap(paragraph, _COLUMNS, break_long_words=False, break_on_hyphens=False)]
+    return "\n".join(lines) + "\n"
+
+
+def _row(host: Remains) -> tuple[str, ...]:
+    found = host.directory
+    known = found.members_at_last_index or ()
+    role = next(
+        ("learner" if member.is_learner else "voter" for member in known if member.member_id == found.member_id),
+        _UNKNOWN,
+    )
+    figures = (found.last_term, found.last_index, found.known_commit, found.revision)
+    return (
+        host.name,
+        "running" if host.is_running else "stopped",
+        "no data" if host.is_vacant else role,
+        *(_UNKNOWN if figure is None else str(figure) for figure in figures),
+    )
+
+
+def _outcome(found: Assessment, survivor: str) -> list[str]:
+    chosen = next((host for host in found.candidates if host.name == survivor), found.best)
+    for host in (chosen, found.best):
+        if host.has_database_only:
+            return [f"Only the database of {host.name} can be used. {database_loss(host.directory)}"]
+    return [_choice(found), _loss(found.loss, found.best.name)]
+
+
+def _choice(found: Assessment) -> str:
+    term, index = found.best.position
+    level = [host.name for host in found.candidates if host.has_data and host.position == found.best.position]
+    whose = f"The log of {level[0]} goes" if len(level) == 1 else f"The logs of {', '.join(level)} go"
+    return f"{whose} furthest: to entry {index} of term {term}."
+
+
+def _loss(loss: Loss, survivor: str) -> str:
+    quorum = loss.quorum
+    rule = f"A write was acknowledged once {quorum.size} of {quorum.voters} voters had it in their logs."
+    if not loss.unread:
+        return f"{rule} All of these logs can be read, so none is lost."
+    unread = ", ".join(voter.label for voter in loss.unread)
+    if loss.is_possible:
+        return (
+            f"{rule} The logs of {unread} cannot be read. Writes that only they had are lost: usually those of the "
+            f"last moment, and more if {survivor} was cut off or stopped before."
+        )
+    return (
+        f"{rule} Only {len(loss.unread)} of them cannot be read ({unread}), so the others have each such write, and "
+        "none is lost."
+    )

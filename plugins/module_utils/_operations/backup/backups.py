@@ -1,0 +1,201 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Directories of backups: snapshots named after their time, of which old ones are removed."""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import glob
+import itertools
+import os
+import shutil
+import tempfile
+import time
+import typing as t
+
+from ..._core.backup.snapshot_refusals import unusable_path
+from ..._core.backup.snapshots import SECONDS_PER_DAY, Kept, Retention, Snapshot, outdated
+from ..._formats.database import NoDatabase
+from ..._formats.key_history import histories_differ
+from ..cluster.exceptions import Refused
+from ..host.host_files import sync_directory
+from .snapshot import require_room
+from .snapshot_records import (
+    SUFFIX,
+    abandoned_beside,
+    differs_from_record,
+    kept_beside,
+    mismatch_warning,
+    record_warnings,
+    recorded_beside,
+    remove,
+    require_replaceable,
+    time_text,
+    write_record,
+)
+from .verification import read_snapshot, unusable
+
+# What a snapshot is called while it is on its way.
+ON_ITS_WAY = "etcd-backup.db"
+_ARRIVALS = ".arriving-"
+_NOT_IN_THE_FILE = ("hash", "cluster_id", "member", "taken_at")
+
+
+@contextlib.contextmanager
+def arrival(directory: str, size: int) -> t.Iterator[str]:
+    """Where a file of that size can be brought to, out of sight, before it is known to be whole; raises Refused where
+    there is too little room for it, and OSError.
+    """
+    os.makedirs(directory, mode=0o700, exist_ok=True)
+    remove_leftovers(os.path.join(directory, f"{_ARRIVALS}*"))
+    require_room(os.path.join(directory, ON_ITS_WAY), size)
+    folder = tempfile.mkdtemp(prefix=_ARRIVALS, dir=directory)
+    try:
+        yield os.path.join(folder, ON_ITS_WAY)
+    finally:
+        shutil.rmtree(folder, ignore_errors=True)
+
+
+@contextlib.contextmanager
+def replacement(path: str) -> t.Iterator[str]:
+    """A temporary path whose file replaces `path` if the block succeeds. Raises Refused."""
+    require_replaceable(path)
+    directory = os.path.dirname(path)
+    if os.path.isdir(path) or not os.path.isdir(directory):
+        raise Refused(unusable_path(path, "it is not a file in an existing directory"))
+    try:
+        with arrival(directory, 0) as candidate:
+            yield candidate
+            os.rename(candidate, path)
+            sync_directory(directory)
+    except OSError as error:
+        raise unusable(path, error) from error
+
+
+def remove_leftovers(folders: str) -> None:
+    """What killed runs have left in directories of this pattern. Who still needs one has used it within a day."""
+    for path in glob.glob(os.path.join(folders, f"{ON_ITS_WAY}*")):
+        with contextlib.suppress(FileNotFoundError):
+            if time.time() - os.path.getmtime(path) > SECONDS_PER_DAY:
+                shutil.rmtree(os.path.dirname(path), ignore_errors=True)
+
+
+def staging_path(directory: str) -> str:
+    """Where a scheduled backup is written first. Avoids files that an interrupted run of a newer release has left."""
+    for number in itertools.count(1):
+        path = os.path.join(directory, ON_ITS_WAY if number == 1 else f"{ON_ITS_WAY}.{number}")
+        with contextlib.suppress(Refused):
+            require_replaceable(path)
+            break
+    return path
+
+
+def accept(arrived: str, directory: str, told: t.Mapping[str, t.Any]) -> Snapshot:
+    """Gives a snapshot that has arrived its place, once every byte of it was looked at. `told` is what the host said of
+    it. Raises Refused, OSError.
+    """
+    os.chmod(arrived, 0o600)
+    found = read_snapshot(arrived)
+    with open(arrived, "rb") as file:
+        os.fsync(file.fileno())
+    return place(found._replace(**{name: told[name] for name in _NOT_IN_THE_FILE}), directory)
+
+
+def place(snapshot: Snapshot, directory: str) -> Snapshot:
+    """Names a snapshot after its time, in a directory of the same file system. Raises OSError."""
+    placed = snapshot._replace(path=_claimed(directory, snapshot.taken_at or ""))
+    try:
+        write_record(placed)
+        os.rename(snapshot.path, placed.path)
+    except OSError:
+        os.unlink(placed.path + SUFFIX)
+        raise
+    sync_directory(directory)
+    with contextlib.suppress(FileNotFoundError):
+        os.unlink(snapshot.path + SUFFIX)
+    return placed
+
+
+def _claimed(directory: str, taken_at: str) -> str:
+    """A path named after this time, with a number if there is a backup of the same second, such as of another cluster.
+    Its record is there from now on, so that nobody else takes the path meanwhile.
+    """
+    # Not every file system takes a colon.
+    name = os.path.join(directory, taken_at.replace(":", "-"))
+    for number in itertools.count(1):
+        path = f"{name}.db" if number == 1 else f"{name}_{number}.db"
+        with contextlib.suppress(FileExistsError):
+            os.close(os.open(path + SUFFIX, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600))
+            break
+    return path
+
+
+def rehearsal_status(path: str, error: str | None) -> dict[str, t.Any]:
+    """The fields of the status file for a rehearsal that has just ended. A failure keeps the last success."""
+    if error:
+        return {"rehearsal_error": f"{path}: {error}"}
+    return {"rehearsal_error": None, "rehearsed": {"at": time_text(time.time()), "path": path}}
+
+
+class Pruned(t.NamedTuple):
+    removed: list[str]
+    warnings: list[str]
+
+
+def remove_outdated(
+    path: str, cluster_id: str | None, revision: int | None, retention: Retention, check_mode: bool = False
+) -> Pruned:
+    """Applies retention in the directory of a verified snapshot, which stays. Raises Refused."""
+    if retention == Retention():
+        return Pruned([], [])
+    newest = Kept(path, cluster_id or "", 0, revision)
+    try:
+        expired, replaced = _expired(newest, retention)
+        paths = [*expired, *abandoned_beside(path)]
+        for one in () if check_mode else paths:
+            remove(one)
+        others = (one for one in recorded_beside(path) if one != path)
+        return Pruned(paths, [*map(mismatch_warning, replaced), *record_warnings(*others)])
+    except OSError as error:
+        raise unusable(path, error) from error
+
+
+def _expired(newest: Kept, retention: Retention) -> tuple[tuple[str, ...], list[str]]:
+    """The snapshots to remove, and those that were left out because they differ from their records.
+
+    Only files that the result depends on are hashed: those to be removed, and those that indicate a rebuild.
+    """
+    kept, differs = kept_beside(newest.path, time.time()), functools.lru_cache(maxsize=None)(differs_from_record)
+    replaced: list[str] = []
+    evidence: list[str] = []
+
+    def diverged(older: str, newer: str) -> bool:
+        found = _diverged(older, newer)
+        evidence.extend((older, newer) if found else ())
+        return found
+
+    while True:
+        expired = outdated([one for one in kept if one.path not in replaced], newest, retention, diverged)
+        more = sorted(filter(differs, {*expired, *evidence} - {newest.path, *replaced}))
+        if not more:
+            return expired, replaced
+        replaced += more
+
+
+def _diverged(older: str, newer: str) -> bool:
+    try:
+        with open(older, "rb") as old, open(newer, "rb") as new:
+            return histories_differ(
+                lambda position, size: os.pread(old.fileno(), size, position),
+                lambda position, size: os.pread(new.fileno(), size, position),
+            )
+    except FileNotFoundError:
+        # Check mode has taken no snapshot, or another task has pruned one.
+        return False
+    except (NoDatabase, ValueError):
+        # A damaged file may hide a rebuild, so the older backups stay.
+        return True

@@ -1,0 +1,108 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The state of the backup timer, and the status file in which a backup records its result."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import time
+import typing as t
+
+from ..._core.backup.backups import HostBackups, backup_seconds, from_status
+from ..cluster.exceptions import Refused
+from ..host.service import Runner, find_service
+from ..host.stored_format import Fields, StoredFormat, field, warning_text
+
+LAST_RUN = "last_run.json"
+# systemd touches a file of this name whenever a persistent timer elapses (man systemd.timer, Persistent=).
+_STAMP = "/var/lib/systemd/timers/stamp-{}"
+# Fields that are written only if they have a value. `deadline` is set while a scheduled backup runs.
+_OPTIONAL = {"rehearsed": dict, "rehearsal_error": str, "offsite_error": str, "damaged_members": list, "deadline": int}
+_ERRORS = ("error", "rehearsal_error", "offsite_error")
+_FORMAT = StoredFormat(
+    "backup status file",
+    version=1,
+    if_newer="Upgrade the collection and run quorum.etcd.deploy. To stay on this release, delete the file.",
+    if_unreadable="Check the log of the backup service. The next backup replaces the file.",
+)
+
+
+def find_schedule(run: Runner, timer_file: str, directory: str, stamp: str = _STAMP) -> dict[str, t.Any]:
+    """What the timer with this unit file does, and how its last run ended."""
+    name = os.path.basename(timer_file)
+    timer = find_service(run, name)
+    began, ended = _changed_at(stamp.format(name)), _changed_at(os.path.join(directory, LAST_RUN))
+    last_run = _reported(directory)
+    deadline = last_run.pop("deadline", began + backup_seconds(0) if began > ended else float("inf"))
+    return {
+        "active": timer.state == "active" and timer.is_enabled and not timer.needs_reload,
+        "late": time.time() > deadline,
+        "working": bool(last_run["newest"]) and not any(map(last_run.get, _ERRORS)),
+        **last_run,
+    }
+
+
+def controller_backups(directory: str) -> list[HostBackups]:
+    """The status of on-demand backups. Empty if this user sees no status file in the directory."""
+    if not directory or not os.path.exists(os.path.join(directory, LAST_RUN)):
+        return []
+    return [from_status("the controller", _reported(directory))]
+
+
+def _reported(directory: str) -> dict[str, t.Any]:
+    try:
+        return read_last_run(directory)
+    except Refused as refused:
+        return {"error": warning_text(refused.refusal), "newest": None}
+
+
+def _changed_at(path: str) -> float:
+    try:
+        return os.path.getmtime(path)
+    except OSError:
+        return 0.0
+
+
+def read_last_run(directory: str) -> dict[str, t.Any]:
+    """Why the last run failed (`error`), and the `newest` backup; None for what there is not. Raises Refused."""
+    return _FORMAT.read(os.path.join(directory, LAST_RUN), _parse) or {"error": None, "newest": None}
+
+
+def _parse(fields: Fields) -> dict[str, t.Any]:
+    newest = field(fields, "newest", dict, nullable=True)
+    if newest is not None:
+        # The status and check playbooks display these two.
+        field(newest, "taken_at", str)
+        field(newest, "size", int)
+    optional = {name: field(fields, name, kind) for name, kind in _OPTIONAL.items() if fields.get(name) is not None}
+    for name in ("at", "path") if "rehearsed" in optional else ():
+        field(optional["rehearsed"], name, str)
+    return {"error": field(fields, "error", str, nullable=True), "newest": newest, **optional}
+
+
+def write_last_run(directory: str, error: str | None, newest: dict[str, t.Any] | None, **optional: t.Any) -> None:
+    """Raises Refused, OSError."""
+    fields = {"error": error, "newest": newest, **{name: value for name, value in optional.items() if value}}
+    _FORMAT.write(os.path.join(directory, LAST_RUN), fields, 0o644)
+
+
+def update_last_run(directory: str, changes: Fields) -> list[str]:
+    """Changes these fields and keeps the others. Returns warnings: an unusable status file must not stop a backup."""
+    warnings = []
+    try:
+        before = read_last_run(directory)
+    except Refused as refused:
+        before = {"error": None, "newest": None}
+        warnings.append(warning_text(refused.refusal))
+    try:
+        if warnings or any((value or None) != before.get(name) for name, value in changes.items()):
+            # A file in a newer format stays as it is, and was reported above.
+            with contextlib.suppress(Refused):
+                write_last_run(directory, **{**before, **changes})
+    except OSError as error:
+        warnings.append(f"The backup status cannot be written in {directory}: {error.strerror}.")
+    return warnings

@@ -1,0 +1,287 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Taking a snapshot: from a member to a file that is there in full or not at all."""
+
+from __future__ import annotations
+
+import contextlib
+import errno
+import fcntl
+import hashlib
+import os
+import time
+import typing as t
+from concurrent.futures import Future, ThreadPoolExecutor
+
+from ..._client import errors, rpcs
+from ..._client.errors import EtcdError
+from ..._client.transport import failure
+from ..._core.backup.snapshot_refusals import no_intact_copy, too_little_room, unusable_path
+from ..._core.backup.snapshots import Snapshot, Source, sources_of
+from ..._core.refusals.refusal import Refusal
+from ..._core.state.model import Cluster, Member, hex_id
+from ..cluster.endpoint_pool import EndpointPool
+from ..cluster.exceptions import Refused
+from ..cluster.observe import observe
+from ..host.host_files import sync_directory
+from .snapshot_records import GROWING, require_replaceable, time_text, write_record
+from .verification import CHECKSUM_BYTES, DamagedDatabase, described, unusable
+
+if t.TYPE_CHECKING:
+    from ..._client.endpoint import Endpoint
+
+# A member applies nothing while it makes the hash of its keys, a second or so for each GiB (server/storage/mvcc
+# kvstore.go hashByRev keeps the read transaction locked, for which each commit waits).
+_LARGEST_HASHED = 256 * 1024 * 1024
+# These do not indicate a fault: the revision was compacted, or the gateway has no HashKV (before etcd 3.5.2).
+_HASH_UNAVAILABLE = (errors.COMPACTED_REVISION, errors.UNIMPLEMENTED, errors.TRANSPORT_UNAVAILABLE)
+
+_PIECE = 1024 * 1024
+
+
+class Taken(t.NamedTuple):
+    """A new snapshot, None in check mode, and how long its transfer took.
+
+    `damaged` names the members that were skipped because their database failed verification.
+    """
+
+    cluster: Cluster
+    snapshot: Snapshot | None
+    seconds: float = 0.0
+    warnings: tuple[str, ...] = ()
+    damaged: tuple[str, ...] = ()
+
+
+def take_snapshot(pool: EndpointPool, path: str, silence: float, check_mode: bool) -> Taken:
+    """Writes a snapshot to `path`, in place of what is there. `silence` is how many seconds a member may send nothing.
+
+    Raises Refused, EtcdError.
+    """
+    require_replaceable(path)
+    cluster = observe(pool)
+    sources = sources_of(cluster)
+    if isinstance(sources, Refusal):
+        raise Refused(sources)
+    try:
+        _require_place(path)
+        require_room(path, max(status.db_size for status in cluster.statuses))
+        if check_mode:
+            return Taken(cluster, None)
+        with growing_file(path + GROWING) as descriptor:
+            taken = _take(pool, cluster, sources, _Target(path, descriptor, silence))
+            # First what is said of it: a run that is killed between the two leaves no snapshot without it.
+            write_record(t.cast(Snapshot, taken.snapshot))
+            os.rename(path + GROWING, path)
+            sync_directory(os.path.dirname(path))
+            return taken
+    except OSError as error:
+        raise unusable(path, error) from error
+
+
+class _Target(t.NamedTuple):
+    """The file that is written, where it will be, and the seconds that a member may send nothing."""
+
+    path: str
+    descriptor: int
+    silence: float
+
+
+def _take(pool: EndpointPool, cluster: Cluster, sources: t.Sequence[Source], target: _Target) -> Taken:
+    """Asks one member after the other until one gives a whole snapshot."""
+    failures: list[EtcdError] = []
+    damaged: list[Member] = []
+    warnings: list[str] = []
+    for source in sources:
+        endpoint = t.cast("Endpoint", pool.member(source.member.member_id))
+        began, taken_at = time.monotonic(), time_text(time.time())
+        try:
+            if cluster.has_quorum:
+                # Returns when this member has applied all that was acknowledged before.
+                endpoint.member_list(linearizable=True)
+            checksum = _receive(endpoint, target)
+            seconds = time.monotonic() - began
+            found = _sync_and_verify(target, checksum)
+        except DamagedDatabase as error:
+            damaged.append(source.member)
+            warnings.append(f"{source.member.label} has a damaged database ({error.problem})")
+            continue
+        except EtcdError as error:
+            failures.append(error)
+            warnings.append(f"{source.member.label} gave no snapshot: {error}")
+            continue
+        warnings += [
+            f"The snapshot was taken from {source.member.label} instead of {member.label}. Check the disk of "
+            f"{member.label} and replace that member (quorum.etcd.replace); it may not survive a restart."
+            for member in damaged
+        ]
+        snapshot = found._replace(
+            hash=None, cluster_id=hex_id(cluster.cluster_id), member=source.member.name, taken_at=taken_at
+        )
+        # Only after verification: HashKV crashes a member whose database is damaged.
+        try:
+            snapshot = snapshot._replace(hash=_hash(endpoint, snapshot))
+        except EtcdError as error:
+            if error.code not in _HASH_UNAVAILABLE:
+                warnings.append(
+                    f"The snapshot is verified but has no hash, because HashKV failed on {source.member.label} "
+                    f"({error.code}): {error}. Check that member's health and log."
+                )
+        warnings += filter(None, (source.warning,))
+        return Taken(cluster, snapshot, seconds, tuple(warnings), tuple(member.name for member in damaged))
+    if damaged:
+        raise Refused(no_intact_copy("; ".join(warnings)))
+    raise failures[0]
+
+
+def _sync_and_verify(target: _Target, checksum: str) -> Snapshot:
+    """Verifies the file while it is flushed to disk."""
+    with ThreadPoolExecutor(1) as worker:
+        syncing = worker.submit(os.fsync, target.descriptor)
+        try:
+            return described(target.path, target.descriptor, checksum)
+        finally:
+            # A local write error takes precedence, so that it is not blamed on the member.
+            syncing.result()
+
+
+def _receive(endpoint: Endpoint, target: _Target) -> str:
+    """Writes what a member sends, and returns the SHA-256 of all of it. Raises EtcdError where it is not whole."""
+    os.ftruncate(target.descriptor, 0)
+    os.lseek(target.descriptor, 0, os.SEEK_SET)
+    checksum, size, received, trailer = hashlib.sha256(), 0, 0, b""
+    with _Store(target.descriptor, checksum) as store:
+        for blob in endpoint.snapshot(target.silence):
+            if not received:
+                size = len(blob.content) + blob.remaining
+                require_room(target.path, size)
+            # What comes after the database is the checksum of it.
+            data = blob.content[: size - received]
+            trailer += blob.content[len(data) :]
+            if not blob.content or len(trailer) > CHECKSUM_BYTES:
+                raise _broken(endpoint, f"it does not end after the {size} bytes that were announced")
+            store.add(data)
+            received += len(data)
+    if received < size or len(trailer) < CHECKSUM_BYTES:
+        raise _broken(endpoint, f"it ended after {received} of {size} bytes")
+    if checksum.digest() != trailer:
+        raise _broken(endpoint, "the bytes that came do not have the checksum that was sent")
+    _write(target.descriptor, trailer)
+    checksum.update(trailer)
+    return checksum.hexdigest()
+
+
+class _Store:
+    """Writes one piece, and brings the checksum up to date, while the next one arrives."""
+
+    def __init__(self, descriptor: int, checksum: t.Any) -> None:
+        self._descriptor = descriptor
+        self._checksum = checksum
+        self._worker = ThreadPoolExecutor(1)
+        self._parts: list[bytes] = []
+        self._size = 0
+        self._pending: Future[None] | None = None
+
+    def __enter__(self) -> _Store:
+        return self
+
+    def add(self, data: bytes) -> None:
+        """Raises OSError, also for what was added before."""
+        self._parts.append(data)
+        self._size += len(data)
+        if self._size >= _PIECE:
+            self._hand_over()
+
+    def _hand_over(self) -> None:
+        self._wait()
+        self._pending = self._worker.submit(self._keep, b"".join(self._parts))
+        self._parts, self._size = [], 0
+
+    def _keep(self, piece: bytes) -> None:
+        self._checksum.update(piece)
+        _write(self._descriptor, piece)
+
+    def _wait(self) -> None:
+        if self._pending is not None:
+            self._pending.result()
+
+    def __exit__(self, kind: type[BaseException] | None, *_reason: object) -> None:
+        try:
+            if kind is None:
+                self._hand_over()
+                self._wait()
+        finally:
+            self._worker.shutdown()
+
+
+def _broken(endpoint: Endpoint, why: str) -> EtcdError:
+    return failure(errors.SERVER_ERROR, rpcs.SNAPSHOT, endpoint.url, why)
+
+
+def _write(descriptor: int, content: bytes) -> None:
+    written = os.write(descriptor, content)
+    while written < len(content):
+        written += os.write(descriptor, content[written:])
+
+
+def _hash(endpoint: Endpoint, snapshot: Snapshot) -> int | None:
+    """etcd's hash of the keys; None if the database is large or was compacted meanwhile. Raises EtcdError."""
+    if snapshot.size > _LARGEST_HASHED:
+        return None
+    found = endpoint.hash_kv(snapshot.revision or 0)
+    # Before the first compaction etcd says -1.
+    return found.hash if max(found.compact_revision, 0) == snapshot.compacted_revision else None
+
+
+def _require_place(path: str) -> None:
+    """Whether a file can be there. Raises OSError."""
+    if os.path.isdir(path):
+        raise IsADirectoryError(errno.EISDIR, os.strerror(errno.EISDIR), path)
+    directory = os.path.dirname(path)
+    if os.path.isdir(directory) and not os.access(directory, os.W_OK | os.X_OK):
+        raise PermissionError(errno.EACCES, os.strerror(errno.EACCES), directory)
+
+
+def require_room(path: str, needed: int) -> None:
+    """Whether so many bytes fit where this path is. Raises Refused, OSError."""
+    directory = os.path.dirname(path)
+    found = os.statvfs(directory)
+    refusal = too_little_room(directory, needed, found.f_bavail * found.f_frsize)
+    if refusal:
+        raise Refused(refusal)
+
+
+@contextlib.contextmanager
+def growing_file(path: str) -> t.Iterator[int]:
+    """A file of its own for this task, which is gone afterwards unless it was renamed."""
+    descriptor = _open_locked(path)
+    try:
+        yield descriptor
+    finally:
+        if _is_at(path, descriptor):
+            os.unlink(path)
+        os.close(descriptor)
+
+
+def _open_locked(path: str) -> int:
+    descriptor = os.open(path, os.O_RDWR | os.O_CREAT | os.O_NOFOLLOW | os.O_CLOEXEC, 0o600)
+    try:
+        fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except BlockingIOError:
+        pass
+    else:
+        # Who had it before may have given it its name meanwhile.
+        if _is_at(path, descriptor):
+            os.fchmod(descriptor, 0o600)
+            return descriptor
+    os.close(descriptor)
+    raise Refused(unusable_path(path, "another task is writing it"))
+
+
+def _is_at(path: str, descriptor: int) -> bool:
+    try:
+        return os.path.samestat(os.stat(path), os.fstat(descriptor))
+    except FileNotFoundError:
+        return False

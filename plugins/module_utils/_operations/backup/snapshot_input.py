@@ -1,0 +1,136 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Turns an archive or a copied database into a plain, verified snapshot file."""
+
+from __future__ import annotations
+
+import contextlib
+import fcntl
+import hashlib
+import os
+import shutil
+import tempfile
+import typing as t
+
+from ..._core.backup import restore_checks, snapshot_refusals
+from ..._core.backup.snapshots import Snapshot
+from ..._formats import archives
+from ..cluster.exceptions import Refused
+from ..host.scratch import NoSpace, scratch_directory
+from .verification import read_snapshot, unusable
+
+DEFAULT_MAX_SIZE = 16 * 1024**3
+# The size of a database is a multiple of this; that of a snapshot is not (etcdutl/snapshot/v3_snapshot.go hasChecksum).
+_BLOCK_BYTES = 512
+_CHUNK_BYTES = 1024 * 1024
+# Left free while unpacking, for the next two WAL segments of a member on the same disk.
+_RESERVE_BYTES = 128_000_000
+
+
+@contextlib.contextmanager
+def open_snapshot(
+    path: str, directory: str | None = None, max_size: int | None = None, skip_hash_check: bool = False
+) -> t.Iterator[Snapshot]:
+    """Yields the verified snapshot. Its path is `path`, or a temporary file below `directory`. Raises Refused."""
+    with contextlib.ExitStack() as stack:
+        plain = path
+        try:
+            if _needs_conversion(path, skip_hash_check):
+                work = stack.enter_context(scratch_directory(_RESERVE_BYTES, parent=directory or _temporary_parent()))
+                plain = os.path.join(work, "snapshot.db")
+                _unpack(path, plain, DEFAULT_MAX_SIZE if max_size is None else max_size)
+                if _lacks_checksum(plain, path, skip_hash_check):
+                    append_checksum(plain)
+            snapshot = read_snapshot(plain)
+        except NoSpace as error:
+            raise Refused(restore_checks.no_scratch_space(f"unpack {path}", str(error))) from error
+        except OSError as error:
+            raise unusable(path, error) from error
+        except Refused as error:
+            message = error.refusal.message.replace(plain, path)
+            raise Refused(error.refusal._replace(message=message)) from error
+        yield snapshot
+
+
+def append_checksum(path: str) -> str:
+    """Turns a database into a snapshot, and returns the SHA-256 of the resulting file. Raises OSError."""
+    with open(path, "r+b") as file:
+        checksum = hashlib.sha256()
+        for chunk in iter(lambda: file.read(_CHUNK_BYTES), b""):
+            checksum.update(chunk)
+        trailer = checksum.digest()
+        checksum.update(trailer)
+        file.write(trailer)
+        file.flush()
+        os.fsync(file.fileno())
+    return checksum.hexdigest()
+
+
+def is_in_use(database: str) -> bool:
+    """Whether an etcd process has the database open (bbolt 1.5.0 bolt_unix.go flock)."""
+    try:
+        with open(database, "rb") as file:
+            fcntl.flock(file.fileno(), fcntl.LOCK_SH | fcntl.LOCK_NB)
+    except FileNotFoundError:
+        return False
+    except BlockingIOError:
+        return True
+    return False
+
+
+def _needs_conversion(path: str, skip_hash_check: bool) -> bool:
+    if not os.path.exists(path):
+        return False
+    if not os.path.isfile(path):
+        raise Refused(snapshot_refusals.unusable_path(path, "it is not a regular file"))
+    with open(path, "rb") as file:
+        kind = archives.format_of(file.read(archives.HEAD_BYTES))
+    return _lacks_checksum(path, path, skip_hash_check) if kind == "database" else kind is not None
+
+
+def _lacks_checksum(database: str, source: str, skip_hash_check: bool) -> bool:
+    """Raises Refused if it lacks one and may not be used."""
+    if os.path.getsize(database) % _BLOCK_BYTES:
+        return False
+    if not skip_hash_check:
+        raise Refused(restore_checks.no_checksum(source))
+    if is_in_use(database):
+        raise Refused(restore_checks.data_in_use(source))
+    return True
+
+
+def _temporary_parent() -> str:
+    """The unpacked size is unknown, so the directory with the most free space is used."""
+    candidates = [path for path in (tempfile.gettempdir(), "/var/tmp") if os.access(path, os.W_OK)]  # noqa: S108
+    return max(candidates, key=lambda path: shutil.disk_usage(path).free)
+
+
+def _unpack(path: str, target: str, limit: int) -> None:
+    names: list[str] = []
+    try:
+        with open(path, "rb") as file:
+            for entry in archives.databases(file, limit):
+                if not names:
+                    _write(entry.chunks, target)
+                names.append(entry.name)
+    except archives.TooLarge as error:
+        raise Refused(restore_checks.too_large(path, limit)) from error
+    except archives.Unsupported as error:
+        raise Refused(restore_checks.unusable_archive(path, f"is incomplete or unsupported: {error}")) from error
+    except archives.DAMAGE as error:
+        raise Refused(snapshot_refusals.damaged(path, f"it cannot be unpacked: {error}")) from error
+    if len(names) != 1:
+        found = f"{len(names)} databases ({', '.join(names)})" if names else "no etcd database"
+        raise Refused(restore_checks.unusable_archive(path, f"contains {found}"))
+
+
+def _write(chunks: t.Iterable[bytes], target: str) -> None:
+    with open(target, "xb") as file:
+        os.fchmod(file.fileno(), 0o600)
+        for chunk in chunks:
+            if shutil.disk_usage(target).free < len(chunk) + _RESERVE_BYTES:
+                raise NoSpace(f"the disk of {os.path.dirname(target)} is almost full after {file.tell() >> 20} MiB")
+            file.write(chunk)

@@ -1,0 +1,216 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""What is kept beside each snapshot, and the removal of old ones."""
+
+from __future__ import annotations
+
+import calendar
+import contextlib
+import fcntl
+import hashlib
+import os
+import time
+import typing as t
+
+from ..._core.backup.snapshots import Kept, Snapshot
+from ..._core.refusals.refusal import RECORD_UNREADABLE, Refusal
+from ..._core.state.model import Member, hex_id
+from ..._formats.database import NoDatabase, newest_meta
+from ..cluster.exceptions import Refused
+from ..host.stored_format import Fields, StoredFormat, field, warning_text
+
+SUFFIX = ".json"
+# What a snapshot is called until it is whole.
+GROWING = ".partial"
+_TIME = "%Y-%m-%dT%H:%M:%SZ"
+_FORMAT = StoredFormat(
+    "backup record",
+    version=1,
+    if_newer="Upgrade the collection. This release can restore the snapshot, but does not replace or prune it.",
+    if_unreadable=(
+        "The snapshot can be restored without it, but is not pruned. Repair the record, or delete both files when you "
+        "no longer need the snapshot."
+    ),
+)
+
+
+class Record(t.NamedTuple):
+    """Of what is kept beside a snapshot, that which the snapshot does not say itself."""
+
+    sha256: str
+    size: int
+    revision: int | None
+    hash: int | None
+    cluster_id: str | None
+    member: str | None
+    taken_at: str | None
+    members: tuple[Member, ...] | None
+
+    def completing(self, snapshot: Snapshot) -> Snapshot:
+        """The snapshot with what is known of it here; as it is where this is the record of another one."""
+        if self.sha256 != snapshot.sha256:
+            return snapshot
+        return snapshot._replace(
+            hash=self.hash,
+            cluster_id=self.cluster_id,
+            member=self.member,
+            taken_at=self.taken_at,
+            members=self.members,
+        )
+
+
+def snapshot_data(snapshot: Snapshot) -> dict[str, t.Any]:
+    """As the module returns it, and as it is kept."""
+    members = snapshot.members
+    return {
+        **snapshot._asdict(),
+        "members": None
+        if members is None
+        else [
+            {
+                "id": hex_id(member.member_id),
+                "name": member.name,
+                "peer_urls": list(member.peer_urls),
+                "is_learner": member.is_learner,
+            }
+            for member in members
+        ],
+    }
+
+
+def time_text(seconds: float) -> str:
+    """A reading of the clock as people and other programs read it."""
+    return time.strftime(_TIME, time.gmtime(seconds))
+
+
+def _seconds(text: str) -> int:
+    return calendar.timegm(time.strptime(text, _TIME))
+
+
+def read_record(path: str) -> Record | None:
+    """The record of a snapshot, or None if it is missing or unusable. `record_warnings` reports the latter."""
+    try:
+        return _FORMAT.read(path + SUFFIX, _parse)
+    except Refused:
+        return None
+
+
+def record_warnings(*snapshots: Snapshot | str) -> list[str]:
+    """One warning for each snapshot whose record is unreadable, has a newer format or describes another file.
+
+    For a path, only the size is compared with the record. For a verified snapshot, the checksum is compared too.
+    """
+    checksums = {one.path: one.sha256 for one in snapshots if not isinstance(one, str)}
+    warnings = []
+    for path in sorted({*checksums, *(one for one in snapshots if isinstance(one, str))}):
+        try:
+            record = _FORMAT.read(path + SUFFIX, _parse)
+            if record and (record.size, record.sha256) != (os.path.getsize(path), checksums.get(path, record.sha256)):
+                warnings.append(mismatch_warning(path))
+        except Refused as refused:
+            warnings.append(warning_text(refused.refusal))
+        except FileNotFoundError:
+            continue
+    return warnings
+
+
+def mismatch_warning(path: str) -> str:
+    message = f"the backup record {path}{SUFFIX} is ignored, because its size or checksum does not match the snapshot"
+    next_step = "The snapshot was replaced or damaged, and is not pruned. Verify it, or delete both files."
+    return warning_text(Refusal(RECORD_UNREADABLE, message, next_step))
+
+
+def differs_from_record(path: str) -> bool:
+    """Whether the file has another checksum than its record states. Reads the whole file. Raises OSError."""
+    record, checksum = read_record(path), hashlib.sha256()
+    try:
+        with open(path, "rb") as file:
+            for chunk in iter(lambda: file.read(1024 * 1024), b""):
+                checksum.update(chunk)
+    except FileNotFoundError:
+        return False
+    return record is not None and record.sha256 != checksum.hexdigest()
+
+
+def _parse(fields: Fields) -> Record:
+    record = Record(
+        sha256=field(fields, "sha256", str),
+        size=field(fields, "size", int),
+        revision=field(fields, "revision", int, nullable=True),
+        hash=field(fields, "hash", int, nullable=True),
+        cluster_id=field(fields, "cluster_id", str, nullable=True),
+        member=field(fields, "member", str, nullable=True),
+        taken_at=field(fields, "taken_at", str, nullable=True),
+        members=_members(field(fields, "members", list, nullable=True)),
+    )
+    if record.taken_at is not None:
+        _seconds(record.taken_at)  # Raises ValueError if retention could not use it.
+    return record
+
+
+def _members(found: t.Sequence[t.Mapping[str, t.Any]] | None) -> tuple[Member, ...] | None:
+    """Those of snapshot_data."""
+    if found is None:
+        return None
+    return tuple(
+        Member(int(one["id"], 16), one["name"], tuple(one["peer_urls"]), is_learner=one["is_learner"]) for one in found
+    )
+
+
+def require_replaceable(path: str) -> None:
+    """Raises Refused if the snapshot at this path has a record in a newer format."""
+    _FORMAT.require_replaceable(path + SUFFIX)
+
+
+def write_record(snapshot: Snapshot) -> None:
+    """Raises Refused, OSError."""
+    _FORMAT.write(snapshot.path + SUFFIX, snapshot_data(snapshot), 0o600)
+
+
+def recorded_beside(path: str) -> list[str]:
+    """The files in the directory of a path that have a record, usable or not. Raises OSError."""
+    directory = os.path.dirname(path) or "."
+    paths = (os.path.join(directory, name[: -len(SUFFIX)]) for name in os.listdir(directory) if name.endswith(SUFFIX))
+    return [one for one in paths if os.path.isfile(one)]
+
+
+def kept_beside(path: str, now: float) -> list[Kept]:
+    """The snapshots in the directory of a path that have a record, and the size that it says. Raises OSError."""
+    found = (_kept(one, now) for one in recorded_beside(path))
+    return [one for one in found if one]
+
+
+def _kept(path: str, now: float) -> Kept | None:
+    record = read_record(path)
+    try:
+        if record is None or os.path.getsize(path) != record.size:
+            return None
+        taken_at, written = _seconds(record.taken_at or ""), os.path.getmtime(path)
+    except (OSError, ValueError):
+        return None
+    return Kept(path, record.cluster_id or "", now - taken_at, record.revision, written)
+
+
+def abandoned_beside(path: str) -> list[str]:
+    """Parts of snapshots in the directory of a path whose tasks were killed: nobody has them open. Raises OSError."""
+    directory = os.path.dirname(path)
+    names = (name for name in sorted(os.listdir(directory)) if name.endswith(GROWING))
+    return [found for found in (os.path.join(directory, name) for name in names) if _is_abandoned(found)]
+
+
+def _is_abandoned(path: str) -> bool:
+    with contextlib.suppress(OSError, NoDatabase), open(path, "rb") as file:
+        fcntl.flock(file, fcntl.LOCK_SH | fcntl.LOCK_NB)
+        return newest_meta(lambda position, size: os.pread(file.fileno(), size, position)) is not None
+    return False
+
+
+def remove(path: str) -> None:
+    """Removes a snapshot, and then its record: one without a record would never be removed. Raises OSError."""
+    for one in (path, path + SUFFIX):
+        # Another task may be removing the same.
+        with contextlib.suppress(FileNotFoundError):
+            os.unlink(one)

@@ -1,0 +1,110 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Format versions of the JSON files that the collection stores. See docs/stored-formats.md."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import typing as t
+
+from ..._core.refusals.refusal import FORMAT_TOO_NEW, RECORD_UNREADABLE, Refusal
+from ..cluster.exceptions import Refused
+
+VERSION_KEY = "format_version"
+
+T = t.TypeVar("T")
+Fields = t.Mapping[str, t.Any]
+
+
+class StoredFormat(t.NamedTuple):
+    """One kind of stored file. `version` is the version that this release writes, and the newest that it reads.
+
+    `if_newer` and `if_unreadable` are the next steps of the two refusals.
+    """
+
+    name: str
+    version: int
+    if_newer: str
+    if_unreadable: str
+
+    def encode(self, fields: Fields) -> str:
+        return json.dumps({VERSION_KEY: self.version, **fields}, indent=2) + "\n"
+
+    def decode(self, path: str, content: bytes, parse: t.Callable[[Fields], T]) -> T:
+        """Checks the version, then parses the fields. Raises Refused."""
+        try:
+            fields = json.loads(content)
+            if not isinstance(fields, dict):
+                raise self._unreadable(path, "it is not a JSON object")
+            self._check_version(path, fields.get(VERSION_KEY, 1))
+            return parse(fields)
+        except json.JSONDecodeError as error:
+            raise self._unreadable(path, f"it is not valid JSON ({error})") from error
+        except KeyError as error:
+            raise self._unreadable(path, f"the field {error} is missing") from error
+        except (TypeError, ValueError, OverflowError, RecursionError) as error:
+            raise self._unreadable(path, str(error)) from error
+
+    def read(self, path: str, parse: t.Callable[[Fields], T]) -> T | None:
+        """Decodes a file, or returns None if it does not exist. Raises Refused."""
+        try:
+            with open(path, "rb") as file:
+                content = file.read()
+        except FileNotFoundError:
+            return None
+        except OSError as error:
+            raise self._unreadable(path, error.strerror or str(error)) from error
+        return self.decode(path, content, parse)
+
+    def require_replaceable(self, path: str) -> None:
+        """Raises Refused if the file has a newer format. A damaged file may be replaced."""
+        try:
+            self.read(path, dict)
+        except Refused as refused:
+            if refused.refusal.code == FORMAT_TOO_NEW:
+                raise
+
+    def write(self, path: str, fields: Fields, mode: int) -> None:
+        """Replaces the file atomically, unless it has a newer format. Raises Refused, OSError."""
+        self.require_replaceable(path)
+        temporary = f"{path}.new"
+        with contextlib.suppress(FileNotFoundError):
+            os.unlink(temporary)
+        descriptor = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL, mode)
+        with os.fdopen(descriptor, "w", encoding="utf-8") as file:
+            file.write(self.encode(fields))
+            file.flush()
+            os.fsync(file.fileno())
+        os.rename(temporary, path)
+
+    def _check_version(self, path: str, version: object) -> None:
+        if isinstance(version, bool) or not isinstance(version, int) or version < 1:
+            raise self._unreadable(path, f"{VERSION_KEY} is not a positive integer")
+        if version > self.version:
+            message = (
+                f"the {self.name} {path} has format version {version}, but this release of quorum.etcd supports only "
+                f"versions up to {self.version}"
+            )
+            raise Refused(Refusal(FORMAT_TOO_NEW, message, self.if_newer))
+
+    def _unreadable(self, path: str, reason: str) -> Refused:
+        message = f"the {self.name} {path} cannot be read: {reason}"
+        return Refused(Refusal(RECORD_UNREADABLE, message, self.if_unreadable))
+
+
+def field(fields: Fields, name: str, kind: type, nullable: bool = False) -> t.Any:
+    """Returns a field after checking its type. Raises KeyError, TypeError."""
+    value = fields[name]
+    if isinstance(value, kind) or (nullable and value is None):
+        return value
+    raise TypeError(f"the field {name!r} is not of type {kind.__name__}")
+
+
+def warning_text(refusal: Refusal) -> str:
+    """Formats a refusal for a caller that reports it and continues."""
+    return f"{refusal.code}: {refusal.message}. {refusal.next_step}"

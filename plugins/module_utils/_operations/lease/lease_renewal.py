@@ -1,0 +1,59 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Renews the lease of a run on this host while one long task is in progress."""
+
+from __future__ import annotations
+
+import contextlib
+import threading
+
+from ..._core.deploy import run_lease
+from ..._core.deploy.run_lease import Instant, Lease
+from ..._core.refusals.refusal import LEASE_LOST, Refusal
+from ..cluster.exceptions import Refused
+from .lease_file import Decision, LeaseProblem, change
+
+_RENEWALS_PER_TTL = 6
+
+
+class LeaseRenewal:
+    """A context manager that renews the lease in a thread. Raises Refused on entry if the run does not hold it."""
+
+    def __init__(self, directory: str, name: str, run_id: str) -> None:
+        self._directory, self._name, self._run_id = directory, name, run_id
+        self._done = threading.Event()
+
+    def __enter__(self) -> LeaseRenewal:
+        self._thread = threading.Thread(target=self._repeat, args=(self.require().ttl,), daemon=True)
+        self._thread.start()
+        return self
+
+    def __exit__(self, *_reason: object) -> None:
+        self._done.set()
+        self._thread.join()
+
+    def require(self) -> Lease:
+        """Renews the lease now. Raises Refused."""
+        try:
+            decision = change(self._directory, self._name, self._decide)
+        except LeaseProblem as problem:
+            raise Refused(Refusal(LEASE_LOST, "the lease cannot be renewed", f"Cause: {problem}.")) from problem
+        if isinstance(decision, Lease):
+            return decision
+        message = f"this run does not hold the lease {self._name} on this host"
+        raise Refused(decision or Refusal(LEASE_LOST, message, "Take it first with quorum.etcd.etcd_host_lease."))
+
+    def _decide(self, found: Lease | None, now: Instant) -> Decision:
+        lost = run_lease.lost(found, self._run_id)
+        if lost or found is None or found.is_released:
+            return lost
+        return run_lease.renew(found, found.holder, found.ttl, now)
+
+    def _repeat(self, ttl: float) -> None:
+        while not self._done.wait(ttl / _RENEWALS_PER_TTL):
+            # The task calls require() before its next step, which reports a lasting problem.
+            with contextlib.suppress(Refused):
+                self.require()

@@ -1,0 +1,110 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Resolves the directories that a restore replaces, and refuses those that it cannot rename."""
+
+from __future__ import annotations
+
+import os
+import re
+import typing as t
+
+from ..._core.refusals.refusal import PATH_UNUSABLE, Refusal
+from ..cluster.exceptions import Refused
+from ..host.data_dir import STAGED_SUFFIX, holds_log, real_directories
+
+
+class Layout(t.NamedTuple):
+    """`data_dir` and `wal_dir` are as given. `member` and `wal` have symbolic links resolved."""
+
+    data_dir: str
+    wal_dir: str
+    member: str
+    wal: str
+
+    @property
+    def has_separate_wal(self) -> bool:
+        return self.wal != os.path.join(self.member, "wal")
+
+    @property
+    def has_linked_wal(self) -> bool:
+        """Whether etcd finds the WAL through a symbolic link at member/wal."""
+        given = os.path.split(self.wal_dir or os.path.join(self.member, "wal"))
+        return self.has_separate_wal and (os.path.realpath(given[0]), given[1]) == (self.member, "wal")
+
+    @property
+    def replaced(self) -> tuple[str, ...]:
+        """The WAL comes last, because the role's unit does not start etcd without it."""
+        return (self.member, self.wal) if self.has_separate_wal else (self.member,)
+
+    @property
+    def staged_wal(self) -> str:
+        return self.wal + STAGED_SUFFIX if self.has_separate_wal else os.path.join(self.member + STAGED_SUFFIX, "wal")
+
+    @property
+    def database(self) -> str:
+        return os.path.join(self.member, "snap", "db")
+
+
+def resolve_layout(data_dir: str, wal_dir: str) -> Layout:
+    return Layout(data_dir, wal_dir, *real_directories(data_dir, wal_dir))
+
+
+def require_replaceable(layout: Layout, snapshot: str) -> None:
+    """Raises Refused and OSError."""
+    for problem, next_step in (*_path_problems(layout, snapshot), *_rename_problems(layout)):
+        raise Refused(Refusal(PATH_UNUSABLE, problem, next_step))
+
+
+def nearest_existing(path: str) -> str:
+    """The path, or its closest ancestor that exists."""
+    path = os.path.realpath(path)
+    while not os.path.lexists(path):
+        path = os.path.dirname(path)
+    return path
+
+
+def _path_problems(layout: Layout, snapshot: str) -> t.Iterator[tuple[str, str]]:
+    if os.path.islink(layout.data_dir) and not os.path.exists(layout.data_dir):
+        yield f"{layout.data_dir} is a broken symbolic link", "Mount the disk, or create the target of the link."
+    if os.path.realpath(snapshot) == layout.database:
+        yield f"{snapshot} is the database that the restore replaces", "Copy it elsewhere, and restore the copy."
+    if layout.has_separate_wal:
+        own = "Set wal_dir to a directory that holds only the WAL."
+        if _contains(layout.member, layout.wal):
+            yield f"{layout.wal} is in {layout.member}, which is replaced as a whole", "Give a wal_dir outside it."
+        if _contains(layout.wal, layout.member):
+            yield f"the WAL directory {layout.wal} contains the data directory", own
+        if _has_only_other_files(layout.wal):
+            yield f"{layout.wal} contains other files and no WAL", own
+
+
+def _rename_problems(layout: Layout) -> t.Iterator[tuple[str, str]]:
+    for directory in layout.replaced:
+        existing = nearest_existing(directory)
+        if not os.path.isdir(existing):
+            yield f"{existing} is not a directory", "Correct data_dir or wal_dir."
+        for mount in _mount_points():
+            if _contains(directory, mount):
+                yield (
+                    f"{mount} is a mount point, so {directory} cannot be replaced by renaming it",
+                    "Mount the disk at data_dir, or set wal_dir to a subdirectory of a mount point outside member.",
+                )
+
+
+def _has_only_other_files(wal: str) -> bool:
+    names = os.listdir(wal) if os.path.isdir(wal) and not holds_log(wal) else []
+    return any(not name.endswith((".tmp", ".broken")) for name in names)
+
+
+def _contains(directory: str, path: str) -> bool:
+    return os.path.commonpath((directory, path)) == directory
+
+
+def _mount_points() -> list[str]:
+    """Includes bind mounts, which os.path.ismount misses."""
+    with open("/proc/self/mounts", "rb") as mounts:
+        paths = [line.split(b" ")[1] for line in mounts]
+    return [os.fsdecode(re.sub(rb"\\([0-7]{3})", lambda code: bytes([int(code[1], 8)]), path)) for path in paths]

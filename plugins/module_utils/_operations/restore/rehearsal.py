@@ -1,0 +1,91 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Rehearses a restore: a throwaway etcd starts on the restored data and serves a read."""
+
+from __future__ import annotations
+
+import os
+import time
+import typing as t
+
+from ..._client import rpcs
+from ..._client.http2 import Http2Call, NotHttp2, Reset
+from ..._core.backup.restore_checks import no_scratch_space, rehearsal_failed, too_new
+from ..._core.backup.snapshots import Snapshot
+from ..._formats import wire_format
+from ..._formats.first_files import BUMP, new_cluster
+from ..backup.verification import unusable
+from ..cluster.exceptions import Refused
+from ..host.scratch import NoSpace, scratch_directory
+from ..host.throwaway import NOWHERE, NotReady, NotStarted, running
+from .isolated_member import client_socket, isolated_environment, logged_cause
+from .writer import WAL_SEGMENT_BYTES, NewMember, write_member
+
+_NAME = "rehearsal"
+# etcd reads and indexes every record before it serves a request.
+_BASE_SECONDS = 120
+_SECONDS_PER_GIB = 240
+# A linearizable read of the first key. It uses gRPC, because the gateway of etcd 3.4 and 3.6.0 fails on a Unix socket.
+_RANGE = {"key": b"\0", "range_end": b"\0", "limit": 1, "keys_only": True}
+_HEADERS = (
+    (":method", "POST"),
+    (":scheme", "http"),
+    (":path", rpcs.RANGE.grpc_path),
+    (":authority", "localhost"),
+    ("content-type", "application/grpc"),
+    ("te", "trailers"),
+)
+# A zero byte for no compression, then the length in four bytes.
+_PREFIX_BYTES = 5
+
+
+def rehearse(
+    snapshot: Snapshot, program: str, directory: str | None = None, member_paths: t.Iterable[str] = ()
+) -> None:
+    """Restores a verified snapshot below `directory`, or in a temporary directory, and reads it with the etcd binary
+    `program`. Leaves nothing behind. Raises Refused.
+    """
+    refusal = too_new(snapshot.path, snapshot.storage_version or snapshot.cluster_version, None)
+    if refusal:
+        raise Refused(refusal)
+    # The passwords are unknown. Only the current user can reach the sockets, and can read the snapshot anyway.
+    member = NewMember(snapshot, _NAME, new_cluster({_NAME: [NOWHERE]}, _NAME), BUMP, disable_authentication=True)
+    try:
+        with scratch_directory(snapshot.size + 2 * WAL_SEGMENT_BYTES, member_paths, directory) as work:
+            _start_and_read(member, program, work)
+    except NoSpace as error:
+        raise Refused(no_scratch_space("rehearse the restore", str(error))) from error
+    except NotStarted as error:
+        raise Refused(rehearsal_failed(str(error))) from error
+    except OSError as error:
+        raise unusable(snapshot.path, error) from error
+
+
+def _start_and_read(member: NewMember, program: str, work: str) -> None:
+    data_dir = os.path.join(work, "data")
+    write_member(member, os.path.join(data_dir, "member"), os.path.join(data_dir, "member", "wal"))
+    deadline = time.monotonic() + _BASE_SECONDS + _SECONDS_PER_GIB * member.snapshot.size / 1024**3
+    with running([program], work, isolated_environment(data_dir)) as etcd:
+        try:
+            etcd.wait_until(lambda: _pending(member, work, deadline), deadline)
+        except NotReady as error:
+            raise Refused(rehearsal_failed(f"{error}; its log: {logged_cause(etcd)}")) from error
+
+
+def _pending(member: NewMember, work: str, deadline: float) -> str:
+    request = wire_format.encode("RangeRequest", _RANGE)
+    try:
+        with client_socket(work) as sock:
+            call = Http2Call(sock, deadline)
+            call.request(_HEADERS, len(request).to_bytes(_PREFIX_BYTES, "big") + request)
+            response = b"".join(call.content())[_PREFIX_BYTES:]
+        revision = wire_format.decode("RangeResponse", response)["header"]["revision"]
+    except (OSError, NotHttp2, Reset, wire_format.Malformed, KeyError):
+        return "it did not answer a read"
+    # Expiring leases can raise the revision.
+    if revision < member.revision:
+        raise NotReady(f"it is at revision {revision} instead of {member.revision}")
+    return ""

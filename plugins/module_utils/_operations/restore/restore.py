@@ -1,0 +1,175 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Replaces a member's data with a restored snapshot.
+
+The new data is staged next to the old, so that everything that can fail happens first. Then the directories are
+renamed. An interrupted run is finished by the next.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import itertools
+import os
+import shutil
+import time
+import typing as t
+
+from ..._core.backup.restore_checks import data_in_the_way, data_in_use
+from ..._core.backup.snapshot_refusals import too_little_room
+from ..._core.state.hosts import DATA, DataDir
+from ..._core.state.model import hex_id
+from ..._formats.first_files import LOG_NAME
+from ..._formats.write_ahead_log import HEAD_BYTES, NoIdentity, identity_of
+from ..backup.snapshot_input import is_in_use
+from ..cluster.exceptions import Refused
+from ..host.data_dir import STAGED_SUFFIX, examine
+from ..host.host_files import sync_directory
+from .paths import Layout, nearest_existing
+from .rehearsal import rehearse
+from .writer import WAL_SEGMENT_BYTES, NewMember, write_member
+
+_KEPT = "-before-restore-"
+
+
+class Restoration(t.NamedTuple):
+    """`may_replace` allows existing data to be renamed. `rehearse_with` is an etcd binary."""
+
+    member: NewMember
+    layout: Layout
+    may_replace: bool = False
+    rehearse_with: str | None = None
+
+    def is_in(self, found: DataDir) -> bool:
+        """Whether the data directory holds this very member."""
+        return found.state == DATA and (found.member_id, found.cluster_id) == self.member.identity
+
+
+class Restored(t.NamedTuple):
+    """What was there before, whether anything was done, or would be, and the new names of old data. `was_in_place`
+    says that the data directory held the member already.
+    """
+
+    before: DataDir
+    changed: bool
+    kept: tuple[str, ...] = ()
+    was_in_place: bool = False
+    rehearsed: bool = False
+
+
+def stage(wanted: Restoration, check: bool = False) -> Restored:
+    """Rehearses and stages the new data, unless it is staged or in place. etcd may run. Raises Refused, OSError."""
+    layout = wanted.layout
+    found = examine(layout.data_dir, layout.wal_dir)
+    if wanted.is_in(found) or _is_staged(wanted):
+        return Restored(found, False, was_in_place=wanted.is_in(found))
+    if not wanted.may_replace and not found.is_vacant and any(map(os.path.exists, layout.replaced)):
+        whose = f"those of the cluster {hex_id(found.cluster_id)}" if found.state == DATA else found.reason
+        raise Refused(data_in_the_way(layout.data_dir, whose))
+    if not check:
+        _remove_staged(layout)
+    _require_room(wanted)
+    if check:
+        return Restored(found, True)
+    # Before staging, so that both use the same disk space in turn.
+    if wanted.rehearse_with:
+        rehearse(wanted.member.snapshot, wanted.rehearse_with, nearest_existing(os.path.dirname(layout.member)))
+    _write_staged(wanted)
+    return Restored(found, True, rehearsed=bool(wanted.rehearse_with))
+
+
+def restore(wanted: Restoration, check: bool = False) -> Restored:
+    """Stages the new data and moves it into place, unless it is there. Raises Refused, OSError."""
+    layout = wanted.layout
+    found = examine(layout.data_dir, layout.wal_dir)
+    if wanted.is_in(found):
+        return Restored(found, False, was_in_place=True)
+    _require_stopped(layout)
+    staged = stage(wanted, check)
+    # Staging can take minutes.
+    _require_stopped(layout)
+    due = [place for place in layout.replaced if staged.changed or os.path.isdir(place + STAGED_SUFFIX)]
+    when = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime())
+    olds = {place: _unused(place + _KEPT + when) for place in due if os.path.lexists(place)}
+    if not check:
+        for place in due:
+            _set_owner(layout, place + STAGED_SUFFIX)
+        for place, kept in olds.items():
+            _rename(place, kept)
+        for place in due:
+            _rename(place + STAGED_SUFFIX, place)
+    return staged._replace(changed=True, kept=tuple(olds.values()))
+
+
+def _require_stopped(layout: Layout) -> None:
+    if is_in_use(layout.database):
+        raise Refused(data_in_use(layout.data_dir))
+
+
+def _is_staged(wanted: Restoration) -> bool:
+    """Whether the new data is complete. Its database may already be in place, but only once the old WAL is gone."""
+    layout = wanted.layout
+    is_half_placed = os.path.exists(layout.database) and not os.path.exists(layout.wal)
+    if not is_half_placed and not os.path.isdir(layout.member + STAGED_SUFFIX):
+        return False
+    try:
+        with open(os.path.join(layout.staged_wal, LOG_NAME), "rb") as file:
+            return identity_of(file.read(HEAD_BYTES)) == wanted.member.identity
+    except (OSError, NoIdentity):
+        return False
+
+
+def _require_room(wanted: Restoration) -> None:
+    """Raises Refused where a file system is too full for what is written to it. Log and database may share one."""
+    needed: dict[int, tuple[str, int]] = {}
+    for place, size in ((wanted.layout.member, wanted.member.snapshot.size), (wanted.layout.wal, WAL_SEGMENT_BYTES)):
+        directory = nearest_existing(os.path.dirname(place))
+        device = os.stat(directory).st_dev
+        first, before = needed.get(device, (directory, 0))
+        needed[device] = first, before + size
+    for directory, size in needed.values():
+        refusal = too_little_room(directory, size, shutil.disk_usage(directory).free)
+        if refusal:
+            raise Refused(refusal)
+
+
+def _unused(path: str) -> str:
+    """The path; with a number after it if there is one of another restore in the same second."""
+    numbered = (f"{path}-{number}" for number in itertools.count(2))
+    return next(name for name in itertools.chain((path,), numbered) if not os.path.lexists(name))
+
+
+def _remove_staged(layout: Layout) -> None:
+    """The WAL goes first, because it marks the staged data as complete."""
+    for directory in (layout.staged_wal, layout.member + STAGED_SUFFIX):
+        with contextlib.suppress(FileNotFoundError):
+            shutil.rmtree(directory)
+
+
+def _write_staged(wanted: Restoration) -> None:
+    layout = wanted.layout
+    member = layout.member + STAGED_SUFFIX
+    for directory in (layout.data_dir, member):
+        os.makedirs(directory, 0o700, exist_ok=True)
+    if layout.has_linked_wal:
+        os.symlink(layout.wal, os.path.join(member, "wal"))
+    write_member(wanted.member, member, layout.staged_wal)
+
+
+def _set_owner(layout: Layout, directory: str) -> None:
+    """Gives `directory` to the owner of the data directory or, if that is root, to the owner of the old data."""
+    candidates = [os.stat(path) for path in (layout.data_dir, layout.member, directory) if os.path.exists(path)]
+    owner = next((one for one in candidates if one.st_uid), candidates[0])
+    if os.geteuid() != 0:
+        return
+    for parent, _directories, files in os.walk(directory):
+        for path in (parent, *(os.path.join(parent, name) for name in files)):
+            os.lchown(path, owner.st_uid, owner.st_gid)
+
+
+def _rename(path: str, place: str) -> None:
+    os.rename(path, place)
+    sync_directory(os.path.dirname(place))

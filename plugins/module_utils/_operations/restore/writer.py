@@ -1,0 +1,105 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Writes the database, raft snapshot and WAL of a restored member, as `etcdutl snapshot restore` does."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import struct
+import typing as t
+
+from ..._core.backup.snapshots import Snapshot
+from ..._formats.database import ReadAt
+from ..._formats.database_changes import Transaction
+from ..._formats.database_pages import DamagedPage
+from ..._formats.first_files import LOG_NAME, NewCluster, first_log, first_snapshot, members_bucket, raft_state
+from ..backup.verification import CHECKSUM_BYTES, damaged_before
+from ..host.host_files import sync_directory
+
+# server/storage/wal/wal.go SegmentSizeBytes
+WAL_SEGMENT_BYTES = 64_000_000
+_REVISION = struct.Struct(">QcQ")
+
+
+class NewMember(t.NamedTuple):
+    """`bump` is added to the revision, so that clients never see it go back."""
+
+    snapshot: Snapshot
+    name: str
+    cluster: NewCluster
+    bump: int
+    disable_authentication: bool = False
+
+    @property
+    def revision(self) -> int:
+        return (self.snapshot.revision or 0) + self.bump
+
+    @property
+    def identity(self) -> tuple[int, int]:
+        """The member ID and the cluster ID."""
+        return self.cluster.member(self.name).member_id, self.cluster.cluster_id
+
+
+def write_member(wanted: NewMember, member: str, wal: str) -> None:
+    """Fills the two directories. The WAL is written last and marks the data as complete. Raises OSError, Refused."""
+    snap = os.path.join(member, "snap")
+    for directory in (member, snap, wal):
+        os.makedirs(directory, 0o700, exist_ok=True)
+        sync_directory(os.path.dirname(directory))
+    _write_database(wanted, os.path.join(snap, "db"))
+    name, content = first_snapshot(wanted.cluster)
+    _write_file(os.path.join(snap, name), content)
+    sync_directory(snap)
+    _write_file(os.path.join(wal, LOG_NAME), first_log(wanted.cluster, wanted.name), WAL_SEGMENT_BYTES)
+    sync_directory(wal)
+
+
+def _write_database(wanted: NewMember, path: str) -> None:
+    shutil.copyfile(wanted.snapshot.path, path)
+    os.chmod(path, 0o600)
+    with open(path, "r+b") as file:
+        file.truncate(wanted.snapshot.size - CHECKSUM_BYTES)
+        try:
+            pieces = _changed(wanted, lambda position, size: os.pread(file.fileno(), size, position)).pieces()
+        except DamagedPage as error:
+            raise damaged_before(wanted.snapshot.path, str(error)) from error
+        for piece in pieces:
+            os.pwrite(file.fileno(), piece.content, piece.position)
+        os.fsync(file.fileno())
+
+
+def _changed(wanted: NewMember, read_at: ReadAt) -> Transaction:
+    """The database of the snapshot as that of a member of the new cluster: nothing in it is about the old one."""
+    database = Transaction(read_at)
+    database.replace(b"members", members_bucket(wanted.cluster))
+    database.replace(b"members_removed", {})
+    # Alarms name members of the old cluster. Where there is still too little room, etcd raises them again.
+    database.replace(b"alarm", {})
+    cluster = database.values(b"cluster")
+    cluster.pop(b"downgrade", None)
+    database.replace(b"cluster", cluster)
+    meta = {**database.values(b"meta"), **raft_state(wanted.cluster)}
+    if wanted.bump:
+        # Like `etcdutl snapshot restore --bump-revision --mark-compacted`: watchers and caches are told that what they
+        # know is gone (etcdutl/snapshot/v3_snapshot.go modifyLatestRevision).
+        key = _REVISION.pack(wanted.revision, b"_", 0)
+        database.append(b"key", key, b"")
+        meta[b"scheduledCompactRev"] = key
+    database.replace(b"meta", meta)
+    if wanted.disable_authentication:
+        database.replace(b"auth", {**database.values(b"auth"), b"authEnabled": b"\0"})
+    return database
+
+
+def _write_file(path: str, content: bytes, reserved: int = 0) -> None:
+    with open(path, "xb") as file:
+        os.fchmod(file.fileno(), 0o600)
+        if reserved:
+            os.posix_fallocate(file.fileno(), 0, reserved)
+        file.write(content)
+        file.flush()
+        os.fsync(file.fileno())

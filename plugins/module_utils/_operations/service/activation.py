@@ -1,0 +1,229 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Starting a member with its staged files, and rolling back if it does not return."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import time
+import typing as t
+
+from ..._client.addresses import parse_endpoint
+from ..._client.errors import RESTART_FAILED, ROLLBACK_FAILED, ROLLBACK_UNSAFE, ROLLED_BACK, EtcdError
+from ..._client.tcp import open_tcp
+from ..._core.rollout import rollback
+from ..._core.service.etcd_log import failure_cause
+from ..host.offline import read_database
+from ..host.service import Runner, find_service, open_binary, release_of, replaced_binary, variables_in
+from .staged_files import ACTIVATED, ROLLING_BACK, STAGED, STARTING, Change, previous_path, rejected_path
+from .unit_control import NotReady, log_since, restart_unit, run_job, systemctl
+
+# When `start` restarts a service that has a process.
+ALWAYS = "always"
+IF_CHANGED = "if_changed"
+UNLESS_READY = "unless_ready"
+
+# An etcd that cannot join its cluster listens for a moment before it exits.
+_POLL_SECONDS = 2.0
+_CONNECT_SECONDS = 5.0
+_RETRY = "Correct the cause, then run this again."
+_FIX_FORWARD = (
+    "The new files stay in place. Correct the cause and run quorum.etcd.deploy, or rebuild the member with "
+    "quorum.etcd.replace."
+)
+
+
+class Activation:
+    """One member's turn in a change. Each wait lasts at most `seconds`. Methods raise EtcdError and OSError."""
+
+    def __init__(self, run: Runner, change: Change, seconds: float) -> None:
+        self._run, self._change, self._seconds = run, change, seconds
+        self._unit = change.service
+
+    def activate(self, peer_urls: t.Sequence[str]) -> bool:
+        """Makes all staged files live for the next start, and returns whether anything changed.
+
+        `peer_urls` are those in the member list; empty if they are unknown.
+        """
+        change = self._change
+        if not os.path.exists(change.record):
+            return False
+        service = find_service(self._run, self._unit)
+        if change.phase == STAGED:
+            change.previous.settings = self._settings()
+            binary = replaced_binary(service.pid)
+            if binary and binary not in change.staged and os.path.exists(binary):
+                with open_binary(service.pid) as running:
+                    change.keep_binary(binary, running)
+        has_new_binary = change.phase == STAGED and bool(change.previous.binary)
+        if not (change.staged or change.directories or has_new_binary):
+            return False
+        change.previous.peer_urls, change.previous.pid, change.previous.time = list(peer_urls), service.pid, time.time()
+        change.activate()
+        change.enter(STARTING)
+        if not service.is_known or not os.path.isdir(os.path.join(change.data_dir, "member")):
+            # A new member has no working configuration to return to.
+            change.commit()
+        return True
+
+    def start(self, restart: str, peer_urls: t.Sequence[str], listen_urls: t.Sequence[str]) -> bool:
+        """Activates, and returns whether anything changed once etcd listens: it may need other members to be ready."""
+        service = find_service(self._run, self._unit)
+        if restart == UNLESS_READY and service.state == "active":
+            self._change.discard()
+            return False
+        verb = "restart" if self.activate(peer_urls) or restart == ALWAYS else "start"
+        try:
+            if not service.is_enabled:
+                systemctl(self._run, "enable", "--no-reload", self._unit)
+            systemctl(self._run, "daemon-reload")
+            self._run_until_listening(verb, listen_urls)
+        except EtcdError as error:
+            raise self.handle_failure(error) from error
+        return verb == "restart" or not service.pid or not service.is_enabled
+
+    def commit(self, only: t.Container[str] | None) -> list[str]:
+        """Verifies a start in progress, activates files that need no restart, and returns their paths."""
+        if self._change.phase == STARTING:
+            if only is not None:
+                return []  # they become live when the member is started
+            self._finish_start()
+        paths = self._change.activate(only)
+        if any(path.endswith(".service") for path in paths):
+            systemctl(self._run, "daemon-reload")
+        self._change.commit()
+        return paths
+
+    def resolve(self) -> None:
+        """Ends a change that failed or was interrupted. It is kept only if the member has started with it."""
+        change = self._change
+        change.discard()
+        if change.phase == STAGED:
+            return
+        if change.phase == ROLLING_BACK:
+            raise self.roll_back("an earlier run was interrupted during a rollback")
+        service = find_service(self._run, self._unit)
+        was_not_restarted = service.state == "active" and service.pid == change.previous.pid
+        if (change.phase == ACTIVATED or was_not_restarted) and not self._storage_obstacle(()):
+            change.restore()
+            change.commit()
+            if service.needs_reload or was_not_restarted:
+                systemctl(self._run, "daemon-reload")
+        else:
+            systemctl(self._run, "daemon-reload")
+            self._finish_start()
+
+    def verify_listeners(self) -> None:
+        """Verifies that changed URLs lead to a listener."""
+        if self._change.phase != STARTING:
+            return
+        for urls in rollback.urls_to_verify(self._change.previous.settings, self._settings()):
+            if not any(map(_listens, urls)):
+                raise EtcdError(RESTART_FAILED, f"etcd advertises {', '.join(urls)}, but nothing listens there")
+
+    def handle_failure(
+        self, error: EtcdError, verify: t.Callable[[], object] | None = None, versions: t.Sequence[str] = ()
+    ) -> EtcdError:
+        """Rolls back, unless the member is only slow or nothing was activated. Returns the error to report."""
+        change = self._change
+        if change.phase == STAGED:
+            return error
+        cause = error.message
+        if isinstance(error, NotReady):
+            log = log_since(self._run, self._unit, change.previous.time)
+            if not rollback.is_isolated(log, _idle_seconds(change.data_dir)):
+                return EtcdError(
+                    RESTART_FAILED,
+                    f"{cause}. It is still starting, so it was not rolled back",
+                    next_step="Run this again to continue, with a higher etcd_cluster_wait_timeout. If it never "
+                    "becomes ready, run quorum.etcd.deploy with the previous variables.",
+                )
+            cause = f"{cause}, and cannot reach the other members: {failure_cause(log)}"
+        return self.roll_back(cause, verify, versions)
+
+    def roll_back(
+        self, cause: str, verify: t.Callable[[], object] | None = None, versions: t.Sequence[str] = ()
+    ) -> EtcdError:
+        """Restarts the member with its previous files where that is safe. Returns the error to report.
+
+        `verify` raises EtcdError unless the member is healthy. `versions` are the storage versions of the cluster.
+        """
+        change, previous = self._change, self._change.previous
+        if change.phase == STAGED:
+            return EtcdError(RESTART_FAILED, cause, next_step=_RETRY)
+        obstacle = rollback.identity_obstacle(previous.settings, self._settings(), previous.peer_urls)
+        obstacle = obstacle or self._storage_obstacle(versions)
+        if obstacle:
+            change.commit()
+            return EtcdError(ROLLBACK_UNSAFE, f"{cause}. A rollback is not safe: {obstacle}", next_step=_FIX_FORWARD)
+        change.enter(ROLLING_BACK)
+        change.restore_binary()
+        change.restore()
+        kept = f" The new binary was moved to {rejected_path(previous.binary)}." if previous.binary else ""
+        try:
+            restart_unit(self._run, self._unit, self._seconds)
+            if verify:
+                verify()
+        except EtcdError as error:
+            message = f"{cause}. The previous files were restored, but the member has not returned: {error.message}"
+            outcome = EtcdError(ROLLBACK_FAILED, message, next_step=(error.next_step or _RETRY) + kept)
+        else:
+            message = f"{cause}. The change was rolled back, and the member runs with its previous files"
+            outcome = EtcdError(ROLLED_BACK, message, next_step=_RETRY + kept)
+        change.commit()
+        return outcome
+
+    def _finish_start(self) -> None:
+        try:
+            run_job(self._run, "start", self._unit, self._seconds, self._change.previous.time)
+            self.verify_listeners()
+        except EtcdError as error:
+            raise self.handle_failure(error) from error
+        self._change.commit()
+
+    def _run_until_listening(self, verb: str, urls: t.Sequence[str]) -> None:
+        since, deadline = time.time(), time.monotonic() + self._seconds
+        if verb == "restart":
+            systemctl(self._run, "restart", "--no-block", self._unit)
+        while True:
+            try:
+                return run_job(self._run, "start", self._unit, _POLL_SECONDS, since)
+            except NotReady as error:
+                if any(map(_listens, urls)):
+                    return None
+                if time.monotonic() >= deadline:
+                    message = f"start {self._unit}: it does not listen at {', '.join(urls)} after {self._seconds:.0f} s"
+                    raise NotReady(RESTART_FAILED, message, next_step=error.next_step) from None
+
+    def _settings(self) -> dict[str, str]:
+        return rollback.relevant(variables_in(self._change.settings_file))
+
+    def _storage_obstacle(self, versions: t.Sequence[str]) -> str:
+        change = self._change
+        binary = previous_path(change.previous.binary or change.program)
+        if not os.path.exists(binary):
+            return ""
+        database = read_database(change.data_dir)
+        local = (database.storage_version, database.cluster_version) if database else ()
+        return rollback.storage_obstacle(release_of(self._run, binary), filter(None, (*local, *versions)))
+
+
+def _listens(url: str) -> bool:
+    address = parse_endpoint(url)
+    try:
+        open_tcp(address.host, address.port, time.monotonic() + _CONNECT_SECONDS).close()
+    except OSError:
+        return False
+    return True
+
+
+def _idle_seconds(data_dir: str) -> float:
+    """The time since the database or an incoming snapshot was last written."""
+    # A file that disappears meanwhile also shows activity.
+    with contextlib.suppress(OSError), os.scandir(os.path.join(data_dir, "member", "snap")) as entries:
+        return time.time() - max((entry.stat().st_mtime for entry in entries), default=0.0)
+    return 0.0

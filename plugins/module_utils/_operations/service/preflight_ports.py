@@ -1,0 +1,86 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Checks that a member can bind its listen addresses once its current process has stopped."""
+
+from __future__ import annotations
+
+import contextlib
+import errno
+import ipaddress
+import os
+import socket
+import struct
+import time
+import typing as t
+
+from ..._core.service.listen_addresses import ListenAddress, bind_ip, listen_addresses
+from ..._core.service.preflight import PreflightFailed, correction
+from ..host.service import _as_either
+
+_TCP_LISTEN = "0A"
+# A service in a restart loop may open or close a socket between the bind and the look at its process.
+_ATTEMPTS = 5
+_RETRY_SECONDS = 0.05
+
+
+def check_ports(settings: t.Mapping[str, str], service_pid: t.Callable[[], int]) -> None:
+    """Raises PreflightFailed. `service_pid` returns the current main process of the service, or 0."""
+    for address in listen_addresses(settings):
+        for _attempt in range(_ATTEMPTS):
+            problem = _bind_problem(address, service_pid)
+            if not problem:
+                break
+            time.sleep(_RETRY_SECONDS)
+        else:
+            raise PreflightFailed(f"cannot listen on {address.url}: {problem}", correction([address.setting]))
+
+
+def _bind_problem(address: ListenAddress, service_pid: t.Callable[[], int]) -> str:
+    """With SO_REUSEADDR and without listen(), the bind accepts no client and does not block a starting member."""
+    is_ipv6 = socket.has_dualstack_ipv6() if address.is_wildcard else ":" in address.ip
+    try:
+        with socket.socket(socket.AF_INET6 if is_ipv6 else socket.AF_INET) as sock:
+            sock.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+            if is_ipv6:
+                sock.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY, 0)
+            sock.bind(("" if address.is_wildcard else address.ip, address.port))
+    except OverflowError:
+        return "invalid port"
+    except OSError as error:
+        return "" if error.errno == errno.EADDRINUSE and _held_only_by(service_pid(), address) else str(error.strerror)
+    return ""
+
+
+def _held_only_by(pid: int, address: ListenAddress) -> bool:
+    holders = dict(_listeners(address))
+    try:
+        try:
+            return bool(holders) and holders.keys() <= _as_either(pid, lambda: _open_files(pid))
+        except PermissionError:
+            # In a container, the descriptors of a process with capabilities are hidden from every user.
+            return set(holders.values()) == {os.stat(f"/proc/{pid}").st_uid}
+    except (FileNotFoundError, ProcessLookupError):
+        return False
+
+
+def _listeners(address: ListenAddress) -> t.Iterator[tuple[str, int]]:
+    """The listening sockets that overlap the address, as named in /proc/PID/fd, with their users."""
+    for table in filter(os.path.exists, ("/proc/net/tcp", "/proc/net/tcp6")):
+        with open(table, encoding="ascii") as file:
+            rows = [row for row in map(str.split, file) if row[3] == _TCP_LISTEN]
+        for row in rows:
+            host, port = row[1].split(":")
+            packed = b"".join(struct.pack("=I", int(host[at : at + 8], 16)) for at in range(0, len(host), 8))
+            if address.overlaps(ListenAddress(bind_ip(str(ipaddress.ip_address(packed))), int(port, 16))):
+                yield f"socket:[{row[9]}]", int(row[7])
+
+
+def _open_files(pid: int) -> set[str]:
+    files = set()
+    for descriptor in os.listdir(f"/proc/{pid}/fd"):
+        with contextlib.suppress(FileNotFoundError):
+            files.add(os.readlink(f"/proc/{pid}/fd/{descriptor}"))
+    return files

@@ -1,0 +1,36 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Checks a changed backend quota against the member's database."""
+
+from __future__ import annotations
+
+import os
+import typing as t
+
+from ..._core.service.preflight import QUOTA, check_quota
+from ..._formats.database import NoDatabase, newest_meta
+from ..host.service import outdated, variables_in
+
+
+def check_changed_quota(settings: t.Mapping[str, str], pid: int, live_files: t.Sequence[str]) -> None:
+    """Raises PreflightFailed. The current quota is that of the process `pid`, or else that in `live_files`."""
+    if pid:
+        is_changed = QUOTA in outdated(pid, settings)
+    else:
+        live = {name: value for path in live_files for name, value in variables_in(path).items()}
+        is_changed = live.get(QUOTA) != settings.get(QUOTA)
+    if is_changed and settings.get("ETCD_DATA_DIR"):
+        check_quota(settings, _database_size(settings["ETCD_DATA_DIR"]))
+
+
+def _database_size(data_dir: str) -> int:
+    """The size that etcd compares with the quota. The file is larger, because it grows in steps."""
+    try:
+        with open(os.path.join(data_dir, "member", "snap", "db"), "rb") as file:
+            meta = newest_meta(lambda position, size: os.pread(file.fileno(), size, position))
+    except (FileNotFoundError, NoDatabase):
+        return 0
+    return meta.pages * meta.page_size

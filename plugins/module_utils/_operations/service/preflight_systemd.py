@@ -1,0 +1,103 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Asks systemd about a candidate unit or calendar. The checks return warnings, and raise PreflightFailed."""
+
+from __future__ import annotations
+
+import os
+import re
+import typing as t
+
+from ..._core.service.preflight import PreflightFailed
+from ..._core.service.unit_check import new_conditions, new_requirements, verify_errors
+from ..host.scratch import NoSpace, scratch_directory
+from ..host.service import Runner, find_service
+
+_UNIT_STEP = "Correct etcd_cluster_unit_settings."
+_NOT_INSTALLED = 127
+_UNIT_BYTES = 1024 * 1024
+_UNSUPPORTED = re.compile(r"^(Unknown (operation|command verb)|Failed to initialize manager).*", re.MULTILINE)
+
+
+class _Unavailable(Exception):
+    """systemd-analyze cannot do this check here."""
+
+
+def live_unit(run: Runner, service: str) -> str:
+    """The installed unit with its drop-ins; empty if there is none."""
+    return run(["systemctl", "cat", "--", service])[1]
+
+
+def check_calendar(run: Runner, calendar: str) -> list[str]:
+    try:
+        code, output = _analyze(run, "calendar", "--", calendar.strip())
+    except _Unavailable as error:
+        return [f"The schedule {calendar!r} was not checked: {error}."]
+    if code or re.search(r"Next elapse: never", output):
+        raise PreflightFailed(
+            f"systemd cannot use the schedule {calendar!r}: {_one_line(output) if code else 'it never elapses'}",
+            "Correct etcd_cluster_backup_schedule. See systemd.time(7) for the syntax.",
+        )
+    return []
+
+
+def check_unit(run: Runner, service: str, unit: str, live: str, staged: t.Mapping[str, str]) -> list[str]:
+    name = service if service.endswith(".service") else f"{service}.service"
+    if not re.fullmatch(r"[A-Za-z0-9:_.@\\-]+", name):
+        raise PreflightFailed(f"{service!r} is not a valid unit name", "Correct etcd_cluster_service.")
+    warnings = []
+    try:
+        _verify(run, name, unit, live, staged)
+        _check_conditions(run, name, unit, live, staged)
+    except (_Unavailable, NoSpace) as error:
+        warnings.append(f"The unit {name} was not fully checked: {error}.")
+    _check_requirements(run, name, unit, live)
+    return warnings
+
+
+def _verify(run: Runner, name: str, unit: str, live: str, staged: t.Mapping[str, str]) -> None:
+    with scratch_directory(_UNIT_BYTES) as directory:
+        path = os.path.join(directory, name)
+        with open(path, "w", encoding="utf-8") as file:
+            file.write(unit)
+        errors = verify_errors(_analyze(run, "verify", "--man=no", path)[1], path, unit, live, staged)
+    if errors:
+        raise PreflightFailed(f"systemd rejects the unit {name}: {'; '.join(errors)}", _UNIT_STEP)
+
+
+def _check_conditions(run: Runner, name: str, unit: str, live: str, staged: t.Mapping[str, str]) -> None:
+    for line in new_conditions(name, unit, live):
+        value = re.sub("/.*", lambda path: staged.get(path[0], path[0]), line.value)
+        code, output = _analyze(run, "condition", f"{line.key}={value}")
+        if code:
+            reason = _one_line(output.replace("test.service: ", ""))
+            raise PreflightFailed(f"systemd would not start {name}: {reason}", _UNIT_STEP)
+
+
+def _check_requirements(run: Runner, name: str, unit: str, live: str) -> None:
+    for line in new_requirements(name, unit, live):
+        # "--" because the root file system is the unit -.mount.
+        state = set(run(["systemctl", "show", "--property=LoadState,ActiveState", "--", line.value])[1].split())
+        if state & {"LoadState=not-found", "LoadState=masked", "LoadState=bad-setting", "LoadState=error"}:
+            raise PreflightFailed(f"{name} has {line}, but systemd cannot load that unit", _UNIT_STEP)
+        if not state & {"ActiveState=active", "ActiveState=reloading"} and find_service(run, name).pid:
+            raise PreflightFailed(
+                f"{name} has {line}, but that unit is not active, so etcd might stop or fail to start again",
+                f"Start {line.value} first, or correct etcd_cluster_unit_settings.",
+            )
+
+
+def _analyze(run: Runner, *arguments: str) -> tuple[int, str]:
+    code, output, errors = run(["systemd-analyze", *arguments])
+    if code == _NOT_INSTALLED:
+        raise _Unavailable("systemd-analyze is not installed")
+    if code and _UNSUPPORTED.search(errors):
+        raise _Unavailable(f"systemd-analyze: {_one_line(errors)}")
+    return code, f"{errors}\n{output}"
+
+
+def _one_line(output: str) -> str:
+    return " ".join(output.split()).rstrip(".")

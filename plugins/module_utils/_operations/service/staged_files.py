@@ -1,0 +1,248 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""A member's staged and previous files, and the record that lets an interrupted change resume.
+
+Both copies are hidden files beside the live one, so activation and rollback are renames and need no disk space for
+file contents. The record is written before each step. See docs/stored-formats.md.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import fcntl
+import os
+import shutil
+import stat
+import time
+import typing as t
+
+from ..host.host_files import Access, Directory, File, HostFileProblem, Rename, settle, sync_directory
+from ..host.stored_format import StoredFormat
+
+# The phases of a change.
+STAGED = "staged"
+ACTIVATED = "activated"
+STARTING = "starting"
+ROLLING_BACK = "rolling_back"
+
+_FORMAT = StoredFormat(
+    "change record",
+    version=1,
+    if_newer="Finish the change with the release of the collection that began it.",
+    if_unreadable="Delete the file, then run quorum.etcd.deploy.",
+)
+_POLL_SECONDS = 0.1
+
+# Owner, group and mode by path.
+Permissions = t.Dict[str, t.Tuple[str, str, int]]
+
+
+@dataclasses.dataclass
+class Previous:
+    """What a rollback returns to. `binary` is the path of a binary that was replaced outside of the change."""
+
+    replaced: list[str] = dataclasses.field(default_factory=list)
+    created: list[str] = dataclasses.field(default_factory=list)
+    directories: Permissions = dataclasses.field(default_factory=dict)
+    binary: str = ""
+    settings: dict[str, str] = dataclasses.field(default_factory=dict)
+    peer_urls: list[str] = dataclasses.field(default_factory=list)
+    pid: int = 0
+    time: float = 0.0
+
+
+@dataclasses.dataclass
+class Change:
+    """The change in progress on a host, stored at `record`. Its methods raise OSError and HostFileProblem."""
+
+    record: str
+    service: str
+    program: str = ""
+    settings_file: str = ""
+    data_dir: str = ""
+    phase: str = STAGED
+    paths: list[str] = dataclasses.field(default_factory=list)
+    directories: Permissions = dataclasses.field(default_factory=dict)
+    previous: Previous = dataclasses.field(default_factory=Previous)
+
+    @property
+    def staged(self) -> dict[str, str]:
+        """The staged files by the live files that they replace, in the order of activation."""
+        return {path: staged_path(path) for path in self.paths if os.path.exists(staged_path(path))}
+
+    def stage(self, directories: t.Sequence[Directory], files: t.Sequence[File], binaries: t.Sequence[Rename]) -> None:
+        """Stages these and nothing else. Missing directories are created; existing ones change at activation."""
+        for path in self.staged.values():
+            os.unlink(path)
+        existing = [one for one in directories if os.path.isdir(one.path)]
+        self.directories = {one.path: (one.access.owner, one.access.group, one.access.mode) for one in existing}
+        settle([one for one in directories if one not in existing], ())
+        self.paths = list(dict.fromkeys([*self.paths, *(one.path for one in binaries), *(one.path for one in files)]))
+        self.enter(self.phase)
+        for binary in binaries:
+            os.makedirs(os.path.dirname(binary.path), exist_ok=True)
+            shutil.move(binary.source, staged_path(binary.path))
+            _sync(staged_path(binary.path))
+        settle((), [dataclasses.replace(file, path=staged_path(file.path)) for file in files])
+
+    def activate(self, only: t.Container[str] | None = None) -> list[str]:
+        """Makes the staged files live, keeps the previous ones, and returns the paths that changed."""
+        paths = [path for path in self.staged if only is None or path in only]
+        directories = self.directories if only is None else {}
+        if not paths and not directories:
+            return []
+        # After an activation that was never verified, the files from before that one remain the previous files.
+        for path in sorted({*paths} - {*self.previous.replaced, *self.previous.created}):
+            _remove(previous_path(path))
+            if os.path.lexists(path):
+                os.link(path, previous_path(path), follow_symlinks=False)
+                self.previous.replaced.append(path)
+            else:
+                self.previous.created.append(path)
+        for path in directories:
+            found = os.stat(path)
+            permissions = (str(found.st_uid), str(found.st_gid), stat.S_IMODE(found.st_mode))
+            self.previous.directories.setdefault(path, permissions)
+        _sync_parents(paths)
+        if directories:
+            self.directories = {}
+        self.enter(ACTIVATED)
+        _set_permissions(directories)
+        for path in paths:
+            os.rename(staged_path(path), path)
+        _sync_parents(paths)
+        return [*directories, *paths]
+
+    def keep_binary(self, path: str, running: t.BinaryIO) -> None:
+        """Saves the binary of the running process, whose file was replaced by a package or by hand."""
+        self.paths = list(dict.fromkeys([*self.paths, path]))
+        self.enter(self.phase)
+        _remove(previous_path(path))
+        with open(previous_path(path), "wb") as copy:
+            shutil.copyfileobj(running, copy)
+        os.chmod(previous_path(path), 0o755)  # noqa: S103
+        _sync(previous_path(path))
+        self.previous.binary = path
+
+    def restore_binary(self) -> None:
+        """Restores the saved binary. The new one is kept, because no run can stage it again."""
+        path = self.previous.binary
+        if path and os.path.exists(previous_path(path)):
+            _remove(rejected_path(path))
+            os.link(path, rejected_path(path))
+            os.rename(previous_path(path), path)
+            _sync_parents([path])
+
+    def restore(self) -> None:
+        """Makes the previous files live again. Safe to repeat."""
+        for path in self.previous.replaced:
+            with contextlib.suppress(FileNotFoundError):
+                os.rename(previous_path(path), path)
+        for path in self.previous.created:
+            _remove(path)
+        _set_permissions(self.previous.directories)
+        _sync_parents(self.paths)
+
+    def commit(self) -> None:
+        """Keeps the live files and deletes the previous ones."""
+        if not os.path.exists(self.record):
+            return
+        self.previous = Previous()
+        self.enter(STAGED)
+        for path in self.paths:
+            _remove(previous_path(path))
+        if not self.staged and not self.directories:
+            os.unlink(self.record)
+
+    def discard(self) -> None:
+        """Deletes what is staged. The previous files of an unverified activation stay."""
+        for path in self.paths:
+            _remove(staged_path(path), staged_path(path) + ".new")
+        self.directories = {}
+        if self.phase == STAGED:
+            _remove(*map(previous_path, self.paths), self.record)
+        else:
+            self.enter(self.phase)
+
+    def enter(self, phase: str) -> None:
+        """Writes the record."""
+        self.phase = phase
+        fields = dataclasses.asdict(self)
+        del fields["record"]
+        os.makedirs(os.path.dirname(self.record), exist_ok=True)
+        _FORMAT.write(self.record, fields, 0o600)
+        _sync_parents([self.record])
+
+
+@contextlib.contextmanager
+def open_change(record: str, service: str, seconds: float) -> t.Iterator[Change]:
+    """The recorded change, or an empty one. It is locked, because the task of a killed run may still be running."""
+
+    def parse(fields: t.Mapping[str, t.Any]) -> Change:
+        previous = Previous(**_known(Previous, fields["previous"]))
+        return Change(**_known(Change, {**fields, "record": record, "previous": previous}))
+
+    with contextlib.ExitStack() as stack:
+        if os.path.isdir(os.path.dirname(record)):
+            directory = os.open(os.path.dirname(record), os.O_RDONLY)
+            stack.callback(os.close, directory)
+            _lock(directory, record, seconds)
+        yield _FORMAT.read(record, parse) or Change(record, service)
+
+
+def staged_path(path: str) -> str:
+    return _hidden(path, "staged")
+
+
+def previous_path(path: str) -> str:
+    return _hidden(path, "previous")
+
+
+def rejected_path(path: str) -> str:
+    return f"{path}.rejected"
+
+
+def _known(kind: type, fields: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    return {one.name: fields[one.name] for one in dataclasses.fields(kind)}
+
+
+def _hidden(path: str, suffix: str) -> str:
+    directory, name = os.path.split(path)
+    return os.path.join(directory, f".{name}.{suffix}")
+
+
+def _lock(directory: int, record: str, seconds: float) -> None:
+    deadline = time.monotonic() + seconds
+    while True:
+        try:
+            return fcntl.flock(directory, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            if time.monotonic() >= deadline:
+                raise HostFileProblem(
+                    f"waited {seconds:.0f} s for a task of another run to release {record}. Run this again later"
+                ) from None
+            time.sleep(_POLL_SECONDS)
+
+
+def _set_permissions(directories: Permissions) -> None:
+    settle([Directory(path, Access(*access)) for path, access in directories.items()], ())
+
+
+def _remove(*paths: str) -> None:
+    for path in paths:
+        with contextlib.suppress(FileNotFoundError):
+            os.unlink(path)
+
+
+def _sync(path: str) -> None:
+    with open(path, "rb") as file:
+        os.fsync(file.fileno())
+
+
+def _sync_parents(paths: t.Iterable[str]) -> None:
+    for directory in {*map(os.path.dirname, paths)}:
+        sync_directory(directory)

@@ -1,0 +1,86 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Uses a trial etcd as the role and the other members will use the real one."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import socket
+import time
+import typing as t
+
+from ..._client import tls
+from ..._client.addresses import Address
+from ..._client.endpoint import Connection
+from ..._client.errors import EtcdError
+from ..._client.http1 import HttpConnection, NotHttp
+from ..._client.open_endpoint import open_endpoint
+from ..._core.service.listen_addresses import LOOPBACK
+from ..._core.service.preflight import PreflightFailed, correction
+
+if t.TYPE_CHECKING:
+    from ..._core.service.trial_settings import TrialSettings
+
+_CLIENT_STEP = "Correct etcd_cluster_client_cert, etcd_cluster_server_cert, their keys or etcd_cluster_ca_cert."
+_SERVER_FILES = ("ETCD_CERT_FILE", "ETCD_KEY_FILE", "ETCD_TRUSTED_CA_FILE")
+_PEER_FILES = ("ETCD_PEER_CERT_FILE", "ETCD_PEER_KEY_FILE", "ETCD_PEER_TRUSTED_CA_FILE")
+_REQUEST_SECONDS = 10.0
+_LEASE_SECONDS = 60
+
+
+def probe(trial: TrialSettings, client_cert: str | None, client_key: str | None) -> None:
+    """Verifies the TLS handshakes and a write. Raises PreflightFailed."""
+    setting = trial.environment.get
+    client = Connection(
+        ca_cert=setting("ETCD_TRUSTED_CA_FILE"),
+        client_cert=client_cert or setting("ETCD_CERT_FILE"),
+        client_key=client_key or setting("ETCD_KEY_FILE"),
+        validate_certs=False,
+        request_timeout=_REQUEST_SECONDS,
+    )
+    clients, peers = trial.ports("ETCD_LISTEN_CLIENT_URLS"), trial.ports("ETCD_LISTEN_PEER_URLS")
+    if not clients:
+        raise PreflightFailed("it serves no clients over TCP", correction(["ETCD_LISTEN_CLIENT_URLS"]))
+    if "https" in clients:
+        _handshake("client", clients["https"], client, _CLIENT_STEP)
+    if "https" in peers:
+        _handshake("peer", peers["https"], _identity(trial, _PEER_FILES), correction(_PEER_FILES))
+    for scheme in sorted(clients.keys() & trial.ports("ETCD_ADVERTISE_CLIENT_URLS").keys() or clients):
+        try:
+            with contextlib.closing(open_endpoint(f"{scheme}://{LOOPBACK}:{clients[scheme]}", client)) as endpoint:
+                # The role's own kind of write. It goes through Raft and is subject to the quota.
+                endpoint.lease_grant(time.monotonic_ns(), _LEASE_SECONDS)
+        except EtcdError as error:
+            step = _CLIENT_STEP if scheme == "https" else correction([])
+            raise PreflightFailed(f"a write failed: {error.message}", step) from error
+
+
+def suspect_tls_files(trial: TrialSettings) -> tuple[str, ...]:
+    """The variables that may have caused a TLS error at the start. etcd does not name the file."""
+    for names in (_PEER_FILES, _SERVER_FILES):
+        try:
+            tls.client_context(_identity(trial, names))
+        except tls.TlsSettingsError:
+            return names
+    return (*_SERVER_FILES, *_PEER_FILES)
+
+
+def _identity(trial: TrialSettings, names: tuple[str, str, str]) -> Connection:
+    certificate, key, ca_cert = map(trial.environment.get, names)
+    return Connection(ca_cert=ca_cert, client_cert=certificate, client_key=key)
+
+
+def _handshake(kind: str, port: int, connection: Connection, next_step: str) -> None:
+    try:
+        context = tls.client_context(dataclasses.replace(connection, validate_certs=bool(connection.ca_cert)))
+        context.check_hostname = False
+        plain = socket.create_connection((LOOPBACK, port), _REQUEST_SECONDS)
+        with plain, tls.handshake(plain, Address("https", LOOPBACK, port), context) as secured:
+            # With TLS 1.3 or a CRL, only a request shows whether the certificate was accepted.
+            HttpConnection(secured, LOOPBACK, time.monotonic() + _REQUEST_SECONDS).exchange("GET", "/version", {})
+    except (OSError, NotHttp, tls.TlsSettingsError) as error:
+        raise PreflightFailed(f"the {kind} TLS handshake failed: {error}", next_step) from error

@@ -1,0 +1,166 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Proving keys and certificates before etcd uses them: what they say, whether they fit, and a handshake in memory."""
+
+from __future__ import annotations
+
+import ssl
+import typing as t
+
+from ..._client import tls
+from ..._client.tls_loading import load_cas, load_identity
+from ..._core.tls.certificate_problems import CLIENT_AUTH, SERVER_AUTH, Use, problems_of
+from ..._formats.algorithms import EXPLICIT_CURVE, OTHER_CURVE, SUPPORTED_KEYS, unsupported_private_key
+from ..._formats.pem import TEXT_FOR_PATH, Block, PemError, is_text
+from ..._formats.tls_files import BUNDLE, CERTIFICATE, KEY, contents, format_problem
+from ..._formats.x509 import Certificate, read_der
+from ..host.file_facts import issued, read_bytes, signed
+
+# A handshake takes three; the fourth finds that there is nothing left to say.
+_ROUNDS = 8
+
+# Returns the bytes that etcd would get for a path and a kind of file. Raises OSError, PemError.
+Reader = t.Callable[[str, str], bytes]
+# The blocks of the readable files, by path and kind.
+Files = t.Dict[t.Tuple[str, str], t.List[Block]]
+
+
+def read_unchanged(path: str, _kind: str) -> bytes:
+    return read_bytes(path)
+
+
+def find_problems(uses: t.Sequence[Use], now: float, read: Reader = read_unchanged) -> list[str]:
+    """What is wrong with these certificates, at the time `now`; empty if etcd can use all of them."""
+    files, found = _read_files(uses, read)
+    for use in uses:
+        found.extend(_of_files(use, files, now))
+    # Only a handshake verifies signatures; before, it would name the problems above in OpenSSL's words.
+    return list(dict.fromkeys(found or _of_handshakes(uses, files)))
+
+
+def _read_files(uses: t.Sequence[Use], read: Reader) -> tuple[Files, list[str]]:
+    files: Files = {}
+    problems = []
+    needed = (one for use in uses for one in ((use.certificate, CERTIFICATE), (use.ca_cert, BUNDLE), (use.key, KEY)))
+    for path, kind in dict.fromkeys(needed):
+        try:
+            data = read(path, kind)
+            files[path, kind] = contents(data, kind)
+            problem = format_problem(data, kind)
+        except OSError as error:
+            problem = f"cannot be read: {error.strerror}"
+        except PemError as error:
+            problem = str(error)
+        if problem:
+            problems.append(TEXT_FOR_PATH if is_text(path) else f"{path} {problem}")
+    return files, problems
+
+
+def _of_files(use: Use, files: Files, now: float) -> t.Iterator[str]:
+    chain = [read_der(block.content) for block in files.get((use.certificate, CERTIFICATE), ())]
+    cas = [read_der(block.content) for block in files.get((use.ca_cert, BUNDLE), ())]
+    if not chain:
+        return
+    if cas:
+        yield from problems_of(use, [issued(one) for one in chain], [issued(one) for one in cas], now)
+    unsupported = list(_of_algorithms(use, chain, cas))
+    yield from unsupported
+    if not unsupported and (use.key, KEY) in files:
+        yield from _of_key(use, files)
+
+
+def _of_algorithms(use: Use, chain: t.Sequence[Certificate], cas: t.Sequence[Certificate]) -> t.Iterator[str]:
+    leaf = chain[0]
+    if leaf.unsupported_key:
+        yield _unsupported(f"the key of {use.certificate}", leaf.unsupported_key)
+    if leaf.unsupported_signature:
+        yield (
+            f"{use.certificate} is signed with {leaf.unsupported_signature}, which etcd does not support: have it "
+            "signed with SHA-256, SHA-384 or SHA-512"
+        )
+    for path, certificates in ((use.certificate, chain[1:]), (use.ca_cert, cas)):
+        for ca in certificates:
+            # etcd fails to parse an unknown curve even in a CA that it does not need.
+            is_fatal = ca.unsupported_key in (OTHER_CURVE, EXPLICIT_CURVE)
+            if is_fatal or (
+                ca.unsupported_key in ("RSA-PSS", "DSA", "Ed448") and signed(leaf).is_signed_by(signed(ca))
+            ):
+                yield _unsupported(f"a CA in {path} ({ca.common_name or 'without a common name'})", ca.unsupported_key)
+
+
+def _unsupported(what: str, algorithm: str) -> str:
+    return f"{what} uses {algorithm}, which etcd does not support: it needs {SUPPORTED_KEYS}"
+
+
+def _of_key(use: Use, files: Files) -> t.Iterator[str]:
+    key = files[use.key, KEY]
+    try:
+        load_identity(ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER), files[use.certificate, CERTIFICATE] + key)
+    except ssl.SSLError as error:
+        if error.reason in ("KEY_VALUES_MISMATCH", "KEY_TYPE_MISMATCH", "NO_CERTIFICATE_ASSIGNED"):
+            yield f"{use.key} is not the key of {use.certificate}: the two must belong together"
+        elif error.reason == "EE_KEY_TOO_SMALL":
+            yield f"{use.key} is too short for OpenSSL, which this collection uses: RSA needs at least 2048 bits"
+        else:
+            yield f"{use.key} and {use.certificate} cannot be used as a key and its certificate: {error}"
+        return
+    algorithm = unsupported_private_key(key[0].content)
+    if algorithm:
+        yield _unsupported(use.key, algorithm)
+
+
+def _of_handshakes(uses: t.Sequence[Use], files: Files) -> t.Iterator[str]:
+    servers = [use for use in uses if SERVER_AUTH in use.usages]
+    for client in (use for use in uses if CLIENT_AUTH in use.usages):
+        # A server is also its own client, as etcd's JSON gateway and its peers are.
+        server = next((use for use in (client, *servers) if use in servers and use.ca_cert == client.ca_cert), None)
+        for name in (server.names or ("localhost",)) if server else ():
+            problem = _shake_hands(t.cast(Use, server), client, name, files)
+            if problem:
+                yield problem
+                break
+
+
+def _shake_hands(server: Use, client: Use, name: str, files: Files) -> str:
+    """Why a client cannot reach the server under this name; empty if it can. Without a network."""
+    to_server, to_client = ssl.MemoryBIO(), ssl.MemoryBIO()
+    hello = _context(ssl.PROTOCOL_TLS_CLIENT, client, files)
+    hello.check_hostname = bool(server.names)
+    answer = _context(ssl.PROTOCOL_TLS_SERVER, server, files)
+    answer.verify_mode = ssl.CERT_REQUIRED
+    pending = [
+        hello.wrap_bio(to_client, to_server, server_hostname=name),
+        answer.wrap_bio(to_server, to_client, server_side=True),
+    ]
+    failure = f"a TLS handshake of {client.certificate} with {server.certificate} fails"
+    for _round in range(_ROUNDS):
+        for side in tuple(pending):
+            try:
+                side.do_handshake()
+                pending.remove(side)
+            except ssl.SSLWantReadError:
+                continue
+            except OSError as error:
+                if getattr(error, "verify_code", None) == tls.SELF_SIGNED:
+                    # Only etcd verifies client certificates, and it accepts one with the subject of its CA.
+                    return "" if side.server_side else f"{server.certificate} {_SAME_SUBJECT}"
+                return f"{failure}: {getattr(error, 'verify_message', '') or error}"
+    return f"{failure}: it does not end" if pending else ""
+
+
+_SAME_SUBJECT = (
+    "has the same subject as its CA and lacks key identifiers, so OpenSSL treats it as self-signed and this collection "
+    "could not connect to etcd: reissue it with a different subject, or with subjectKeyIdentifier and "
+    "authorityKeyIdentifier"
+)
+
+
+def _context(protocol: t.Any, use: Use, files: Files) -> ssl.SSLContext:
+    context = ssl.SSLContext(protocol)
+    load_identity(context, files[use.certificate, CERTIFICATE] + files[use.key, KEY])
+    load_cas(context, files[use.ca_cert, BUNDLE])
+    context.verify_flags |= tls.PARTIAL_CHAIN
+    return context

@@ -1,0 +1,335 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""When a cluster is recovered, from whose data, and what may be missing in them."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup import recovery
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.recovery import (
+    Consent,
+    Recovery,
+    Remains,
+    data_damaged,
+    recover,
+    unusable_directory,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.output.recovery_text import recovery_text
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.data_directory import DataDirectory
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Member
+
+from ..clusters import CLUSTER_ID, cluster, dead, healthy, id_of, leaderless, learner
+
+THREE, FOUR, FIVE = (tuple(healthy(f"m{number}").record for number in range(1, size + 1)) for size in (3, 4, 5))
+WITH_LEARNER = (*THREE, learner("m4").record)
+
+
+def left(
+    name: str,
+    index: int = 100,
+    members: tuple[Member, ...] = THREE,
+    term: int = 3,
+    cluster_id: int = CLUSTER_ID,
+    running: bool = False,
+    **more: object,
+) -> Remains:
+    """A host whose log ends with this entry."""
+    directory = DataDirectory(
+        cluster_id=cluster_id,
+        member_id=id_of(name),
+        last_term=term,
+        last_index=index,
+        commit_index=index - 2,
+        revision=index - 10,
+        members=members,
+        members_at_last_index=members,
+    )
+    return Remains(name, running, False, replace(directory, **more))  # type: ignore[arg-type]
+
+
+def blank(name: str) -> Remains:
+    return Remains(name, directory=DataDirectory(damaged=("there is no write-ahead log",)))
+
+
+def verdict(hosts: list[Remains], survivor: str = "", accept: tuple[str, ...] = (), observed=None) -> str:
+    found = recover(observed, hosts, Consent(survivor, frozenset(accept)))
+    if isinstance(found, Refusal):
+        return found.code
+    return f"{found.action} {found.survivor.name}" if found.survivor else found.action
+
+
+def refused(hosts: list[Remains], survivor: str = "", observed=None) -> Refusal:
+    found = recover(observed, hosts, Consent(survivor))
+    assert isinstance(found, Refusal), found
+    return found
+
+
+def words(hosts: list[Remains], unreachable: tuple[str, ...] = (), survivor: str = "") -> str:
+    return " ".join(recovery_text(hosts, unreachable, survivor).split())
+
+
+# Whether there is anything to recover
+
+
+def test_while_a_quorum_can_come_back_it_says_whom_to_start():
+    found = refused([left("m1", running=True), left("m2"), blank("m3")])
+    assert found.code == "quorum_can_return"
+    assert "2 of 3 voters" in found.message
+    assert "Start m2" in found.next_step
+
+
+def test_where_all_of_them_run_their_logs_tell_more():
+    found = refused([left("m1", running=True), left("m2", running=True)])
+    assert found.code == "quorum_can_return"
+    assert "logs" in found.next_step
+
+
+def test_members_that_answer_count_although_their_hosts_cannot_be_reached():
+    observed = cluster(leaderless("m1"), leaderless("m2"), dead("m3"))
+    assert verdict([left("m1")], observed=observed) == "quorum_can_return"
+    assert verdict([left("m1")], "m1", observed=observed) == "quorum_can_return"
+
+
+def test_the_user_may_know_that_a_start_does_not_help():
+    assert verdict([left("m1"), left("m2")], "m1", ("quorum_can_return",)) == "recover m1"
+
+
+def test_a_cluster_with_a_quorum_is_left_alone():
+    observed = cluster(healthy("m1"), healthy("m2"), dead("m3"))
+    assert verdict([left("m1"), left("m2"), blank("m3")], observed=observed) == "quorum_alive"
+    assert verdict([left("m1"), left("m2"), blank("m3")], "m1", observed=observed) == "quorum_alive"
+
+
+def test_after_a_recovery_there_is_nothing_to_do():
+    observed = cluster(healthy("m1"), healthy("m2"), healthy("m3"))
+    assert verdict([left("m1"), left("m2"), left("m3")], "m1", observed=observed) == "nothing"
+
+
+def test_what_an_interrupted_recovery_has_not_started_is_started():
+    observed = cluster(healthy("m1"), healthy("m2"), dead("m3"))
+    hosts = [left("m1"), left("m2"), left("m3")]
+    assert verdict(hosts, "m1", observed=observed) == "start"
+    assert verdict(hosts, observed=observed) == "quorum_alive"
+
+
+# Whose data
+
+
+def test_the_first_run_proposes_the_host_whose_log_goes_furthest():
+    found = refused([left("m1", 100, FIVE), left("m2", 104, FIVE), blank("m3")])
+    assert found.code == "recovery_unconfirmed"
+    assert found.next_step.endswith("etcd_cluster_recover_from=m2")
+    assert (found.before.voters, found.before.healthy) == (5, 2)
+
+
+def test_whether_the_others_are_lost_for_good_is_left_to_the_user():
+    found = refused([left("m1")])
+    assert "no quorum without m2, m3" in found.message
+    assert "Only if m2, m3 will never come back" in found.next_step
+
+
+def test_a_later_term_counts_more_than_a_longer_log_and_than_what_is_committed():
+    older = left("m1", 200, FIVE, term=3, commit_index=200)
+    newer = left("m2", 150, FIVE, term=4, commit_index=90)
+    assert refused([older, newer]).next_step.endswith("=m2")
+
+
+def test_a_learner_can_be_the_one_with_the_most():
+    assert refused([left("m1", 100, WITH_LEARNER), left("m4", 101, WITH_LEARNER)]).next_step.endswith("=m4")
+
+
+def test_with_consent_it_is_recovered():
+    assert verdict([left("m1"), blank("m2")], "m1") == "recover m1"
+
+
+def test_a_host_that_is_behind_needs_the_users_word():
+    hosts = [left("m1", 100, FIVE), left("m2", 104, FIVE)]
+    found = refused(hosts, "m1")
+    assert found.code == "survivor_behind"
+    assert "entry 100 of term 3" in found.message
+    accepted = recover(None, hosts, Consent("m1", frozenset(("survivor_behind",))))
+    assert isinstance(accepted, Recovery)
+    assert accepted.survivor is hosts[0]
+    assert "would be lost" in accepted.warnings[0]
+
+
+def test_one_that_is_level_does_not():
+    assert verdict([left("m1", 100, FIVE), left("m2", 100, FIVE)], "m2") == "recover m2"
+
+
+def test_damaged_data_are_no_survivor():
+    hosts = [left("m1", 200, FIVE, damaged=("its database is half there",)), left("m2", 100, FIVE)]
+    assert refused(hosts).next_step.endswith("=m2")
+    found = refused(hosts, "m1")
+    assert found.code == "no_survivor"
+    assert found.next_step == "Name one of these: m2."
+
+
+def test_without_any_data_there_is_only_a_backup():
+    found = refused([blank("m1"), blank("m2")])
+    assert found.code == "no_survivor"
+    assert "quorum.etcd.restore" in found.next_step
+
+
+def test_a_removed_member_is_no_survivor_unless_it_is_named():
+    hosts = [left("m1", 100), left("m9", 90)]
+    assert verdict(hosts) == "recovery_unconfirmed"
+    assert "m9" not in refused(hosts).next_step
+    assert verdict(hosts, "m9", ("survivor_behind",)) == "recover m9"
+
+
+def test_of_two_clusters_the_user_names_one():
+    hosts = [left("m1"), left("m2", 500, cluster_id=7)]
+    found = refused(hosts)
+    assert found.code == "cluster_id_mismatch"
+    assert "7: m2; c1: m1" in found.message
+    assert verdict(hosts, "m1") == "recover m1"
+
+
+# Resuming
+
+
+def test_a_run_that_was_killed_while_it_replaced_the_data_goes_on():
+    """Some hosts have the new data by then, and none has started with them."""
+    new = {"term": 1, "index": 3, "cluster_id": 7}
+    assert verdict([left("m1", **new), left("m2", **new), left("m3")], "m1") == "recover m1"
+    assert verdict([left("m1"), left("m2", **new), left("m3", **new)], "m1") == "recover m1"
+    assert verdict([left("m1", **new), left("m2", **new), left("m3", **new)], "m1") == "start m1"
+
+
+def test_new_members_of_which_one_was_lost_again_are_recovered():
+    """Started alone, they would wait for it."""
+    new = {"term": 1, "index": 3, "cluster_id": 7}
+    assert verdict([left("m1", **new)], "m1") == "recover m1"
+    assert verdict([left("m1", **new), left("m2", **new)], "m1") == "recover m1"
+
+
+def test_a_new_member_that_was_never_started_is_behind_those_that_went_on():
+    never = left("m1", 5, FIVE, term=1)
+    assert verdict([never, left("m2", 500, FIVE), blank("m3")], "m1") == "survivor_behind"
+    assert verdict([never, left("m2", 500, FIVE), left("m3", 500, FIVE), blank("m4")], "m1") == "quorum_can_return"
+
+
+# What may be missing
+
+
+@pytest.mark.parametrize(
+    ("members", "read", "is_possible"),
+    [
+        (THREE, 1, True),
+        (FOUR, 2, False),
+        (FIVE, 2, True),
+        (FIVE, 3, False),
+        (THREE[:2], 1, False),
+        (THREE[:1], 1, False),
+    ],
+)
+def test_a_write_can_be_missing_only_if_those_who_are_lost_were_a_quorum(members, read, is_possible):
+    found = recovery.assess([left(f"m{number}", members=members) for number in range(1, read + 1)])
+    assert found.loss.is_possible == is_possible
+
+
+def test_while_it_is_open_who_the_members_are_the_worse_case_counts():
+    host = left("m1", members=THREE, members_at_last_index=THREE[:2])
+    assert recovery.assess([host]).loss.is_possible
+
+
+def test_the_text_shows_what_each_host_has_and_what_is_lost():
+    text = recovery_text([left("m1", running=True), blank("m2")], ["m3"])
+    assert text == (
+        "HOST  ETCD         ROLE     TERM  LAST ENTRY  COMMITTED  REVISION\n"
+        "m1    running      voter    3     100         98         90\n"
+        "m2    stopped      no data  -     -           -          -\n"
+        "m3    unreachable  -        -     -           -          -\n"
+        "\n"
+        "The log of m1 goes furthest: to entry 100 of term 3.\n"
+        "\n"
+        "A write was acknowledged once 2 of 3 voters had it in their logs. The logs of\n"
+        "m2, m3 cannot be read. Writes that only they had are lost: usually those of the\n"
+        "last moment, and more if m1 was cut off or stopped before.\n"
+    )
+
+
+def test_the_text_says_when_nothing_is_lost():
+    assert "Only 2 of them cannot be read (m3, m4)" in words([left("m1", members=FOUR), left("m2", members=FOUR)])
+    assert "All of these logs can be read" in words([left("m1"), left("m2"), left("m3")])
+
+
+def test_the_text_names_damage_and_learners():
+    text = words([left("m4", members=WITH_LEARNER), left("m1", damaged=("its log ends",)), left("m9")])
+    assert "m4 stopped learner" in text
+    assert "m1: its log ends" in text
+    assert "m9 stopped - " in text
+
+
+def test_a_directory_that_cannot_be_used_says_why():
+    assert "its log ends" in data_damaged("/data", ("its log ends",)).message
+    assert "who its member is" in data_damaged("/data", ()).message
+
+
+# A damaged log
+
+
+def without_log(name, index=100, members=THREE, **more):
+    directory = DataDirectory(
+        consistent_index=index,
+        revision=index - 10,
+        stored_members=members,
+        database_readable=True,
+        damaged=("no log",),
+    )
+    return Remains(name, False, False, replace(directory, **more))
+
+
+@pytest.mark.parametrize("consent", [Consent(), Consent("m1"), Consent(database_only=True)])
+def test_the_database_alone_needs_the_name_and_the_consent(consent):
+    hosts = [without_log("m1", storage_version="3.6.0", database_term=3), blank("m2")]
+    found = recover(None, hosts, consent)
+    assert found.code == "data_damaged"
+    assert found.next_step.endswith("recover_from=m1 -e etcd_cluster_recover_database_only=true")
+    assert "revision 90" in found.next_step
+    assert "revision 90" in words(hosts)
+    allowed = recover(None, hosts, Consent("m1", database_only=True))
+    assert (allowed.action, allowed.survivor.has_database_only) == ("recover", True)
+
+
+def test_the_consent_does_not_discard_an_intact_log():
+    assert not recover(None, [left("m1")], Consent("m1", database_only=True)).survivor.has_database_only
+
+
+def test_a_database_is_compared_with_the_intact_logs():
+    assert refused([without_log("m1"), left("m2")]).next_step.endswith("=m2")
+    behind = [without_log("m1", 99), left("m2")]
+    assert refused(behind, "m1").next_step.endswith("=m2")
+    assert recover(None, behind, Consent("m1", database_only=True)).code == "survivor_behind"
+    ahead = [without_log("m1", 101), left("m2")]
+    assert verdict(ahead, "m2") == "survivor_behind"
+    assert verdict(ahead, "m2", ("survivor_behind",)) == "recover m2"
+
+
+@pytest.mark.parametrize("database_only", [True, False])
+def test_a_quorum_of_intact_logs_is_started_instead(database_only):
+    hosts = [without_log("m1", 101), left("m2"), left("m3")]
+    found = recover(None, hosts, Consent("m1", database_only=database_only))
+    assert (found.code, "m1" in found.next_step) == ("quorum_can_return", False)
+
+
+def test_an_interrupted_recovery_continues_from_the_database():
+    hosts = [without_log("m1"), left("m2", 3, term=1, cluster_id=7, member_id=7777)]
+    assert verdict(hosts) == "cluster_id_mismatch"
+    assert recover(None, hosts, Consent("m1", database_only=True)).survivor.name == "m1"
+
+
+@pytest.mark.parametrize("readable", [True, False])
+def test_only_a_readable_database_is_offered(readable):
+    host = without_log("m1", database_readable=readable)
+    assert ("database_only" in unusable_directory("/data", host.directory).next_step) == readable
+    assert verdict([host], "m1") == ("data_damaged" if readable else "no_survivor")
+
+
+def test_the_text_reports_a_torn_tail():
+    assert "byte 4096" in words([left("m1", torn="byte 4096")])

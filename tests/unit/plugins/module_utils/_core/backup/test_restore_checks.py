@@ -1,0 +1,236 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""May a snapshot take the place of what the hosts of a group have? What was found on them → the moves, or a refusal."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup import restore_checks as rules
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.restore_checks import (
+    data_in_the_way,
+    data_in_use,
+    too_new,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.restore_plan import Source, restoration
+from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.deployment import deploy
+from ansible_collections.quorum.etcd.plugins.module_utils._core.output.deployment_text import plan_text
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts import (
+    ABSENT,
+    DATA,
+    EMPTY,
+    INCOMPLETE,
+    STAGED,
+    Consents,
+    DataDir,
+    Host,
+    Past,
+)
+
+from tests.unit.plugins.module_utils._core.clusters import CLUSTER_ID, cluster, dead, healthy, id_of, url, voters
+
+RESTORED = 0xAB
+SOURCE = Source("/backups/monday.db", RESTORED, "3.6.0")
+NONE = Consents(cluster_name="orders")
+NAMED = Consents(cluster_name="orders", forget="orders")
+ALIVE = cluster(*voters(3))
+ALL = "restore m1, restore m2, restore m3"
+
+
+def fresh(name: str, **facts) -> Host:
+    """A host that never was a member."""
+    return replace(Host(name, (url(name),), DataDir(ABSENT), release="3.6.16"), **facts)
+
+
+def member(name: str, **facts) -> Host:
+    """A host that runs with the data of the old cluster."""
+    return replace(fresh(name, data_dir=DataDir(DATA, id_of(name), CLUSTER_ID), is_running=True), **facts)
+
+
+def emptied(name: str) -> Host:
+    """A host that was a member, and whose data directory is empty now."""
+    return fresh(name, data_dir=DataDir(EMPTY), past=Past(files=("/etc/etcd/etcd.env",)))
+
+
+def restored(name: str, has_been_ready: bool = True) -> Host:
+    """A host with the data of the new cluster."""
+    data_dir, past = DataDir(DATA, id_of(name), RESTORED), Past(is_unfinished=not has_been_ready)
+    return fresh(name, data_dir=data_dir, past=past, is_running=True)
+
+
+def verdict(observed, *hosts: Host, consents: Consents = NONE, source: Source = SOURCE, **options) -> str:
+    """The moves as text, or the code of the refusal."""
+    found = restoration(observed, hosts, source, consents, **options)
+    if isinstance(found, Refusal):
+        return found.code
+    return ", ".join(f"{move.action} {move.name}" for move in found.moves) or "nothing to do"
+
+
+def refusal(observed, *hosts: Host, consents: Consents = NONE, source: Source = SOURCE) -> Refusal:
+    found = restoration(observed, hosts, source, consents)
+    assert isinstance(found, Refusal)
+    return found
+
+
+def trio(kind) -> list[Host]:
+    return [kind(name) for name in ("m1", "m2", "m3")]
+
+
+def test_new_hosts_are_restored_without_a_word():
+    assert verdict(None, *trio(fresh)) == ALL
+
+
+@pytest.mark.parametrize(
+    ("observed", "hosts", "says"),
+    [
+        (ALIVE, trio(member), "the cluster c1 of this group answers and has a quorum"),
+        (cluster(healthy("m1"), dead("m2"), dead("m3")), trio(member), "answers and has no quorum"),
+        (None, trio(member), "m1, m2, m3 still have the data of a cluster that does not answer"),
+        (None, [member("m1"), *trio(fresh)[1:]], "m1 still has the data of a cluster"),
+        (None, trio(emptied), "m1, m2, m3 were members before, and the data may be on a disk that is not mounted"),
+        (None, [emptied("m1"), *trio(fresh)[1:]], "m1 was a member before"),
+    ],
+)
+def test_whatever_there_is_of_a_cluster_is_given_up_only_by_its_name(observed, hosts, says):
+    found = refusal(observed, *hosts)
+    assert found.code == "would_replace_data"
+    assert says in found.message
+    assert "etcd_cluster_forget=orders." in found.next_step
+    assert "orders, not order" in refusal(observed, *hosts, consents=replace(NONE, forget="order")).next_step
+    assert verdict(observed, *hosts, consents=NAMED) == ALL
+
+
+def test_a_cluster_that_was_made_from_this_snapshot_stays_as_it_is():
+    assert verdict(None, *trio(restored)) == "nothing to do"
+    assert verdict(replace(ALIVE, cluster_id=RESTORED), *trio(restored), consents=NAMED) == "nothing to do"
+
+
+def test_a_member_that_a_killed_run_has_not_started_is_started():
+    found = restoration(None, [restored("m1"), restored("m2"), replace(restored("m3"), is_running=False)], SOURCE, NONE)
+    assert not isinstance(found, Refusal)
+    assert ([move.action for move in found.moves], found.starts, found.sequence) == (["start"], ("m3",), ())
+
+
+def test_a_run_that_was_killed_is_finished():
+    half = [restored("m1", has_been_ready=False), restored("m2", has_been_ready=False)]
+    assert verdict(None, *half, fresh("m3")) == ALL
+    assert verdict(None, *half, restored("m3", has_been_ready=False)) == ALL
+    assert verdict(None, *half, member("m3")) == "would_replace_data"
+    assert verdict(None, *half, member("m3"), consents=NAMED) == ALL
+
+
+def test_a_member_that_lost_its_data_since_does_not_begin_with_the_snapshot_again():
+    """It would have forgotten what it acknowledged, and could elect a leader that lacks it."""
+    found = refusal(None, restored("m1"), restored("m2"), fresh("m3"), consents=NAMED)
+    assert (found.code, "m3 has no data of it" in found.message) == ("data_lost", True)
+    assert "etcd_cluster_member=m3" in found.next_step
+    assert "m2, m3 have no data" in refusal(None, restored("m1"), fresh("m2"), fresh("m3")).message
+
+
+def test_a_snapshot_of_a_newer_release_than_the_program_is_refused():
+    found = refusal(None, *trio(fresh), source=SOURCE._replace(release="3.7.0"))
+    assert found.code == "version_unsupported"
+    assert "a snapshot of etcd 3.7, and etcd 3.6.16" in found.message
+
+
+@pytest.mark.parametrize(
+    ("held", "program", "fits"),
+    [
+        ("3.6.0", "3.6.16", True),
+        ("3.5.0", "3.7.3", True),
+        ("3.7.0", "3.6.16", False),
+        (None, "3.4.23", True),
+        ("3.6.0", "", True),
+    ],
+)
+def test_a_program_may_be_newer_than_the_snapshot(held, program, fits):
+    assert (too_new("/backups/monday.db", held, program) is None) is fits
+
+
+def test_users_of_the_snapshot_come_back_and_have_to_be_known():
+    source = SOURCE._replace(has_authentication=True)
+    assert verdict(None, *trio(fresh), source=source) == "root_password_unknown"
+    assert verdict(None, *trio(fresh), source=source, has_password=True) == ALL
+
+
+def test_members_outside_of_the_group_would_go_on_beside_the_new_cluster():
+    found = refusal(ALIVE, member("m1"), member("m2"), consents=NAMED)
+    assert (found.code, found.message.startswith("m3 would go on as the cluster c1")) == ("split_brain", True)
+    assert (
+        verdict(cluster(healthy("m1"), healthy("m2"), dead("m3")), member("m1"), member("m2"), consents=NAMED)
+        == "restore m1, restore m2"
+    )
+
+
+def test_hosts_of_one_name_are_refused():
+    assert verdict(None, fresh("m1"), replace(fresh("m2"), name="m1")) == "ambiguous_identity"
+
+
+def test_an_incomplete_directory_counts_as_data():
+    broken = fresh("m1", data_dir=DataDir(INCOMPLETE, reason="there is no log"))
+    assert verdict(None, broken, fresh("m2")) == "would_replace_data"
+
+
+def test_data_on_a_host_are_in_the_way_whoever_uses_them():
+    found = data_in_the_way("/var/lib/etcd", "those of the cluster c1")
+    assert found.message == "/var/lib/etcd already holds data: those of the cluster c1"
+    assert found.code == "stale_data"
+    assert data_in_use("/var/lib/etcd").code == "data_in_use"
+
+
+def test_the_plan_as_text():
+    found = restoration(None, trio(fresh), SOURCE, NONE)
+    assert not isinstance(found, Refusal)
+    assert found.sequence == ()
+    assert f"    + m1  restore               {url('m1')}" in plan_text(None, trio(fresh), found).splitlines()
+
+
+def staged(name):
+    return fresh(name, data_dir=DataDir(STAGED), past=Past(is_unfinished=True))
+
+
+@pytest.mark.parametrize("other", [staged, fresh, emptied, member, restored])
+@pytest.mark.parametrize("consents", [NONE, NAMED])
+def test_deploy_refuses_after_an_interrupted_restore(other, consents):
+    assert deploy(None, [staged("m1"), other("m2"), other("m3")], consents).code == "restore_interrupted"
+
+
+def test_staged_data_is_stale_while_a_cluster_answers():
+    assert deploy(ALIVE, [member("m1"), member("m2"), member("m3"), staged("m4")], NONE).code == "stale_data"
+
+
+def test_interrupted_restore_on_new_hosts_resumes_without_consent():
+    assert verdict(None, *trio(staged)) == ALL
+
+
+@pytest.mark.parametrize("version", ["3.99.0", "4.0.0", "unknown"])
+def test_unknown_storage_version_is_refused_with_any_binary(version):
+    source = SOURCE._replace(release=version)
+    assert verdict(None, fresh("m1", release=version), source=source) == "version_unsupported"
+
+
+def test_members_cannot_share_an_address():
+    assert rules.shared_address({"a": ("http://a:1", "https://a:1"), "b": ("http://a:2",)}) is None
+    assert rules.shared_address({"a": ("http://a:1",), "b": ("https://a:1",)}).code == "invalid_peer_url"
+
+
+def test_revision_limit():
+    assert rules.revision_overflow(5, 2**62 - 5) is None
+    assert rules.revision_overflow(2**62 + 1, 0) is None
+    assert rules.revision_overflow(6, 2**62 - 5).code == "revision_too_large"
+
+
+def test_input_refusals_name_their_subject():
+    refusals = {
+        "snapshot_damaged": rules.no_checksum("/a.db"),
+        "snapshot_too_large": rules.too_large("/a.db", 1),
+        "not_a_snapshot": rules.unusable_archive("/a.db", "is empty"),
+        "too_little_room": rules.no_scratch_space("unpack /a.db", "the disk is full"),
+        "rehearsal_failed": rules.rehearsal_failed("cannot open /a.db"),
+    }
+    for code, found in refusals.items():
+        assert found.code == code
+        assert "/a.db" in found.message

@@ -1,0 +1,150 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Who is asked for a snapshot, and which old snapshots may go."""
+
+from __future__ import annotations
+
+from itertools import product
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.snapshot_refusals import too_little_room
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.snapshots import (
+    SECONDS_PER_DAY,
+    Kept,
+    Retention,
+    outdated,
+    sources_of,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import refusal as codes
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
+
+from ..clusters import alarmed, cluster, dead, healthy, lagging, leaderless, learner, unstarted, voters
+
+SOURCES = {
+    "followers before the leader": (
+        cluster(healthy("m1"), healthy("m2", lag=1), healthy("m3", lag=2)),
+        ["m2", "m3", "m1"],
+    ),
+    "who has applied most": (cluster(healthy("m1"), healthy("m2", lag=9), healthy("m3", lag=2)), ["m3", "m2", "m1"]),
+    "the leader before one that lags far behind": (cluster(healthy("m1"), lagging("m2"), dead("m3")), ["m1", "m2"]),
+    "the only voter": (cluster(healthy("m1")), ["m1"]),
+    "a full disk is no obstacle": (cluster(healthy("m1"), alarmed("m2"), healthy("m3", lag=1)), ["m2", "m3", "m1"]),
+    "other data are": (cluster(healthy("m1"), alarmed("m2", "CORRUPT"), healthy("m3")), ["m3", "m1", "m2"]),
+    "no learner": (cluster(healthy("m1"), learner("m2"), unstarted(3)), ["m1"]),
+    "without a quorum whoever answers": (cluster(leaderless("m1"), dead("m2"), dead("m3")), ["m1"]),
+}
+
+
+@pytest.mark.parametrize("case", SOURCES)
+def test_whom_to_ask_for_a_snapshot(case):
+    observed, expected = SOURCES[case]
+    assert [source.member.name for source in sources_of(observed)] == expected
+
+
+def test_a_member_that_is_not_healthy_may_lack_writes():
+    found = sources_of(cluster(leaderless("m1"), dead("m2"), dead("m3")))
+    assert found[0].warning == "m1 sees no leader, so the snapshot may not hold what the other members have"
+    assert not any(source.warning for source in sources_of(cluster(*voters(3))))
+
+
+@pytest.mark.parametrize(
+    ("facts", "code"),
+    [({"foreign_cluster_ids": (0xC2,)}, codes.CLUSTER_ID_MISMATCH), ({"rival_leader_ids": (1, 2)}, codes.SPLIT_BRAIN)],
+)
+def test_it_has_to_be_one_cluster(facts, code):
+    found = sources_of(cluster(*voters(3), **facts))
+    assert isinstance(found, Refusal)
+    assert found.code == code
+
+
+def test_a_learner_alone_gives_none():
+    found = sources_of(cluster(dead("m1"), learner("m2")))
+    assert isinstance(found, Refusal)
+    assert found.code == codes.NO_QUORUM
+
+
+def kept(days: float, cluster_id: str = "c1") -> Kept:
+    return Kept(f"/backup/{days}", cluster_id, days * SECONDS_PER_DAY)
+
+
+NOW = kept(0)
+FIVE = [kept(days) for days in (3, 1, 0, 4, 2)]
+RETENTIONS = {
+    "all stay": (Retention(), []),
+    "by number, the new one included": (Retention(keep=3), [3, 4]),
+    "by age": (Retention(days=2), [3, 4]),
+    "whatever goes by one of them": (Retention(keep=4, days=1.5), [2, 3, 4]),
+    "the new one always stays": (Retention(keep=1, days=0), [1, 2, 3, 4]),
+}
+
+
+@pytest.mark.parametrize("case", RETENTIONS)
+def test_which_snapshots_may_go(case):
+    retention, expected = RETENTIONS[case]
+    assert outdated(FIVE, NOW, retention) == tuple(f"/backup/{days}" for days in expected)
+
+
+def test_the_newest_stays_also_where_an_older_one_is_checked():
+    old = kept(3)._replace(age=0)
+    assert outdated(FIVE, old, Retention(keep=1)) == ("/backup/1", "/backup/2", "/backup/4")
+    assert outdated([kept(40), kept(50)], kept(50)._replace(age=0), Retention(days=30)) == ()
+
+
+def test_of_those_of_one_second_the_one_just_taken_is_the_newest():
+    before = Kept("/backup/0.db", "c1", 0)
+    assert outdated([before, NOW], NOW, Retention(keep=1)) == (before.path,)
+
+
+@pytest.mark.parametrize(("ours", "theirs"), [("c1", "c2"), ("", ""), ("", "c1"), ("c1", "")])
+def test_snapshots_of_other_clusters_stay(ours, theirs):
+    assert outdated([kept(5, theirs)], kept(0, ours), Retention(keep=1, days=1)) == ()
+
+
+@pytest.mark.parametrize(
+    ("revisions", "left"),
+    [
+        ((700, 800, 5, 10, 900, 1000, 1100), [700, 800, 5, 10, 1000, 1100]),
+        # Somebody has loaded the data again after the first backup.
+        ((700, 800, 5, 2000, 3000, 4000), [700, 800, 5, 2000, 3000, 4000]),
+    ],
+)
+def test_a_cluster_that_began_anew_does_not_push_out_the_backups_of_the_old_one(revisions, left):
+    """One backup a day, and the newest two are kept: those of the old cluster stay for good."""
+    there: list[Kept] = []
+    for day, revision in zip(range(len(revisions), 0, -1), revisions):
+        new = kept(day)._replace(revision=revision)
+        gone = outdated(there, new, Retention(keep=2))
+        there = [one for one in (*there, new) if one.path not in gone]
+    assert [one.revision for one in there] == left
+
+
+def test_a_single_backup_of_a_member_that_was_behind_is_no_new_beginning():
+    there = [kept(day)._replace(revision=revision) for day, revision in {4: 700, 3: 600, 2: 800, 1: 900}.items()]
+    new = kept(0)._replace(revision=1000)
+    assert outdated(there, new, Retention(keep=2)) == tuple(f"/backup/{day}" for day in (2, 3, 4))
+
+
+def test_the_newest_ones_are_those_that_stay():
+    for count, days in product((1, 2, 3, 9), (0.5, 2, 9)):
+        gone = outdated(FIVE, NOW, Retention(count, days))
+        left = [one.age for one in FIVE if one.path not in gone]
+        assert NOW.age in left
+        assert all(one.age > max(left) for one in FIVE if one.path in gone)
+
+
+def test_room():
+    assert too_little_room("/backup", 5, 5) is None
+    found = too_little_room("/backup", 2147483680, 1073741824)
+    assert found.message == "the snapshot needs 2147483680 bytes in /backup, and 1073741824 are free"
+
+
+def test_contents_reveal_a_rebuild_that_revisions_do_not():
+    there = [kept(day)._replace(revision=100 - day) for day in range(6)]
+    gone = outdated(there, there[0], Retention(keep=1, days=0), lambda *pair: pair == ("/backup/4", "/backup/3"))
+    assert gone == ("/backup/1",)
+
+
+def test_backups_of_one_second_are_not_mistaken_for_a_rebuild():
+    there = [Kept(f"/backup/{number}", "c1", 0, revision=10**number, written=number) for number in range(3)]
+    assert outdated(there, there[2], Retention(keep=1)) == ("/backup/1", "/backup/0")

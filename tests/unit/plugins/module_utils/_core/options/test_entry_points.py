@@ -1,0 +1,78 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Each entry point checks the variables that it uses, against the inventory and the controller's files."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options import controller as role_controller
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options import entry_points, parser
+
+CONTROLLER = role_controller.Controller(
+    host="n1",
+    groups={"all": ["n1", "n2"], "etcd": ["n1"]},
+    hosts_in_run=["n1"],
+    find_file=lambda path: "/files/found" if path == "found" else "",
+    absolute_path=lambda path: f"/cwd/{path}",
+    inventory_dirs=list,
+    former_ca_dirs=list,
+)
+PRIVATE = {"group": "etcd", "tls": "y", "certificates": "private_ca"}
+GIVEN = {"tls": "y", "certificates": "Given"}
+
+
+def inputs(entry_point, variables):
+    raw = {f"etcd_cluster_{name}": value for name, value in variables.items()}
+    parsed = parser.parse(raw, lambda name, _: raw[name])
+    secrets = {name: raw.get(name) for name in parser.SECRETS}
+    return entry_points.scope_of(entry_point, parsed.values), parsed, secrets
+
+
+@pytest.mark.parametrize(
+    ("entry_point", "variables", "named"),
+    [
+        ("main", PRIVATE, ""),
+        ("main", {"preset": "fast"}, "preset"),
+        ("status", {"preset": "fast", "group": "all", "settings": {"name": "a"}}, ""),
+        ("status", {"tls": "maybe"}, "tls"),
+        ("backup", {"backup_keep": 0}, "backup_keep"),
+        ("main", {"upgrade_to": "newest"}, ""),
+        ("upgrade", {"upgrade_to": 3.1}, "upgrade_to"),
+        ("downgrade", {"downgrade_to": "", "downgrade_cancel": "y"}, ""),
+        ("downgrade", {"downgrade_to": "", "downgrade_cancel": "n"}, "downgrade_to"),
+        ("main", {"group": "all"}, "n2"),
+        ("main", {"group": "other"}, "etcd_cluster_group"),
+        ("main", {**PRIVATE, "ca_host": "n9"}, "ca_host"),
+        ("main", {**PRIVATE, "ca_dir": ""}, "ca_dir"),
+        ("main", {**PRIVATE, "ca_passphrase": "short"}, "ca_passphrase"),
+        ("main", {**GIVEN, "ca_cert": "found", "peer_key": "missing"}, "peer_key"),
+        ("main", {"install_from": "archive", "archive": "missing"}, "etcd_cluster_archive"),
+        ("main", {"install_from": "archive", "archive": "https://example.org/etcd"}, ""),
+    ],
+)
+def test_problems(entry_point, variables, named):
+    found = entry_points.problems(*inputs(entry_point, variables), {}, CONTROLLER)
+    assert [named in problem for problem in found] == ([True] if named else [])
+
+
+def test_a_missing_ca_dir_names_the_inventories_and_the_existing_cas():
+    controller = replace(CONTROLLER, inventory_dirs=lambda: ["/a", "/b"], former_ca_dirs=lambda: ["/old"])
+    (problem,) = entry_points.problems(*inputs("main", {**PRIVATE, "ca_dir": ""}), {}, controller)
+    assert all(path in problem for path in ("/a", "/b", "/old"))
+
+
+def test_numbers_that_stand_for_text_get_a_warning_without_the_secret():
+    name, secret = entry_points.warnings(*inputs("main", {"name": 1.1, "ca_passphrase": 87654321}))
+    assert (name.split()[0], secret.split()[0]) == parser.variables("name ca_passphrase")
+    assert "87654321" not in secret
+
+
+def test_paths_on_the_controller_become_absolute():
+    _, parsed, _ = inputs("main", {**GIVEN, "ca_cert": "found", "restore_from": "a.db", "backup_dir": ""})
+    assert role_controller.absolute_paths(parsed.values, CONTROLLER) == {
+        "etcd_cluster_ca_cert": "/files/found",
+        "etcd_cluster_restore_from": "/cwd/a.db",
+    }

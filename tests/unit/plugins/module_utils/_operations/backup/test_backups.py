@@ -1,0 +1,114 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Directories of backups, and what a host tells of its own. Whole backups are taken in tests/integration/role."""
+
+from __future__ import annotations
+
+import json
+import os
+import time
+from pathlib import Path
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.snapshots import Kept, Retention, Snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import backups
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.backups import (
+    ON_ITS_WAY,
+    accept,
+    arrival,
+    place,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.scheduled_backups import (
+    LAST_RUN,
+    find_schedule,
+    write_last_run,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import kept_beside
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
+
+TAKEN_AT = "2026-12-18T03:02:11Z"
+TOLD = {"hash": 1, "cluster_id": "c1", "member": "n1", "taken_at": TAKEN_AT}
+NEWEST = {"size": 1, "taken_at": TAKEN_AT}
+TIMER = "LoadState=loaded\nActiveState={}\nUnitFileState=enabled\nMainPID=0\nNeedDaemonReload=no\n"
+YESTERDAY = time.time() - 25 * 3600
+
+
+def test_what_arrives_damaged_gets_no_place_and_leaves_nothing(tmp_path: Path):
+    with arrival(str(tmp_path), 9) as path:
+        Path(path).write_bytes(b"truncated")
+        with pytest.raises(Refused, match="is not a snapshot"):
+            accept(path, str(tmp_path), TOLD)
+    assert list(tmp_path.iterdir()) == []
+
+
+def test_what_does_not_fit_is_not_fetched(tmp_path: Path):
+    with pytest.raises(Refused, match="free"), arrival(str(tmp_path), 10**18):
+        pytest.fail("there is no such disk")
+
+
+def test_what_a_killed_run_has_left_is_removed_after_a_day(tmp_path: Path):
+    for name in ("old", "new"):
+        (tmp_path / f".arriving-{name}").mkdir()
+        (tmp_path / f".arriving-{name}" / ON_ITS_WAY).touch()
+    os.utime(tmp_path / ".arriving-old" / ON_ITS_WAY, (YESTERDAY, YESTERDAY))
+    with arrival(str(tmp_path), 1):
+        pass
+    assert [path.name for path in tmp_path.iterdir()] == [".arriving-new"]
+
+
+def test_backups_of_two_clusters_in_one_second_are_both_kept(tmp_path: Path):
+    """As a playbook takes them that backs up several clusters to one directory."""
+    places = []
+    for cluster_id in ("c1", "c2"):
+        (tmp_path / ON_ITS_WAY).write_text(cluster_id)
+        taken = Snapshot(str(tmp_path / ON_ITS_WAY), 2, "", cluster_id=cluster_id, taken_at=TAKEN_AT)
+        places.append(Path(place(taken, str(tmp_path)).path))
+    assert [path.read_text() for path in places] == ["c1", "c2"]
+    assert [path.name for path in places] == ["2026-12-18T03-02-11Z.db", "2026-12-18T03-02-11Z_2.db"]
+    assert [one.cluster_id for one in sorted(kept_beside(str(places[0]), 0))] == ["c1", "c2"]
+
+
+def test_the_name_of_a_backup_is_on_the_disk_before_older_ones_may_go(monkeypatch, tmp_path: Path):
+    synced: list[tuple[str, list[str]]] = []
+    monkeypatch.setattr(backups, "sync_directory", lambda path: synced.append((path, sorted(os.listdir(path)))))
+    (tmp_path / ON_ITS_WAY).touch()
+    place(Snapshot(str(tmp_path / ON_ITS_WAY), 0, "", taken_at=TAKEN_AT), str(tmp_path))
+    assert synced == [(str(tmp_path), ["2026-12-18T03-02-11Z.db", "2026-12-18T03-02-11Z.db.json"])]
+
+
+def test_an_old_backup_that_another_task_removes_meanwhile_is_gone(monkeypatch, tmp_path: Path):
+    """A good new one is not reported as failed for that."""
+    old = str(tmp_path / "old.db")
+    monkeypatch.setattr(backups, "kept_beside", lambda _path, _now: [Kept(old, "c1", 60)])
+    assert backups.remove_outdated(str(tmp_path / "new.db"), "c1", 7, Retention(keep=1)).removed == [old]
+
+
+@pytest.fixture
+def stamp(tmp_path: Path) -> str:
+    """What systemd leaves of a timer that ran yesterday, as a pattern for its name."""
+    path = tmp_path / "stamp-etcd-backup.timer"
+    path.touch()
+    os.utime(path, (YESTERDAY, YESTERDAY))
+    return f"{tmp_path}/stamp-{{}}"
+
+
+@pytest.mark.parametrize("state", ["active", "inactive"])
+@pytest.mark.parametrize("error", [None, "No room."])
+def test_a_host_tells_how_its_last_backup_ended(tmp_path: Path, stamp: str, state: str, error: str | None):
+    write_last_run(str(tmp_path), error, NEWEST)
+    found = find_schedule(lambda _command: (0, TIMER.format(state), ""), "etcd-backup.timer", str(tmp_path), stamp)
+    assert found == {"active": state == "active", "late": False, "working": not error, "error": error, "newest": NEWEST}
+
+
+def test_a_backup_that_began_long_ago_and_left_no_result_is_late(tmp_path: Path, stamp: str):
+    (tmp_path / LAST_RUN).write_text(json.dumps({"error": None, "newest": None}))
+    os.utime(tmp_path / LAST_RUN, (YESTERDAY - 60, YESTERDAY - 60))
+    found = find_schedule(lambda _command: (1, "", ""), "etcd-backup.timer", str(tmp_path), stamp)
+    assert found == {"active": False, "late": True, "working": False, "error": None, "newest": None}
+
+
+@pytest.mark.parametrize(("seconds_left", "late"), [(3600, False), (-1, True)])
+def test_a_running_backup_is_late_only_after_its_deadline(tmp_path, stamp, seconds_left, late):
+    write_last_run(str(tmp_path), None, NEWEST, deadline=int(time.time()) + seconds_left)
+    assert find_schedule(lambda _command: (1, "", ""), "etcd-backup.timer", str(tmp_path), stamp)["late"] is late

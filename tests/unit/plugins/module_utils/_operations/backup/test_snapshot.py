@@ -1,0 +1,224 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A snapshot that breaks off, never ends or is wrong leaves nothing behind; another member is asked."""
+
+from __future__ import annotations
+
+import errno
+import hashlib
+import itertools
+import os
+from collections.abc import Callable, Iterator
+from pathlib import Path
+from types import SimpleNamespace
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
+from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Blob, KeyspaceHash
+from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot import Taken, take_snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import GROWING
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
+
+from tests.unit.plugins.module_utils._formats.database_tree import DatabaseTree, put_record
+
+from ..scripted_cluster import ScriptedCluster, ScriptedEndpoint
+
+PIECE = 5000
+DATABASE = DatabaseTree({"key": [put_record(5)], "meta": [], "auth": []}).content
+Stream = Callable[[bytes], Iterator[Blob]]
+
+
+def blobs(content: bytes) -> Iterator[Blob]:
+    """As etcd sends it: in pieces, and at last the checksum."""
+    for start in range(0, len(content), PIECE):
+        piece = content[start : start + PIECE]
+        yield Blob(piece, len(content) - start - len(piece))
+    yield Blob(hashlib.sha256(content).digest(), 0)
+
+
+def broken_off(content: bytes) -> Iterator[Blob]:
+    yield from itertools.islice(blobs(content), 2)
+    raise EtcdError(errors.CONNECTION_REFUSED, "the connection was lost")
+
+
+BAD: dict[str, tuple[Stream, str]] = {
+    "it breaks off": (broken_off, "the connection was lost"),
+    "it ends early": (lambda content: itertools.islice(blobs(content), 2), f"it ended after {2 * PIECE} of"),
+    "it ends without its checksum": (lambda content: iter([*blobs(content)][:-1]), "it ended after"),
+    "it never ends": (lambda content: itertools.repeat(Blob(b"x" * PIECE, PIECE)), "it does not end after the 10000"),
+    "it says nothing, again and again": (lambda content: itertools.repeat(Blob(b"", 7)), "it does not end after"),
+    "a byte is another one": (
+        lambda content: (Blob(blob.content.replace(b"value", b"other"), blob.remaining) for blob in blobs(content)),
+        "do not have the checksum",
+    ),
+    "there is nothing": (lambda content: iter(()), "it ended after 0 of 0 bytes"),
+}
+
+
+def fixed_hash(_endpoint, revision):
+    return KeyspaceHash(2, 77, revision, -1)
+
+
+@pytest.fixture
+def taking(monkeypatch, tmp_path):
+    """Takes a snapshot of three members; each sends as `streams` says, m2 and m3 before the leader m1."""
+
+    def take(
+        streams: dict[str, Stream], content: bytes = DATABASE, path: Path = tmp_path / "etcd.db", hash_kv=fixed_hash
+    ) -> Taken:
+        def stream(endpoint: ScriptedEndpoint, _silence: float) -> Iterator[Blob]:
+            return iter(streams.get(f"m{endpoint._number}", blobs)(content))
+
+        path.parent.mkdir(exist_ok=True)
+        monkeypatch.setattr(ScriptedEndpoint, "snapshot", stream)
+        monkeypatch.setattr(ScriptedEndpoint, "hash_kv", hash_kv)
+        return take_snapshot(ScriptedCluster(voters=3).pool(), str(path), 5, False)
+
+    return take
+
+
+def test_a_follower_is_asked(taking, tmp_path):
+    taken = taking({})
+    assert (taken.snapshot.member, taken.snapshot.revision, taken.snapshot.hash) == ("m2", 5, 77)
+    assert (tmp_path / "etcd.db").read_bytes() == DATABASE + hashlib.sha256(DATABASE).digest()
+    assert not taken.warnings
+
+
+def test_a_member_that_can_catch_up_no_more_is_not_asked(taking, monkeypatch):
+    """Its answer through the quorum proves that it has all that was acknowledged before."""
+    confirm = ScriptedEndpoint.member_list
+    observed: list[int] = []
+
+    def member_list(endpoint, linearizable=True, timeout=None):
+        if linearizable and endpoint._number in observed:
+            raise EtcdError(errors.TIMEOUT, "m2 lags behind")
+        if endpoint._number == 2:
+            observed.append(2)
+        return confirm(endpoint, linearizable, timeout)
+
+    monkeypatch.setattr(ScriptedEndpoint, "member_list", member_list)
+    taken = taking({})
+    assert (taken.snapshot.member, taken.warnings) == ("m3", ("m2 gave no snapshot: m2 lags behind",))
+
+
+@pytest.mark.parametrize("case", BAD)
+def test_another_member_is_asked_where_one_fails(taking, tmp_path, case):
+    stream, words = BAD[case]
+    taken = taking({"m2": stream})
+    assert taken.snapshot.member == "m3"
+    assert words in taken.warnings[0]
+    assert (tmp_path / "etcd.db").read_bytes() == DATABASE + hashlib.sha256(DATABASE).digest()
+
+
+@pytest.mark.parametrize("case", BAD)
+def test_where_all_fail_nothing_is_left(taking, tmp_path, case):
+    stream, words = BAD[case]
+    (tmp_path / "etcd.db").write_text("before")
+    with pytest.raises(EtcdError, match=words):
+        taking(dict.fromkeys(("m1", "m2", "m3"), stream))
+    assert [(path.name, path.read_text()) for path in tmp_path.iterdir()] == [("etcd.db", "before")]
+
+
+DAMAGED = {
+    "page": DATABASE[:-4096] + b"\xff" * 4096,
+    "record": DATABASE.replace(b"\x05value", b"\x06value"),
+    "meta pages": bytes(8192) + DATABASE[8192:],
+}
+
+
+@pytest.mark.parametrize("part", DAMAGED)
+def test_damaged_member_is_reported_and_not_asked_for_a_hash(taking, part):
+    hashed = []
+
+    def hash_kv(endpoint, revision):
+        hashed.append(endpoint._number)
+        return fixed_hash(endpoint, revision)
+
+    taken = taking({"m2": lambda _content: blobs(DAMAGED[part]), "m3": broken_off}, hash_kv=hash_kv)
+    assert (taken.snapshot.member, taken.damaged, hashed) == ("m1", ("m2",), [1])
+    assert "m2" in taken.warnings[0]
+
+
+def test_damage_is_reported_when_no_member_provides_a_snapshot(taking, tmp_path):
+    with pytest.raises(Refused) as refused:
+        taking({"m2": broken_off}, DAMAGED["record"])
+    assert refused.value.refusal.code == "snapshot_damaged"
+    assert all(name in str(refused.value) for name in ("m1", "m2", "m3"))
+    assert not os.listdir(tmp_path)
+
+
+@pytest.mark.parametrize(
+    ("code", "warnings"),
+    [(errors.CONNECTION_REFUSED, 1), (errors.TIMEOUT, 1), (errors.COMPACTED_REVISION, 0), (errors.UNIMPLEMENTED, 0)],
+)
+def test_hash_failure_is_reported_and_keeps_the_snapshot(taking, code, warnings):
+    def hash_kv(_endpoint, _revision):
+        raise EtcdError(code, "failed")
+
+    taken = taking({}, hash_kv=hash_kv)
+    assert [code in warning for warning in taken.warnings] == [True] * warnings
+    assert (read_snapshot(taken.snapshot.path).hash, taken.damaged) == (None, ())
+
+
+@pytest.mark.parametrize("content", [DATABASE, DAMAGED["page"]], ids=["intact", "damaged"])
+def test_local_write_error_is_not_blamed_on_the_member(taking, monkeypatch, tmp_path, content):
+    def fsync(_descriptor):
+        raise OSError(errno.EIO, os.strerror(errno.EIO))
+
+    monkeypatch.setattr(os, "fsync", fsync)
+    with pytest.raises(Refused) as refused:
+        taking({}, content)
+    assert refused.value.refusal.code == "path_unusable"
+    assert not os.listdir(tmp_path)
+
+
+def test_wrong_checksum_takes_precedence_over_damaged_pages(tmp_path):
+    checksum = hashlib.sha256(DATABASE)
+    (tmp_path / "etcd.db").write_bytes(DAMAGED["page"] + checksum.digest())
+    with pytest.raises(Refused, match=checksum.hexdigest()):
+        read_snapshot(str(tmp_path / "etcd.db"))
+
+
+def test_a_directory_is_not_replaced(taking, tmp_path):
+    with pytest.raises(Refused, match="Is a directory"):
+        taking({}, path=tmp_path)
+
+
+def test_a_large_database_is_not_hashed(taking, monkeypatch):
+    monkeypatch.setattr(snapshot, "_LARGEST_HASHED", 100)
+    assert taking({}).snapshot.hash is None
+
+
+def test_two_tasks_do_not_write_one_file(taking, tmp_path):
+    def meanwhile(content: bytes) -> Iterator[Blob]:
+        with pytest.raises(Refused, match="another task is writing it"):
+            taking({})
+        return blobs(content)
+
+    assert taking({"m2": meanwhile}).snapshot.member == "m2"
+
+
+def test_what_a_killed_task_has_left_is_written_over(taking, tmp_path):
+    (tmp_path / f"etcd.db{GROWING}").write_bytes(b"x" * 10 * len(DATABASE))
+    taking({})
+    assert sorted(path.name for path in tmp_path.iterdir()) == ["etcd.db", "etcd.db.json"]
+    assert (tmp_path / "etcd.db").stat().st_size == len(DATABASE) + 32
+
+
+def test_nothing_is_asked_for_where_there_is_no_room(taking, monkeypatch, tmp_path):
+    monkeypatch.setattr(snapshot.os, "statvfs", lambda _path: SimpleNamespace(f_bavail=1, f_frsize=512))
+    with pytest.raises(Refused) as refused:
+        taking({})
+    assert refused.value.refusal.code == "too_little_room"
+    assert f"needs {len(DATABASE)} bytes in {tmp_path}, and 512 are free" in str(refused.value)
+    assert not os.listdir(tmp_path)
+
+
+def test_a_missing_snapshot_is_refused(tmp_path):
+    with pytest.raises(Refused) as refused:
+        read_snapshot(str(tmp_path / "absent.db"))
+    assert refused.value.refusal.code == "snapshot_missing"
