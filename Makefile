@@ -23,7 +23,7 @@ help: ## Lists the commands
 .PHONY: environment
 environment:
 	@test -n "$(BOOTSTRAP)" || { echo "error: no Python found: install Python 3.11 or newer"; exit 1; }
-	@$(BOOTSTRAP) tests/environment.py
+	@$(BOOTSTRAP) tools/environment.py
 
 # What cannot be had is a failure on CI, and elsewhere the tests that need it say so.
 # RELEASES=latest, or a list of versions, fetches only those.
@@ -34,19 +34,19 @@ releases: environment
 .PHONY: demo
 demo: environment ## A real cluster grows, loses a member, is mended and shrinks, while a writer keeps writing
 	@$(ETCD_RELEASES) --fetch-maintained
-	@.venv/bin/python -m tests.demo
+	@.venv/bin/python -m tools.demo
 
 .PHONY: drill
 drill: environment releases images ## Breaks a real cluster three ways, and lets you mend it [ARGS="--mend" or ARGS=full]
-	@.venv/bin/python -m tests.drill $(ARGS)
+	@.venv/bin/python -m tools.drill $(ARGS)
 
 .PHONY: test
 test: environment ## What a change must pass: lint, unit tests, modules and main scenarios on one etcd [PART=unit]
-	@.venv/bin/python -m tests.run_all test $(PART)
+	@.venv/bin/python -m tools.run_all test $(PART)
 
 .PHONY: test-all
 test-all: environment ## Every test, on every supported etcd release [PART="lint molecule"]
-	@.venv/bin/python -m tests.run_all test-all $(PART)
+	@.venv/bin/python -m tools.run_all test-all $(PART)
 
 .PHONY: unit
 unit: environment ## Tests of the collection's parts, no cluster needed [ARGS="-k name"] [COVERAGE=1]
@@ -62,7 +62,7 @@ properties: environment ## The property tests alone [SEED=7 or SEED=random] [COR
 
 .PHONY: interface
 interface: environment ## Adds new public names to the interface snapshot
-	@PYTHONPATH=.cache/collections .venv/bin/python -m tests.interface
+	@PYTHONPATH=.cache/collections .venv/bin/python -m tools.interface
 
 .PHONY: images
 images: environment ## Container images for the tests, where there is a Docker engine
@@ -70,34 +70,34 @@ images: environment ## Container images for the tests, where there is a Docker e
 
 .PHONY: molecule
 molecule: environment releases images ## Scenarios on hosts in containers [SCENARIO=name]
-	@.venv/bin/python -m tests.scenarios $(SCENARIO)
+	@.venv/bin/python -m tools.scenarios $(SCENARIO)
 
 .PHONY: kills
 kills: environment releases images ## A roll killed between any two tasks that may change something [HOP=3.6.16-3.7.3]
-	@QUORUM_ETCD_HOPS=$(or $(HOP),3.6.16-3.7.3) .venv/bin/python -m tests.scenarios role_killed
+	@QUORUM_ETCD_HOPS=$(or $(HOP),3.6.16-3.7.3) .venv/bin/python -m tools.scenarios role_killed
 
 # IMAGES= skips building the container images.
 IMAGES := images
 TESTS := tests/integration
 .PHONY: integration
 integration: environment releases $(IMAGES) ## Modules and playbooks against real clusters [TESTS=path ARGS="-k name"]
-	@.venv/bin/python -m tests.run_integration $(TESTS) $(ARGS)
+	@.venv/bin/python -m tools.run_integration $(TESTS) $(ARGS)
 
 .PHONY: targets
 targets: environment releases ## Each module as ansible-test runs it: tests/integration/targets [TARGET=etcd_member]
-	@.venv/bin/python -m tests.targets $(TARGET)
+	@.venv/bin/python -m tools.targets $(TARGET)
 
 .PHONY: compatibility
 compatibility: environment releases images ## Each ansible-core and Python, or one etcd; writes docs/compatibility.md [RELEASE=3.6.16 PART=integration]
-	@.venv/bin/python -m tests.compatibility "$(RELEASE)" $(PART)
+	@.venv/bin/python -m tools.compatibility "$(RELEASE)" $(PART)
 
 .PHONY: quick
 quick: environment ## Fast linters, unit tests, and one case of each fast module test
-	@.venv/bin/python -m tests.run_all quick
+	@.venv/bin/python -m tools.run_all quick
 
 .PHONY: bare
 bare: environment ## Demo and quick tests on a machine that has git, make and Python alone
-	@.venv/bin/python -m tests.bare_machine
+	@.venv/bin/python -m tools.bare_machine
 
 .PHONY: exhaustive
 exhaustive: environment ## Plans for every cluster of up to five members, held against etcd's own rules [MEMBERS=4]
@@ -113,19 +113,19 @@ track-record: environment releases ## Finds etcd's known bugs of membership agai
 
 .PHONY: mutation
 mutation: environment releases ## Plants mistakes in the collection one by one; says which test caught each [ARGS="learner"]
-	@.venv/bin/python -m tests.mutation $(ARGS)
+	@.venv/bin/python -m tools.mutation $(ARGS)
 
 .PHONY: matrix
 matrix: environment ## Unit tests on each supported pair of ansible-core and Python that is here [PAIR=2.19-3.11]
-	@.venv/bin/python -m tests.matrix $(PAIR)
+	@.venv/bin/python -m tools.matrix $(PAIR)
 
 .PHONY: lint
 lint: environment ## ansible-test sanity, ansible-lint, antsibull-docs, ruff, mypy, build, install, site [GATE=name]
-	@.venv/bin/python -m tests.lint $(GATE)
+	@.venv/bin/python -m tools.lint $(GATE)
 
 .PHONY: bench
 bench: environment releases ## Ratios measured side by side: tasks, test bed, write availability [ARGS=tasks]
-	@.venv/bin/python -m tests.benchmarks $(ARGS)
+	@.venv/bin/python -m tools.benchmarks $(ARGS)
 
 .PHONY: format
 format: environment ## Lays out the Python code the way that lint accepts
@@ -138,12 +138,12 @@ changelog: environment ## Writes CHANGELOG.md and .rst from changelogs/fragments
 
 .PHONY: release
 release: environment releases ## Runs test-all, builds a release, tries its artifact out, and makes the tag [VERSION=1.2.3]
-	@.venv/bin/python -m tests.release $(VERSION) $(if $(PUBLISH),--publish)
+	@.venv/bin/python -m tools.release $(VERSION) $(if $(PUBLISH),--publish)
 
 .PHONY: home
 home: environment ## Says where this collection and its site live, as a fork does once [REPOSITORY=https://... SITE=]
-	@.venv/bin/python -m tests.home "$(REPOSITORY)" "$(SITE)"
+	@.venv/bin/python -m tools.home "$(REPOSITORY)" "$(SITE)"
 
 .PHONY: docs
 docs: environment ## Builds the HTML documentation into build/docs
-	@.venv/bin/python -m tests.lint.site
+	@.venv/bin/python -m tools.lint.site

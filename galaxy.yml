@@ -55,8 +55,7 @@ build_ignore:
   - pyproject.toml
   # All but tests/config.yml and tests/sanity.
   - tests/[!cs]*
-  - tests/compatibility
-  - tests/scenarios
+  - tools
   - tests/small_scope
   - tests/*.py
   - '*.tar.gz'

@@ -19,7 +19,7 @@ from pathlib import Path
 from typing import Any
 
 from etcd_testbed import waiting
-from tests import ansible_startup
+from tools import ansible_startup
 
 ROOT = Path(__file__).resolve().parents[1]
 COLLECTIONS = ROOT / ".cache" / "collections"

@@ -9,7 +9,7 @@
     - name: Start all members at once
       ansible.builtin.shell:
         cmd: |
-          {{ ansible_playbook_python }} tests/environment.py link &&
+          {{ ansible_playbook_python }} tools/environment.py link &&
           {{ ansible_playbook_python }} -m etcd_testbed.docker create
         chdir: "{{ lookup('ansible.builtin.env', 'MOLECULE_PROJECT_DIRECTORY') }}"
       register: lab

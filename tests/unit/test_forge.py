@@ -12,8 +12,8 @@ from typing import Any
 import tomllib
 import yaml
 
-from tests.lint.site import BUILT, PUBLISHED
-from tests.matrix import CORES
+from tools.lint.site import BUILT, PUBLISHED
+from tools.matrix import CORES
 
 ROOT = Path(__file__).resolve().parents[2]
 

@@ -11,7 +11,7 @@ import pytest
 import yaml
 
 from tests.documentation import ROOT, argument_spec, module_files
-from tests.interface import extract, snapshot
+from tools.interface import extract, snapshot
 
 OPTION = "module example option state"
 MODULE = '''

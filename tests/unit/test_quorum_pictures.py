@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from tests.quorum_pictures import FOLDER, draw, pictures, words
+from tools.docs.quorum_pictures import FOLDER, draw, pictures, words
 
 PAGE = FOLDER.parent / "how-it-decides.md"
 

@@ -7,11 +7,11 @@ from __future__ import annotations
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state import versions
 
-from tests import release_page
+from tools.docs import release_page
 
 
 def test_the_page_says_what_the_data_say():
-    assert release_page.PAGE.read_text() == release_page.page(), "python -m tests.release_page"
+    assert release_page.PAGE.read_text() == release_page.page(), "python -m tools.docs.release_page"
 
 
 def test_a_fault_is_named_with_the_releases_that_have_it():

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from tests.documentation import module_files
-from tests.targets import TARGETS, Ended, all_targets, ends_of
+from tools.targets import TARGETS, Ended, all_targets, ends_of
 
 OUTPUT = """\
 Installing requirements for Python 3.11 (controller) [venv]

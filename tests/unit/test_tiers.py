@@ -9,8 +9,8 @@ from pathlib import Path
 
 import yaml
 
-from tests.scenarios.catalogue import ON_REQUEST
-from tests.tiers import TIERS
+from tools.scenarios.catalogue import ON_REQUEST
+from tools.tiers import TIERS
 
 ROOT = Path(__file__).resolve().parents[2]
 

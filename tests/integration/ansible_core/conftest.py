@@ -9,7 +9,7 @@ import os
 
 import pytest
 
-from tests.matrix import NotHere, Pair, end
+from tools.matrix import NotHere, Pair, end
 
 
 @pytest.fixture(params=[0, -1], ids=["oldest", "newest"])

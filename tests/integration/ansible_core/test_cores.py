@@ -12,10 +12,10 @@ from pathlib import Path
 import pytest
 
 from tests.ansible_playbook import PROGRAM
-from tests.compatibility.pythons import FAILED, PASSED, ends_on, on_hosts
 from tests.integration.site import Site, hosts_with_systemd
-from tests.matrix import Pair, prepare
-from tests.release import build_anew, install
+from tools.compatibility.pythons import FAILED, PASSED, ends_on, on_hosts
+from tools.matrix import Pair, prepare
+from tools.release import build_anew, install
 
 SECONDS = 900
 """Each ansible-core is installed first, beside all other tests."""

@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.matrix import Pair
-from tests.release import build_anew, try_out
+from tools.matrix import Pair
+from tools.release import build_anew, try_out
 
 from .test_cores import SECONDS
 

@@ -22,7 +22,7 @@ import pytest
 from etcd_testbed import releases
 
 ROOT = Path(__file__).resolve().parents[3]
-DEMO = [sys.executable, "-m", "tests.demo"]
+DEMO = [sys.executable, "-m", "tools.demo"]
 COLUMNS = 80
 
 
@@ -92,7 +92,7 @@ def test_a_demo_that_is_broken_off_leaves_nothing(directory, number):
 
 @pytest.mark.parametrize(("settings", "coloured"), [({}, True), ({"NO_COLOR": "1"}, False), ({"TERM": "dumb"}, False)])
 def test_colours_are_for_terminals_that_want_them(settings, coloured):
-    program = "import sys; from tests.demo.screen import BOLD, Screen; Screen(sys.stdout).heading('A heading')"
+    program = "import sys; from tools.demo.screen import BOLD, Screen; Screen(sys.stdout).heading('A heading')"
     ours, theirs = pty.openpty()
     subprocess.run(
         [sys.executable, "-c", program],

@@ -27,9 +27,9 @@ from etcd_testbed import releases, waiting
 from etcd_testbed.gateway import Gateway
 from etcd_testbed.session import current
 from tests.ansible_playbook import TaskEnded, run
-from tests.bare_machine import checkout
-from tests.demo.starter import Starter
 from tests.integration.docs.readme import ELSEWHERE, commands, files
+from tools.bare_machine import checkout
+from tools.demo.starter import Starter
 
 GIT_ADDRESS = "git+https://git.example.org/quorum.etcd.git"
 NETWORK = "10.0.0"

@@ -23,8 +23,8 @@ import yaml
 from etcd_testbed import cache
 from etcd_testbed.images import build as images
 from etcd_testbed.images.recipe import LABEL, REPOSITORY, Image
-from tests.bare_machine import furnishing
-from tests.lint import package
+from tools.bare_machine import furnishing
+from tools.lint import package
 
 DEFINITION = Path(__file__).parents[3] / "extensions" / "awx" / "execution-environment.yml"
 KIND = "execution-environment"

@@ -22,7 +22,7 @@ from etcd_testbed import Cluster
 from etcd_testbed.docker.engine import connect
 from tests.ansible_playbook import INSTALLED, PROGRAM, ROOT
 from tests.integration.modules.driver import listed
-from tests.release import BUNDLED
+from tools.release import BUNDLED
 
 from . import image
 from .credential import injected
@@ -82,7 +82,7 @@ def play_demo(image_name: str, folder: Path) -> None:
     # What the demo reads of Ansible's output comes from a collection that the image does not have.
     collections = os.pathsep.join(("/usr/share/ansible/collections", BUNDLED))
     done = subprocess.run(
-        [sys.executable, "-m", "tests.demo"],
+        [sys.executable, "-m", "tools.demo"],
         cwd=ROOT,
         env={**os.environ, PROGRAM: str(program), INSTALLED: collections},
         capture_output=True,

@@ -17,8 +17,8 @@ import pytest
 
 from etcd_testbed import Cluster, releases
 from etcd_testbed.recording_proxy import RecordingProxy
-from tests.benchmarks.snapshot import MIB, MODULE, fill, flags
 from tests.peak_memory import run_measured
+from tools.benchmarks.snapshot import MIB, MODULE, fill, flags
 
 from ..differences import HASH_OVER_THE_GATEWAY, oldest_and_newest, on_releases
 from .driver import Run, run_main, untouched

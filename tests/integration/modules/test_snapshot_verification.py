@@ -19,8 +19,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.ver
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
 
 from etcd_testbed import Cluster
-from tests.benchmarks.snapshot import MODULE, RESTORE_MODULE, fill, flags
 from tests.peak_memory import run_measured
+from tools.benchmarks.snapshot import MODULE, RESTORE_MODULE, fill, flags
 
 from ..differences import on_releases, one_of_each_minor
 from .driver import run_main

@@ -19,7 +19,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.quorum imp
 
 from etcd_testbed import waiting
 from tests.ansible_playbook import COLLECTIONS
-from tests.environment import ROOT
 from tests.integration.differences import newest_here
 from tests.integration.timing import NEVER, measured
 from tests.robustness import clients, operator, run
@@ -31,6 +30,7 @@ from tests.robustness.properties import ALWAYS
 from tests.robustness.report.history import read
 from tests.robustness.report.page import replay_command
 from tests.robustness.search import Order, search
+from tools.environment import ROOT
 
 SEED = 2
 HISTORIES, STEPS = 8, 15

@@ -23,7 +23,7 @@ import pytest
 from packaging.requirements import Requirement
 
 from etcd_testbed import releases
-from tests.release import build_wheel
+from tools.release import build_wheel
 
 PROJECT = Path(__file__).resolve().parents[2] / "testbed"
 EXTRAS = ("docker", "testinfra")

@@ -11,10 +11,10 @@ import sys
 
 import pytest
 
-from tests.drill.cases import CASES
-from tests.drill.stage import FOLDER, ROOT
+from tools.drill.cases import CASES
+from tools.drill.stage import FOLDER, ROOT
 
-DRILL = [sys.executable, "-m", "tests.drill"]
+DRILL = [sys.executable, "-m", "tools.drill"]
 COLUMNS = 80
 
 

@@ -13,7 +13,7 @@ from pathlib import Path
 import jinja2
 import resvg_py
 
-from tests.environment import ROOT
+from tools.environment import ROOT
 
 from .history import History, RecordUnreadable, read
 from .latency import Latency

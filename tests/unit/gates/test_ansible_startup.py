@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from tests.ansible_playbook import run
-from tests.ansible_startup import KEPT, kept_by_ansible
+from tools.ansible_startup import KEPT, kept_by_ansible
 
 MODULE = """\
 from ansible.module_utils.basic import AnsibleModule

@@ -10,14 +10,14 @@ import sys
 
 import pytest
 
-from tests.compatibility import __main__ as runs
-from tests.compatibility import outcomes, pythons, results, subjects
-from tests.compatibility.results import PartResult, Tally
-from tests.matrix import CORES
+from tools.compatibility import __main__ as runs
+from tools.compatibility import outcomes, pythons, results, subjects
+from tools.compatibility.results import PartResult, Tally
+from tools.matrix import CORES
 
 
 def test_the_page_says_what_the_results_say():
-    assert results.PAGE.read_text() == results.page_of(results.read()), "python -m tests.compatibility page"
+    assert results.PAGE.read_text() == results.page_of(results.read()), "python -m tools.compatibility page"
 
 
 def test_every_module_and_playbook_has_a_row():
@@ -69,7 +69,7 @@ def test_only_tests_of_that_release_run_and_each_end_is_noted(tmp_path, monkeypa
     notes = tmp_path / "notes"
     monkeypatch.setenv("ETCD_TEST_RELEASE", "3.6.16")
     monkeypatch.setenv(outcomes.NOTES, str(notes))
-    command = [sys.executable, "-m", "pytest", "-q", "-p", "tests.compatibility.outcomes", "-p", "no:cacheprovider"]
+    command = [sys.executable, "-m", "pytest", "-q", "-p", "tools.compatibility.outcomes", "-p", "no:cacheprovider"]
     subprocess.run([*command, f"--rootdir={tmp_path}", str(tmp_path / "test_some.py")], cwd=subjects.ROOT, check=False)
     ended = {
         line.partition("::")[2].partition('"')[0] + line.rpartition(": ")[2] for line in notes.read_text().splitlines()

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from tests import environment
+from tools import environment
 
 
 @pytest.fixture

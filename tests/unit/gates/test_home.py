@@ -10,8 +10,8 @@ import re
 import pytest
 import yaml
 
-from tests import home
-from tests.home import METADATA, NotOneHome, main, moved, require_one
+from tools import home
+from tools.home import METADATA, NotOneHome, main, moved, require_one
 
 FORK = "https://git.example.org/team/etcd-collection"
 OURS = METADATA.read_text(encoding="utf-8")

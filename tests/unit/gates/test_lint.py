@@ -16,9 +16,9 @@ from pathlib import Path
 
 import pytest
 
-from tests.lint import __main__ as lint
-from tests.lint import package, sanity
-from tests.lint.gate import ROOT, GateFailed, run
+from tools.lint import __main__ as lint
+from tools.lint import package, sanity
+from tools.lint.gate import ROOT, GateFailed, run
 
 THOROUGH = "".join(f'Running sanity test "{name}"\n' for name in sorted(sanity.ESSENTIAL))
 
@@ -133,7 +133,7 @@ def test_a_tool_that_hangs_is_ended_with_its_children_and_what_it_printed_is_sho
 def test_a_run_that_is_broken_off_leaves_no_tool_and_no_folder(tmp_path):
     """Ctrl-C and SIGTERM alike, also while a tool is running."""
     script = (
-        "import tests.lint.__main__ as lint; lint.GATES = {'slow': lint.command('sh', '-c', 'echo $$ > started; exec "
+        "import tools.lint.__main__ as lint; lint.GATES = {'slow': lint.command('sh', '-c', 'echo $$ > started; exec "
         "sleep 60')}; "
     )
     script = script.replace("echo $$ > started", f"echo $$ > {tmp_path}/new && mv {tmp_path}/new {tmp_path}/started")

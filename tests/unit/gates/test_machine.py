@@ -20,7 +20,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.environment import ROOT
+from tools.environment import ROOT
 
 COMMANDS = (
     "make",

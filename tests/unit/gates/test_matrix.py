@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 
-from tests import matrix
-from tests.benchmarks import imports
+from tools import matrix
+from tools.benchmarks import imports
 
 
 def here(monkeypatch: pytest.MonkeyPatch, *pythons: str) -> list[str]:

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.release import (
+from tools.release import (
     TESTBED,
     NotReady,
     galaxy,

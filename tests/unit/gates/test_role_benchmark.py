@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from tests.ansible_playbook import TaskEnded
-from tests.benchmarks.split import Split, TaskTime, split
+from tools.benchmarks.split import Split, TaskTime, split
 
 PING = 0.4
 RAN: dict[str, Any] = {"invocation": {}}

@@ -7,10 +7,10 @@ from __future__ import annotations
 
 import pytest
 
-from tests import run_all
-from tests.benchmarks import suite
-from tests.benchmarks.suite import Part, ProcessorTime, StepRecord
-from tests.run_all import Outcome, Step, Tally, part_of, tally_of
+from tools import run_all
+from tools.benchmarks import suite
+from tools.benchmarks.suite import Part, ProcessorTime, StepRecord
+from tools.run_all import Outcome, Step, Tally, part_of, tally_of
 
 
 @pytest.mark.parametrize(

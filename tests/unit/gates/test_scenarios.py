@@ -16,13 +16,13 @@ import pytest
 
 from etcd_testbed import releases
 from etcd_testbed.backend import BackendAbsent, BackendUnavailable
-from tests.run_all import Tally, tally_of
-from tests.scenarios import __main__ as command
-from tests.scenarios import catalogue, report
-from tests.scenarios.catalogue import CHAINS, ON_REQUEST, SECONDS_OF, Scenario, chains_of, load
-from tests.scenarios.outcome import Outcome
-from tests.scenarios.report import Report
-from tests.scenarios.side_by_side import run_side_by_side
+from tools.run_all import Tally, tally_of
+from tools.scenarios import __main__ as command
+from tools.scenarios import catalogue, report
+from tools.scenarios.catalogue import CHAINS, ON_REQUEST, SECONDS_OF, Scenario, chains_of, load
+from tools.scenarios.outcome import Outcome
+from tools.scenarios.report import Report
+from tools.scenarios.side_by_side import run_side_by_side
 
 
 def scenario(name: str, kind: str = "node") -> Scenario:

@@ -13,9 +13,9 @@ from pathlib import Path
 
 import pytest
 
-from tests.mutation import planting
-from tests.mutation.faults import FAULTS, Fault
-from tests.mutation.planting import NotPlanted, NoVerdict, Verdict
+from tools.mutation import planting
+from tools.mutation.faults import FAULTS, Fault
+from tools.mutation.planting import NotPlanted, NoVerdict, Verdict
 
 ROOT = Path(__file__).resolve().parents[3]
 SECONDS = 100.0

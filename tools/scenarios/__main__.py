@@ -1,0 +1,103 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`python -m tools.scenarios [--if-available] [NAME]...`"""
+
+from __future__ import annotations
+
+import os
+import signal
+import sys
+from collections.abc import Sequence
+
+from etcd_testbed import releases
+from etcd_testbed.backend import BackendAbsent, BackendUnavailable
+from etcd_testbed.catalogue import numbers
+from etcd_testbed.docker import backend_class
+
+from .. import ansible_startup
+from .catalogue import ON_REQUEST, ROOT, Scenario, chains_of, load
+from .report import Report
+from .side_by_side import run_side_by_side
+
+SIDE_BY_SIDE = -(-3 * (os.cpu_count() or 1) // 2)
+"""Half of what a scenario takes is waiting."""
+IF_AVAILABLE = "--if-available"
+"""Unless `CI` is set, skip the named scenarios that this machine cannot run, instead of failing."""
+
+
+def main(arguments: Sequence[str]) -> int:
+    wanted = [name for name in arguments if name != IF_AVAILABLE]
+    known = load()
+    names = [scenario.name for scenario in known]
+    unknown = sorted(set(wanted) - set(names))
+    if unknown:
+        print(f"no scenario {', '.join(unknown)}; there are: {', '.join(names)}", file=sys.stderr)
+        return 2
+    os.chdir(ROOT)
+    chosen = [
+        scenario for scenario in known if (scenario.name in wanted if wanted else scenario.name not in ON_REQUEST)
+    ]
+    # Who asks for a scenario by name wants it run, and CI wants all of them.
+    when_left_out = 1 if (wanted and IF_AVAILABLE not in arguments) or os.environ.get("CI") else 0
+    try:
+        require_engine()
+        without_release = without_their_release(chosen)
+        for problem in dict.fromkeys(without_release.values()):
+            leave_out(problem, [name for name, why in without_release.items() if why == problem])
+        here = [scenario for scenario in chosen if scenario.name not in without_release]
+        ended = run_all(here) if here else 0
+        return ended or (when_left_out if without_release else 0)
+    except BackendAbsent as absent:
+        leave_out(str(absent), [scenario.name for scenario in chosen])
+        return when_left_out
+    except BackendUnavailable as broken:
+        print(f"molecule: {broken}", file=sys.stderr)
+        return 1
+
+
+def require_engine() -> None:
+    """Raises BackendUnavailable where Molecule's hosts cannot be made, BackendAbsent where this machine lacks a piece
+    for it.
+    """
+    backend_class()
+    from etcd_testbed.docker.preflight import engine_for_labs
+    from etcd_testbed.images import recipe
+
+    engine_for_labs(recipe.all_names())
+
+
+def without_their_release(scenarios: Sequence[Scenario]) -> dict[str, str]:
+    """The scenarios whose etcd is not on this machine or is older than they are about, by name, each with the reason in
+    one line.
+    """
+    reasons = {}
+    for scenario in scenarios:
+        try:
+            for release in scenario.releases or [os.environ.get(releases.CHOICE_FOR_SCENARIOS) or None]:
+                found = releases.find(release)
+                if scenario.since and found.numbers < numbers(scenario.since):
+                    reasons[scenario.name] = f"etcd {found.version} was chosen, not {scenario.since} or newer"
+        except releases.ReleaseMissing as missing:
+            reasons[scenario.name] = str(missing)
+    return reasons
+
+
+def leave_out(why: str, names: Sequence[str]) -> None:
+    print(f"molecule: {why}\nmolecule: left out: {', '.join(names)}", file=sys.stderr)
+
+
+def run_all(scenarios: Sequence[Scenario]) -> int:
+    from .run import LOGS, Runner
+
+    LOGS.mkdir(parents=True, exist_ok=True)
+    runner, report = Runner(), Report()
+    for number in (signal.SIGINT, signal.SIGTERM):
+        signal.signal(number, lambda *_: runner.stop())
+    with ansible_startup.kept_by_ansible():
+        run_side_by_side(chains_of(scenarios), SIDE_BY_SIDE, lambda chain: runner.run_chain(chain, report.tell))
+    return report.close(len(scenarios))
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))
