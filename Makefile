@@ -88,7 +88,7 @@ targets: environment releases ## Each module as ansible-test runs it: tests/inte
 	@.venv/bin/python -m tools.targets $(TARGET)
 
 .PHONY: compatibility
-compatibility: environment releases images ## Each ansible-core and Python, or one etcd; writes docs/compatibility.md [RELEASE=3.6.16 PART=integration]
+compatibility: environment releases images ## Each ansible-core and Python, or one etcd; writes docs/reference/compatibility.md [RELEASE=3.6.16 PART=integration]
 	@.venv/bin/python -m tools.compatibility "$(RELEASE)" $(PART)
 
 .PHONY: quick

@@ -1,5 +1,5 @@
 ---
-# Takes a snapshot of the cluster, verifies it and brings it to the controller. See docs/guide-backup.md.
+# Takes a snapshot of the cluster, verifies it and brings it to the controller. See docs/guides/backup-restore.md.
 - name: Check that the inventory has the group
   ansible.builtin.import_playbook: common/check_group.yml
 

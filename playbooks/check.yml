@@ -1,6 +1,6 @@
 ---
 # Fails, with exit code 2, if somebody has to act on the cluster or its certificates. Changes nothing. See
-# docs/guide-check.md.
+# docs/guides/monitoring.md.
 - name: Check that the inventory has the group
   ansible.builtin.import_playbook: common/check_group.yml
 

@@ -1,5 +1,5 @@
 ---
-# Deploys and maintains one etcd cluster on the hosts of the group. See docs/guide-deploy.md.
+# Deploys and maintains one etcd cluster on the hosts of the group. See docs/guides/deploy.md.
 - name: Check that the inventory has the group
   ansible.builtin.import_playbook: common/check_group.yml
 

@@ -1,6 +1,6 @@
 ---
 # Downgrades the members to the release `etcd_cluster_downgrade_to`, one at a time, the leader last. With
-# `etcd_cluster_downgrade_cancel` it cancels the downgrade that is on. See docs/guide-downgrade.md.
+# `etcd_cluster_downgrade_cancel` it cancels the downgrade that is on. See docs/guides/downgrade.md.
 - name: Check that the inventory has the group
   ansible.builtin.import_playbook: common/check_group.yml
 

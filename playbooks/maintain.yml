@@ -1,6 +1,6 @@
 ---
 # Makes room in full databases, disarms alarms, and defragments one member at a time, the leader last.
-# See docs/guide-maintain.md.
+# See docs/guides/maintain.md.
 - name: Check that the inventory has the group
   ansible.builtin.import_playbook: common/check_group.yml
 

@@ -1,5 +1,5 @@
 ---
-# Brings TLS to a cluster that runs without, in place. See docs/guide-migrate-tls.md.
+# Brings TLS to a cluster that runs without, in place. See docs/guides/tls.md.
 - name: Check that the inventory has the group
   ansible.builtin.import_playbook: common/check_group.yml
 

@@ -1,5 +1,5 @@
 ---
-# Writes the files that Prometheus and Grafana need to watch the cluster. See docs/guide-monitor.md.
+# Writes the files that Prometheus and Grafana need to watch the cluster. See docs/guides/monitoring.md.
 - name: Check that the inventory has the group
   ansible.builtin.import_playbook: common/check_group.yml
 

@@ -1,5 +1,5 @@
 ---
-# Shows what `deploy` would do, and does nothing. See docs/guide-deploy.md.
+# Shows what `deploy` would do, and does nothing. See docs/guides/deploy.md.
 - name: Check that the inventory has the group
   ansible.builtin.import_playbook: common/check_group.yml
 

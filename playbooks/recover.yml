@@ -1,6 +1,6 @@
 ---
 # Makes a new cluster from what is left of one that has lost its quorum for good. The first run only proposes from whose
-# data: `etcd_cluster_recover_from`. See docs/guide-recover.md.
+# data: `etcd_cluster_recover_from`. See docs/guides/disaster-recovery.md.
 - name: Check that the inventory has the group
   ansible.builtin.import_playbook: common/check_group.yml
 

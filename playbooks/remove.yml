@@ -1,5 +1,5 @@
 ---
-# Takes the member `etcd_cluster_member` out of the cluster, and stops its etcd. See docs/guide-remove.md.
+# Takes the member `etcd_cluster_member` out of the cluster, and stops its etcd. See docs/guides/members.md.
 - name: Check that the inventory has the group
   ansible.builtin.import_playbook: common/check_group.yml
 

@@ -1,6 +1,6 @@
 ---
 # Replaces the member `etcd_cluster_member`, by a new host of the group or by itself without its data. See
-# docs/guide-replace.md.
+# docs/guides/members.md.
 - name: Check that the inventory has the group
   ansible.builtin.import_playbook: common/check_group.yml
 

@@ -1,5 +1,5 @@
 ---
-# Restarts the members one at a time, the leader last. See docs/guide-restart.md.
+# Restarts the members one at a time, the leader last. See docs/guides/restart.md.
 - name: Check that the inventory has the group
   ansible.builtin.import_playbook: common/check_group.yml
 

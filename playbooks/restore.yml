@@ -1,6 +1,6 @@
 ---
 # Makes a new cluster from the snapshot `etcd_cluster_restore_from`, on the hosts of the group. See
-# docs/guide-restore.md.
+# docs/guides/backup-restore.md.
 - name: Check that the inventory has the group
   ansible.builtin.import_playbook: common/check_group.yml
 

@@ -1,5 +1,5 @@
 ---
-# New keys and certificates for every host now, and new CAs if asked for. See docs/guide-rotate-certificates.md.
+# New keys and certificates for every host now, and new CAs if asked for. See docs/guides/tls.md.
 - name: Check that the inventory has the group
   ansible.builtin.import_playbook: common/check_group.yml
 

@@ -1,5 +1,5 @@
 ---
-# Shows the members with their roles, releases, databases and problems. See docs/guide-status.md.
+# Shows the members with their roles, releases, databases and problems. See docs/guides/monitoring.md.
 - name: Check that the inventory has the group
   ansible.builtin.import_playbook: common/check_group.yml
 

@@ -1,6 +1,6 @@
 ---
 # Upgrades the members to the release `etcd_cluster_upgrade_to`, one at a time, the leader last.
-# See docs/guide-upgrade.md.
+# See docs/guides/upgrade.md.
 - name: Check that the inventory has the group
   ansible.builtin.import_playbook: common/check_group.yml
 

@@ -1,5 +1,5 @@
 ---
-# An execution environment for the playbooks of this collection, on Fedora or Debian. See docs/guide-awx.md.
+# An execution environment for the playbooks of this collection, on Fedora or Debian. See docs/integrations/awx.md.
 version: 3
 images:
   base_image:

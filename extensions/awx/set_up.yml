@@ -1,6 +1,6 @@
 ---
 # Creates in AWX, or in the controller of Ansible Automation Platform, what is described beside this file. See
-# docs/guide-awx.md. The modules find AWX by CONTROLLER_HOST and CONTROLLER_OAUTH_TOKEN.
+# docs/integrations/awx.md. The modules find AWX by CONTROLLER_HOST and CONTROLLER_OAUTH_TOKEN.
 - name: Set up AWX for an etcd cluster
   hosts: localhost
   connection: local

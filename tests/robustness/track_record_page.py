@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`python -m tests.robustness.track_record_page` writes docs/known-etcd-bugs.md from the track record."""
+"""`python -m tests.robustness.track_record_page` writes docs/reference/etcd-versions.md from the track record."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from pathlib import Path
 
 from .track_record import Bug, NotReplayed, bugs, not_replayed
 
-PAGE = Path(__file__).resolve().parents[2] / "docs" / "known-etcd-bugs.md"
+PAGE = Path(__file__).resolve().parents[2] / "docs/reference/etcd-versions.md"
 ISSUE = "https://github.com/etcd-io/etcd/issues"
 HEAD = """\
 # What etcd gets wrong when members come and go

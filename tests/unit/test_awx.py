@@ -186,5 +186,5 @@ def test_the_job_templates_let_a_workflow_choose_and_only_plan_by_themselves():
 
 
 def test_the_guide_names_a_workflow_that_exists():
-    guide = (ROOT / "docs" / "guide-awx.md").read_text()
+    guide = (ROOT / "docs/integrations/awx.md").read_text()
     assert f"name: {SURVEYS['replace']['name']}\n" in guide

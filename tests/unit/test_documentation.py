@@ -146,7 +146,7 @@ def test_what_the_documentation_calls_by_name_exists(documented):
 
 
 def test_every_code_that_users_meet_has_one_section_and_no_section_is_about_another():
-    headings = re.findall(r"^#+ .*?`(\w+)`", (ROOT / "docs" / "refusals.md").read_text(), re.MULTILINE)
+    headings = re.findall(r"^#+ .*?`(\w+)`", (ROOT / "docs/reference/refusals.md").read_text(), re.MULTILINE)
     assert sorted(headings) == sorted([*refusal.CODES, *ERROR_CODES])
 
 

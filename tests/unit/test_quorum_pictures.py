@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The pictures of docs/how-it-decides.md show what the core plans."""
+"""The pictures of docs/reference/safety-model.md show what the core plans."""
 
 from __future__ import annotations
 

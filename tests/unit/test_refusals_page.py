@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""docs/refusals.md says what the code does: its table, what can be accepted, and the examples word for word."""
+"""docs/reference/refusals.md says what the code does: its table, what can be accepted, and the examples word for word."""
 
 from __future__ import annotations
 
@@ -56,7 +56,7 @@ from tests.unit.plugins.module_utils._core.clusters import (
 from tests.unit.plugins.module_utils._core.health.test_maintenance import ALWAYS, CORRUPT, MIB, hashes, refused, sized
 from tests.unit.plugins.module_utils._core.rollout.test_upgrade import host, with_storage
 
-PAGE = (Path(__file__).resolve().parents[2] / "docs" / "refusals.md").read_text()
+PAGE = (Path(__file__).resolve().parents[2] / "docs/reference/refusals.md").read_text()
 WAITS = {FINAL: "no", ELECTION: "5 s", WAIT: "`wait_timeout`"}
 
 SIX = cluster(*voters(3), version="3.6.16")

@@ -16,7 +16,7 @@ from etcd_testbed.releases import numbers
 from . import pythons, subjects
 
 RECORD = Path(__file__).with_name("results.json")
-PAGE = subjects.ROOT / "docs" / "compatibility.md"
+PAGE = subjects.ROOT / "docs/reference/compatibility.md"
 PARTS = {"integration": "integration tests", "molecule": "Molecule scenarios"}
 NOT_RUN = "–"
 HEAD = """# Compatibility

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`python -m tools.docs.moves_page` writes docs/moves.md, and prints the same: what the collection does with each move from
+"""`python -m tools.docs.moves_page` writes docs/reference/safety-model.md, and prints the same: what the collection does with each move from
 each state.
 """
 
@@ -14,7 +14,7 @@ from etcd_testbed.pictures import table
 from tests.integration.modules.moves import MOVES, NOTHING_TO_DO, STATES
 
 ROOT = Path(__file__).resolve().parents[2]
-PAGE = ROOT / "docs" / "moves.md"
+PAGE = ROOT / "docs/reference/safety-model.md"
 HEAD = """\
 # Which moves are possible, and when
 

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`python -m tools.docs.quorum_pictures`: the pictures of docs/how-it-decides.md, which show a quorum while members change.
+"""`python -m tools.docs.quorum_pictures`: the pictures of docs/reference/safety-model.md, which show a quorum while members change.
 
 The plans and the arithmetic in them are the core's own.
 """

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`python -m tools.docs.release_page` writes docs/releases.md: what each release of etcd does to you."""
+"""`python -m tools.docs.release_page` writes docs/reference/etcd-versions.md: what each release of etcd does to you."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from types import ModuleType
 from typing import Any
 
 ROOT = Path(__file__).resolve().parents[2]
-PAGE = ROOT / "docs" / "releases.md"
+PAGE = ROOT / "docs/reference/etcd-versions.md"
 COLLECTIONS = ROOT / ".cache" / "collections"
 PACKAGE = "ansible_collections.quorum.etcd.plugins.module_utils._core"
 OLDEST = (3, 4)

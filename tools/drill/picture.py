@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`python -m tools.drill.picture FILE`: the decision tree of docs/when-quorum-is-lost.md, for light and dark pages."""
+"""`python -m tools.drill.picture FILE`: the decision tree of docs/guides/disaster-recovery.md, for light and dark pages."""
 
 from __future__ import annotations
 

@@ -1,5 +1,5 @@
 ---
-# For the rulebook `replace_after_approval` and its playbook. See docs/guide-awx.md.
+# For the rulebook `replace_after_approval` and its playbook. See docs/integrations/awx.md.
 endpoints: ["https://10.0.0.1:2379", "https://10.0.0.2:2379"]
 ca_cert: /etc/etcd/ca.crt
 client_cert: /etc/etcd/client.crt

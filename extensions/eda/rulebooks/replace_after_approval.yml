@@ -1,6 +1,6 @@
 ---
 # Plans the replacement of a member that stays down, asks a person, and replaces the member once that is approved.
-# See docs/guide-awx.md.
+# See docs/integrations/awx.md.
 - name: Replace members of an etcd cluster after approval
   hosts: localhost
   sources:

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 #
 # Alert rules for Prometheus, for etcd 3.4 to 3.7. They expect the job `etcd`, and on its targets the labels `cluster`
-# and `member`, as the playbook quorum.etcd.monitor writes them. See docs/guide-monitor.md.
+# and `member`, as the playbook quorum.etcd.monitor writes them. See docs/guides/monitoring.md.
 groups:
   - name: etcd-quorum
     rules:

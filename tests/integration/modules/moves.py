@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What the collection does with each move, by the state of three members and a fourth host.
 
-`test_moves` holds it against real clusters, and docs/moves.md shows it.
+`test_moves` holds it against real clusters, and docs/reference/safety-model.md shows it.
 """
 
 from __future__ import annotations

@@ -32,7 +32,7 @@ SERVER = {
     "rule_files": ["etcd-alerts.yml"],
     "scrape_configs": [{"job_name": "etcd", "file_sd_configs": [{"files": ["targets-*.json"]}]}],
 }
-"""As docs/guide-monitor.md has it, but in a hurry."""
+"""As docs/guides/monitoring.md has it, but in a hurry."""
 
 Answer = Callable[[str], list[Mapping[str, Any]]]
 

@@ -189,7 +189,7 @@ def test_case_52_members_go_one_by_one_the_leader_last_and_what_was_broken_off_g
 
 @pytest.mark.etcd(size=3, version=OLD, timing="default")
 def test_until_the_last_one_is_upgraded_a_member_can_be_put_back(etcd_cluster):
-    """As etcd's own guides say, and docs/guide-upgrade.md with them."""
+    """As etcd's own guides say, and docs/guides/upgrade.md with them."""
     before = newest(OLD)
     first, second = etcd_cluster.followers
     for member in (first, second):

@@ -143,7 +143,7 @@ def _code(value: t.Any) -> str:
     if code in ACCEPTABLE:
         return ""
     if code in CODES:
-        return "This refusal cannot be overridden, see docs/refusals.md."
+        return "This refusal cannot be overridden, see docs/reference/refusals.md."
     near = nearest(code, ACCEPTABLE)
     return f"Did you mean {near}?" if near else f"It must be one of {', '.join(ACCEPTABLE)}."
 

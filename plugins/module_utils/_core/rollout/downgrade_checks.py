@@ -53,7 +53,7 @@ class Way:
             f"cannot downgrade {self._listed(before)} to {self.release}: etcd can lower its data from "
             f"{minor_words(FIRST_TO_GO_DOWN)} on",
             "While a member runs the older release still, put its program back on the others by hand "
-            "(docs/guide-upgrade.md, the way back). Otherwise restore the snapshot from before the upgrade.",
+            "(docs/guides/upgrade.md, the way back). Otherwise restore the snapshot from before the upgrade.",
         )
 
     def _skips(self) -> Refusal | None:

@@ -155,7 +155,7 @@ class _Upgrade:
             codes.VERSION_UNSUPPORTED,
             f"{roll.listed(higher)} would go down to an older release",
             "Give a release at least as new as that of every member. The way back is quorum.etcd.downgrade, see "
-            "docs/guide-downgrade.md.",
+            "docs/guides/downgrade.md.",
         )
 
     def _is_unsound(self) -> Refusal | None:

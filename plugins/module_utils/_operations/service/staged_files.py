@@ -6,7 +6,7 @@
 """A member's staged and previous files, and the record that lets an interrupted change resume.
 
 Both copies are hidden files beside the live one, so activation and rollback are renames and need no disk space for
-file contents. The record is written before each step. See docs/stored-formats.md.
+file contents. The record is written before each step. See docs/reference/stored-formats.md.
 """
 
 from __future__ import annotations

@@ -45,7 +45,7 @@ etcd_cluster__unfinished:
 # A host that is configured, has no data and not this file, has lost its data. The unit deletes it when etcd is ready.
 etcd_cluster__is_vacant: "{{ etcd_cluster__found.host.data_dir.state in ['absent', 'empty'] }}"
 
-# docs/guide-tuning.md says when to use which.
+# docs/reference/configuration.md says when to use which.
 etcd_cluster__presets:
   default: {}
   ssd: {quota-backend-bytes: 8589934592, auto-compaction-mode: periodic, auto-compaction-retention: 1h}

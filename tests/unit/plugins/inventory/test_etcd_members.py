@@ -36,7 +36,7 @@ except ImportError:  # before ansible-core 2.19 a text is trusted unless it is m
 
 
 ROOT = Path(__file__).resolve().parents[4]
-GUIDE = ROOT / "docs" / "guide-inventory.md"
+GUIDE = ROOT / "docs/integrations/inventory.md"
 NAME = "quorum.etcd.etcd_members"
 
 

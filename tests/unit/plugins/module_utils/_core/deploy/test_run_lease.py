@@ -156,5 +156,5 @@ def test_data_that_are_none_of_a_lease_are_not_read_as_one(missing):
 
 @pytest.mark.parametrize("refused", [take(HELD, BOB, TTL, SOON), renew(HELD, BOB, TTL, SOON)])
 def test_the_page_about_refusals_has_the_words_of_these(refused):
-    page = (Path(__file__).resolve().parents[6] / "docs" / "refusals.md").read_text()
+    page = (Path(__file__).resolve().parents[6] / "docs/reference/refusals.md").read_text()
     assert f"> {refused.message}" in " ".join(page.split())
