@@ -14,7 +14,7 @@ from unittest import mock
 
 KEPT = "QUORUM_ETCD_KEPT_BY_ANSIBLE"
 PARTS = ("archives", "modules", "templates")
-FOLDERS = (Path(__file__).parent, Path(__file__).parents[1] / "testbed" / "etcd_testbed" / "images" / "python")
+FOLDERS = (Path(__file__).parent, Path(__file__).parents[2] / "tests/testbed/etcd_testbed/images/python")
 
 
 @contextmanager

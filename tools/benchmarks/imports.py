@@ -75,9 +75,11 @@ def _names(node: ast.AST, package: str) -> list[str]:
         return [alias.name for alias in node.names]
     if not isinstance(node, ast.ImportFrom):
         return []
-    if node.module is None:
-        return [resolve_name("." * node.level + alias.name, package) for alias in node.names]
-    return [resolve_name("." * node.level + node.module, package)]
+    source = resolve_name("." * node.level + (node.module or ""), package)
+    # The collection's __init__.py files are empty, so a name imported from a package is a module.
+    if source.startswith(PACKAGE) and ROOT.joinpath(*source.removeprefix(PACKAGE).split(".")).is_dir():
+        return [f"{source}.{alias.name}" for alias in node.names]
+    return [source]
 
 
 def measure(rounds: int) -> list[Target]:
@@ -89,9 +91,9 @@ def measure(rounds: int) -> list[Target]:
         print(f"\nimports inside functions, median of {rounds}, milliseconds; etcd_member loads for {always:.1f}\n")
         saved = [_median(archive, rounds, one.importer, one.names) for one in late]
     for one, milliseconds in sorted(zip(late, saved), key=lambda pair: -pair[1]):
-        place = f"{one.file.parent.name}/{one.file.name}"
+        place = str(one.file.relative_to(MODULE_UTILS))
         loaded = " ".join(name.rpartition(".")[2] for name in one.names)
-        print(f"{milliseconds:6.1f} {milliseconds / always:5.0%}  {place:32} {loaded}")
+        print(f"{milliseconds:6.1f} {milliseconds / always:5.0%}  {place:42} {loaded}")
     return [Target("imports that save less", 0, sum(ms < LEAST_MILLISECONDS for ms in saved), "of them")]
 
 
@@ -102,7 +104,7 @@ def _archive(folder: Path) -> Path:
             sources.writestr(f"{package}/__init__.py", "")
         sources.writestr("ansible_collections/quorum/etcd/plugins/__init__.py", "")
         sources.writestr("ansible_collections/quorum/etcd/plugins/module_utils/__init__.py", "")
-        for path in (ROOT / MODULE_UTILS).glob("*/*.py"):
+        for path in (ROOT / MODULE_UTILS).glob("*/**/*.py"):
             sources.write(path, f"ansible_collections/quorum/etcd/{path.relative_to(ROOT)}")
     return archive
 

@@ -22,7 +22,7 @@ from etcd_testbed.session import current
 from tests.ansible_playbook import run
 from tools.demo.hosts import Hosts
 
-PLAYBOOKS = Path(__file__).parents[1] / "demo"
+PLAYBOOKS = Path(__file__).parents[2] / "examples"
 UNHEALTHY = "etcdserver: unhealthy cluster"
 SECONDS_TO_INSIST = 30.0
 SECONDS_BETWEEN_ATTEMPTS = 0.5

@@ -40,7 +40,7 @@ GATES: dict[str, Callable[[Path], None]] = {
     "sanity-ends": sanity.check_the_oldest_and_the_newest,
     "ansible-lint": command(*ANSIBLE_LINT),
     # Most of the time goes into the syntax check of the test playbooks.
-    "ansible-lint-shipped": command(*ANSIBLE_LINT, "--exclude", "molecule", "tests"),
+    "ansible-lint-shipped": command(*ANSIBLE_LINT, "--exclude", "molecule", "tests", "tools"),
     "types": command("mypy", COLLECTION / "plugins", "extensions/eda/plugins", "tests/testbed/etcd_testbed"),
     "documentation": command(
         *("antsibull-docs", "lint-collection-docs", "--plugin-docs", "--skip-rstcheck", "--check-extra-docs-refs"),

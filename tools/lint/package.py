@@ -26,6 +26,7 @@ PROJECT_FILES = {
     "SECURITY.md",
     "changelogs",
     "docs",
+    "examples",
 }
 BUILT = {"FILES.json", "MANIFEST.json"}
 FOUND_BY_PATH = {"extensions/eda/plugins/event_source/etcd_cluster.py"}
@@ -56,7 +57,7 @@ def require_only_content(artifact: Path) -> None:
             "The artifact holds files that users have no use for; add them to build_ignore in galaxy.yml:\n  "
             + "\n  ".join(sorted(strangers))
         )
-    missing = (CONTENT | {"LICENSE", "README.md"}) - tops | FOUND_BY_PATH - names
+    missing = (CONTENT | {"LICENSE", "README.md", "examples"}) - tops | FOUND_BY_PATH - names
     if missing:
         raise GateFailed(f"The artifact lacks {', '.join(sorted(missing))}.")
 

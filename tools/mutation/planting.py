@@ -20,7 +20,7 @@ from tempfile import TemporaryDirectory
 from .faults import Fault
 
 ROOT = Path(__file__).resolve().parents[2]
-NOT_COPIED = shutil.ignore_patterns(".git", ".venv", ".ansible", ".cache", ".hypothesis", "build", "output")
+NOT_COPIED = {ROOT / name for name in (".git", ".venv", ".ansible", ".cache", ".hypothesis", "build", "tests/output")}
 LINK = Path(".cache/collections/ansible_collections/quorum/etcd")
 """Where Python finds the collection, below the checkout."""
 
@@ -116,12 +116,16 @@ def planted(fault: Fault, source: str) -> str:
     )
 
 
+def _not_copied(directory: str, names: list[str]) -> list[str]:
+    return [name for name in names if Path(directory, name) in NOT_COPIED]
+
+
 @contextmanager
 def checkout_with(fault: Fault | None) -> Iterator[Path]:
     """A copy of the checkout, with a fault in it, or as it is. Raises NotPlanted."""
     with TemporaryDirectory(prefix="quorum-etcd-fault-") as folder:
         copy = Path(folder)
-        shutil.copytree(ROOT, copy, ignore=NOT_COPIED, dirs_exist_ok=True)
+        shutil.copytree(ROOT, copy, ignore=_not_copied, dirs_exist_ok=True)
         (copy / LINK).parent.mkdir(parents=True)
         (copy / LINK).symlink_to(copy)
         if fault:

@@ -71,6 +71,7 @@ WHOLE = [
     "extensions/eda/plugins/event_source/etcd_cluster.py",
     "LICENSE",
     "README.md",
+    "examples/join.yml",
     "tests/config.yml",
 ]
 
