@@ -48,9 +48,10 @@ test: environment ## What a change must pass: lint, unit tests, modules and main
 test-all: environment ## Every test, on every supported etcd release [PART="lint molecule"]
 	@.venv/bin/python -m tools.run_all test-all $(PART)
 
+UNIT_TESTS := tests/unit tools/tests
 .PHONY: unit
 unit: environment ## Tests of the collection's parts, no cluster needed [ARGS="-k name"] [COVERAGE=1]
-	@$(PYTEST) tests/unit -q -n $$(nproc) --dist worksteal $(if $(COVERAGE),--cov --cov-report=) $(ARGS)
+	@$(PYTEST) $(UNIT_TESTS) -q -n $$(nproc) --dist worksteal $(if $(COVERAGE),--cov --cov-report=) $(ARGS)
 	@if [ "$(COVERAGE)" = 1 ]; then .venv/bin/coverage report; fi
 	@if [ -n "$(COVERAGE)" ]; then .venv/bin/coverage report --include='*/_core/*' --fail-under=100; fi
 
@@ -58,7 +59,7 @@ unit: environment ## Tests of the collection's parts, no cluster needed [ARGS="-
 .PHONY: properties
 properties: environment ## The property tests alone [SEED=7 or SEED=random] [CORE_EXAMPLES=5000]
 	@seed=$(subst random,$$RANDOM,$(SEED)); [ -z "$$seed" ] || echo "SEED=$$seed"; \
-	PYTHONHASHSEED=0 $(PYTEST) tests/unit -q -m hypothesis $${seed:+--hypothesis-seed=$$seed} $(ARGS)
+	PYTHONHASHSEED=0 $(PYTEST) $(UNIT_TESTS) -q -m hypothesis $${seed:+--hypothesis-seed=$$seed} $(ARGS)
 
 .PHONY: interface
 interface: environment ## Adds new public names to the interface snapshot

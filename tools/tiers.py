@@ -22,16 +22,12 @@ class Step:
 
 
 TOOLING_AND_DOCS = (
-    "gates",
-    "mutation",
     "robustness",
     "testbed",
-    "test_forge.py",
     "test_guides.py",
     "test_quorum_pictures.py",
     "test_refusals_page.py",
     "test_release_page.py",
-    "test_targets.py",
 )
 """The paths in tests/unit that only `make test-all` runs."""
 
@@ -63,18 +59,20 @@ def _integration(part: str, *variables: str, optional: bool = False) -> Step:
 
 
 _COLLECTION_ONLY = _prefixed("--ignore=tests/unit/", TOOLING_AND_DOCS)
+# The rest of tools/tests runs only in `make test-all`.
+_UNIT_TESTS = "UNIT_TESTS=tests/unit tools/tests/test_tiers.py"
 
 # Coverage is measured without the property tests, so that it does not depend on their examples.
 TIERS = {
     "quick": (
         Step("lint", ("lint", "GATE=quick")),
-        Step("unit", ("unit", f"ARGS=-m 'not slow' {_COLLECTION_ONLY}")),
+        Step("unit", ("unit", _UNIT_TESTS, f"ARGS=-m 'not slow' {_COLLECTION_ONLY}")),
         _integration("modules", ONE_RELEASE, "IMAGES=", "ARGS=--one-release --quick -m 'not expensive'"),
     ),
     "test": (
         Step("lint", ("lint", "GATE=test")),
-        Step("unit", ("unit", "COVERAGE=core", f"ARGS=-m 'not hypothesis' {_COLLECTION_ONLY}")),
-        Step("properties", ("properties", f"ARGS={_COLLECTION_ONLY}")),
+        Step("unit", ("unit", "COVERAGE=core", _UNIT_TESTS, f"ARGS=-m 'not hypothesis' {_COLLECTION_ONLY}")),
+        Step("properties", ("properties", _UNIT_TESTS, f"ARGS={_COLLECTION_ONLY}")),
         _integration("modules", ONE_RELEASE, "IMAGES=", "ARGS=--one-release -m 'not expensive'"),
         _integration("changes", ONE_RELEASE, "ARGS=-n 0 -m 'not expensive'", optional=True),
         Step("molecule", ("molecule", ONE_RELEASE, f"SCENARIO=--if-available {' '.join(SCENARIOS)}"), optional=True),

@@ -41,7 +41,7 @@ GATES: dict[str, Callable[[Path], None]] = {
     "ansible-lint": command(*ANSIBLE_LINT),
     # Most of the time goes into the syntax check of the test playbooks.
     "ansible-lint-shipped": command(*ANSIBLE_LINT, "--exclude", "molecule", "tests", "tools"),
-    "types": command("mypy", COLLECTION / "plugins", "extensions/eda/plugins", "tests/testbed/etcd_testbed"),
+    "types": command("mypy", COLLECTION / "plugins", "extensions/eda/plugins", "tests/testbed/etcd_testbed", "tools"),
     "documentation": command(
         *("antsibull-docs", "lint-collection-docs", "--plugin-docs", "--skip-rstcheck", "--check-extra-docs-refs"),
         *("--validate-collection-refs", "dependent", COLLECTION),

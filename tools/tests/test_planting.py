@@ -17,7 +17,7 @@ from tools.mutation import planting
 from tools.mutation.faults import FAULTS, Fault
 from tools.mutation.planting import NotPlanted, NoVerdict, Verdict
 
-ROOT = Path(__file__).resolve().parents[3]
+ROOT = Path(__file__).resolve().parents[2]
 SECONDS = 100.0
 HARMLESS = Fault("plugins/module_utils/_core/state/quorum.py", "none", "class Quorum(", "class  Quorum(")
 PROPERTY_OF_A_QUORUM = ("tests/unit/plugins/module_utils/_core/state/test_quorum.py",)

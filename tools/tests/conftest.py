@@ -1,0 +1,8 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Applies the marks and signal handling of tests/ when tools/tests runs alone."""
+
+from tests.conftest import pytest_configure
+
+__all__ = ["pytest_configure"]
