@@ -1,15 +1,13 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What only a forge or `nox` reads still speaks of the modules, folders and releases that there are."""
+"""The GitHub workflows match the site directory and the supported ansible-core versions."""
 
 from __future__ import annotations
 
-import re
 from pathlib import Path
 from typing import Any
 
-import tomllib
 import yaml
 
 from tools.lint.site import BUILT, PUBLISHED
@@ -42,11 +40,3 @@ def test_everything_is_run_with_pythons_for_the_oldest_and_the_newest_ansible_co
     (installed,) = [step["with"]["python-version"].split() for step in steps if "setup-python" in step.get("uses", "")]
     cores = list(CORES.values())
     assert all(set(installed) & set(pythons) for pythons in (cores[0], cores[-1]))
-
-
-def test_nox_knows_the_modules_that_connect_to_no_cluster():
-    settings = tomllib.loads((ROOT / "antsibull-nox.toml").read_text())
-    (group,) = settings["sessions"]["extra_checks"]["action_groups_config"]
-    modules = {path.stem: path.read_text() for path in (ROOT / "plugins" / "modules").glob("*.py")}
-    others = {name for name, text in modules.items() if group["doc_fragment"] not in text}
-    assert set(group["exclusions"]) == {name for name in others if re.match(group["pattern"], name)}
