@@ -6,8 +6,8 @@ readme: README.md
 authors:
   - The quorum.etcd founders
 description: >-
-  Membership of etcd clusters: add, promote, update and remove members without losing the quorum,
-  with a plan, refusals that explain themselves, and waits that say what they wait for.
+  Deploy and operate etcd clusters. Add, promote, update and remove members,
+  with quorum checks before each change.
 license_file: LICENSE
 tags:
   - database
@@ -18,15 +18,12 @@ tags:
   - membership
   - quorum
   - raft
-# A fork sets these four with `make home REPOSITORY=https://...`.
+# A placeholder, because galaxy-importer requires the key. `make home REPOSITORY=URL` sets it and adds the other links.
 repository: https://github.com/quorum-etcd/quorum.etcd
-documentation: https://quorum-etcd.github.io/quorum.etcd/
-homepage: https://github.com/quorum-etcd/quorum.etcd
-issues: https://github.com/quorum-etcd/quorum.etcd/issues
-# A managed node needs Python, the controller ansible-core. The role signs certificates of private CAs with this one.
+# The role uses community.crypto to sign certificates with its private CAs.
 dependencies:
   community.crypto: '>=2.22.0'
-# Users get what they can use; the tests stay in the repository.
+# Tests and development tooling are not shipped.
 build_ignore:
   - .ansible
   - .ansible-lint
@@ -46,16 +43,14 @@ build_ignore:
   - LICENSES
   - Makefile
   - REUSE.toml
-  - antsibull-nox.toml
   - build
   - extensions/molecule
   - changelogs/.plugin-cache.yaml
   - molecule
-  - noxfile.py
   - pyproject.toml
   # All but tests/config.yml and tests/sanity.
   - tests/[!cs]*
-  - tools
   - tests/small_scope
   - tests/*.py
+  - tools
   - '*.tar.gz'

@@ -21,7 +21,6 @@ PROJECT_FILES = {
     "CODE_OF_CONDUCT.md",
     "CONTRIBUTING.md",
     "LICENSE",
-    "MAINTAINERS",
     "README.md",
     "SECURITY.md",
     "changelogs",
@@ -84,8 +83,8 @@ IMPORTER = ("galaxy-importer", "nh3", "markdown<4")
 def check_import(scratch: Path) -> None:
     """Galaxy's own importer takes the artifact: what it turns down cannot be published."""
     try:
-        home.require_one(*(path.read_text(encoding="utf-8") for path in (home.METADATA, home.README)))
-    except home.NotOneHome as problem:
+        home.check_links(home.METADATA.read_text(encoding="utf-8"))
+    except home.InvalidLinks as problem:
         raise GateFailed(f"{problem}; run `make home REPOSITORY=...`") from problem
     tools = scratch / "tools"
     run(["pip", "install", "--quiet", "--no-deps", "--target", tools, *IMPORTER])

@@ -5,20 +5,18 @@
 
 from __future__ import annotations
 
-import re
-
 import pytest
 import yaml
 
 from tools import home
-from tools.home import METADATA, NotOneHome, main, moved, require_one
+from tools.home import METADATA, InvalidLinks, check_links, main, with_links
 
 FORK = "https://git.example.org/team/etcd-collection"
 OURS = METADATA.read_text(encoding="utf-8")
 
 
 def test_all_addresses_move_with_the_repository():
-    there = yaml.safe_load(moved(OURS, FORK))
+    there = yaml.safe_load(with_links(OURS, FORK))
     assert {there["repository"], there["homepage"]} == {FORK}
     assert there["issues"] == f"{FORK}/issues"
 
@@ -32,37 +30,39 @@ def test_all_addresses_move_with_the_repository():
     ],
 )
 def test_the_site_is_where_the_forge_shows_it_unless_another_is_named(repository, site, address):
-    metadata = moved(OURS, repository, site)
+    metadata = with_links(OURS, repository, site)
     assert yaml.safe_load(metadata)["documentation"] == address
-    require_one(metadata, f"See [the site]({address}).")
-    with pytest.raises(NotOneHome, match=r"README\.md has no link to the documentation"):
-        require_one(metadata, "See [the site](https://elsewhere.example).")
+    check_links(metadata)
 
 
-def test_a_move_takes_the_links_of_both_readmes_along(tmp_path, monkeypatch):
-    for name in ("METADATA", "README", "README_OF_THE_TESTBED"):
-        copy = tmp_path / name
-        copy.write_text(getattr(home, name).read_text(encoding="utf-8"), encoding="utf-8")
-        monkeypatch.setattr(home, name, copy)
-    assert main([FORK]) == 0
-    require_one(home.METADATA.read_text(encoding="utf-8"), home.README.read_text(encoding="utf-8"))
-    readme = home.README_OF_THE_TESTBED.read_text(encoding="utf-8")
-    assert re.findall(r"git\+(\S+)#subdirectory=tests/testbed", readme) == [FORK]
-    assert yaml.safe_load(OURS)["repository"] not in readme
+def test_repository_alone_is_valid():
+    check_links(f"repository: {FORK}")
+
+
+def test_second_run_replaces_the_links_of_the_first(tmp_path, monkeypatch):
+    first = "https://github.com/team/etcd"
+    files = {"METADATA": OURS, "README": "[site](https://team.github.io/etcd/)", "TESTBED_README": f"git+{first}"}
+    for name, text in files.items():
+        (tmp_path / name).write_text(text)
+        monkeypatch.setattr(home, name, tmp_path / name)
+    assert main([first]) == main([FORK]) == 0
+    assert home.METADATA.read_text() == with_links(OURS, FORK)
+    assert home.README.read_text() == f"[site]({FORK}/tree/main/docs)"
+    assert home.TESTBED_README.read_text() == f"git+{FORK}"
 
 
 def test_nothing_else_changes():
-    kept = [line for line in OURS.splitlines() if "https://" not in line]
-    assert [line for line in moved(OURS, FORK).splitlines() if "https://" not in line] == kept
+    kept = [line for line in OURS.splitlines() if "https://" not in line and "placeholder" not in line]
+    assert [line for line in with_links(OURS, FORK).splitlines() if "https://" not in line] == kept
 
 
 def test_an_address_that_was_left_behind_is_named():
-    with pytest.raises(NotOneHome, match=r"issues: https://old\.example/issues"):
-        require_one(moved(OURS, FORK).replace(f"{FORK}/issues", "https://old.example/issues"), "")
+    with pytest.raises(InvalidLinks, match=r"issues: https://old\.example/issues"):
+        check_links(with_links(OURS, FORK).replace(f"{FORK}/issues", "https://old.example/issues"))
 
 
 @pytest.mark.parametrize("address", ["", "git@host:team/name.git", "https://host", "https://host/team/"])
 def test_what_is_no_address_changes_nothing(address, capsys):
     assert main([address]) == 2
-    assert f"{address!r} is no address of a repository" in capsys.readouterr().err
+    assert f"{address!r} is not a repository URL" in capsys.readouterr().err
     assert METADATA.read_text(encoding="utf-8") == OURS
