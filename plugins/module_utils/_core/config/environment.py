@@ -3,12 +3,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Settings of etcd as the variables that a certain release reads.
+"""Converts etcd settings to the environment variables of a specific etcd version.
 
-etcd takes every flag from an environment variable as well, and only warns of a variable that it does not know
-(pkg/flags/flag.go verifyEnv): a setting under the name of another release would be off, and nobody would notice. So
-each setting is given under the name that the release knows. Which settings have no such name, and are refused before
-anything is written, `settings` says.
+etcd reads every flag from the environment too, but only warns about an unknown variable (pkg/flags/flag.go verifyEnv),
+so a flag name from another version would have no effect. Each setting is therefore translated to the name that the
+version supports. The `settings` module rejects settings that have no such name before anything is written.
 """
 
 from __future__ import annotations
@@ -25,20 +24,16 @@ GO_BOOLEANS = _TRUE | {"0", "f", "F", "FALSE", "false", "False"}
 
 
 def environment_of(settings: t.Mapping[t.Any, t.Any], release: str = "") -> dict[str, str]:
-    """The variables of these settings, as `release` knows them; under the given names if it is not known, or older
-    than 3.4.
+    """The ETCD_* variables for a version. Names are not translated if the version is unknown or older than 3.4.
 
-    A setting that is null is left out. Of two that mean the same, the later one counts.
+    Null settings are omitted. If two settings are equivalent, the later one wins.
     """
     return {"ETCD_" + name.upper().replace("-", "_"): text for name, text in settings_for(settings, release).items()}
 
 
 def settings_for(settings: t.Mapping[t.Any, t.Any], release: str = "") -> dict[str, str]:
-    """The settings as text, by the names that `release` knows.
-
-    Left out is what it has under no name: a flag that it lacks, and a feature that it lacks and that is to be off.
-    """
-    version = flags.vocabulary_of(release)
+    """The settings as strings, under this version's flag names. Unsupported flags and features are omitted."""
+    version = flags.naming_version(release)
     if version is None:
         return _by_name(settings, flag_name)
     features = features_of(settings)
@@ -47,16 +42,16 @@ def settings_for(settings: t.Mapping[t.Any, t.Any], release: str = "") -> dict[s
         for key, value in settings.items()
         if flag_name(key) not in BECAME_FEATURE and flag_name(key) != FEATURE_GATES
     }
-    named = ((_known_as(name, version), text) for name, text in _by_name(others, _newest_name).items())
-    return {**{name: text for name, text in named if name}, **_switches(features, version)}
+    named = ((_name_in_version(name, version), text) for name, text in _by_name(others, _newest_name).items())
+    return {**{name: text for name, text in named if name}, **_feature_settings(features, version)}
 
 
 def _newest_name(key: t.Any) -> str:
     return flags.newest_name(flag_name(key))
 
 
-def _known_as(name: str, version: Version) -> str:
-    """What no release of the table knows may be the flag of a newer one."""
+def _name_in_version(name: str, version: Version) -> str:
+    """A name that is not in the flag table is kept, because it may belong to a newer version."""
     return flags.name_for(name, version) if name in FLAGS else name
 
 
@@ -70,7 +65,7 @@ def _by_name(settings: t.Mapping[t.Any, t.Any], name_of: t.Callable[[t.Any], str
 
 
 def text_of(value: t.Any) -> str:
-    """A setting as etcd reads it: a list with commas, a truth value in lower case."""
+    """Formats a value for etcd: lists are comma-separated and booleans are lower case."""
     if isinstance(value, bool):
         return "true" if value else "false"
     if isinstance(value, (list, tuple)):
@@ -87,23 +82,24 @@ def is_one_line(value: t.Any) -> bool:
 
 
 def features_of(settings: t.Mapping[t.Any, t.Any]) -> dict[str, str]:
-    """Which features are switched, by `feature-gates` or by the flags that were there before it, and to what."""
-    switched: dict[str, str] = {}
+    """The value of each feature that is set through `feature-gates` or a legacy flag."""
+    features: dict[str, str] = {}
     for key, value in settings.items():
         name = flag_name(key)
         given = {BECAME_FEATURE[name]: value} if name in BECAME_FEATURE else {}
         if name == FEATURE_GATES and value is not None:
-            given = dict(gates_in(text_of(value)))
+            given = dict(parse_feature_gates(text_of(value)))
         for feature, switch in given.items():
-            switched.pop(feature, None)
+            features.pop(feature, None)
             if switch is not None:
-                switched[feature] = text_of(switch)
-    return switched
+                features[feature] = text_of(switch)
+    return features
 
 
-def gates_in(text: str) -> tuple[tuple[str, str], ...]:
-    """The features in a value of `feature-gates`, each with what it is switched to; empty if that is missing
-    (pkg/featuregate/feature_gate.go Set).
+def parse_feature_gates(text: str) -> tuple[tuple[str, str], ...]:
+    """Parses `feature-gates` into (feature, value) pairs.
+
+    A missing value is "" (pkg/featuregate/feature_gate.go Set).
     """
     parts = (part.partition("=") for part in text.split(",") if part.strip())
     return tuple((name.strip(), value.strip()) for name, _equals, value in parts)
@@ -114,14 +110,14 @@ def is_on(switch: str) -> bool:
 
 
 def feature_flag(feature: str, version: Version) -> str:
-    """The flag that switches a feature in this release; empty if the release does not have the feature."""
+    """The flag that controls a feature in this version, or "" if the version lacks the feature."""
     known = FEATURES.get(feature)
     if known is None or version[:2] >= known.since:
         return FEATURE_GATES if FLAGS[FEATURE_GATES].is_known_to(version) else ""
     return known.former_flag if known.former_flag and FLAGS[known.former_flag].is_known_to(version) else ""
 
 
-def _switches(features: t.Mapping[str, str], version: Version) -> dict[str, str]:
+def _feature_settings(features: t.Mapping[str, str], version: Version) -> dict[str, str]:
     by_flag = [(feature_flag(feature, version), feature, switch) for feature, switch in features.items()]
     gates = ",".join(f"{feature}={switch}" for flag, feature, switch in by_flag if flag == FEATURE_GATES)
     former = {flag: switch for flag, _feature, switch in by_flag if flag not in (FEATURE_GATES, "")}

@@ -3,12 +3,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""The flags of etcd: which releases know which, under which name, what their values look like, and what took their
-place.
+"""etcd flags by version: their names, value types and replacements.
 
-Sources: 3.5 to 3.7 register them in server/etcdmain/config.go and server/embed/config.go, read in 3.5.0 to 3.5.34,
-3.6.0, 3.6.16, 3.7.0 and 3.7.3. For 3.4: every name was tried with the program of 3.4.23, and CHANGELOG-3.4.md says
-with which patch release a flag came. A test tries the whole table with every etcd that the test bed has.
+Sources for 3.5 to 3.7: server/etcdmain/config.go and server/embed/config.go in 3.5.0 to 3.5.34, 3.6.0, 3.6.16, 3.7.0
+and 3.7.3. For 3.4, every name was tested against the 3.4.23 binary, and CHANGELOG-3.4.md gives the patch version that
+added it. A test checks the whole table against every etcd version in the test bed.
 """
 
 from __future__ import annotations
@@ -21,10 +20,9 @@ from ..state.versions import Version, parse
 FIRST_MINOR = (3, 4)
 LAST_MINOR = (3, 7)
 
-# With which release flags came (the first patch release of each minor release that got them later than with its first),
-# which minor release was their last, and their names. Some do nothing any more, and etcd accepts them still: `config`,
-# `force`, `snapshot`, `v`. A flag that came to 3.4 after 3.4.23, in a patch release that could not be asked, counts
-# from 3.4.24 on.
+# Columns: the version that added the flags (one per minor version, if backported), the last minor version that supports
+# them, and their names. etcd still accepts some that have no effect: `config`, `force`, `snapshot`, `v`. Flags added to
+# 3.4 after 3.4.23 could not be tested and are listed under 3.4.24.
 _TABLE: tuple[tuple[str, str, str], ...] = (
     (
         "3.4.0",
@@ -113,7 +111,7 @@ def _names(text: str) -> frozenset[str]:
     return frozenset(text.split())
 
 
-# The types under which they are registered. Every other one takes text.
+# Flags by registered type. All other flags are strings.
 BOOLEAN = _names(
     """
     auto-tls client-cert-auth discovery-insecure-skip-tls-verify discovery-insecure-transport
@@ -151,7 +149,7 @@ DURATION = _names(
 
 NUMBER_OR_DURATION = frozenset(["auto-compaction-retention"])
 
-# Defaults that a minor release changed (`etcd --help`), by the first minor release that has each.
+# Defaults that differ between minor versions (`etcd --help`), keyed by the version that introduced each value.
 CHANGED_DEFAULTS: t.Mapping[str, t.Mapping[tuple[int, int], str]] = {
     "discovery-fallback": {(3, 4): "proxy", (3, 6): "exit"},
     "logger": {(3, 4): "capnslog", (3, 5): "zap"},
@@ -163,16 +161,14 @@ CHANGED_DEFAULTS: t.Mapping[str, t.Mapping[tuple[int, int], str]] = {
 
 @dataclass(frozen=True)
 class Feature:
-    """A feature of the flag `feature-gates`: the minor release that brought it, whether it is on unless it is switched
-    off, and the flag that switched it before; empty where there was none.
-    """
+    """A feature gate: the minor version that added it, its default, and the flag that it replaced, if any."""
 
     since: tuple[int, int]
     is_on: bool = False
     former_flag: str = ""
 
 
-# server/features/etcd_features.go. The former flags stand in 3.6 in its ExperimentalFlagToFeatureMap.
+# server/features/etcd_features.go. In 3.6, its ExperimentalFlagToFeatureMap lists the former flags.
 FEATURES: t.Mapping[str, Feature] = {
     "AllAlpha": Feature((3, 6)),
     "AllBeta": Feature((3, 6)),
@@ -193,15 +189,16 @@ BECAME_FEATURE: t.Mapping[str, str] = {
     feature.former_flag: name for name, feature in FEATURES.items() if feature.former_flag
 }
 _EXPERIMENTAL = "experimental-"
-# Flags that another one makes needless. Their values are not those of the other.
+# Flags superseded by a flag that takes different values.
 _REPLACED = {"debug": "log-level", "log-package-levels": "log-level"}
 
 
 @dataclass(frozen=True)
 class Flag:
-    """`since` maps a minor release to the first patch release that knows the flag; minors above the highest know it
-    from the start, those below the lowest do not. `last` is the last minor release that knows it, None while it is
-    known.
+    """The versions that support a flag.
+
+    `since` maps a minor version to its first patch version with the flag. Later minor versions have it from patch 0,
+    and earlier ones lack it. `last` is the last minor version with the flag, or None if it has not been removed.
     """
 
     name: str
@@ -214,11 +211,11 @@ class Flag:
             return False
         return version[2] >= self.since.get(minor, 0)
 
-    def has_left(self, version: Version) -> bool:
+    def is_removed_in(self, version: Version) -> bool:
         return self.last is not None and version[:2] > self.last
 
-    def first_for(self, version: Version) -> str:
-        """The first release that knows it, from the minor release of `version` on."""
+    def first_version_from(self, version: Version) -> str:
+        """The first version with the flag, in the minor version of `version` or a later one."""
         minor = max(version[:2], min(self.since))
         return f"{minor[0]}.{minor[1]}.{self.since.get(minor, 0)}"
 
@@ -239,51 +236,52 @@ FLAGS: t.Mapping[str, Flag] = {flag.name: flag for flag in sorted(_flags(), key=
 
 
 def judged(release: str) -> Version | None:
-    """The release as numbers, if the table covers it; None for an unknown one, and for one that is newer or older."""
+    """The parsed version, or None if it is unknown or outside the range of the table."""
     version = parse(release)
     return version if version and FIRST_MINOR <= version[:2] <= LAST_MINOR else None
 
 
-def vocabulary_of(release: str) -> Version | None:
-    """The release of the table whose names a release reads. One that is newer than the table is taken for the newest:
-    what that has dropped does not come back. None for an unknown one, and for one that is older.
+def naming_version(release: str) -> Version | None:
+    """The table version whose flag names apply, or None if `release` is unknown or older than the table.
+
+    A newer version is treated as the newest in the table, because removed flags do not return.
     """
     version = parse(release)
     return (*LAST_MINOR, 0) if version and version[:2] > LAST_MINOR else judged(release)
 
 
 def known_to(version: Version | None) -> tuple[str, ...]:
-    """The names that a release knows, or any of them."""
+    """The flag names that a version supports, or all names if it is None."""
     return tuple(name for name, flag in FLAGS.items() if version is None or flag.is_known_to(version))
 
 
 def flag_name(key: t.Any) -> str:
-    """The name of the flag that is meant: `--Snapshot_Count` and `ETCD_SNAPSHOT_COUNT` are `snapshot-count`."""
+    """Normalises a name: `--Snapshot_Count` and `ETCD_SNAPSHOT_COUNT` become `snapshot-count`."""
     name = str(key).strip().strip("-").lower().replace("_", "-")
     return name[len("etcd-") :] if name.startswith("etcd-") else name
 
 
 def newest_name(name: str) -> str:
-    """The name that a flag was given last. It is another one for most that were experimental."""
+    """The latest name of a flag. Most experimental flags were renamed."""
     later = name[len(_EXPERIMENTAL) :]
     return later if name.startswith(_EXPERIMENTAL) and later in FLAGS else name
 
 
 def former_name(name: str) -> str:
-    """The name of a flag before it was renamed, or an empty text."""
+    """The name of a flag before it was renamed, or ""."""
     earlier = _EXPERIMENTAL + name
     return earlier if earlier in FLAGS else ""
 
 
 def name_for(name: str, version: Version) -> str:
-    """The newest name under which a release knows this flag; empty if it knows none of its names."""
+    """The latest name of the flag that this version supports, or ""."""
     newest = newest_name(name)
     names = filter(None, (newest, former_name(newest)))
     return next((one for one in names if one in FLAGS and FLAGS[one].is_known_to(version)), "")
 
 
 def successor(name: str) -> str:
-    """The flag that took the place of another, or an empty text."""
+    """The flag that replaced this one, or ""."""
     if name in BECAME_FEATURE:
         return FEATURE_GATES
     newest = newest_name(name)

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""The word that was probably meant, for a message."""
+"""Spelling suggestions for error messages."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ import typing as t
 
 
 def nearest(word: str, words: t.Iterable[str]) -> str:
-    """The word that was probably meant, or an empty text."""
+    """The closest match, ignoring case, or "" if none is close."""
     by_lower = {candidate.lower(): candidate for candidate in words}
     found = difflib.get_close_matches(word.lower(), list(by_lower), n=1, cutoff=0.7)
     return by_lower[found[0]] if found else ""

@@ -19,7 +19,7 @@ _ARCHIVE = "etcd_cluster_archive"
 
 @dataclass(frozen=True)
 class Controller:
-    """The inventory and the files of a run. `find_file` returns an absolute path, or empty text if there is no file."""
+    """Access to the inventory and files. `find_file` returns an absolute path, or "" if the file does not exist."""
 
     host: str
     groups: t.Mapping[str, t.Sequence[str]]
@@ -49,7 +49,7 @@ def _files(values: t.Mapping[str, t.Any]) -> list[str]:
 
 
 def problems(values: t.Mapping[str, t.Any], controller: Controller) -> list[str]:
-    """Why a run that plans for the whole group cannot start. A variable without a value is not checked."""
+    """Problems that block a run over the whole group. A variable without a value is not checked."""
     found = list(_missing_files(values, controller))
     if "etcd_cluster_group" in values:
         found += _group_problems(values["etcd_cluster_group"], controller)
@@ -68,8 +68,8 @@ def _group_problems(group: str, controller: Controller) -> t.Iterator[str]:
     absent = [host for host in hosts if host not in controller.hosts_in_run]
     if absent:
         yield (
-            f"{', '.join(absent)} of the group {group} cannot be reached, or takes no part in this run. The plan is "
-            "only safe for the whole group. Run without --limit and without serial, and take a dead host out of the "
+            f"Hosts of the group {group} are unreachable or excluded from this run: {', '.join(absent)}. A safe plan "
+            "requires the whole group. Run without --limit and serial, and remove permanently failed hosts from the "
             "group."
         )
 
@@ -90,14 +90,14 @@ def _ca_problems(values: t.Mapping[str, t.Any], controller: Controller) -> t.Ite
     host = values.get("etcd_cluster_ca_host", "localhost")
     if host not in (*controller.groups["all"], "localhost", "127.0.0.1"):
         yield (
-            f"etcd_cluster_ca_host is {host}, which is no host of the inventory. Set it to one, or to localhost for "
-            "the controller."
+            f"etcd_cluster_ca_host is {host}, which is not in the inventory. Set it to an inventory host, or to "
+            "localhost for the controller."
         )
     if values.get("etcd_cluster_ca_dir") == "" and controller.groups.get(values.get("etcd_cluster_group", "")):
         inventories, former = ", ".join(controller.inventory_dirs()), ", ".join(controller.former_ca_dirs())
         reason = f"the hosts of the group come from inventories in {inventories}"
         yield (
-            f"Set etcd_cluster_ca_dir to a directory on {host} that survives, in which the private CAs are to be kept. "
-            f"There is no default, since {reason if inventories else 'the inventory is not in a file'}."
+            f"Set etcd_cluster_ca_dir to a persistent directory on {host} for the private CAs. There is no default, "
+            f"since {reason if inventories else 'the inventory is not in a file'}."
             + (f" Running members trust the CAs of earlier runs, so move them there: {former}" if former else "")
         )

@@ -140,7 +140,7 @@ def command(value: t.Any) -> list[str]:
     if any(isinstance(item, bool) or not isinstance(item, (str, int)) or "\0" in str(item) for item in value):
         raise ConversionError('Each argument must be text. Quote arguments such as "{path}", "offsite:" and "true".')
     if value and not re.fullmatch(r"/.+|[^/\s]+", str(value[0])):
-        raise ConversionError("The first item must be the name or the absolute path of a program, without arguments.")
+        raise ConversionError("The first item must be the name or the absolute path of a command, without arguments.")
     return [str(item) for item in value]
 
 

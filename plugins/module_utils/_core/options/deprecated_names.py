@@ -14,7 +14,7 @@ VARIABLES = {
     "etcd_cluster_keep_old_authorities": "etcd_cluster_keep_old_ca",
 }
 ENTRY_POINTS = {"preview": "plan"}
-# Not a variable of the user: a deprecated entry point sets it to its own name.
+# Internal variable: a deprecated entry point sets it to its own name.
 ENTRY_POINT = "etcd_cluster__entry_point"
 
 

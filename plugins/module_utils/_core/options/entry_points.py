@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Which variables each entry point of the role reads, and what it reports about them."""
+"""The variables that each role entry point reads, and their validation."""
 
 from __future__ import annotations
 
@@ -16,9 +16,9 @@ from . import validation
 from .converters import QUOTE_IT
 from .parser import TYPES, Parsed, variables
 
-_RELEASES = {"upgrade": "etcd_cluster_upgrade_to", "downgrade": "etcd_cluster_downgrade_to"}
+_TARGET_VERSION_VARIABLES = {"upgrade": "etcd_cluster_upgrade_to", "downgrade": "etcd_cluster_downgrade_to"}
 _PASSPHRASE = "etcd_cluster_ca_passphrase"
-_SHORTEST_PASSPHRASE = 8
+_MIN_PASSPHRASE_LENGTH = 8
 
 
 @dataclass(frozen=True)
@@ -46,7 +46,7 @@ _BACKUP = variables(
 )
 _CANCEL_DOWNGRADE = Scope(_LEASE)
 # These work with unreachable hosts. A mistake in an unrelated variable must not block them during an outage.
-_PARTIAL = {
+_PARTIAL_SCOPES = {
     "status": Scope(_LEASE),
     "check": Scope(_QUERY),
     "backup": Scope(_QUERY, _BACKUP),
@@ -61,10 +61,10 @@ _PARTIAL = {
 def scope_of(entry_point: str, values: t.Mapping[str, t.Any]) -> Scope:
     if entry_point == "downgrade" and values.get("etcd_cluster_downgrade_cancel"):
         return _CANCEL_DOWNGRADE
-    if entry_point in _PARTIAL:
-        return _PARTIAL[entry_point]
-    release = _RELEASES.get(entry_point, "")
-    checked = tuple(name for name in TYPES if name == release or name not in _RELEASES.values())
+    if entry_point in _PARTIAL_SCOPES:
+        return _PARTIAL_SCOPES[entry_point]
+    release = _TARGET_VERSION_VARIABLES.get(entry_point, "")
+    checked = tuple(name for name in TYPES if name == release or name not in _TARGET_VERSION_VARIABLES.values())
     return Scope((), checked, needs_all_hosts=True, release=values.get(release, ""))
 
 
@@ -86,8 +86,8 @@ def problems(
         *validation.secret_problems(secrets, checked),
     ]
     length = len(str(secrets.get(_PASSPHRASE) or ""))
-    if role_controller.uses_certificates(checked, "private_ca") and 0 < length < _SHORTEST_PASSPHRASE:
-        found.append(f"{_PASSPHRASE} is shorter than {_SHORTEST_PASSPHRASE} characters. Set a longer one.")
+    if role_controller.uses_certificates(checked, "private_ca") and 0 < length < _MIN_PASSPHRASE_LENGTH:
+        found.append(f"{_PASSPHRASE} is shorter than {_MIN_PASSPHRASE_LENGTH} characters. Set a longer one.")
     return found
 
 

@@ -11,7 +11,7 @@ import re
 import typing as t
 
 from ..config import flags
-from ..config.environment import GO_BOOLEANS, gates_in, text_of
+from ..config.environment import GO_BOOLEANS, parse_feature_gates, text_of
 from ..state.sizes import parse_size
 from . import converters
 
@@ -24,21 +24,21 @@ _UPPER_CASE = frozenset(("tls-min-version", "tls-max-version"))
 
 
 def convert(value: t.Any) -> dict[t.Any, t.Any]:
-    return {key: _value(flags.flag_name(key), one) for key, one in converters.dictionary(value).items()}
+    return {key: _convert_value(flags.flag_name(key), one) for key, one in converters.dictionary(value).items()}
 
 
-def _value(flag: str, value: t.Any) -> t.Any:
+def _convert_value(flag: str, value: t.Any) -> t.Any:
     if flag == flags.FEATURE_GATES:
         return _feature_gates(value)
     if isinstance(value, float) and value.is_integer() and flag in _NUMBERS | _DURATIONS:
         return int(value)
-    return _text(flag, value) if isinstance(value, str) else value
+    return _convert_text(flag, value) if isinstance(value, str) else value
 
 
-def _text(flag: str, value: str) -> str | int:
+def _convert_text(flag: str, value: str) -> str | int:
     word = value.strip()
     if flag in flags.BOOLEAN:
-        return _switch(word)
+        return _convert_boolean(word)
     if flag in _BYTES:
         size = parse_size(word)
         return word if size is None else size
@@ -50,7 +50,7 @@ def _text(flag: str, value: str) -> str | int:
     return word if flag in _NUMBERS or flag == "log-level" else value
 
 
-def _switch(word: str) -> str:
+def _convert_boolean(word: str) -> str:
     if word in GO_BOOLEANS or word.lower() not in converters.TRUE | converters.FALSE:
         return word
     return text_of(converters.boolean(word))
@@ -59,7 +59,7 @@ def _switch(word: str) -> str:
 def _feature_gates(value: t.Any) -> t.Any:
     if isinstance(value, t.Mapping):
         value = [f"{name}={text_of(switch)}" for name, switch in value.items()]
-    given = gates_in(text_of(value))
+    given = parse_feature_gates(text_of(value))
     known = {name.lower(): name for name in flags.FEATURES}
-    gates = tuple((known.get(name.lower(), name), _switch(switch)) for name, switch in given)
+    gates = tuple((known.get(name.lower(), name), _convert_boolean(switch)) for name, switch in given)
     return value if gates == given else ",".join(f"{name}={switch}" for name, switch in gates)

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What is wrong with the settings that a user gives the unit of etcd."""
+"""Validates `etcd_cluster_unit_settings`."""
 
 from __future__ import annotations
 
@@ -15,21 +15,21 @@ from .values import fits_unit_line
 
 UNIT_SETTINGS = "etcd_cluster_unit_settings"
 
-# Settings of the section [Service] that decide what runs, as whom and with which settings.
-DECISIVE_IN_UNIT: t.Mapping[str, str] = {
+# [Service] settings that control the command, its user or its configuration, each with a hint for the error.
+RESERVED_SETTINGS: t.Mapping[str, str] = {
     "ExecStart": "The unit starts etcd in etcd_cluster_program_dir. Use that variable instead.",
-    "ExecStartPost": "The unit deletes the settings of the first start with it. Use ExecStartPre or another unit.",
-    "EnvironmentFile": "The settings of etcd come from files of the role. Use etcd_cluster_settings instead.",
-    "Type": "etcd tells systemd when it is ready, and the role waits for that. Leave it out.",
-    "NotifyAccess": "etcd tells systemd when it is ready, and the role waits for that. Leave it out.",
+    "ExecStartPost": "The unit uses it to delete the bootstrap settings. Use ExecStartPre or another unit.",
+    "EnvironmentFile": "The role manages etcd's environment files. Use etcd_cluster_settings instead.",
+    "Type": "The role relies on etcd's readiness notification to systemd. Remove it.",
+    "NotifyAccess": "The role relies on etcd's readiness notification to systemd. Remove it.",
     "User": "Use etcd_cluster_system_user instead.",
     "Group": "Use etcd_cluster_system_group instead.",
-    "DynamicUser": "The data belong to a user that stays the same. Use etcd_cluster_system_user instead.",
-    "RootDirectory": "The role looks for data and settings below /. Leave it out.",
-    "RootImage": "The role looks for data and settings below /. Leave it out.",
+    "DynamicUser": "The data directory needs a fixed owner. Use etcd_cluster_system_user instead.",
+    "RootDirectory": "The role resolves data and configuration paths from /. Remove it.",
+    "RootImage": "The role resolves data and configuration paths from /. Remove it.",
 }
-_OF_ETCD_IN_UNIT = "Environment"
-_UNIT_NAME = re.compile(r"[A-Za-z][A-Za-z0-9]*")
+_ENVIRONMENT = "Environment"
+_SETTING_NAME = re.compile(r"[A-Za-z][A-Za-z0-9]*")
 _SECTIONS = ("Unit", "Service")
 # Limits that stop a healthy etcd after its start was verified, and the values that turn them off. etcd sends no
 # watchdog notifications.
@@ -41,42 +41,42 @@ _TIME_LIMITS = {
 
 
 def unit_problems(settings: t.Mapping[t.Any, t.Any]) -> tuple[str, ...]:
-    """What is wrong with the settings of the unit, in sentences. They may stand below the names of sections."""
+    """A message for each invalid setting. Settings may be nested under a section name."""
     found: list[str] = []
     for key, value in settings.items():
         if str(key) in _SECTIONS and isinstance(value, t.Mapping):
             found += unit_problems(value)
             continue
-        problem = _problem_in_unit(str(key), value)
+        problem = _setting_problem(str(key), value)
         found += [problem] if problem else []
     return tuple(found)
 
 
-def _problem_in_unit(name: str, value: t.Any) -> str:
+def _setting_problem(name: str, value: t.Any) -> str:
     if name in _SECTIONS or isinstance(value, t.Mapping):
         return (
-            f"{UNIT_SETTINGS} sets {name} to {value!r}. Settings of the section [Service] are given by their names, "
-            "and mappings of settings only below the names Unit and Service."
+            f"{UNIT_SETTINGS} sets {name} to {value!r}. Put [Service] settings at the top level, or nest a dictionary "
+            "of settings under Unit or Service."
         )
-    if not _UNIT_NAME.fullmatch(name):
-        return f"{UNIT_SETTINGS} sets {name!r}. Give the name of a setting of systemd, for example MemoryMax."
-    if name in DECISIVE_IN_UNIT:
-        return f"{UNIT_SETTINGS} sets {name}, which would override the role. {DECISIVE_IN_UNIT[name]}"
-    return _problem_of_value(name, value)
+    if not _SETTING_NAME.fullmatch(name):
+        return f"{UNIT_SETTINGS} sets {name!r}. Use the name of a systemd setting, for example MemoryMax."
+    if name in RESERVED_SETTINGS:
+        return f"{UNIT_SETTINGS} sets {name}, which would override the role. {RESERVED_SETTINGS[name]}"
+    return _value_problem(name, value)
 
 
-def _problem_of_value(name: str, value: t.Any) -> str:
-    plain = value if isinstance(value, (list, tuple)) else [value]
-    if any(one is None or not fits_unit_line(one) for one in plain):
+def _value_problem(name: str, value: t.Any) -> str:
+    items = value if isinstance(value, (list, tuple)) else [value]
+    if any(item is None or not fits_unit_line(item) for item in items):
         return (
-            f"{UNIT_SETTINGS} sets {name} to {value!r}. It must be a plain value in one line. A trailing backslash "
+            f"{UNIT_SETTINGS} sets {name} to {value!r}. It must be a plain value on one line. A trailing backslash "
             "would join it to the next line."
         )
-    if name in _TIME_LIMITS and not all(re.fullmatch(_TIME_LIMITS[name], str(one).strip()) for one in plain):
+    if name in _TIME_LIMITS and not all(re.fullmatch(_TIME_LIMITS[name], str(item).strip()) for item in items):
         return (
             f"{UNIT_SETTINGS} sets {name} to {value!r}, which would stop every healthy member after that time. Remove "
             "it, or set it to infinity."
         )
-    if name == _OF_ETCD_IN_UNIT and any(re.search(r"\bETCD_", str(one)) for one in plain):
-        return f"{UNIT_SETTINGS} sets {name} to {value!r}. Settings of etcd go into {SETTINGS}."
+    if name == _ENVIRONMENT and any(re.search(r"\bETCD_", str(item)) for item in items):
+        return f"{UNIT_SETTINGS} sets {name} to {value!r}. Put etcd settings in {SETTINGS}."
     return ""

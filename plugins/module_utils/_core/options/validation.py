@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What is wrong with the variables of the role, each by itself and beside the others."""
+"""Validates role variables, individually and in combination."""
 
 from __future__ import annotations
 
@@ -24,10 +24,10 @@ LISTS = names(
     etcd_cluster_certificate_names etcd_cluster_members
     """
 )
-# Not a variable of the user: the settings with those of the preset.
+# Internal variable: the user's settings merged with the preset.
 ALL_SETTINGS = "etcd_cluster__all_settings"
-# Whose defaults are made of other variables. If one of these is wrong, it alone is named.
-_MADE_OF: t.Mapping[str, tuple[str, ...]] = {
+# The variables from which each default is derived. If a source variable is invalid, only it is reported.
+_DERIVED_FROM: t.Mapping[str, tuple[str, ...]] = {
     "etcd_cluster_ca_dir": ("etcd_cluster_name",),
     "etcd_cluster_backup_dir": ("etcd_cluster_name",),
     "etcd_cluster_backup_host_dir": ("etcd_cluster_service",),
@@ -47,11 +47,12 @@ _NEVER_EMPTY = LISTS - names(
 
 @dataclass(frozen=True)
 class Secret:
-    """A secret variable of the role. Tasks that get it mask it in what they return, and the role reads there the values
-    of these variables and these words.
+    """The variables and words that must not contain a secret.
+
+    The role reads them from task results, in which Ansible masks the secret.
     """
 
-    of: tuple[str, ...]
+    variables: tuple[str, ...]
     words: tuple[str, ...]
     may_be_number: bool = False
 
@@ -69,7 +70,7 @@ SECRETS: t.Mapping[str, Secret] = {
 
 
 def secret_problems(secrets: t.Mapping[str, t.Any], options: t.Mapping[str, t.Any]) -> tuple[str, ...]:
-    """Which secrets are not text, and which Ansible would mask in results that the role reads."""
+    """A message for each secret that is not a string, or that Ansible would mask in results that the role reads."""
     found: list[str] = []
     for name, secret in SECRETS.items():
         value = secrets.get(name)
@@ -78,40 +79,39 @@ def secret_problems(secrets: t.Mapping[str, t.Any], options: t.Mapping[str, t.An
             found.append(f"{name} is not text, so Ansible may have changed it: YAML reads 0123 as 83. {QUOTE_IT}")
             continue
         given = str(value or "")
-        places = [variable for variable in secret.of if is_masked(options.get(variable), given)]
+        places = [variable for variable in secret.variables if is_masked(options.get(variable), given)]
         if is_masked(secret.words, given):
             places.append("a word that the role reads")
-        found += [_occurs(name, places)] if places else []
+        found += [_masking_message(name, places)] if places else []
     return tuple(found)
 
 
-def _occurs(name: str, places: t.Sequence[str]) -> str:
+def _masking_message(name: str, places: t.Sequence[str]) -> str:
     return (
-        f"{name} occurs in {' and '.join(places)}. In what tasks return, Ansible replaces it with asterisks, and "
-        "members would be started with them. Set another one."
+        f"{name} occurs in {' and '.join(places)}. Ansible replaces it with asterisks in task results, so members "
+        "would start with corrupted values. Choose a different secret."
     )
 
 
 def problems(options: t.Mapping[str, t.Any], release: str = "") -> tuple[str, ...]:
-    """What is wrong with these variables of the role, in sentences. `release` is the one that etcd runs as, or is to.
-
-    A variable that is not given is not checked.
-    """
+    """A message for each invalid variable in `options`. `release` is the running or target etcd version."""
     parsed = parser.parse(options, lambda name, _parsed: options[name])
     return typed_problems({**options, **parsed.values}, parsed.errors, release)
 
 
 def typed_problems(options: t.Mapping[str, t.Any], errors: t.Mapping[str, str], release: str = "") -> tuple[str, ...]:
     """The problems of parsed variables, together with the `errors` of those that could not be parsed."""
-    found = {name: _problems_of(name, value) for name, value in options.items() if name not in errors}
+    found = {name: _variable_problems(name, value) for name, value in options.items() if name not in errors}
     found.update({name: (error,) for name, error in errors.items()})
-    valid = {name for name, wrong in found.items() if not wrong}
-    of_its_own = [name for name in found if valid.issuperset(set(_MADE_OF.get(name, ())) & set(found))]
+    valid = {name for name, messages in found.items() if not messages}
+    root_causes = [name for name in found if valid.issuperset(set(_DERIVED_FROM.get(name, ())) & set(found))]
     related = [
-        relation.check(*(options[name] for name in relation.of))
+        relation.check(*(options[name] for name in relation.variables))
         for relation in RELATIONS
-        if valid.issuperset(set(relation.of).union(*(_MADE_OF.get(name, ()) for name in relation.of)) & set(found))
-        and set(relation.of) <= set(found)
+        if valid.issuperset(
+            set(relation.variables).union(*(_DERIVED_FROM.get(name, ()) for name in relation.variables)) & set(found)
+        )
+        and set(relation.variables) <= set(found)
     ]
     related += deprecated_names.conflicts({name: options[name] for name in valid})
     in_settings: list[str] = []
@@ -121,25 +121,25 @@ def typed_problems(options: t.Mapping[str, t.Any], errors: t.Mapping[str, str], 
         in_settings += filter(None, [settings.compaction_problem(options[ALL_SETTINGS])])
     if unit_settings.UNIT_SETTINGS in valid:
         in_settings += unit_settings.unit_problems(options[unit_settings.UNIT_SETTINGS])
-    return (*(problem for name in of_its_own for problem in found[name]), *filter(None, related), *in_settings)
+    return (*(problem for name in root_causes for problem in found[name]), *filter(None, related), *in_settings)
 
 
-def _problems_of(name: str, value: t.Any) -> tuple[str, ...]:
+def _variable_problems(name: str, value: t.Any) -> tuple[str, ...]:
     if name in LISTS:
-        return _problems_of_list(name, value)
+        return _list_problems(name, value)
     check = CHECKS.get(name)
     problem = check(value) if check else ""
-    return (f"{name} is {_shown(value)}. {problem}",) if problem else ()
+    return (f"{name} is {_display(value)}. {problem}",) if problem else ()
 
 
-def _problems_of_list(name: str, value: t.Any) -> tuple[str, ...]:
+def _list_problems(name: str, value: t.Any) -> tuple[str, ...]:
     if not value and name in _NEVER_EMPTY:
-        return (f"{name} is empty. Give at least one, or leave it out.",)
-    twice = sorted({str(one) for one in value if value.count(one) > 1})
-    repeated = tuple(f"{name} has {one!r} twice. Give it once." for one in twice)
-    checked = ((one, CHECKS[name](one)) for one in value)
-    return (*repeated, *(f"{name} has {one!r}. {problem}" for one, problem in checked if problem))
+        return (f"{name} is empty. List at least one value, or unset it.",)
+    duplicates = sorted({str(item) for item in value if value.count(item) > 1})
+    repeated = tuple(f"{name} has {item!r} twice. Remove the duplicate." for item in duplicates)
+    checked = ((item, CHECKS[name](item)) for item in value)
+    return (*repeated, *(f"{name} has {item!r}. {problem}" for item, problem in checked if problem))
 
 
-def _shown(value: t.Any) -> str:
+def _display(value: t.Any) -> str:
     return "empty" if value == "" else repr(value)

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What is wrong with one value of a variable of the role, or with one element of a list."""
+"""Checks for a single value or list item of a role variable."""
 
 from __future__ import annotations
 
@@ -17,21 +17,21 @@ from ..refusals.refusal import ACCEPTABLE, CODES
 from ..state import peer_urls
 
 Check = t.Callable[[t.Any], str]
-"""What is wrong with a value: a sentence, or an empty text."""
+"""Returns an error message, or "" if the value is valid."""
 
 
 def names(text: str) -> frozenset[str]:
     return frozenset(text.split())
 
 
-_MAXIMUM_PORT = 65535
-# The longest name of a CA that a certificate takes is 64 characters, and the CA's own name follows the cluster's.
-_MAXIMUM_NAME = 56
-# The time of a certificate has a year of four digits.
-_MAXIMUM_DAYS = 36500
-_DIGITS = {"md5": 32, "sha1": 40, "sha224": 56, "sha256": 64, "sha384": 96, "sha512": 128}
+_MAX_PORT = 65535
+# A common name is limited to 64 characters, and a CA's name is the cluster name plus a suffix.
+_MAX_NAME_LENGTH = 56
+# Certificate timestamps have a four-digit year.
+_MAX_DAYS = 36500
+_DIGEST_LENGTHS = {"md5": 32, "sha1": 40, "sha224": 56, "sha256": 64, "sha384": 96, "sha512": 128}
 
-# The role gives these directories to etcd's user, or could not keep data there.
+# Unsuitable for data, or unsafe for the role to chown to the etcd user.
 _SYSTEM_DIRECTORIES = names(
     """
     / /bin /boot /dev /etc /home /lib /lib32 /lib64 /media /mnt /opt /proc /root /run /sbin /srv /sys /tmp /usr /usr/bin
@@ -39,20 +39,20 @@ _SYSTEM_DIRECTORIES = names(
     /var/log /var/run /var/spool /var/tmp /etc/systemd /etc/systemd/system
     """
 )
-# The unit has a /tmp of its own (PrivateTmp), which ends with it; the others end with the host.
-_PASSING_DIRECTORIES = ("/tmp", "/var/tmp", "/run", "/var/run", "/dev", "/proc", "/sys")  # noqa: S108
+# The unit's /tmp is deleted when it stops (PrivateTmp). The others do not survive a reboot.
+_VOLATILE_DIRECTORIES = ("/tmp", "/var/tmp", "/run", "/var/run", "/dev", "/proc", "/sys")  # noqa: S108
 
 
-def matching(pattern: str, wanted: str) -> Check:
+def matching(pattern: str, expected: str) -> Check:
     regex = re.compile(pattern)
-    return lambda value: "" if regex.fullmatch(str(value)) else f"It must be {wanted}."
+    return lambda value: "" if regex.fullmatch(str(value)) else f"It must be {expected}."
 
 
 _plain_name = matching(r"[^\s,=\"'\\%$]+", "a name without spaces, commas, quotes and the characters =, \\, % and $")
 
 
-def between(least: int, most: int, wanted: str) -> Check:
-    return lambda value: "" if least <= value <= most else wanted
+def between(minimum: int, maximum: int, expected: str) -> Check:
+    return lambda value: "" if minimum <= value <= maximum else expected
 
 
 def _sentence(problem: str) -> str:
@@ -87,8 +87,8 @@ def _address(value: t.Any) -> str:
     host = f"[{text}]" if ":" in text and _is_ip(text) else text
     if not text:
         return (
-            "The address to which Ansible connects is a name, or none that others could use, and the host has no "
-            "default route over IPv4 or IPv6. Set it to the address at which the other members reach the host."
+            "Ansible connects through a host name or an address that other members cannot use, and the host has no "
+            "IPv4 or IPv6 default route. Set it to the address at which the other members reach the host."
         )
     if not peer_urls.problem_of(f"https://{host}:1"):
         return ""
@@ -116,10 +116,10 @@ def _directory(value: t.Any) -> str:
     return ""
 
 
-def _own_directory(value: t.Any) -> str:
+def _dedicated_directory(value: t.Any) -> str:
     text = str(value)
     if text and (text.rstrip("/") or "/") in _SYSTEM_DIRECTORIES:
-        return "This is a directory of the system. Give one that is for etcd alone."
+        return "This is a system directory. Use a directory dedicated to etcd."
     return _directory(value)
 
 
@@ -127,10 +127,10 @@ def is_below(path: str, directory: str) -> bool:
     return f"{path.rstrip('/')}/".startswith(f"{directory.rstrip('/')}/")
 
 
-def _lasting_directory(value: t.Any) -> str:
-    problem = _own_directory(value)
-    if not problem and any(is_below(str(value), passing) for passing in _PASSING_DIRECTORIES):
-        return "What is there does not outlast a restart. Give a directory on a disk."
+def _persistent_directory(value: t.Any) -> str:
+    problem = _dedicated_directory(value)
+    if not problem and any(is_below(str(value), volatile) for volatile in _VOLATILE_DIRECTORIES):
+        return "This directory does not survive a restart. Use a directory on persistent storage."
     return problem
 
 
@@ -138,7 +138,7 @@ def _optional(check: Check) -> Check:
     return lambda value: "" if value == "" else check(value)
 
 
-def _code(value: t.Any) -> str:
+def _refusal_code(value: t.Any) -> str:
     code = str(value)
     if code in ACCEPTABLE:
         return ""
@@ -150,9 +150,9 @@ def _code(value: t.Any) -> str:
 
 def _checksum(value: t.Any) -> str:
     algorithm, _colon, rest = str(value).partition(":")
-    if re.match(r"(https?|ftp|file)://", rest) and algorithm in _DIGITS:
+    if re.match(r"(https?|ftp|file)://", rest) and algorithm in _DIGEST_LENGTHS:
         return ""
-    if algorithm in _DIGITS and re.fullmatch(r"[0-9a-fA-F]+", rest) and len(rest) == _DIGITS[algorithm]:
+    if algorithm in _DIGEST_LENGTHS and re.fullmatch(r"[0-9a-fA-F]+", rest) and len(rest) == _DIGEST_LENGTHS[algorithm]:
         return ""
     return "It must be the algorithm and the checksum, for example sha256: and 64 hexadecimal digits."
 
@@ -165,21 +165,21 @@ def fits_unit_line(value: t.Any) -> bool:
 def _calendar(value: str) -> str:
     """The syntax is checked on the host, by systemd-analyze."""
     if value.isdigit():
-        return "It must be a calendar expression of systemd. Quote a time: YAML reads 12:30 as the number 750."
-    return "" if fits_unit_line(value) else "It must be a calendar expression of systemd, on one line."
+        return "It must be a systemd calendar expression. Quote a time: YAML reads 12:30 as the number 750."
+    return "" if fits_unit_line(value) else "It must be a systemd calendar expression on one line."
 
 
 _account = matching(
     r"[A-Za-z_][A-Za-z0-9_.-]{0,30}\$?", "a name of letters, digits, _, . and -, which begins with a letter"
 )
-_port = between(1, _MAXIMUM_PORT, f"It must be a port, from 1 to {_MAXIMUM_PORT}.")
+_port = between(1, _MAX_PORT, f"It must be a port, from 1 to {_MAX_PORT}.")
 _seconds = between(1, 10**6, "It must be a whole number of seconds, 1 or more.")
-_days = between(1, _MAXIMUM_DAYS, f"It must be a whole number of days, from 1 to {_MAXIMUM_DAYS}.")
+_days = between(1, _MAX_DAYS, f"It must be a whole number of days, from 1 to {_MAX_DAYS}.")
 
 CHECKS: t.Mapping[str, Check] = {
     "etcd_cluster_name": matching(
-        rf"(?=.{{1,{_MAXIMUM_NAME}}}$)\w([\w .+@-]*\w)?",
-        f"a name of letters, digits, spaces and . _ + @ -, with at most {_MAXIMUM_NAME} characters",
+        rf"(?=.{{1,{_MAX_NAME_LENGTH}}}$)\w([\w .+@-]*\w)?",
+        f"a name of letters, digits, spaces and . _ + @ -, with at most {_MAX_NAME_LENGTH} characters",
     ),
     "etcd_cluster_member_name": _plain_name,
     "etcd_cluster_address": _address,
@@ -191,7 +191,7 @@ CHECKS: t.Mapping[str, Check] = {
     "etcd_cluster_listen_client_urls": _listen_url,
     "etcd_cluster_metrics_urls": _listen_url,
     "etcd_cluster_endpoints": _endpoint,
-    "etcd_cluster_accept": _code,
+    "etcd_cluster_accept": _refusal_code,
     "etcd_cluster_packages": matching(r"\S+", "the name of a package, without spaces"),
     "etcd_cluster_archive": matching(r"|\S.*", "a path on the controller or a URL"),
     "etcd_cluster_archive_checksum": _optional(_checksum),
@@ -202,9 +202,9 @@ CHECKS: t.Mapping[str, Check] = {
     ),
     "etcd_cluster_system_user": _account,
     "etcd_cluster_system_group": _account,
-    "etcd_cluster_config_dir": _own_directory,
-    "etcd_cluster_data_dir": _lasting_directory,
-    "etcd_cluster_wal_dir": _optional(_lasting_directory),
+    "etcd_cluster_config_dir": _dedicated_directory,
+    "etcd_cluster_data_dir": _persistent_directory,
+    "etcd_cluster_wal_dir": _optional(_persistent_directory),
     "etcd_cluster_ca_dir": _optional(matching(r"[/~].*[^/].*", "an absolute path")),
     "etcd_cluster_ca_days": _days,
     "etcd_cluster_certificate_days": _days,
@@ -213,7 +213,7 @@ CHECKS: t.Mapping[str, Check] = {
     "etcd_cluster_backup_dir": _optional(matching(r"[/~].*[^/].*", "an absolute path")),
     "etcd_cluster_monitoring_dir": _optional(matching(r"[/~].*[^/].*", "an absolute path")),
     "etcd_cluster_backup_schedule": _calendar,
-    "etcd_cluster_backup_host_dir": _lasting_directory,
+    "etcd_cluster_backup_host_dir": _persistent_directory,
     "etcd_cluster_backup_keep": between(1, 10**6, "It must be a whole number of backups, 1 or more."),
     "etcd_cluster_backup_keep_days": between(0, 10**6, "It must be a whole number of days, 0 or more."),
     "etcd_cluster_backup_offsite_timeout": between(0, 10**6, "It must be a whole number of seconds, 0 or more."),
@@ -224,14 +224,10 @@ CHECKS: t.Mapping[str, Check] = {
     "etcd_cluster_wait_for_run": between(0, 10**6, "It must be a whole number of seconds, 0 or more."),
     "etcd_cluster_members": matching(r"\S+", "the name of a member"),
     "etcd_cluster_member": matching(r"\S+", "the name of a member"),
-    "etcd_cluster_defrag_threshold": between(0, 99, "It must be a share in per cent, from 0 to 99."),
+    "etcd_cluster_defrag_threshold": between(0, 99, "It must be a percentage from 0 to 99."),
     "etcd_cluster_defrag_min_size": between(0, 10**15, "It must be a whole number of bytes, 0 or more."),
-    "etcd_cluster_upgrade_to": matching(
-        r"[0-9]+[.][0-9]+[.][0-9]+", "a release with all three numbers, such as 3.5.30"
-    ),
-    "etcd_cluster_downgrade_to": matching(
-        r"[0-9]+[.][0-9]+[.][0-9]+", "a release with all three numbers, such as 3.6.16"
-    ),
+    "etcd_cluster_upgrade_to": matching(r"[0-9]+[.][0-9]+[.][0-9]+", "a full version, such as 3.5.30"),
+    "etcd_cluster_downgrade_to": matching(r"[0-9]+[.][0-9]+[.][0-9]+", "a full version, such as 3.6.16"),
     "etcd_cluster_restore_max_size": between(1, 10**15, "It must be a size of 1 byte or more, such as 32GiB."),
     "etcd_cluster_restore_from": matching(r"[/~].*[^/]", "an absolute path on the controller"),
 }

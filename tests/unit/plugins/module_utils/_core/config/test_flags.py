@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which release knows which flag. That the table is right is tried with real programs in tests/integration."""
+"""Flag support by etcd version. tests/integration verifies the table against real binaries."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.config.flags imp
     judged,
     known_to,
     name_for,
-    vocabulary_of,
+    naming_version,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.spelling import nearest
 
@@ -33,7 +33,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.config.spelling 
         ("experimental-warning-unary-request-duration", "3.6.0 3.6.16", "3.5.34 3.7.0"),
     ],
 )
-def test_who_knows_a_flag(name, releases, others):
+def test_flag_support_by_version(name, releases, others):
     assert [text for text in (releases + " " + others).split() if name in known_to(judged(text))] == releases.split()
 
 
@@ -41,28 +41,28 @@ def test_who_knows_a_flag(name, releases, others):
     ("release", "version"),
     [("", None), ("3.3.25", None), ("3.4.23", (3, 4, 23)), ("3.7.3", (3, 7, 3)), ("3.8.0-rc.1", (3, 7, 0))],
 )
-def test_a_release_that_is_newer_than_the_table_reads_the_names_of_the_newest(release, version):
-    assert vocabulary_of(release) == version
+def test_newer_version_uses_the_latest_known_names(release, version):
+    assert naming_version(release) == version
 
 
 @pytest.mark.parametrize("release", ["", "three", "3.3.25", "3.8.0", "4.0.0"])
-def test_other_releases_are_not_judged(release):
+def test_version_outside_the_table_allows_all_flags(release):
     assert judged(release) is None
     assert set(known_to(judged(release))) == set(FLAGS)
 
 
-def test_types_and_features_are_those_of_flags():
+def test_types_and_features_refer_to_known_flags():
     assert set(FLAGS) > flags.BOOLEAN | flags.NUMBER | flags.SIGNED_NUMBER | flags.DURATION
     assert set(flags.BECAME_FEATURE) < flags.BOOLEAN
     assert set(flags.BECAME_FEATURE.values()) < set(flags.FEATURES)
 
 
-def test_every_experimental_flag_that_is_gone_has_a_successor():
+def test_removed_experimental_flags_have_successors():
     gone = [name for name in FLAGS if name.startswith("experimental-")]
     assert [name for name in gone if not flags.successor(name)] == ["experimental-enable-v2v3"]
 
 
-def test_what_took_the_place_of_a_flag_is_known_to_the_releases_after_it():
+def test_successor_is_supported_once_a_flag_is_removed():
     for name in filter(flags.successor, FLAGS):
         last = FLAGS[name].last
         assert last
@@ -82,11 +82,11 @@ def test_what_took_the_place_of_a_flag_is_known_to_the_releases_after_it():
         ("nonsense", {"3.7.3": ""}),
     ],
 )
-def test_a_flag_has_a_name_in_each_release(name, names):
+def test_flag_name_by_version(name, names):
     assert {release: name_for(name, judged(release)) for release in names} == names
 
 
-def test_names_are_written_in_many_ways():
+def test_flag_names_are_normalised():
     assert {flag_name(key) for key in ("snapshot-count", "--snapshot_count", " Snapshot-Count")} == {"snapshot-count"}
 
 
@@ -94,6 +94,6 @@ def test_a_changed_default_belongs_to_a_flag():
     assert set(CHANGED_DEFAULTS) < set(FLAGS)
 
 
-def test_the_nearest_word_is_found_whatever_its_case():
+def test_spelling_suggestion_ignores_case():
     assert nearest("compacthashcheck", flags.FEATURES) == "CompactHashCheck"
     assert nearest("xyz", flags.FEATURES) == ""

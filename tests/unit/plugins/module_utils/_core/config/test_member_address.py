@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which address an existing member keeps."""
+"""Address selection for an existing member."""
 
 from __future__ import annotations
 
@@ -40,5 +40,5 @@ def test_kept_address(wanted, configured, expected):
 
 
 @pytest.mark.parametrize("value", [None, 5, "https://[", {"a": 1}])
-def test_malformed_urls_are_left_to_the_check_of_the_options(value):
+def test_malformed_urls_are_left_to_option_validation(value):
     assert kept_address({"listen-peer-urls": value}, {}, "", lambda _: True) is None

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Settings of etcd and of its unit: what is refused, for which release, and what is said to do instead."""
+"""Validation and translation of etcd settings by version."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.config import fl
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.environment import environment_of, settings_for
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.flags import FLAGS, known_to
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.settings import (
-    DECISIVE,
+    RESERVED_FLAGS,
     compaction_problem,
     deprecations,
     problems,
@@ -23,9 +23,9 @@ from hypothesis import strategies as st
 
 ROLE = Path(__file__).resolve().parents[6] / "roles" / "etcd_cluster"
 INTERNAL = yaml.safe_load((ROLE / "vars" / "main" / "etcd.yml").read_text())
-RELEASES = ("3.4.23", "3.5.34", "3.6.16", "3.7.3")
+VERSIONS = ("3.4.23", "3.5.34", "3.6.16", "3.7.3")
 
-# A setting, the release ("" if it is not known yet), and what is said; nothing if it is accepted.
+# Settings, etcd version ("" if unknown) and expected message fragment ("" if valid).
 TABLE = [
     ({}, "", ""),
     ({"quota-backend-bytes": 8589934592}, "", ""),
@@ -39,19 +39,19 @@ TABLE = [
     # names
     ({"quota-backend-byte": 1}, "", "not a flag of etcd 3.4 to 3.7. Did you mean quota-backend-bytes?"),
     ({"quota-backend-byte": 1}, "3.5.30", "not a flag of etcd 3.5.30. Did you mean quota-backend-bytes?"),
-    ({"nonsense": 1}, "", "not a flag of etcd 3.4 to 3.7. etcd --help lists the flags."),
+    ({"nonsense": 1}, "", "not a flag of etcd 3.4 to 3.7. See etcd --help."),
     ({"data-dirr": "/x"}, "", "Did you mean data-dir? Use etcd_cluster_data_dir instead."),
     ({"ETCD_QUOTA_BACKEND_BYTES": 1}, "", ""),
     ({"ETCD_DATA_DIR": "/x"}, "", "Use etcd_cluster_data_dir instead."),
     ({"snapshot-count": 1, "snapshot_count": 2}, "", "twice, once as snapshot-count and once as snapshot_count"),
-    # what decides who the member is
+    # reserved flags
     ({"data-dir": "/x"}, "", "sets data-dir, which would override the role. Use etcd_cluster_data_dir instead."),
     ({"DATA_DIR": "/x"}, "", "Use etcd_cluster_data_dir instead."),
     ({"data-dir": None}, "", "Use etcd_cluster_data_dir instead."),
     ({"initial-cluster-state": "new"}, "", "The role bootstraps the cluster"),
     ({"discovery-srv": "example.org"}, "", "The role bootstraps the cluster"),
-    ({"force-new-cluster": True}, "3.5.30", "become a cluster of its own"),
-    # releases: what has another name there is translated, see below
+    ({"force-new-cluster": True}, "3.5.30", "form its own cluster"),
+    # versions: renamed flags are translated, see below
     ({"experimental-corrupt-check-time": "1h"}, "", ""),
     ({"experimental-corrupt-check-time": "1h"}, "3.6.16", ""),
     ({"experimental-corrupt-check-time": "1h"}, "3.7.3", ""),
@@ -59,29 +59,29 @@ TABLE = [
     ({"experimental-initial-corrupt-check": True}, "3.7.0", ""),
     ({"experimental-initial-corrupt-check": True}, "3.8.0", ""),
     ({"enable-v2": True}, "3.5.34", ""),
-    ({"enable-v2": True}, "3.6.0", "which etcd 3.6.0 does not know any more. etcd 3.6 has no v2 API"),
-    ({"enable-v2": True}, "3.8.0", "which etcd 3.8.0 does not know any more."),
-    ({"enable-v2": False}, "3.6.0", "which etcd 3.6.0 does not know any more."),
-    ({"experimental-enable-v2v3": "/x"}, "3.6.0", "does not know any more. Leave it out."),
+    ({"enable-v2": True}, "3.6.0", "which etcd 3.6.0 no longer supports. etcd 3.6 has no v2 API"),
+    ({"enable-v2": True}, "3.8.0", "which etcd 3.8.0 no longer supports."),
+    ({"enable-v2": False}, "3.6.0", "which etcd 3.6.0 no longer supports."),
+    ({"experimental-enable-v2v3": "/x"}, "3.6.0", "no longer supports. Remove it."),
     ({"debug": True}, "3.5.0", "Use log-level instead."),
-    ({"socket-reuse-port": True}, "3.4.23", "came with etcd 3.5.0. Leave it out as long as the members run 3.4.23."),
-    ({"snapshot-catchup-entries": 9}, "3.5.13", "came with etcd 3.6.0. Leave it out as long as the members run"),
+    ({"socket-reuse-port": True}, "3.4.23", "added in etcd 3.5.0. Remove it while the members run 3.4.23."),
+    ({"snapshot-catchup-entries": 9}, "3.5.13", "added in etcd 3.6.0."),
     ({"snapshot-catchup-entries": 9}, "3.5.14", ""),
-    ({"max-concurrent-streams": 9}, "3.5.4", "came with etcd 3.5.5."),
-    ({"max-concurrent-streams": 9}, "3.4.19", "came with etcd 3.4.20."),
+    ({"max-concurrent-streams": 9}, "3.5.4", "added in etcd 3.5.5."),
+    ({"max-concurrent-streams": 9}, "3.4.19", "added in etcd 3.4.20."),
     ({"nonsense": 1}, "3.8.0", ""),
     ({"nonsense": 1}, "3.3.25", ""),
     ({"data-dir": "/x"}, "3.8.0", "Use etcd_cluster_data_dir instead."),
     (
         {"corrupt-check-time": "1h", "experimental-corrupt-check-time": "1h"},
         "3.6.16",
-        "two names of one flag. Leave experimental-corrupt-check-time out.",
+        "the same flag. Remove experimental-corrupt-check-time.",
     ),
     ({"corrupt-check-time": "1h", "experimental-corrupt-check-time": None}, "3.6.16", ""),
     (
         {"feature-gates": "InitialCorruptCheck=true", "experimental_initial_corrupt_check": True},
         "3.7.3",
-        "sets experimental-initial-corrupt-check, and InitialCorruptCheck in feature-gates, two names of one setting.",
+        "sets experimental-initial-corrupt-check, and InitialCorruptCheck in feature-gates",
     ),
     ({"feature-gates": "InitialCorruptCheck=true", "experimental-initial-corrupt-check": None}, "3.7.3", ""),
     ({"feature-gates": ["LeaseCheckpoint=true"], "experimental-enable-lease-checkpoint-persist": True}, "3.6.16", ""),
@@ -91,59 +91,59 @@ TABLE = [
     ({"backend-batch-interval": "1h30m"}, "", ""),
     ({"grpc-keepalive-interval": 0}, "", ""),
     ({"auto-compaction-retention": 1000}, "", ""),
-    ({"log-level": {"a": 1}}, "", "It must be a plain value in one line."),
-    ({"log-level": "info\nETCD_FORCE_NEW_CLUSTER=true"}, "", "It must be a plain value in one line."),
-    ({"cors": "a\rb"}, "", "in one line"),
-    ({"cors": [["a"]]}, "", "It must be a plain value in one line."),
+    ({"log-level": {"a": 1}}, "", "It must be a plain value on one line."),
+    ({"log-level": "info\nETCD_FORCE_NEW_CLUSTER=true"}, "", "It must be a plain value on one line."),
+    ({"cors": "a\rb"}, "", "on one line"),
+    ({"cors": [["a"]]}, "", "It must be a plain value on one line."),
     ({"auto-compaction-retention": "1h30m", "auto-compaction-mode": "revision", "log-level": "WARN"}, "", ""),
     ({"feature-gates": "CompactHashCheck=true,LeaseCheckpoint=false"}, "3.6.0", ""),
     ({"feature-gates": ["CompactHashCheck=true"]}, "", ""),
     ({"feature-gates": "CompactHashCheck"}, "", "It must be a list such as CompactHashCheck=true."),
     ({"feature-gates": "compacthashcheck=true"}, "", "Did you mean CompactHashCheck?"),
-    ({"feature-gates": "Nonsense=true"}, "", "the feature gate Nonsense, which etcd 3.6 and 3.7 does not know."),
-    ({"feature-gates": "FastLeaseKeepAlive=true"}, "3.6.16", "FastLeaseKeepAlive, which came with etcd 3.7. Leave"),
+    ({"feature-gates": "Nonsense=true"}, "", "the feature gate Nonsense, which etcd 3.6 and 3.7 does not support."),
+    ({"feature-gates": "FastLeaseKeepAlive=true"}, "3.6.16", "FastLeaseKeepAlive, which was added in etcd 3.7."),
     ({"feature-gates": "FastLeaseKeepAlive=false"}, "3.6.16", ""),
     ({"feature-gates": "FastLeaseKeepAlive=true"}, "3.7.0", ""),
     ({"feature-gates": "Nonsense=true"}, "3.8.0", ""),
-    ({"feature-gates": "Nonsense=true"}, "3.5.34", "the feature gate Nonsense, which etcd 3.5.34 does not know."),
+    ({"feature-gates": "Nonsense=true"}, "3.5.34", "the feature gate Nonsense, which etcd 3.5.34 does not support."),
     ({"feature-gates": "CompactHashCheck=true,"}, "3.5.34", ""),
-    ({"feature-gates": "CompactHashCheck=true"}, "3.5.4", "sets the feature gate CompactHashCheck, which came with"),
-    ({"feature-gates": "AllAlpha=true"}, "3.5.34", "sets the feature gate AllAlpha, which came with etcd 3.6."),
+    ({"feature-gates": "CompactHashCheck=true"}, "3.5.4", "sets the feature gate CompactHashCheck, which was added"),
+    ({"feature-gates": "AllAlpha=true"}, "3.5.34", "sets the feature gate AllAlpha, which was added in etcd 3.6."),
     ({"feature-gates": "AllAlpha=false"}, "3.5.34", ""),
     ({"feature-gates": "LeaseCheckpoint=true,LeaseCheckpoint=false"}, "3.7.0", "with LeaseCheckpoint twice."),
     ({"feature-gates": None}, "3.7.0", ""),
 ]
 
 
-@pytest.mark.parametrize(("settings", "release", "said"), TABLE, ids=lambda value: str(value)[:60])
-def test_what_is_said_of_a_setting(settings, release, said):
+@pytest.mark.parametrize(("settings", "release", "expected"), TABLE, ids=lambda value: str(value)[:60])
+def test_setting_messages(settings, release, expected):
     found = problems(settings, release)
-    assert len(found) == (1 if said else 0), found
-    assert all(said in problem and "etcd_cluster_settings" in problem for problem in found), found
+    assert len(found) == (1 if expected else 0), found
+    assert all(expected in problem and "etcd_cluster_settings" in problem for problem in found), found
 
 
-def test_every_problem_is_named():
+def test_every_problem_is_reported():
     assert len(problems({"data-dir": "/x", "quota-backend-byte": 1, "pre-vote": "", "log-level": "info"})) == 3
 
 
 @pytest.mark.parametrize("name", [*INTERNAL["etcd_cluster__own_settings"], *INTERNAL["etcd_cluster__tls_settings"]])
-def test_what_the_role_sets_itself_cannot_be_set_beside_it(name):
-    assert name in DECISIVE
+def test_flags_set_by_the_role_are_reserved(name):
+    assert name in RESERVED_FLAGS
     assert problems({name: "x"})
 
 
-@pytest.mark.parametrize("name", DECISIVE)
-def test_what_decides_is_a_flag_and_names_variables_of_the_role(name):
+@pytest.mark.parametrize("name", RESERVED_FLAGS)
+def test_reserved_flags_exist_and_their_hints_name_role_variables(name):
     options = yaml.safe_load((ROLE / "defaults" / "main.yml").read_text())
     assert name in FLAGS
-    words = DECISIVE[name].replace(".", " ").replace(",", " ").split()
+    words = RESERVED_FLAGS[name].replace(".", " ").replace(",", " ").split()
     assert {word for word in words if word.startswith("etcd_cluster_")} <= set(options)
 
 
 @pytest.mark.parametrize("preset", INTERNAL["etcd_cluster__presets"])
-@pytest.mark.parametrize("release", RELEASES)
-def test_every_preset_suits_every_release(preset, release):
-    """Under the names that the release knows, and without what it has under none."""
+@pytest.mark.parametrize("release", VERSIONS)
+def test_every_preset_is_valid_for_every_version(preset, release):
+    """Presets are translated first, which drops unsupported flags."""
     settings = settings_for(INTERNAL["etcd_cluster__presets"][preset], release)
     assert problems(settings, release) == ()
     assert set(settings) <= set(known_to(flags.judged(release)))
@@ -179,7 +179,7 @@ def test_every_preset_suits_every_release(preset, release):
             {"feature-gates": "LeaseCheckpoint=true,PriorityRequest=true,InitialCorruptCheck=true"},
         ),
         ({"flag-of-a-newer-etcd": [1, 2]}, "3.8.0", {"flag-of-a-newer-etcd": "1,2"}),
-        # what a preset says comes first, and counts less
+        # the preset comes first, so the user's setting overrides it
         (
             {"snapshot-catchup-entries": 7, "experimental-snapshot-catchup-entries": 8},
             "3.6.16",
@@ -195,41 +195,39 @@ def test_every_preset_suits_every_release(preset, release):
         ({"feature-gates": None}, "3.7.3", {}),
     ],
 )
-def test_a_setting_gets_the_name_that_the_release_reads(settings, release, read):
+def test_setting_is_translated_for_the_version(settings, release, read):
     assert settings_for(settings, release) == read
 
 
-@pytest.mark.parametrize("release", RELEASES)
-@pytest.mark.parametrize("name", sorted(set(FLAGS) - set(DECISIVE) - {"feature-gates"}))
-def test_no_setting_is_ignored_in_silence(name, release):
-    """It is refused, or the release gets a variable that it knows."""
+@pytest.mark.parametrize("release", VERSIONS)
+@pytest.mark.parametrize("name", sorted(set(FLAGS) - set(RESERVED_FLAGS) - {"feature-gates"}))
+def test_no_setting_is_silently_ignored(name, release):
+    """Each setting is either rejected or translated to a supported variable."""
     variables = {"ETCD_" + flag.upper().replace("-", "_") for flag in known_to(flags.judged(release))}
     for value in ("true", 1, "1h"):
         read = environment_of({name: value}, release)
         assert problems({name: value}, release) or (len(read) == 1 and set(read) <= variables)
 
 
-@pytest.mark.parametrize("release", RELEASES)
+@pytest.mark.parametrize("release", VERSIONS)
 @pytest.mark.parametrize("feature", flags.FEATURES)
-def test_no_feature_is_off_in_silence(feature, release):
+def test_no_feature_is_silently_disabled(feature, release):
     settings = {"feature-gates": f"{feature}=true"}
     read = settings_for(settings, release)
     assert problems(settings, release) or read in (settings, {flags.FEATURES[feature].former_flag: "true"})
 
 
 @given(
-    st.dictionaries(st.sampled_from(sorted(set(FLAGS) - set(DECISIVE))), st.integers(1, 9), max_size=4),
-    st.sampled_from(RELEASES),
-    st.sampled_from(RELEASES),
+    st.dictionaries(st.sampled_from(sorted(set(FLAGS) - set(RESERVED_FLAGS))), st.integers(1, 9), max_size=4),
+    st.sampled_from(VERSIONS),
+    st.sampled_from(VERSIONS),
 )
-def test_what_was_translated_needs_no_translation(settings, release, other):
-    """A way up and back again does not lose a setting, unless the other release has it under no name. A feature that is
-    off is what a release without it does anyway.
-    """
-    there = settings_for(settings, release)
-    assert settings_for(there, release) == there
-    if not problems(there, other):
-        assert settings_for(settings_for(there, other), release) == there
+def test_translation_is_idempotent_and_reversible(settings, release, other):
+    """A round trip through another version keeps every setting that this version supports."""
+    translated = settings_for(settings, release)
+    assert settings_for(translated, release) == translated
+    if not problems(translated, other):
+        assert settings_for(settings_for(translated, other), release) == translated
 
 
 @pytest.mark.parametrize("name", flags.BECAME_FEATURE)
@@ -243,32 +241,32 @@ def test_a_flag_that_became_a_feature_may_be_replaced_by_it(name):
 
 
 @pytest.mark.parametrize(
-    ("settings", "release", "said"),
+    ("settings", "release", "expected"),
     [
         ({"max-snapshots": 2}, "3.5.34", ""),
-        ({"max-snapshots": 2}, "3.6.0", "sets max-snapshots: etcd 3.6 deprecates it"),
-        ({"Max_Snapshots": 2}, "3.8.0", "sets max-snapshots: etcd 3.6 deprecates it"),
+        ({"max-snapshots": 2}, "3.6.0", "sets max-snapshots: it is deprecated in etcd 3.6"),
+        ({"Max_Snapshots": 2}, "3.8.0", "sets max-snapshots: it is deprecated in etcd 3.6"),
         ({"max-snapshots": None}, "3.7.3", ""),
         ({"max-snapshots": 2}, "", ""),
         ({"snapshot-count": 50000}, "3.5.34", ""),
-        ({"snapshot-count": 50000}, "3.6.0", "How far a follower may be behind is snapshot-catchup-entries."),
+        ({"snapshot-count": 50000}, "3.6.0", "Use snapshot-catchup-entries"),
         ({"snapshot-count": 10000}, "3.6.0", ""),
         ({"snapshot-count": "many"}, "3.6.0", ""),
     ],
 )
-def test_what_is_said_of_a_setting_that_does_less_than_before(settings, release, said):
+def test_deprecation_warnings(settings, release, expected):
     found = deprecations(settings, release)
-    assert len(found) == (1 if said else 0), found
-    assert all(said in one for one in found)
+    assert len(found) == (1 if expected else 0), found
+    assert all(expected in one for one in found)
 
 
 @given(st.dictionaries(st.text(max_size=30), st.one_of(st.none(), st.text(max_size=9), st.integers(), st.booleans())))
-def test_whatever_is_set_gets_sentences(settings):
+def test_arbitrary_settings_produce_complete_messages(settings):
     assert all(problem.endswith((".", "?")) for problem in problems(settings, "3.5.30"))
 
 
 @given(st.sampled_from(sorted(FLAGS)), st.integers(min_value=0, max_value=29))
-def test_a_flag_with_a_typing_error_is_not_taken_for_another(name, place):
+def test_misspelled_flag_is_reported(name, place):
     typed = name[:place] + "x" + name[place + 1 :]
     if typed in FLAGS or typed.startswith("etcd-"):
         return
@@ -285,5 +283,5 @@ def test_a_flag_with_a_typing_error_is_not_taken_for_another(name, place):
         ({"auto-compaction-mode": "periodic", "auto-compaction-retention": "1h"}, False),
     ],
 )
-def test_a_number_of_revisions_is_no_duration(settings, is_wrong):
+def test_revision_mode_rejects_a_duration(settings, is_wrong):
     assert bool(compaction_problem(settings)) == is_wrong

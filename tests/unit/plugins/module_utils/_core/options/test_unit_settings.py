@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What users may give the unit of etcd."""
+"""Validation of etcd_cluster_unit_settings."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options.unit_settings import (
-    DECISIVE_IN_UNIT,
+    RESERVED_SETTINGS,
     unit_problems,
 )
 
@@ -17,7 +17,7 @@ UNIT = (Path(__file__).resolve().parents[6] / "roles" / "etcd_cluster" / "templa
 
 
 @pytest.mark.parametrize(
-    ("settings", "said"),
+    ("settings", "expected"),
     [
         ({}, ""),
         ({"WatchdogSec": 0, "RuntimeMaxSec": "infinity", "Service": {"WatchdogSec": ["0s", ""]}}, ""),
@@ -35,24 +35,24 @@ UNIT = (Path(__file__).resolve().parents[6] / "roles" / "etcd_cluster" / "templa
         ({"User": "root"}, "sets User, which would override the role. Use etcd_cluster_system_user instead."),
         ({"Service": {"ExecStart": "/bin/etcd"}}, "etcd_cluster_program_dir"),
         ({"EnvironmentFile": "/etc/default/etcd"}, "Use etcd_cluster_settings instead."),
-        ({"Environment": "GOGC=50 ETCD_NAME=n9"}, "Settings of etcd go into etcd_cluster_settings."),
-        ({"Environment": ["ETCD_NAME=n9"]}, "Settings of etcd go into etcd_cluster_settings."),
-        ({"Memory Max": "4G"}, "Give the name of a setting of systemd, for example MemoryMax."),
-        ({"MemoryMax": "4G\nUser=root"}, "It must be a plain value in one line."),
-        ({"MemoryMax": None}, "It must be a plain value in one line."),
-        ({"MemoryMax": {"a": 1}}, "mappings of settings only below the names Unit and Service."),
-        ({"Install": {"WantedBy": "etcd.target"}}, "mappings of settings only below the names Unit and Service."),
-        ({"Unit": "After=zfs.target"}, "mappings of settings only below the names Unit and Service."),
-        ({"MemoryMax": [["4G"]]}, "It must be a plain value in one line."),
+        ({"Environment": "GOGC=50 ETCD_NAME=n9"}, "Put etcd settings in etcd_cluster_settings."),
+        ({"Environment": ["ETCD_NAME=n9"]}, "Put etcd settings in etcd_cluster_settings."),
+        ({"Memory Max": "4G"}, "Use the name of a systemd setting"),
+        ({"MemoryMax": "4G\nUser=root"}, "It must be a plain value on one line."),
+        ({"MemoryMax": None}, "It must be a plain value on one line."),
+        ({"MemoryMax": {"a": 1}}, "under Unit or Service"),
+        ({"Install": {"WantedBy": "etcd.target"}}, "under Unit or Service"),
+        ({"Unit": "After=zfs.target"}, "under Unit or Service"),
+        ({"MemoryMax": [["4G"]]}, "It must be a plain value on one line."),
     ],
 )
-def test_what_is_said_of_a_setting_of_the_unit(settings, said):
+def test_unit_setting_messages(settings, expected):
     found = unit_problems(settings)
-    assert len(found) == (1 if said else 0), found
-    assert all(said in problem and "etcd_cluster_unit_settings" in problem for problem in found), found
+    assert len(found) == (1 if expected else 0), found
+    assert all(expected in problem and "etcd_cluster_unit_settings" in problem for problem in found), found
 
 
 @pytest.mark.parametrize("name", ["Type", "User", "Group", "EnvironmentFile", "ExecStart", "ExecStartPost"])
-def test_what_the_unit_of_the_role_needs_cannot_be_overridden(name):
+def test_settings_that_the_role_needs_are_reserved(name):
     assert f"\n{name}=" in UNIT
-    assert name in DECISIVE_IN_UNIT
+    assert name in RESERVED_SETTINGS

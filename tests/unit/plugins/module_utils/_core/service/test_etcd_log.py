@@ -53,7 +53,7 @@ def test_complaints_end_with_the_cause(name):
 
 
 @pytest.mark.parametrize("name", ["healthy-3.4.23", "healthy-3.7.3", "stderr-healthy-3.4.23"])
-def test_startup_warnings_are_no_cause(name):
+def test_startup_warnings_are_not_a_cause(name):
     assert (failure_cause(log(name)), complaints(log(name)), last_rejection(log(name))) == ("", [], "")
 
 
@@ -78,6 +78,6 @@ def test_last_warning_is_used_without_a_fatal_line():
     assert failure_cause([*log("healthy-3.7.3"), warning]) == "server error: a < b c"
 
 
-def test_rejected_connection_is_no_cause():
+def test_rejected_connection_is_not_a_cause():
     lines = ['{"level":"warn","caller":"embed/config_logging.go:1","msg":"rejected connection","error":"EOF"}']
     assert (failure_cause(lines), last_rejection(lines)) == ("", "rejected connection: EOF")
