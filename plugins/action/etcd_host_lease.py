@@ -15,7 +15,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.run_lease
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import RUN_IN_PROGRESS
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_host_lease import OPTIONS
 from ansible_collections.quorum.etcd.plugins.module_utils._module.option_forms import InvalidOption, parse_options
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.lease.controller import died_here, this_run
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.lease.controller import (
+    current_run,
+    is_dead_local_run,
+)
 
 PAUSE = 3.0
 # How often a run that waits says so.
@@ -78,12 +81,12 @@ class ActionModule(ActionBase):  # type: ignore[misc]
     def _try(self, task_vars: dict[str, t.Any] | None) -> Result:
         play = self._task.get_play()
         # The parent of a worker is the process that runs the playbook, from the first play to the last.
-        mine = this_run(os.getppid(), _playbook(), str(play.get_name()), str(play._uuid))
+        mine = current_run(os.getppid(), _playbook(), str(play.get_name()), str(play._uuid))
         arguments = {**self._task.args, "holder": holder_data(mine)}
         tried: Result = self._execute_module(module_args=arguments, task_vars=task_vars)
         if _is_in_progress(tried):
             other = holder_of(tried["holder"])
-            if died_here(other, mine):
+            if is_dead_local_run(other, mine):
                 arguments["dead_run"] = other.run_id
                 tried = self._execute_module(module_args=arguments, task_vars=task_vars)
         return tried
@@ -93,7 +96,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
 
     def _waiting_words(self, tried: Result, seconds: float) -> str:
         return (
-            f"Waiting for another run to end ({seconds:.0f} of at most {self._seconds_to_wait():.0f} s): "
+            f"Waiting for another run to finish ({seconds:.0f} of at most {self._seconds_to_wait():.0f} s): "
             f"{holder_of(tried['holder'])}"
         )
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
-from .._operations.tls.served_certificate import Proof, prove
+from .._operations.tls.served_certificate import CertificateCheck, verify_certificates
 from .results import Result
 
 
@@ -18,7 +18,7 @@ def prove_served(params: t.Mapping[str, t.Any]) -> Result:
     # The deprecated options describe one certificate, with the same keys.
     certificates = [params] if params["certificates"] is None else params["certificates"]
     proofs = [
-        Proof(
+        CertificateCheck(
             certificate=one["certificate"],
             key=one["key"],
             ca_cert=one.get("ca_cert") or "",
@@ -28,7 +28,7 @@ def prove_served(params: t.Mapping[str, t.Any]) -> Result:
         )
         for one in certificates
     ]
-    seen = prove(proofs, params["request_timeout"], params["wait_timeout"])
+    seen = verify_certificates(proofs, params["request_timeout"], params["wait_timeout"])
     return {
         "changed": False,
         "served": [

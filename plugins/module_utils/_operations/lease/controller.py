@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""The controller: which run of Ansible this is, and whether another one of this controller is still alive."""
+"""Identifies the current Ansible run, and detects dead runs on the same controller."""
 
 from __future__ import annotations
 
@@ -17,21 +17,21 @@ from dataclasses import dataclass
 
 from ..._core.deploy.run_lease import Holder
 
-# Fields of /proc/<process>/stat behind the name of the program (proc_pid_stat(5)).
+# Field indexes in /proc/<pid>/stat, counted after the command name (proc_pid_stat(5)).
 _STATE, _START = 0, 19
-_DEAD = ("Z", "X", "x")
+_DEAD_STATES = ("Z", "X", "x")
 
 
 @dataclass(frozen=True)
 class Processes:
-    """The processes that this controller sees, in `proc`."""
+    """The controller's process table, read from `proc`."""
 
     proc: str = "/proc"
 
-    def place(self) -> tuple[str, str]:
-        """The boot and the namespace in which a process id means a process; empty where that cannot be told.
+    def pid_scope(self) -> tuple[str, str]:
+        """The boot ID and PID namespace in which process IDs are valid, or empty strings if unknown.
 
-        Then, and on systems other than Linux, no run is known to be dead, and its lease ends by its age.
+        If they are unknown, as on systems other than Linux, dead runs cannot be detected and their leases must expire.
         """
         try:
             if os.readlink(f"{self.proc}/self") != str(os.getpid()):
@@ -41,12 +41,12 @@ class Processes:
         except OSError:
             return "", ""
 
-    def start_of(self, process: int) -> str:
-        """When it began, in ticks since the boot; empty where that cannot be told."""
+    def start_time(self, process: int) -> str:
+        """The start time in clock ticks since boot, or "" if unknown."""
         return self._stat(process)[_START] if self._stat(process) else ""
 
     def is_dead(self, process: int, start: str) -> bool:
-        """Whether there is no such process any more, or only one that was given its number later."""
+        """Whether the process has exited, even if its PID has since been reused."""
         try:
             os.kill(process, 0)
         except ProcessLookupError:
@@ -54,7 +54,7 @@ class Processes:
         except PermissionError:
             pass
         fields = self._stat(process)
-        return bool(fields) and (fields[_STATE] in _DEAD or fields[_START] != start)
+        return bool(fields) and (fields[_STATE] in _DEAD_STATES or fields[_START] != start)
 
     def _stat(self, process: int) -> list[str]:
         try:
@@ -64,11 +64,11 @@ class Processes:
             return []
 
 
-def this_run(process: int, playbook: str, play: str, play_id: str, processes: Processes | None = None) -> Holder:
-    """The run whose main process that is. All its plays are one run."""
+def current_run(process: int, playbook: str, play: str, play_id: str, processes: Processes | None = None) -> Holder:
+    """The lease holder for the run with this main process. All its plays share one run ID."""
     processes = processes or Processes()
-    boot_id, pid_namespace = processes.place()
-    start = processes.start_of(process) if boot_id else ""
+    boot_id, pid_namespace = processes.pid_scope()
+    start = processes.start_time(process) if boot_id else ""
     host = socket.gethostname()
     identity = (host, boot_id, pid_namespace, str(process), start or play_id)
     return Holder(
@@ -85,18 +85,18 @@ def this_run(process: int, playbook: str, play: str, play_id: str, processes: Pr
     )
 
 
-def died_here(other: Holder, mine: Holder, processes: Processes | None = None) -> bool:
-    """Whether the other run was one of this controller, and its process is dead."""
+def is_dead_local_run(other: Holder, mine: Holder, processes: Processes | None = None) -> bool:
+    """Whether the other run was started on this controller and has exited."""
     processes = processes or Processes()
     return mine.shares_controller_with(other) and processes.is_dead(other.process, other.process_start)
 
 
 def _user(environment: t.Mapping[str, str]) -> str:
-    """Who runs it: with sudo, the user that did that."""
+    """The invoking user. Under sudo, this is the original user."""
     if environment.get("SUDO_USER"):
         return environment["SUDO_USER"]
     try:
         return pwd.getpwuid(os.getuid()).pw_name
     except KeyError:
-        # In containers with a user id that has no name.
+        # In a container, the UID may have no name.
         return str(os.getuid())

@@ -3,10 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""The file on a host that records which run holds the lease of a cluster.
+"""The file on a host that records which run holds the cluster's lease.
 
-It lies in memory, so it ends with the host. Whoever reads, decides and writes holds a lock on the directory meanwhile,
-so of two runs at once exactly one finds the lease free.
+It is on tmpfs, so a reboot clears it. The directory is locked during each read-modify-write, so exactly one of several
+concurrent runs acquires the lease.
 """
 
 from __future__ import annotations
@@ -24,17 +24,16 @@ from ..._core.refusals.refusal import Refusal
 from ..cluster.exceptions import Refused
 from ..host.stored_format import StoredFormat
 
-# In memory, and lost when the host restarts.
 DIRECTORY = "/run/quorum-etcd"
 _SUFFIX = ".lease"
-# Nobody holds the lock for longer than it takes to read and write one small file.
-SECONDS_FOR_THE_LOCK = 10.0
-_PAUSE = 0.02
+# The lock is held only to read and write one small file.
+LOCK_TIMEOUT = 10.0
+_POLL_SECONDS = 0.02
 _BOOT_ID = "/proc/sys/kernel/random/boot_id"
 _FORMAT = StoredFormat(
     "lease",
     version=1,
-    if_newer="Upgrade the collection. To stay on this release, delete the file on each host if no run is in progress.",
+    if_newer="Upgrade the collection. To stay on this version, delete the file on each host if no run is in progress.",
     if_unreadable="Delete the file if no run is in progress, then run this again.",
 )
 
@@ -42,11 +41,11 @@ Decision = t.Union[Lease, Refusal, None]
 
 
 class LeaseProblem(Exception):
-    """Why the file cannot be used; the message says what was seen and what to do."""
+    """The lease file cannot be used. The message gives the cause and the next step."""
 
 
 def now() -> Instant:
-    """The clock that counts from the boot of the host, also while it sleeps, and that nobody can set."""
+    """The time since boot. This clock includes suspend time and cannot be set."""
     with open(_BOOT_ID, encoding="ascii") as file:
         return Instant(file.read().strip(), time.clock_gettime(time.CLOCK_BOOTTIME))
 
@@ -54,86 +53,86 @@ def now() -> Instant:
 def change(
     directory: str, name: str, decide: t.Callable[[Lease | None, Instant], Decision], check: bool = False
 ) -> Decision:
-    """Reads the lease, and writes the one that is decided upon; with `check` it only reads. Raises LeaseProblem.
+    """Reads the lease and writes the result of `decide`, unless `check` is set. Raises LeaseProblem.
 
     Returns a refusal, without calling `decide`, if the lease is unreadable or has a newer format.
     """
     try:
         if check and not os.path.lexists(directory):
             return decide(None, now())
-        with _locked(directory) as folder:
-            decision = decide(_read(folder, directory, name), now())
+        with _locked(directory) as dir_fd:
+            decision = decide(_read(dir_fd, directory, name), now())
             if isinstance(decision, Lease) and not check:
-                _write(folder, name, decision)
+                _write(dir_fd, name, decision)
             return decision
     except Refused as refused:
         return refused.refusal
     except OSError as error:
         reason = os.strerror(error.errno or errno.EIO)
         raise LeaseProblem(
-            f"the lease of this run in {directory}: {reason}. Correct that, then run this again"
+            f"cannot access the lease in {directory}: {reason}. Correct that, then run this again"
         ) from error
 
 
 @contextlib.contextmanager
 def _locked(directory: str) -> t.Iterator[int]:
-    """The directory, open and locked."""
-    folder = _open(directory)
+    """Yields the file descriptor of the locked directory."""
+    dir_fd = _open(directory)
     try:
-        _lock(folder, directory)
-        yield folder
+        _lock(dir_fd, directory)
+        yield dir_fd
     finally:
-        os.close(folder)
+        os.close(dir_fd)
 
 
 def _open(directory: str) -> int:
     with contextlib.suppress(FileExistsError):
         os.mkdir(directory, 0o700)
     try:
-        folder = os.open(directory, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW | os.O_CLOEXEC)
+        dir_fd = os.open(directory, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW | os.O_CLOEXEC)
     except OSError as error:
         if error.errno in (errno.ELOOP, errno.ENOTDIR):
             raise LeaseProblem(f"{directory} is not a directory. Remove it, then run this again") from error
         raise
-    found = os.fstat(folder)
+    found = os.fstat(dir_fd)
     if found.st_uid != os.geteuid() or found.st_mode & (stat.S_IWGRP | stat.S_IWOTH):
-        os.close(folder)
+        os.close(dir_fd)
         raise LeaseProblem(
-            f"others can write in {directory} (owner {found.st_uid}, mode {stat.S_IMODE(found.st_mode):04o}). Remove "
-            "it, then run this again"
+            f"{directory} is writable by other users (owner {found.st_uid}, mode {stat.S_IMODE(found.st_mode):04o}). "
+            "Remove it, then run this again"
         )
-    return folder
+    return dir_fd
 
 
-def _lock(folder: int, directory: str) -> None:
-    deadline = time.monotonic() + SECONDS_FOR_THE_LOCK
+def _lock(dir_fd: int, directory: str) -> None:
+    deadline = time.monotonic() + LOCK_TIMEOUT
     while True:
         try:
-            return fcntl.flock(folder, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            return fcntl.flock(dir_fd, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
             if time.monotonic() >= deadline:
                 raise LeaseProblem(
-                    f"another process has locked {directory} for {SECONDS_FOR_THE_LOCK:.0f} s. Look for it with fuser, "
+                    f"another process has locked {directory} for {LOCK_TIMEOUT:.0f} s. Identify it with fuser, "
                     "then run this again"
                 ) from None
-            time.sleep(_PAUSE)
+            time.sleep(_POLL_SECONDS)
 
 
-def _read(folder: int, directory: str, name: str) -> Lease | None:
+def _read(dir_fd: int, directory: str, name: str) -> Lease | None:
     path = os.path.join(directory, name + _SUFFIX)
     try:
-        descriptor = os.open(name + _SUFFIX, os.O_RDONLY | os.O_NOFOLLOW | os.O_CLOEXEC | os.O_NONBLOCK, dir_fd=folder)
+        descriptor = os.open(name + _SUFFIX, os.O_RDONLY | os.O_NOFOLLOW | os.O_CLOEXEC | os.O_NONBLOCK, dir_fd=dir_fd)
     except FileNotFoundError:
         return None
     with os.fdopen(descriptor, "rb") as file:
         return _FORMAT.decode(path, file.read(), lease_of)
 
 
-def _write(folder: int, name: str, lease: Lease) -> None:
-    beside = f".{name}{_SUFFIX}.new"
+def _write(dir_fd: int, name: str, lease: Lease) -> None:
+    temporary = f".{name}{_SUFFIX}.new"
     with contextlib.suppress(FileNotFoundError):
-        os.unlink(beside, dir_fd=folder)
+        os.unlink(temporary, dir_fd=dir_fd)
     flags = os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW | os.O_CLOEXEC
-    with os.fdopen(os.open(beside, flags, 0o600, dir_fd=folder), "w", encoding="utf-8") as file:
+    with os.fdopen(os.open(temporary, flags, 0o600, dir_fd=dir_fd), "w", encoding="utf-8") as file:
         file.write(_FORMAT.encode(lease_data(lease)))
-    os.rename(beside, name + _SUFFIX, src_dir_fd=folder, dst_dir_fd=folder)
+    os.rename(temporary, name + _SUFFIX, src_dir_fd=dir_fd, dst_dir_fd=dir_fd)

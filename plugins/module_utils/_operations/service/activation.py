@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Starting a member with its staged files, and rolling back if it does not return."""
+"""Starts a member with its staged files, and rolls back if it fails to start."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ _FIX_FORWARD = (
 
 
 class Activation:
-    """One member's turn in a change. Each wait lasts at most `seconds`. Methods raise EtcdError and OSError."""
+    """Applies a change to one member. Each wait lasts at most `seconds`. Methods raise EtcdError and OSError."""
 
     def __init__(self, run: Runner, change: Change, seconds: float) -> None:
         self._run, self._change, self._seconds = run, change, seconds
@@ -71,7 +71,10 @@ class Activation:
         return True
 
     def start(self, restart: str, peer_urls: t.Sequence[str], listen_urls: t.Sequence[str]) -> bool:
-        """Activates, and returns whether anything changed once etcd listens: it may need other members to be ready."""
+        """Activates and starts etcd, and returns whether anything changed.
+
+        Waits only until etcd listens, because readiness may depend on other members.
+        """
         service = find_service(self._run, self._unit)
         if restart == UNLESS_READY and service.state == "active":
             self._change.discard()
@@ -169,7 +172,7 @@ class Activation:
             if verify:
                 verify()
         except EtcdError as error:
-            message = f"{cause}. The previous files were restored, but the member has not returned: {error.message}"
+            message = f"{cause}. The previous files were restored, but the member has not recovered: {error.message}"
             outcome = EtcdError(ROLLBACK_FAILED, message, next_step=(error.next_step or _RETRY) + kept)
         else:
             message = f"{cause}. The change was rolled back, and the member runs with its previous files"

@@ -21,7 +21,7 @@ from ..._core.service.preflight import PreflightFailed, correction
 from ..host.service import _as_either
 
 _TCP_LISTEN = "0A"
-# A service in a restart loop may open or close a socket between the bind and the look at its process.
+# A service in a restart loop may open or close a socket between the bind and the inspection of its process.
 _ATTEMPTS = 5
 _RETRY_SECONDS = 0.05
 

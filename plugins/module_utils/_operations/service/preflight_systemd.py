@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Asks systemd about a candidate unit or calendar. The checks return warnings, and raise PreflightFailed."""
+"""Validates a candidate unit or calendar with systemd. The checks return warnings and raise PreflightFailed."""
 
 from __future__ import annotations
 

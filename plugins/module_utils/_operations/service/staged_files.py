@@ -32,7 +32,7 @@ ROLLING_BACK = "rolling_back"
 _FORMAT = StoredFormat(
     "change record",
     version=1,
-    if_newer="Finish the change with the release of the collection that began it.",
+    if_newer="Finish the change with the collection version that started it.",
     if_unreadable="Delete the file, then run quorum.etcd.deploy.",
 )
 _POLL_SECONDS = 0.1
@@ -43,7 +43,7 @@ Permissions = t.Dict[str, t.Tuple[str, str, int]]
 
 @dataclasses.dataclass
 class Previous:
-    """What a rollback returns to. `binary` is the path of a binary that was replaced outside of the change."""
+    """The state that a rollback restores. `binary` is the path of a binary that was replaced outside the change."""
 
     replaced: list[str] = dataclasses.field(default_factory=list)
     created: list[str] = dataclasses.field(default_factory=list)
@@ -159,7 +159,7 @@ class Change:
             os.unlink(self.record)
 
     def discard(self) -> None:
-        """Deletes what is staged. The previous files of an unverified activation stay."""
+        """Deletes the staged files, but keeps the previous files of an unverified activation."""
         for path in self.paths:
             _remove(staged_path(path), staged_path(path) + ".new")
         self.directories = {}
@@ -183,8 +183,8 @@ def open_change(record: str, service: str, seconds: float) -> t.Iterator[Change]
     """The recorded change, or an empty one. It is locked, because the task of a killed run may still be running."""
 
     def parse(fields: t.Mapping[str, t.Any]) -> Change:
-        previous = Previous(**_known(Previous, fields["previous"]))
-        return Change(**_known(Change, {**fields, "record": record, "previous": previous}))
+        previous = Previous(**_known_fields(Previous, fields["previous"]))
+        return Change(**_known_fields(Change, {**fields, "record": record, "previous": previous}))
 
     with contextlib.ExitStack() as stack:
         if os.path.isdir(os.path.dirname(record)):
@@ -206,7 +206,7 @@ def rejected_path(path: str) -> str:
     return f"{path}.rejected"
 
 
-def _known(kind: type, fields: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+def _known_fields(kind: type, fields: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     return {one.name: fields[one.name] for one in dataclasses.fields(kind)}
 
 

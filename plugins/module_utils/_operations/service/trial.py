@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Tries a member's candidate binary, settings and certificates with a throwaway etcd."""
+"""Tests a member's candidate binary, settings and certificates with a temporary etcd."""
 
 from __future__ import annotations
 
@@ -69,10 +69,10 @@ class _Trial:
     def __init__(self, candidate: Candidate, deadline: float) -> None:
         self._candidate = candidate
         self._deadline = deadline
-        self._program = candidate.file(candidate.program)
+        self._binary = candidate.file(candidate.program)
         self._account = _account(candidate)
         self._disks = [candidate.settings.get(name, "") for name in ("ETCD_DATA_DIR", "ETCD_WAL_DIR")]
-        self._release = self._read_release()
+        self._version = self._read_version()
 
     def run(self) -> None:
         settings = outside_unit(self._candidate.settings, self._candidate.unit, self._candidate.staged)
@@ -80,13 +80,13 @@ class _Trial:
         if failure:
             # A failed probe quotes its URL and files, which need not be the cause.
             is_start = isinstance(failure.__cause__, NotReady)
-            names = (named_in(str(failure), settings) if is_start else []) or self._eliminate(settings)
+            names = (named_in(str(failure), settings) if is_start else []) or self._find_bad_settings(settings)
             raise PreflightFailed(
-                f"a trial of etcd {self._release} with the new configuration failed: {failure}".rstrip("."),
+                f"a trial of etcd {self._version} with the new configuration failed: {failure}".rstrip("."),
                 correction(names) if names else failure.next_step,
             )
 
-    def _eliminate(self, settings: t.Mapping[str, str]) -> list[str]:
+    def _find_bad_settings(self, settings: t.Mapping[str, str]) -> list[str]:
         """Finds the wrong setting by repeating the trial without each one, until the deadline."""
         names = optional_settings(settings)
 
@@ -99,23 +99,23 @@ class _Trial:
         # If no single omission helps, several settings are wrong.
         return [name for name in names if passes_without([name])] or names
 
-    def _read_release(self) -> str:
+    def _read_version(self) -> str:
         with contextlib.ExitStack() as stack:
             directory = stack.enter_context(scratch_directory(_DISK_BYTES, self._disks))
-            etcd = stack.enter_context(running([self._program, "--version"], directory, {}, self._account))
+            etcd = stack.enter_context(running([self._binary, "--version"], directory, {}, self._account))
             try:
                 code = etcd.process.wait(self._deadline - time.monotonic())
             except subprocess.TimeoutExpired as error:
-                raise PreflightFailed(f"{self._program} --version did not finish in time", _BINARY_STEP) from error
+                raise PreflightFailed(f"{self._binary} --version did not finish in time", _BINARY_STEP) from error
             output = etcd.output()
-        release = re.search(r"etcd Version: (\S+)", output)
-        if not release:
-            raise NotStarted(f"{self._program} reports no etcd version (exit code {code}): {_cause(output)}")
-        return release[1]
+        version = re.search(r"etcd Version: (\S+)", output)
+        if not version:
+            raise NotStarted(f"{self._binary} reports no etcd version (exit code {code}): {_cause(output)}")
+        return version[1]
 
     def _attempt(self, settings: t.Mapping[str, str]) -> PreflightFailed | None:
         with scratch_directory(_DISK_BYTES, self._disks) as directory, contextlib.ExitStack() as stack:
-            trial = TrialSettings(settings, self._release, directory, log_path(directory), lambda: _reserve_port(stack))
+            trial = TrialSettings(settings, self._version, directory, log_path(directory), lambda: _reserve_port(stack))
             self._copy_tls_files(trial)
             # etcd reports readiness here as it does to systemd.
             notify = stack.enter_context(socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM | socket.SOCK_NONBLOCK))
@@ -127,7 +127,7 @@ class _Trial:
                 **{name: value for name, _equals, value in variables if name == "GODEBUG"},
                 "NOTIFY_SOCKET": notify.getsockname(),
             }
-            etcd = stack.enter_context(running([self._program], directory, environment, self._account))
+            etcd = stack.enter_context(running([self._binary], directory, environment, self._account))
             try:
                 self._exercise(etcd, trial, notify)
             except PreflightFailed as failure:

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Starting etcd through systemd, and finding the cause of a failed start in the journal."""
+"""Starts etcd through systemd, and finds the cause of a failed start in the journal."""
 
 from __future__ import annotations
 
@@ -55,8 +55,8 @@ def run_job(run: Runner, verb: str, unit: str, seconds: float, since: float) -> 
 
 
 _REMOVED = (
-    "Its member was removed from the cluster, which runs elsewhere. Set etcd_cluster_endpoints to client URLs of that "
-    "cluster."
+    "This member was removed from a cluster that runs on other hosts. Set etcd_cluster_endpoints to client URLs of "
+    "that cluster."
 )
 
 

@@ -13,7 +13,7 @@ import importlib
 from ..._core.tls.ca_directory import PASSPHRASE, CaKey, protection_of
 from ..._formats.pem import CERTIFICATE, Block, certificates, encode
 from ..._formats.x509 import read_certificate
-from .ca_key import PACKAGE, missing_package, problem_of
+from .ca_key import PACKAGE, missing_package, signing_problem
 
 
 class CannotExtend(Exception):
@@ -32,7 +32,7 @@ def extend(path: str, data: bytes, key: CaKey, key_text: str, passphrase: str, n
             "and replace the file."
         )
     first, *others = certificates(data)
-    problem = missing_package() or problem_of(key, key_text, None, encode([first]), passphrase)
+    problem = missing_package() or signing_problem(key, key_text, None, encode([first]), passphrase)
     if problem:
         raise CannotExtend(problem)
     x509 = importlib.import_module(f"{PACKAGE}.x509")

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Proving keys and certificates before etcd uses them: what they say, whether they fit, and a handshake in memory."""
+"""Verifies keys and certificates before etcd uses them, including a TLS handshake in memory."""
 
 from __future__ import annotations
 
@@ -19,8 +19,8 @@ from ..._formats.tls_files import BUNDLE, CERTIFICATE, KEY, contents, format_pro
 from ..._formats.x509 import Certificate, read_der
 from ..host.file_facts import issued, read_bytes, signed
 
-# A handshake takes three; the fourth finds that there is nothing left to say.
-_ROUNDS = 8
+# An upper bound: a handshake completes within four rounds.
+_MAX_HANDSHAKE_ROUNDS = 8
 
 # Returns the bytes that etcd would get for a path and a kind of file. Raises OSError, PemError.
 Reader = t.Callable[[str, str], bytes]
@@ -33,12 +33,12 @@ def read_unchanged(path: str, _kind: str) -> bytes:
 
 
 def find_problems(uses: t.Sequence[Use], now: float, read: Reader = read_unchanged) -> list[str]:
-    """What is wrong with these certificates, at the time `now`; empty if etcd can use all of them."""
+    """The problems with these certificates at the time `now`; empty if etcd can use all of them."""
     files, found = _read_files(uses, read)
     for use in uses:
-        found.extend(_of_files(use, files, now))
-    # Only a handshake verifies signatures; before, it would name the problems above in OpenSSL's words.
-    return list(dict.fromkeys(found or _of_handshakes(uses, files)))
+        found.extend(_file_problems(use, files, now))
+    # Only a handshake verifies signatures. It runs last because OpenSSL's messages are less clear than those above.
+    return list(dict.fromkeys(found or _handshake_problems(uses, files)))
 
 
 def _read_files(uses: t.Sequence[Use], read: Reader) -> tuple[Files, list[str]]:
@@ -59,20 +59,20 @@ def _read_files(uses: t.Sequence[Use], read: Reader) -> tuple[Files, list[str]]:
     return files, problems
 
 
-def _of_files(use: Use, files: Files, now: float) -> t.Iterator[str]:
+def _file_problems(use: Use, files: Files, now: float) -> t.Iterator[str]:
     chain = [read_der(block.content) for block in files.get((use.certificate, CERTIFICATE), ())]
     cas = [read_der(block.content) for block in files.get((use.ca_cert, BUNDLE), ())]
     if not chain:
         return
     if cas:
         yield from problems_of(use, [issued(one) for one in chain], [issued(one) for one in cas], now)
-    unsupported = list(_of_algorithms(use, chain, cas))
+    unsupported = list(_algorithm_problems(use, chain, cas))
     yield from unsupported
     if not unsupported and (use.key, KEY) in files:
-        yield from _of_key(use, files)
+        yield from _key_problems(use, files)
 
 
-def _of_algorithms(use: Use, chain: t.Sequence[Certificate], cas: t.Sequence[Certificate]) -> t.Iterator[str]:
+def _algorithm_problems(use: Use, chain: t.Sequence[Certificate], cas: t.Sequence[Certificate]) -> t.Iterator[str]:
     leaf = chain[0]
     if leaf.unsupported_key:
         yield _unsupported(f"the key of {use.certificate}", leaf.unsupported_key)
@@ -91,17 +91,17 @@ def _of_algorithms(use: Use, chain: t.Sequence[Certificate], cas: t.Sequence[Cer
                 yield _unsupported(f"a CA in {path} ({ca.common_name or 'without a common name'})", ca.unsupported_key)
 
 
-def _unsupported(what: str, algorithm: str) -> str:
-    return f"{what} uses {algorithm}, which etcd does not support: it needs {SUPPORTED_KEYS}"
+def _unsupported(subject: str, algorithm: str) -> str:
+    return f"{subject} uses {algorithm}, which etcd does not support: it needs {SUPPORTED_KEYS}"
 
 
-def _of_key(use: Use, files: Files) -> t.Iterator[str]:
+def _key_problems(use: Use, files: Files) -> t.Iterator[str]:
     key = files[use.key, KEY]
     try:
         load_identity(ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER), files[use.certificate, CERTIFICATE] + key)
     except ssl.SSLError as error:
         if error.reason in ("KEY_VALUES_MISMATCH", "KEY_TYPE_MISMATCH", "NO_CERTIFICATE_ASSIGNED"):
-            yield f"{use.key} is not the key of {use.certificate}: the two must belong together"
+            yield f"{use.key} is not the key of {use.certificate}: use a matching key and certificate"
         elif error.reason == "EE_KEY_TOO_SMALL":
             yield f"{use.key} is too short for OpenSSL, which this collection uses: RSA needs at least 2048 bits"
         else:
@@ -112,31 +112,31 @@ def _of_key(use: Use, files: Files) -> t.Iterator[str]:
         yield _unsupported(use.key, algorithm)
 
 
-def _of_handshakes(uses: t.Sequence[Use], files: Files) -> t.Iterator[str]:
+def _handshake_problems(uses: t.Sequence[Use], files: Files) -> t.Iterator[str]:
     servers = [use for use in uses if SERVER_AUTH in use.usages]
     for client in (use for use in uses if CLIENT_AUTH in use.usages):
         # A server is also its own client, as etcd's JSON gateway and its peers are.
         server = next((use for use in (client, *servers) if use in servers and use.ca_cert == client.ca_cert), None)
         for name in (server.names or ("localhost",)) if server else ():
-            problem = _shake_hands(t.cast(Use, server), client, name, files)
+            problem = _try_handshake(t.cast(Use, server), client, name, files)
             if problem:
                 yield problem
                 break
 
 
-def _shake_hands(server: Use, client: Use, name: str, files: Files) -> str:
-    """Why a client cannot reach the server under this name; empty if it can. Without a network."""
+def _try_handshake(server: Use, client: Use, name: str, files: Files) -> str:
+    """Runs a TLS handshake in memory against the server name `name`. Returns the error, or ""."""
     to_server, to_client = ssl.MemoryBIO(), ssl.MemoryBIO()
-    hello = _context(ssl.PROTOCOL_TLS_CLIENT, client, files)
-    hello.check_hostname = bool(server.names)
-    answer = _context(ssl.PROTOCOL_TLS_SERVER, server, files)
-    answer.verify_mode = ssl.CERT_REQUIRED
+    client_context = _context(ssl.PROTOCOL_TLS_CLIENT, client, files)
+    client_context.check_hostname = bool(server.names)
+    server_context = _context(ssl.PROTOCOL_TLS_SERVER, server, files)
+    server_context.verify_mode = ssl.CERT_REQUIRED
     pending = [
-        hello.wrap_bio(to_client, to_server, server_hostname=name),
-        answer.wrap_bio(to_server, to_client, server_side=True),
+        client_context.wrap_bio(to_client, to_server, server_hostname=name),
+        server_context.wrap_bio(to_server, to_client, server_side=True),
     ]
-    failure = f"a TLS handshake of {client.certificate} with {server.certificate} fails"
-    for _round in range(_ROUNDS):
+    failure = f"the TLS handshake between {client.certificate} and {server.certificate} failed"
+    for _round in range(_MAX_HANDSHAKE_ROUNDS):
         for side in tuple(pending):
             try:
                 side.do_handshake()
@@ -148,7 +148,7 @@ def _shake_hands(server: Use, client: Use, name: str, files: Files) -> str:
                     # Only etcd verifies client certificates, and it accepts one with the subject of its CA.
                     return "" if side.server_side else f"{server.certificate} {_SAME_SUBJECT}"
                 return f"{failure}: {getattr(error, 'verify_message', '') or error}"
-    return f"{failure}: it does not end" if pending else ""
+    return f"{failure}: it did not complete" if pending else ""
 
 
 _SAME_SUBJECT = (

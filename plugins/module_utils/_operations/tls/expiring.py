@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""The certificates that the way to a cluster depends on, and which of them expire soon."""
+"""Finds expiring certificates among those needed to connect to a cluster."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ if t.TYPE_CHECKING:
 
 
 def expiring_certificates(connection: Connection, cluster: Cluster, within_days: float) -> list[Expiring]:
-    """Those of the connection, and those that the members serve at it. None with `within_days` 0."""
+    """Checks the connection's own certificates and those that the members serve. `within_days` 0 disables the check."""
     urls = [
         (member.label, url)
         for member in cluster.members
@@ -27,7 +27,7 @@ def expiring_certificates(connection: Connection, cluster: Cluster, within_days:
     ]
     if not within_days or not (urls or connection.ca_cert):
         return []
-    # Only here: most tasks have no TLS, or are not asked about it.
+    # Imported lazily: most tasks use no TLS or do not check expiry.
     from ..host.file_facts import expiring  # pylint: disable=import-outside-toplevel
     from .served_certificate import expiring_at  # pylint: disable=import-outside-toplevel
 

@@ -3,9 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Proving that running members use a new certificate: that it is served where it has to be, and accepted by the
-others.
-"""
+"""Verifies that running members serve and accept a new certificate."""
 
 from __future__ import annotations
 
@@ -33,11 +31,11 @@ _POLL_SECONDS = 0.2
 
 
 @dataclass(frozen=True)
-class Proof:
-    """A certificate and its key (paths), and the addresses that have to serve it, or to accept it.
+class CertificateCheck:
+    """The paths of a certificate and its key, and the URLs that must serve or accept it.
 
-    With `ca_cert` (a path) that CA bundle has to trust what each of these addresses serves, under its name.
-    `listen_urls` are those of the member on this host.
+    If `ca_cert` is set, the certificate served at each URL must be valid for its host name under that CA bundle.
+    `listen_urls` belong to the member on this host.
     """
 
     certificate: str
@@ -48,41 +46,41 @@ class Proof:
     listen_urls: tuple[str, ...] = ()
 
 
-def prove(
-    proofs: t.Iterable[Proof], request_timeout: float, wait_timeout: float, clock: Clock = time
+def verify_certificates(
+    checks: t.Iterable[CertificateCheck], request_timeout: float, wait_timeout: float, clock: Clock = time
 ) -> tuple[Served, ...]:
-    """What every address was seen to serve, once all is proven.
+    """Verifies every URL and returns the handshake results.
 
-    A handshake that fails may have met the moment in which two files are replaced; so all of them together have
-    `wait_timeout` seconds. Raises EtcdError with the first address that does not serve the certificate, or accept it,
-    and InvalidEndpoint.
+    A handshake can fail while a certificate and key are being replaced, so failures are retried for `wait_timeout`
+    seconds in total. Raises InvalidEndpoint, or EtcdError for the first URL that does not serve or accept the
+    certificate.
     """
     deadline = clock.monotonic() + wait_timeout
     return tuple(
-        _until_proven(proof, url, certificate, request_timeout, deadline, clock)
-        for proof in proofs
-        for certificate in (_certificate(proof.certificate),)
-        for url in dict.fromkeys((*proof.served_at, *proof.accepted_by))
+        _wait_until_verified(check, url, certificate, request_timeout, deadline, clock)
+        for check in checks
+        for certificate in (_read_leaf(check.certificate),)
+        for url in dict.fromkeys((*check.served_at, *check.accepted_by))
     )
 
 
-def _certificate(path: str) -> Certificate:
+def _read_leaf(path: str) -> Certificate:
     try:
         return read_der(contents(read_bytes(path), CERTIFICATE)[0].content)
     except (OSError, PemError) as error:
         cause = f"it {error}" if isinstance(error, PemError) else error
         raise EtcdError(
-            errors.TLS_ERROR, f"{path} cannot be used: {cause}", next_step="Give a certificate in PEM form."
+            errors.TLS_ERROR, f"{path} cannot be used: {cause}", next_step="Provide a certificate in PEM format."
         ) from error
 
 
-def _until_proven(
-    proof: Proof, url: str, certificate: Certificate, request_timeout: float, deadline: float, clock: Clock
+def _wait_until_verified(
+    check: CertificateCheck, url: str, certificate: Certificate, request_timeout: float, deadline: float, clock: Clock
 ) -> Served:
-    fingerprint = certificate.fingerprint if url in proof.served_at else ""
+    fingerprint = certificate.fingerprint if url in check.served_at else ""
     while True:
-        served = _handshake(proof, url, certificate, request_timeout)
-        problem = _problem(served, proof.certificate, fingerprint)
+        served = _handshake(check, url, certificate, request_timeout)
+        problem = _problem(served, check.certificate, fingerprint)
         if not problem:
             return served
         if clock.monotonic() >= deadline:
@@ -90,7 +88,7 @@ def _until_proven(
         clock.sleep(_POLL_SECONDS)
 
 
-def _handshake(proof: Proof, url: str, certificate: Certificate, timeout: float) -> Served:
+def _handshake(check: CertificateCheck, url: str, certificate: Certificate, timeout: float) -> Served:
     """etcd accepts a peer only from an address that its certificate names (client/pkg/transport/listener_tls.go).
 
     Towards another member the kernel chooses the source address, as it does for etcd. A member never connects to
@@ -99,11 +97,11 @@ def _handshake(proof: Proof, url: str, certificate: Certificate, timeout: float)
     """
     target = parse_endpoint(url, "https")
     if covers(certificate.names, comparable(target.host)):
-        own_listener = functools.partial(_own_listener, target, proof.listen_urls)
-        served = look_at(url, proof.certificate, proof.key, timeout, proof.ca_cert, own_listener=own_listener)
+        own_listener = functools.partial(_own_listener, target, check.listen_urls)
+        served = look_at(url, check.certificate, check.key, timeout, check.ca_cert, own_listener=own_listener)
         if served.certificate is None or not served.problem:
             return served
-    return look_at(url, proof.certificate, proof.key, timeout, proof.ca_cert)
+    return look_at(url, check.certificate, check.key, timeout, check.ca_cert)
 
 
 def _own_listener(target: Address, listen_urls: t.Iterable[str], resolved: str) -> str:
@@ -130,7 +128,7 @@ def _problem(served: Served, path: str, fingerprint: str) -> str:
         return f"{served.url} does not accept {path}: {served.problem}"
     if fingerprint and served.certificate is not None and served.certificate.fingerprint != fingerprint:
         return (
-            f"{served.url} serves another certificate than {path}: {served.certificate.fingerprint}, not {fingerprint}"
+            f"{served.url} serves a certificate other than {path}: {served.certificate.fingerprint}, not {fingerprint}"
         )
     return ""
 
@@ -138,7 +136,7 @@ def _problem(served: Served, path: str, fingerprint: str) -> str:
 def expiring_at(
     name: str, url: str, within_days: float, now: float, client_cert: str, client_key: str, request_timeout: float
 ) -> list[Expiring]:
-    """The certificate that a member serves at a URL, if it expires within so many days from `now`."""
+    """The certificate that a member serves at a URL, if it expires within `within_days` of `now`."""
     served = look_at(url, client_cert, client_key, request_timeout)
     if served.certificate is None:
         return []
@@ -146,7 +144,4 @@ def expiring_at(
     return [Expiring(name, f"served at {url}", days)] if days < within_days else []
 
 
-_NEXT_STEP = (
-    "Look at the log of the etcd that listens there (journalctl --unit etcd), and at the files that its settings "
-    "name; then run this again."
-)
+_NEXT_STEP = "Check that member's log (journalctl --unit etcd) and its configured TLS files, then run this again."

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The file that records the lease: who can write it, what is refused as one, and that of many at once one gets it."""
+"""The lease file: permissions, invalid files and concurrent access."""
 
 from __future__ import annotations
 
@@ -26,14 +26,13 @@ def taken_by(directory: Path, holder: Holder, check: bool = False) -> Lease | Re
     return change(str(directory), "etcd", lambda found, now: take(found, holder, 60, now), check)
 
 
-def found_in(directory: Path) -> Lease | None:
-    """The lease that a run finds there."""
+def read_lease(directory: Path) -> Lease | None:
     seen: list[Lease | None] = []
 
-    def look(found: Lease | None, _now: object) -> None:
+    def record(found: Lease | None, _now: object) -> None:
         seen.append(found)
 
-    change(str(directory), "etcd", look, check=True)
+    change(str(directory), "etcd", record, check=True)
     return seen[0]
 
 
@@ -41,7 +40,7 @@ def mode_of(path: Path) -> int:
     return stat.S_IMODE(path.stat().st_mode)
 
 
-def test_the_directory_and_the_file_are_for_their_owner_alone(tmp_path):
+def test_directory_and_file_are_owner_only(tmp_path):
     directory = tmp_path / "quorum-etcd"
     earlier = os.umask(0)
     try:
@@ -52,7 +51,7 @@ def test_the_directory_and_the_file_are_for_their_owner_alone(tmp_path):
     assert [path.name for path in directory.iterdir()] == ["etcd.lease"]
 
 
-def test_a_lease_is_found_as_it_was_taken_until_it_is_released(tmp_path):
+def test_lease_is_held_until_released(tmp_path):
     taken = taken_by(tmp_path / "leases", ME)
     refused = taken_by(tmp_path / "leases", OTHER)
     change(str(tmp_path / "leases"), "etcd", lambda found, _now: release(found, ME))
@@ -62,10 +61,10 @@ def test_a_lease_is_found_as_it_was_taken_until_it_is_released(tmp_path):
     assert taken.holder == ME
     assert isinstance(refused, Refusal)
     assert isinstance(then, Lease)
-    assert found_in(tmp_path / "leases") == then
+    assert read_lease(tmp_path / "leases") == then
 
 
-def test_each_service_has_a_lease_of_its_own(tmp_path):
+def test_each_service_has_its_own_lease(tmp_path):
     taken_by(tmp_path / "leases", ME)
     other = change(str(tmp_path / "leases"), "events", lambda found, now: take(found, OTHER, 60, now))
     assert isinstance(other, Lease)
@@ -80,51 +79,51 @@ def test_check_mode_creates_and_writes_nothing(tmp_path):
     assert (tmp_path / "leases" / "etcd.lease").read_text() == before
 
 
-def test_what_a_killed_run_left_beside_the_file_is_replaced(tmp_path):
+def test_leftover_temporary_file_is_replaced(tmp_path):
     taken_by(tmp_path / "leases", ME)
     (tmp_path / "leases" / ".etcd.lease.new").write_text("half a")
     taken_by(tmp_path / "leases", ME)
     assert [path.name for path in (tmp_path / "leases").iterdir()] == ["etcd.lease"]
 
 
-# -- what others have put there ----------------------------------------------------------------------------------------
+# Unexpected files
 
 
-def link_for_the_directory(directory: Path, elsewhere: Path) -> None:
+def symlinked_directory(directory: Path, elsewhere: Path) -> None:
     elsewhere.mkdir(mode=0o700)
     directory.symlink_to(elsewhere)
 
 
-def file_for_the_directory(directory: Path, elsewhere: Path) -> None:
+def file_as_directory(directory: Path, elsewhere: Path) -> None:
     directory.write_text("")
 
 
-def directory_of_everybody(directory: Path, elsewhere: Path) -> None:
+def world_writable_directory(directory: Path, elsewhere: Path) -> None:
     directory.mkdir()
     directory.chmod(0o777)
 
 
-def link_for_the_file(directory: Path, elsewhere: Path) -> None:
-    elsewhere.write_text("what somebody needs")
+def symlinked_file(directory: Path, elsewhere: Path) -> None:
+    elsewhere.write_text("unrelated data")
     directory.mkdir(mode=0o700)
     (directory / "etcd.lease").symlink_to(elsewhere)
 
 
 @pytest.mark.parametrize(
-    ("put", "says"),
+    ("prepare", "expected"),
     [
-        (link_for_the_directory, "is not a directory. Remove it"),
-        (file_for_the_directory, "is not a directory. Remove it"),
-        (directory_of_everybody, "others can write in"),
-        (link_for_the_file, "Too many levels of symbolic links"),
+        (symlinked_directory, "is not a directory. Remove it"),
+        (file_as_directory, "is not a directory. Remove it"),
+        (world_writable_directory, "writable by other users"),
+        (symlinked_file, "Too many levels of symbolic links"),
     ],
 )
-def test_what_is_no_lease_is_refused_and_left_alone(tmp_path, put, says):
-    put(tmp_path / "leases", tmp_path / "elsewhere")
+def test_unsafe_path_is_rejected_and_unchanged(tmp_path, prepare, expected):
+    prepare(tmp_path / "leases", tmp_path / "elsewhere")
     before = {path: path.read_text() if path.is_file() else "" for path in sorted(tmp_path.rglob("*"))}
     with pytest.raises(LeaseProblem) as caught:
         taken_by(tmp_path / "leases", ME)
-    assert says in str(caught.value)
+    assert expected in str(caught.value)
     assert str(tmp_path / "leases") in str(caught.value)
     assert {path: path.read_text() if path.is_file() else "" for path in sorted(tmp_path.rglob("*"))} == before
 
@@ -141,7 +140,7 @@ def test_unreadable_lease_is_refused_and_unchanged(tmp_path, content):
 def test_a_directory_of_another_user_is_refused(tmp_path, monkeypatch):
     (tmp_path / "leases").mkdir(mode=0o700)
     monkeypatch.setattr(lease_file.os, "geteuid", lambda: os.getuid() + 1)
-    with pytest.raises(LeaseProblem, match="others can write in"):
+    with pytest.raises(LeaseProblem, match="writable by other users"):
         taken_by(tmp_path / "leases", ME)
 
 
@@ -150,7 +149,7 @@ def test_a_directory_without_its_parent_is_refused(tmp_path):
         taken_by(tmp_path / "missing" / "leases", ME)
 
 
-# -- many at once ------------------------------------------------------------------------------------------------------
+# Concurrency
 
 RACES = 60
 RACERS = 4
@@ -168,7 +167,7 @@ def race(
             wins.put((one, number))
 
 
-def test_of_many_runs_at_once_exactly_one_takes_the_lease(tmp_path):
+def test_exactly_one_concurrent_run_acquires_the_lease(tmp_path):
     context = multiprocessing.get_context("fork")
     barrier, wins = context.Barrier(RACERS), context.Queue()
     racers = [
@@ -186,13 +185,13 @@ def test_of_many_runs_at_once_exactly_one_takes_the_lease(tmp_path):
         assert json.loads((tmp_path / "leases" / f"race-{one}.lease").read_text())["holder"]["run_id"] == str(number)
 
 
-def test_a_lock_that_is_not_given_up_is_waited_for_with_a_bound(tmp_path, monkeypatch):
+def test_waiting_for_the_lock_times_out(tmp_path, monkeypatch):
     taken_by(tmp_path / "leases", ME)
-    monkeypatch.setattr(lease_file, "SECONDS_FOR_THE_LOCK", 0.1)
-    folder = os.open(tmp_path / "leases", os.O_RDONLY)
-    lease_file.fcntl.flock(folder, lease_file.fcntl.LOCK_EX)
+    monkeypatch.setattr(lease_file, "LOCK_TIMEOUT", 0.1)
+    dir_fd = os.open(tmp_path / "leases", os.O_RDONLY)
+    lease_file.fcntl.flock(dir_fd, lease_file.fcntl.LOCK_EX)
     try:
         with pytest.raises(LeaseProblem, match="another process has locked"):
             taken_by(tmp_path / "leases", ME)
     finally:
-        os.close(folder)
+        os.close(dir_fd)

@@ -36,8 +36,8 @@ class Killed(BaseException):
 class Host:
     """Real files, and a systemd that starts etcd unless its unit is `bad` or `slow`."""
 
-    def __init__(self, folder):
-        self.config, self.data = folder / "etc", folder / "data"
+    def __init__(self, root):
+        self.config, self.data = root / "etc", root / "data"
         self.config.mkdir(parents=True)
         (self.data / "member").mkdir(parents=True)
         self.data.chmod(0o750)

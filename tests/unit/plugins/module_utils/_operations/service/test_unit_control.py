@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is made of systemd's answer to a restart."""
+"""Interpretation of systemd's response to a restart."""
 
 from __future__ import annotations
 
@@ -10,14 +10,14 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import 
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.service.unit_control import NotReady, restart_unit
 
 
-def systemd(answers):
-    """A runner that answers by a word of the command."""
-    answers = {"show": (0, "ActiveState=active", ""), **answers}
-    return lambda command: next((answers[word] for word in command if word in answers), (0, "", ""))
+def systemd(responses):
+    """A fake runner that selects its response by a word in the command."""
+    responses = {"show": (0, "ActiveState=active", ""), **responses}
+    return lambda command: next((responses[word] for word in command if word in responses), (0, "", ""))
 
 
 @pytest.mark.parametrize(
-    ("answers", "kind", "cause"),
+    ("responses", "kind", "cause"),
     [
         ({"restart": (1, "", "Job failed.")}, EtcdError, "Job failed"),
         ({"restart": (1, "", "Job failed."), "--output=cat": (0, "panic: boom", "")}, EtcdError, "panic: boom"),
@@ -26,9 +26,9 @@ def systemd(answers):
         ({"show": (0, "ActiveState=inactive", "")}, EtcdError, "not active"),
     ],
 )
-def test_a_failed_restart_has_its_cause(answers, kind, cause):
+def test_a_failed_restart_has_its_cause(responses, kind, cause):
     with pytest.raises(EtcdError, match=cause) as raised:
-        restart_unit(systemd(answers), "etcd", 120.0)
+        restart_unit(systemd(responses), "etcd", 120.0)
     assert (raised.type, raised.value.code) == (kind, "restart_failed")
 
 
