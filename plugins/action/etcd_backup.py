@@ -106,7 +106,7 @@ def _parse(given: Result) -> Result:
     arguments = parse_options(CONTROLLER_OPTIONS, given, Display().warning)
     for name, least in (("offsite_timeout", 0), ("max_size", 1)):
         if arguments.get(name, least) < least:
-            raise InvalidOption(f"{name} is {arguments[name]:g}: it has to be a number of at least {least}")
+            raise InvalidOption(f"{name} is {arguments[name]:g}: it must be a number of at least {least}")
     try:
         return {**arguments, "offsite_command": converters.command(arguments.get("offsite_command"))}
     except converters.ConversionError as problem:
@@ -147,6 +147,6 @@ def _diff(words: str) -> dict[str, str]:
 
 
 _NO_DIRECTORY = (
-    "The directory for backups is {!r}. Give an absolute path on the controller (the playbooks take it from "
+    "The backup directory is {!r}. Use an absolute path on the controller (in the playbooks, set "
     "etcd_cluster_backup_dir)."
 )

@@ -46,23 +46,19 @@ def parse_endpoint(text: str, default_scheme: str = "http") -> Address:
     bare = text.strip()
     match = _URL.fullmatch(bare)
     if not bare or match is None:
-        raise InvalidEndpoint(f"an endpoint is empty: give it as {_FORMS}")
+        raise InvalidEndpoint(f"an endpoint is empty: use {_FORMS}")
     if "@" in match.group("authority"):
-        raise InvalidEndpoint(
-            "an endpoint carries a user name before its host: give username and password as options of their own"
-        )
+        raise InvalidEndpoint("an endpoint contains a user name: use the username and password options instead")
     if "," in bare:
-        raise InvalidEndpoint(f"endpoint {bare!r} is several in one text: give each as an item of its own")
+        raise InvalidEndpoint(f"endpoint {bare!r} contains several endpoints: list each one separately")
     scheme = (match.group("scheme") or default_scheme).lower()
     if scheme not in ("http", "https"):
-        raise InvalidEndpoint(f"endpoint {bare!r} has the scheme {scheme!r}: give it as {_FORMS}")
+        raise InvalidEndpoint(f"endpoint {bare!r} has the scheme {scheme!r}: use {_FORMS}")
     if match.group("rest") not in ("", "/"):
-        raise InvalidEndpoint(
-            "endpoint {!r} goes on after its port with {!r}: give it as {}".format(bare, match.group("rest"), _FORMS)
-        )
+        raise InvalidEndpoint("endpoint {!r} has {!r} after its port: use {}".format(bare, match.group("rest"), _FORMS))
     parts = _AUTHORITY.fullmatch(match.group("authority"))
     if parts is None:
-        raise InvalidEndpoint(f"endpoint {bare!r} has no host that can be read: give it as {_FORMS}")
+        raise InvalidEndpoint(f"endpoint {bare!r} has no valid host: use {_FORMS}")
     return Address(
         scheme, (parts.group("ipv6") or parts.group("host")).replace("%25", "%"), _port(bare, parts.group("port"))
     )
@@ -70,7 +66,7 @@ def parse_endpoint(text: str, default_scheme: str = "http") -> Address:
 
 def _port(text: str, port: str | None) -> int:
     if port is None:
-        raise InvalidEndpoint(f"endpoint {text!r} has no port: etcd's own is 2379")
+        raise InvalidEndpoint(f"endpoint {text!r} has no port: add one (etcd's default is 2379)")
     if not re.fullmatch("[0-9]{1,5}", port) or not 1 <= int(port) <= 65535:
         raise InvalidEndpoint(f"endpoint {text!r} has the port {port!r}: it must be a number from 1 to 65535")
     return int(port)

@@ -37,14 +37,14 @@ _USE_GRPC = "Use transport grpc (or auto), with the Python package etcd3 on the 
 def broken(rpc: Rpc, url: str, error: Exception) -> errors.EtcdError:
     """For an exchange that ended before its answer was whole."""
     if isinstance(error, TIMED_OUT):
-        return failure(errors.TIMEOUT, rpc, url, "connected, but no whole answer in time")
+        return failure(errors.TIMEOUT, rpc, url, "connected, but timed out waiting for a complete response")
     if isinstance(error, NotHttp):
         return failure(
             errors.NOT_ETCD,
             rpc,
             url,
-            f"the answer is not HTTP: {words_of(error)}",
-            next_step="Check the port: 2379 is etcd's own.",
+            f"the response is not HTTP: {words_of(error)}",
+            next_step="Check the port: etcd's default is 2379.",
         )
     return failure(errors.CONNECTION_REFUSED, rpc, url, f"the connection was lost: {words_of(error)}")
 
@@ -55,13 +55,13 @@ def refused(rpc: Rpc, address: Address, fields: Fields) -> errors.EtcdError:
     code = fields.get("code")
     words = fields.get("error") or fields.get("message")
     if not isinstance(code, int) or not isinstance(words, str):
-        return failure(errors.NOT_ETCD, rpc, url, "the answer is JSON, but not etcd's")
+        return failure(errors.NOT_ETCD, rpc, url, "the response is JSON, but not from etcd")
     words = words[:_LONGEST_WORDS]
     if code == 5 and words == NO_SUCH_CALL:
         return _unimplemented(rpc, url, words)
     if address.is_tls and _cannot_log_in_to_its_own_server(rpc, code, words):
         why = (
-            "etcd's gateway cannot reach its own server, whose certificate seems not to be made for client "
+            "etcd's gateway cannot reach its own server, whose certificate is probably not valid for client "
             f"authentication: {words}"
         )
         return failure(errors.TRANSPORT_UNAVAILABLE, rpc, url, why, sent=False, server_words=words, next_step=_USE_GRPC)
@@ -74,11 +74,11 @@ def not_json(rpc: Rpc, url: str, response: Response, content: bytes) -> errors.E
     if response.status == 404 and words == NO_SUCH_CALL:
         return _unimplemented(rpc, url, words)
     if _COMMON_NAME in words:
-        why = f"etcd's gateway takes no client certificate with a common name: {words}"
+        why = f"etcd's gateway rejects client certificates with a common name: {words}"
         return failure(errors.TRANSPORT_UNAVAILABLE, rpc, url, why, sent=False, server_words=words, next_step=_USE_GRPC)
     if _PLAINTEXT_AT_TLS_PORT in words:
         return failure(
-            errors.TLS_ERROR, rpc, url, f"this port speaks TLS ({words})", sent=False, next_step="Use https://."
+            errors.TLS_ERROR, rpc, url, f"this port uses TLS ({words})", sent=False, next_step="Use https://."
         )
     if response.status == 421 and "etcd" in words:
         next_step = "Add the host to etcd's --host-whitelist, or use an address that is in it."
@@ -97,12 +97,12 @@ def not_json(rpc: Rpc, url: str, response: Response, content: bytes) -> errors.E
 
 
 def switched_off(rpc: Rpc, url: str) -> errors.EtcdError:
-    why = "etcd's gateway is switched off (--enable-grpc-gateway=false)"
+    why = "etcd's gateway is disabled (--enable-grpc-gateway=false)"
     return failure(errors.TRANSPORT_UNAVAILABLE, rpc, url, why, sent=False, next_step=_USE_GRPC)
 
 
 def _unimplemented(rpc: Rpc, url: str, words: str) -> errors.EtcdError:
-    why = f"the gateway of this etcd release has no such call ({words})"
+    why = f"the gateway of this etcd version does not support this call ({words})"
     return failure(errors.UNIMPLEMENTED, rpc, url, why, sent=False, server_words=words, next_step=_USE_GRPC)
 
 

@@ -48,7 +48,7 @@ def blobs(rpc: Rpc, address: Address, connection: Connection, silence: float, to
                 yield _blob(rpc, address, line)
                 http.deadline = time.monotonic() + silence
         except TIMED_OUT as error:
-            raise failure(errors.TIMEOUT, rpc, address.url, f"nothing came for {silence:g} seconds") from error
+            raise failure(errors.TIMEOUT, rpc, address.url, f"no data received for {silence:g} seconds") from error
         except (OSError, NotHttp) as error:
             if isinstance(error, OSError) and not http.has_answered:
                 raise closed_without_answer(rpc, address, connection, error) from error
@@ -68,7 +68,7 @@ def _lines(pieces: t.Iterable[bytes]) -> t.Iterator[bytes]:
         parts.append(rest)
         size += len(rest)
         if size > _LONGEST_LINE:
-            raise NotHttp(f"a line of more than {_LONGEST_LINE} bytes")
+            raise NotHttp(f"a line exceeds {_LONGEST_LINE} bytes")
     if size:
         yield b"".join(parts)
 
@@ -84,7 +84,7 @@ def _blob(rpc: Rpc, address: Address, line: bytes) -> Blob:
             raise _error(address, rpc, fields["error"])
         return Blob(binascii.a2b_base64(line[start:end]), int(fields["result"].get("remaining_bytes", 0)))
     except OTHER_SHAPE as error:
-        raise failure(errors.NOT_ETCD, rpc, address.url, f"the answer is not etcd's: {error}") from error
+        raise failure(errors.NOT_ETCD, rpc, address.url, f"the response is not from etcd: {error}") from error
 
 
 def _error(address: Address, rpc: Rpc, fields: t.Any) -> errors.EtcdError:

@@ -52,13 +52,13 @@ def blobs(rpc: Rpc, address: Address, connection: Connection, silence: float, to
                 yield Blob(fields.get("blob", b""), fields.get("remaining_bytes", 0))
                 call.deadline = time.monotonic() + silence
         except TIMED_OUT as error:
-            raise failure(errors.TIMEOUT, rpc, address.url, f"nothing came for {silence:g} seconds") from error
+            raise failure(errors.TIMEOUT, rpc, address.url, f"no data received for {silence:g} seconds") from error
         except (OSError, NotHttp2, wire_format.Malformed, Reset) as error:
             if not has_begun and not call.headers.get("content-type", _CONTENT_TYPE).startswith(_CONTENT_TYPE):
                 raise _not_grpc(call.headers) from error
             raise _broken(rpc, address, connection, call, error) from error
     if has_begun and _code(call.headers) is None:
-        raise failure(errors.CONNECTION_REFUSED, rpc, address.url, "the answer ended without a word of etcd")
+        raise failure(errors.CONNECTION_REFUSED, rpc, address.url, "the response ended without a gRPC status")
     _require_success(rpc, address, call.headers)
 
 
@@ -82,7 +82,7 @@ def _messages(pieces: t.Iterable[bytes]) -> t.Iterator[bytes]:
         while len(kept) >= _PREFIX_BYTES:
             end = _PREFIX_BYTES + int.from_bytes(kept[1:_PREFIX_BYTES], "big")
             if kept[0] or end > _LARGEST_MESSAGE:
-                raise wire_format.Malformed("this is no message of gRPC")
+                raise wire_format.Malformed("invalid gRPC message")
             if len(kept) < end:
                 break
             yield bytes(kept[_PREFIX_BYTES:end])
@@ -94,7 +94,7 @@ def _broken(rpc: Rpc, address: Address, connection: Connection, call: Http2Call,
         return failure(errors.CONNECTION_REFUSED, rpc, address.url, f"the connection was lost: {words_of(error)}")
     if isinstance(error, OSError) and address.is_tls:
         return closed_without_answer(rpc, address, connection, error)
-    return NotGrpc(f"it does not speak gRPC: {words_of(error)}")
+    return NotGrpc(f"the response is not gRPC: {words_of(error)}")
 
 
 def _require_success(rpc: Rpc, address: Address, headers: t.Mapping[str, str]) -> None:
@@ -106,7 +106,7 @@ def _require_success(rpc: Rpc, address: Address, headers: t.Mapping[str, str]) -
 
 
 def _not_grpc(headers: t.Mapping[str, str]) -> NotGrpc:
-    return NotGrpc(f"it does not speak gRPC: HTTP status {headers.get(':status', 'unknown')}")
+    return NotGrpc(f"the response is not gRPC: HTTP status {headers.get(':status', 'unknown')}")
 
 
 def _code(headers: t.Mapping[str, str]) -> int | None:

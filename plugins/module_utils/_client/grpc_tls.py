@@ -97,7 +97,7 @@ def _name_in(rpc: Rpc, pem: str, address: Address, connection: Connection, deadl
                 names = secured.getpeercert() or {}
     except TIMED_OUT as error:
         raise failure(
-            errors.TIMEOUT, rpc, address.url, "connected, but the TLS handshake did not end in time", sent=False
+            errors.TIMEOUT, rpc, address.url, "connected, but the TLS handshake timed out", sent=False
         ) from error
     except OSError as error:
         why = f"gRPC cannot use the server's certificate, even with validate_certs false: {error}"

@@ -68,7 +68,7 @@ def decode(block: bytes) -> dict[str, str]:
                 value, position = _string(block, position)
             headers[name] = value
     except IndexError as error:
-        raise BadHeaders("they end in the middle") from error
+        raise BadHeaders("the header block is truncated") from error
     return headers
 
 
@@ -101,7 +101,7 @@ def _number(block: bytes, position: int, bits: int) -> tuple[int, int]:
         value += (byte & 0x7F) << shift
         if byte < 0x80:
             return value, position
-    raise BadHeaders("a number of more than 5 bytes")
+    raise BadHeaders("an integer exceeds 5 bytes")
 
 
 def _string(block: bytes, position: int) -> tuple[str, int]:
@@ -109,7 +109,7 @@ def _string(block: bytes, position: int) -> tuple[str, int]:
     size, start = _number(block, position, 7)
     content = block[start : start + size]
     if len(content) < size:
-        raise BadHeaders("they end in the middle")
+        raise BadHeaders("the header block is truncated")
     return _decoded(content) if is_coded else content.decode("latin-1"), start + size
 
 

@@ -48,7 +48,7 @@ class Response:
         for piece in self.pieces():
             content += piece
             if len(content) > limit:
-                raise NotHttp(f"the answer is longer than {limit} bytes")
+                raise NotHttp(f"the response is longer than {limit} bytes")
         return bytes(content)
 
     def pieces(self) -> t.Iterator[bytes]:
@@ -106,7 +106,7 @@ class HttpConnection:
         while size:
             piece = self._reader.read1(min(size, _PIECE))
             if not piece:
-                raise ConnectionResetError("the connection ended in the middle of an answer")
+                raise ConnectionResetError("the connection was closed in the middle of a response")
             size -= len(piece)
             yield piece
 
@@ -170,5 +170,5 @@ def _number(text: str, base: int) -> int:
     except ValueError:
         number = -1
     if number < 0:
-        raise NotHttp(f"{text[:40]!r} where a number should be")
+        raise NotHttp(f"expected a number, got {text[:40]!r}")
     return number

@@ -97,19 +97,19 @@ class Http2Call(io.RawIOBase):
         high, low, kind, flags, _stream = _HEAD.unpack(self._exactly(_HEAD.size))
         size = high << 8 | low
         if size > _LARGEST_FRAME:
-            raise NotHttp2(f"a frame of {size} bytes")
+            raise NotHttp2(f"oversized frame of {size} bytes")
         self.has_answered = True
         return kind, flags, self._exactly(size)
 
     def _exactly(self, size: int) -> bytes:
         content = self._reader.read(size)
         if len(content) < size:
-            raise ConnectionResetError("the connection ended in the middle of an answer")
+            raise ConnectionResetError("the connection was closed in the middle of a response")
         return content
 
     def _take_headers(self, flags: int, content: bytes) -> None:
         if not flags & _END_HEADERS:
-            raise NotHttp2("headers of more than one frame")
+            raise NotHttp2("headers span more than one frame")
         try:
             self.headers.update(hpack.decode(_without_padding(flags, content)[5 if flags & _PRIORITY else 0 :]))
         except hpack.BadHeaders as error:
@@ -142,5 +142,5 @@ def _without_padding(flags: int, content: bytes) -> bytes:
     if not flags & _PADDED:
         return content
     if not content or content[0] >= len(content):
-        raise NotHttp2("a frame that is shorter than its padding")
+        raise NotHttp2("a frame is shorter than its padding")
     return content[1 : len(content) - content[0]]

@@ -43,10 +43,10 @@ def _allows_plaintext(connection: Connection) -> bool:
 def _would_be_read(address: Address) -> EtcdError:
     return EtcdError(
         TLS_ERROR,
-        f"asking {address.url}: a member advertises this URL without TLS, where others could read the password",
+        f"querying {address.url}: a member advertises this URL without TLS, which would expose the password",
         endpoint=address.url,
         sent=False,
-        next_step="Let the member advertise an https URL. If nobody else is on that network, add the URL to endpoints.",
+        next_step="Make the member advertise an https URL. If the network is trusted, add the URL to endpoints.",
     )
 
 

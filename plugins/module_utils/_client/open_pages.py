@@ -81,7 +81,7 @@ def _trouble(pages: _Pages) -> str:
     try:
         health = pages.json("/health")
     except errors.EtcdError as error:
-        return "gives no answer about its health in time" if error.code == errors.TIMEOUT else error.message
+        return "the health check timed out" if error.code == errors.TIMEOUT else error.message
     return "" if health.get("health") == "true" else str(health.get("reason") or "not healthy")[:_LONGEST_WORDS]
 
 
@@ -108,7 +108,7 @@ class _Pages:
         except (ValueError, RecursionError):
             found = None
         if not isinstance(found, dict):
-            raise failure(errors.NOT_ETCD, OPEN_PAGES, self._url, f"{path} is not etcd's")
+            raise failure(errors.NOT_ETCD, OPEN_PAGES, self._url, f"the response to {path} is not from etcd")
         return found
 
     def text(self, path: str) -> str:
@@ -120,7 +120,9 @@ class _Pages:
             response = self._open().exchange("GET", path, {"Accept": "*/*"})
             content = response.read(_LARGEST_PAGE)
         except TIMED_OUT as error:
-            raise failure(errors.TIMEOUT, OPEN_PAGES, self._url, f"no whole answer to {path} in time") from error
+            raise failure(
+                errors.TIMEOUT, OPEN_PAGES, self._url, f"timed out waiting for a complete response to {path}"
+            ) from error
         except (OSError, NotHttp) as error:
             raise failure(errors.NOT_ETCD, OPEN_PAGES, self._url, f"{path}: {words_of(error)}") from error
         return content if response.status in (200, 503) else b""

@@ -21,7 +21,7 @@ if t.TYPE_CHECKING:
     from .endpoint import Connection
 
 _OPEN_PORTS = (
-    "If the host is up, let its firewall accept TCP connections to etcd's client port (2379, unless it was changed) "
+    "If the host is up, configure its firewall to accept TCP connections to etcd's client port (2379 by default) "
     "and, from the other members, to its peer port (2380)."
 )
 
@@ -65,7 +65,7 @@ def _secured(
     except TIMED_OUT as error:
         sock.close()
         raise failure(
-            errors.TIMEOUT, rpc, address.url, "connected, but the TLS handshake did not end in time", sent=False
+            errors.TIMEOUT, rpc, address.url, "connected, but the TLS handshake timed out", sent=False
         ) from error
     except OSError as error:
         sock.close()
@@ -98,12 +98,10 @@ def closed_without_answer(rpc: Rpc, address: Address, connection: Connection, er
         why, next_step = tls.explain(error, connection)
         return failure(errors.TLS_ERROR, rpc, address.url, why, next_step=next_step)
     if tls.is_spoken_at(address):
-        return failure(
-            errors.TLS_ERROR, rpc, address.url, "this port speaks TLS", sent=False, next_step="Use https://."
-        )
+        return failure(errors.TLS_ERROR, rpc, address.url, "this port uses TLS", sent=False, next_step="Use https://.")
     return failure(
         errors.CONNECTION_REFUSED,
         rpc,
         address.url,
-        f"the server closed the connection without an answer ({words_of(error)})",
+        f"the server closed the connection without a response ({words_of(error)})",
     )

@@ -74,14 +74,14 @@ def _secured(sock: socket.socket, address: Address, connection: Connection, dead
     except tls.TlsSettingsError as error:
         raise _Unproven(f"the TLS options cannot be used, so its certificate was not checked: {error}") from error
     except TIMED_OUT as error:
-        raise _Unreachable("connected, but the TLS handshake did not end in time") from error
+        raise _Unreachable("connected, but the TLS handshake timed out") from error
     except OSError as error:
         if tls.is_trust_unknown(error):
             raise _Unproven(
-                f"its certificate is of a CA that ca_cert does not know, as a peer's may be: {words_of(error)}"
+                f"its certificate is not trusted by ca_cert, which is normal with a separate peer CA: {words_of(error)}"
             ) from error
         if tls.is_alert(error):
-            raise _Unproven(f"it speaks TLS and wants a peer's certificate: {words_of(error)}") from error
+            raise _Unproven(f"it uses TLS and requires a peer certificate: {words_of(error)}") from error
         raise _Unreachable(tls.explain(error, connection)[0]) from error
 
 
@@ -91,19 +91,19 @@ def _check_cluster(sock: socket.socket, address: Address, expected: int | None, 
             "GET", "/members", {"Accept": "application/json"}
         )
     except NotHttp as error:
-        raise _Unreachable(f"it does not answer as an etcd peer: {error}") from error
+        raise _Unreachable(f"it does not respond as an etcd peer: {error}") from error
     except OSError as error:
         raise _no_answer(address, error) from error
     found = response.headers.get(_CLUSTER_ID)
     if found is None:
-        raise _Unreachable(f"it answers HTTP {response.status} {response.reason:.100}, not as an etcd peer")
+        raise _Unreachable(f"it responds with HTTP {response.status} {response.reason:.100}, not as an etcd peer")
     if expected is not None and found.lower() != hex_id(expected):
-        raise _Unreachable(f"a member of another cluster answers there: cluster id {found:.16}, not {hex_id(expected)}")
+        raise _Unreachable(f"it belongs to a member of another cluster: cluster ID {found:.16}, not {hex_id(expected)}")
 
 
 def _no_answer(address: Address, error: OSError) -> Exception:
     from . import tls  # pylint: disable=import-outside-toplevel
 
     if not address.is_tls and tls.is_spoken_at(address):
-        return _Unreachable("this port speaks TLS, and the URL says http")
-    return _Unproven(f"it takes connections, but did not say which cluster it belongs to ({words_of(error)})")
+        return _Unreachable("this port uses TLS, but the URL scheme is http")
+    return _Unproven(f"it accepts connections, but did not report its cluster ID ({words_of(error)})")

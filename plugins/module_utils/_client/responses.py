@@ -36,7 +36,7 @@ def understood(rpc: Rpc, url: str, answer: Fields, read: t.Callable[[Fields], Va
     try:
         return read(answer)
     except OTHER_SHAPE as error:
-        raise failure(errors.NOT_ETCD, rpc, url, f"the answer is not etcd's: {error}") from error
+        raise failure(errors.NOT_ETCD, rpc, url, f"the response is not from etcd: {error}") from error
 
 
 def status(answer: Fields) -> Status:
@@ -107,7 +107,7 @@ def token(answer: Fields) -> str:
     """Goes into headers of later calls, also to other members, so it may not hold the end of a line."""
     found = str(answer["token"])
     if not found.isascii() or not found.isprintable():
-        raise ValueError("the token holds what no header can")
+        raise ValueError("the token contains characters that are invalid in a header")
     return found
 
 
@@ -128,7 +128,7 @@ def release(version: str) -> tuple[int, int] | None:
 def _header(answer: Fields) -> Fields:
     header = answer.get("header")
     if not isinstance(header, dict) or not _number(header, "cluster_id"):
-        raise ValueError("the answer names no cluster")
+        raise ValueError("the response has no cluster ID")
     return header
 
 
@@ -149,7 +149,7 @@ def _texts(fields: Fields, name: str) -> tuple[str, ...]:
 def _text(value: t.Any) -> str:
     text = str(value)
     if len(text) > _LONGEST_TEXT:
-        raise ValueError(f"a text of {len(text)} characters")
+        raise ValueError(f"oversized string of {len(text)} characters")
     return text
 
 

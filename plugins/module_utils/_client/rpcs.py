@@ -38,12 +38,12 @@ class Rpc(t.NamedTuple):
 
 
 AUTHENTICATE = Rpc("Auth", "Authenticate", "/auth/authenticate", "authenticating at", is_read=True)
-RANGE = Rpc("KV", "Range", "/kv/range", "reading through the quorum at", is_read=True)
+RANGE = Rpc("KV", "Range", "/kv/range", "performing a linearizable read at", is_read=True)
 STATUS = Rpc(
     "Maintenance",
     "Status",
     "/maintenance/status",
-    "asking the status of",
+    "requesting the status of",
     needs_leader=False,
     is_read=True,
     is_open=True,
@@ -62,7 +62,7 @@ MEMBER_ADD = Rpc("Cluster", "MemberAdd", "/cluster/member/add", "adding a member
 MEMBER_UPDATE = Rpc("Cluster", "MemberUpdate", "/cluster/member/update", "updating a member at")
 MEMBER_PROMOTE = Rpc("Cluster", "MemberPromote", "/cluster/member/promote", "promoting a member at")
 MEMBER_REMOVE = Rpc("Cluster", "MemberRemove", "/cluster/member/remove", "removing a member at")
-MOVE_LEADER = Rpc("Maintenance", "MoveLeader", "/maintenance/transfer-leadership", "moving the leadership at")
+MOVE_LEADER = Rpc("Maintenance", "MoveLeader", "/maintenance/transfer-leadership", "transferring leadership at")
 # One call for three purposes. To validate it reads through the quorum and changes nothing (server/etcdserver/version/
 # version.go, DowngradeValidate).
 DOWNGRADE_VALIDATE = Rpc(
@@ -73,7 +73,7 @@ DOWNGRADE_CANCEL = Rpc("Maintenance", "Downgrade", "/maintenance/downgrade", "ca
 DEFRAGMENT = Rpc("Maintenance", "Defragment", "/maintenance/defragment", "defragmenting", needs_leader=False)
 COMPACT = Rpc("KV", "Compact", "/kv/compaction", "compacting the keyspace at")
 ALARM_DISARM = Rpc("Maintenance", "Alarm", "/maintenance/alarm", "disarming an alarm at")
-ALARMS = Rpc("Maintenance", "Alarm", "/maintenance/alarm", "asking for alarms at", is_read=True)
+ALARMS = Rpc("Maintenance", "Alarm", "/maintenance/alarm", "listing the alarms at", is_read=True)
 HASH_KV = Rpc(
     "Maintenance", "HashKV", "/maintenance/hashkv", "hashing the keyspace at", needs_leader=False, is_read=True
 )
@@ -85,15 +85,15 @@ SNAPSHOT = Rpc(
     needs_leader=False,
     is_read=True,
 )
-LEASE_GRANT = Rpc("Lease", "LeaseGrant", "/lease/grant", "taking the lease at")
+LEASE_GRANT = Rpc("Lease", "LeaseGrant", "/lease/grant", "acquiring the lease at")
 # Later releases have /lease/revoke too, 3.3 this one alone.
-LEASE_REVOKE = Rpc("Lease", "LeaseRevoke", "/kv/lease/revoke", "giving back the lease at")
+LEASE_REVOKE = Rpc("Lease", "LeaseRevoke", "/kv/lease/revoke", "revoking the lease at")
 # Not a call of the API, but the pages beside it, which are for anyone; for messages alone.
-OPEN_PAGES = Rpc("", "", "", "reading the open pages of", needs_leader=False, is_read=True, is_open=True)
+OPEN_PAGES = Rpc("", "", "", "reading the unauthenticated endpoints of", needs_leader=False, is_read=True, is_open=True)
 # Users and roles. Anyone may make these calls while authentication is off, and only root while it is on.
 AUTH_ENABLE = Rpc("Auth", "AuthEnable", "/auth/enable", "enabling authentication at")
 USER_LIST = Rpc("Auth", "UserList", "/auth/user/list", "listing the users at", is_read=True)
-USER_GET = Rpc("Auth", "UserGet", "/auth/user/get", "asking for the roles of a user at", is_read=True)
+USER_GET = Rpc("Auth", "UserGet", "/auth/user/get", "listing the roles of a user at", is_read=True)
 USER_ADD = Rpc("Auth", "UserAdd", "/auth/user/add", "adding a user at")
 USER_CHANGE_PASSWORD = Rpc("Auth", "UserChangePassword", "/auth/user/changepw", "setting the password of a user at")
 USER_GRANT_ROLE = Rpc("Auth", "UserGrantRole", "/auth/user/grant", "granting a role at")

@@ -94,7 +94,7 @@ def refusal_of_server(attempt: str, endpoint: str, grpc_code: int, words: str) -
     code = code_of(grpc_code, words)
     return errors.EtcdError(
         code,
-        f"{attempt} {endpoint}: {words or f'etcd answered with gRPC code {grpc_code} and no words'}",
+        f"{attempt} {endpoint}: {words or f'etcd returned gRPC code {grpc_code} without a message'}",
         endpoint=endpoint,
         server_words=words,
         grpc_code=grpc_code,

@@ -28,9 +28,9 @@ def unconnected_words(error: OSError, port: int) -> str:
     "prohibited", which the system tells as "No route to host".
     """
     if isinstance(error, Unanswered):
-        return f"no connection in time; most likely a firewall drops what is sent to port {port}, or the host is down"
+        return f"the connection timed out; most likely a firewall drops packets to port {port}, or the host is down"
     if isinstance(error, TIMED_OUT):
-        return f"no connection in time ({error})"
+        return f"the connection timed out ({error})"
     words = words_of(error)
     if error.errno == errno.EHOSTUNREACH:
         return f"{words}; most likely a firewall rejects connections to port {port}, or the host is down"
@@ -99,7 +99,7 @@ def _addresses(host: str, port: int, flags: int = 0) -> list[t.Any]:
     try:
         return socket.getaddrinfo(host, port, type=socket.SOCK_STREAM, flags=flags)
     except UnicodeError as error:
-        raise OSError(f"{host} is not a name that DNS can hold: {error}") from error
+        raise OSError(f"{host} is not a valid DNS name: {error}") from error
 
 
 def _resolve_name(host: str, port: int, deadline: float) -> list[t.Any]:
@@ -116,7 +116,7 @@ def _resolve_name(host: str, port: int, deadline: float) -> list[t.Any]:
     thread.start()
     thread.join(remaining(deadline))
     if not outcome:
-        raise socket.timeout(f"the name {host} was not resolved in time")
+        raise socket.timeout(f"timed out resolving {host}")
     if isinstance(outcome[0], OSError):
         raise outcome[0]
     return outcome[0]

@@ -42,7 +42,7 @@ class TlsSettingsError(Exception):
 def read_file(path: str, option: str) -> bytes:
     """The bytes of a PEM file. Raises TlsSettingsError that names the option."""
     if pem.is_text(path):
-        raise TlsSettingsError(f"{option} is PEM text, not a path", "Save it to a file, and give the file's path.")
+        raise TlsSettingsError(f"{option} is PEM text, not a path", "Save it to a file, and use the file's path.")
     try:
         with open(path, "rb") as file:
             return file.read()
@@ -61,8 +61,8 @@ def read_pem(path: str, option: str, kind: str) -> list[pem.Block]:
         raise TlsSettingsError(f"{option} {path} {error}", _GIVE_KEY if kind == KEY else _GIVE_CERTIFICATES) from error
 
 
-_GIVE_CERTIFICATES = "Give a file of PEM certificates."
-_GIVE_KEY = "Give a PEM key without a passphrase; a certificate without client_key must hold its key too."
+_GIVE_CERTIFICATES = "Provide a file of PEM certificates."
+_GIVE_KEY = "Provide a PEM key without a passphrase. Without client_key, client_cert must also contain the key."
 
 
 def client_context(connection: Connection) -> ssl.SSLContext:
@@ -86,7 +86,7 @@ def _trust(context: ssl.SSLContext, connection: Connection) -> None:
         load_cas(context, read_pem(connection.ca_cert, "ca_cert", BUNDLE))
     except ssl.SSLError as error:
         raise TlsSettingsError(
-            f"ca_cert {connection.ca_cert} holds no certificate that can be read: {error}",
+            f"ca_cert {connection.ca_cert} contains no readable certificate: {error}",
             _GIVE_CERTIFICATES,
         ) from error
     context.verify_flags |= PARTIAL_CHAIN
@@ -97,7 +97,7 @@ def _identify(context: ssl.SSLContext, connection: Connection) -> None:
     if certificate is None and key is None:
         return
     if certificate is None:
-        raise TlsSettingsError("client_key is given without client_cert", "Give both, or neither.")
+        raise TlsSettingsError("client_key is set without client_cert", "Set both or neither.")
     blocks = read_pem(certificate, "client_cert", CERTIFICATE) + read_pem(key or certificate, "client_key", KEY)
     try:
         load_identity(context, blocks)
@@ -109,11 +109,11 @@ def _why_no_identity(certificate: str, key: str, error: Exception) -> tuple[str,
     if "KEY_VALUES_MISMATCH" in str(error):
         return (
             f"client_key {key} does not belong to client_cert {certificate}",
-            "Give the key that the certificate was made for.",
+            "Provide the key that matches the certificate.",
         )
     return (
         f"client_cert {certificate} and client_key {key} are not a certificate and its key in PEM: {error}",
-        "Give PEM files; a certificate without client_key must hold its key too.",
+        "Provide PEM files. Without client_key, client_cert must also contain the key.",
     )
 
 
@@ -129,8 +129,8 @@ _NO_TLS = ("WRONG_VERSION_NUMBER", "HTTP_REQUEST", "RECORD_LAYER_FAILURE", "PACK
 def explain_plaintext(error: Exception) -> tuple[str, str]:
     """The words for a port that does not speak TLS at all."""
     return (
-        f"this port does not speak TLS ({error})",
-        "Use http:// if the server is meant to be plaintext. The playbook quorum.etcd.migrate_tls brings TLS to it.",
+        f"this port does not use TLS ({error})",
+        "Use http:// if the server is meant to be plaintext, or enable TLS with quorum.etcd.migrate_tls.",
     )
 
 
@@ -143,12 +143,12 @@ def explain(error: Exception, connection: Connection) -> tuple[str, str]:
         return explain_plaintext(error)
     if connection.client_cert is None:
         return (
-            f"the server ended the TLS connection ({words})",
-            "It probably demands a client certificate: set client_cert and client_key.",
+            f"the server closed the TLS connection ({words})",
+            "It probably requires a client certificate: set client_cert and client_key.",
         )
     return (
         f"the server did not accept client_cert {connection.client_cert} ({words})",
-        "Check that it is in date, signed by the server's trusted CA and made for client authentication.",
+        "Check that it is currently valid, is signed by the server's trusted CA and allows client authentication.",
     )
 
 
@@ -188,7 +188,7 @@ def _explain_certificate(error: ssl.SSLCertVerificationError, connection: Connec
     if is_name_mismatch(error):
         return (
             f"the server's certificate is for another host: {error.verify_message}",
-            "Use an endpoint that the certificate names.",
+            "Use an endpoint that is listed in the certificate.",
         )
     if error.verify_code == _EXPIRED:
         return _explain_expiry(connection.ca_cert)
@@ -218,7 +218,7 @@ def _explain_expiry(ca_cert: str | None) -> tuple[str, str]:
         return "the server's certificate has expired", "Renew it, and check this host's clock."
     cause = f"the CA {', '.join(dict.fromkeys(expired))} in {ca_cert} has expired"
     return (
-        cause if len(expired) == len(bundle) else f"the server's certificate chain is out of date, and {cause}",
+        cause if len(expired) == len(bundle) else f"the server's certificate chain has expired, and {cause}",
         "Check the clock. For a private CA of the role, run quorum.etcd.rotate_certificates; otherwise renew ca_cert.",
     )
 

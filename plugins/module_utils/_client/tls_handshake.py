@@ -68,14 +68,16 @@ def look_at(
                 secured.settimeout(remaining(deadline))
                 secured.sendall(_REQUEST)
                 return Served(
-                    url, certificate, "" if secured.recv(5) == b"HTTP/" else "it ended the connection without an answer"
+                    url,
+                    certificate,
+                    "" if secured.recv(5) == b"HTTP/" else "it closed the connection without a response",
                 )
     except tls.TlsSettingsError as error:
         return Served(url, certificate, str(error))
     except ssl.SSLCertVerificationError as error:
         return Served(url, certificate, untrusted=tls.explain(error, connection)[0])
     except TIMED_OUT:
-        return Served(url, certificate, "it did not answer in time")
+        return Served(url, certificate, "it did not respond in time")
     except NoCertificate as error:
         return Served(url, certificate, str(error))
     except OSError as error:

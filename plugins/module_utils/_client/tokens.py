@@ -75,7 +75,10 @@ class Tokens:
                 if error.code != errors.INVALID_TOKEN or token in (None, self._own_token):
                     raise
                 if time.monotonic() > waits_from:
-                    why = "it has not heard of our token in time, so it is cut off from the leader or far behind"
+                    why = (
+                        "the member did not recognize the auth token in time, so it is disconnected from the leader "
+                        "or far behind"
+                    )
                     raise failure(errors.TIMEOUT, rpc, self._url, why, sent=False) from error
                 if not self.login.is_fresh(token):
                     raise

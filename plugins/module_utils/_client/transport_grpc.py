@@ -90,7 +90,7 @@ class GrpcTransport(Transport):
         )
         if not client.uses_secure_channel:
             client.close()
-            why = "this release of etcd3 would not open a secure channel, and https never becomes plaintext"
+            why = "this version of etcd3 would use a plaintext channel for an https endpoint"
             raise failure(
                 errors.TRANSPORT_UNAVAILABLE, rpc, self.url, why, sent=False, next_step="Install etcd3 0.12.0."
             )
@@ -99,11 +99,11 @@ class GrpcTransport(Transport):
     def _decoded(self, rpc: Rpc, content: bytes | None) -> Fields:
         """`content` is None where the call ended well, but without the message that every answer of etcd has."""
         if content is None:
-            raise failure(errors.NOT_ETCD, rpc, self.url, "the answer is not etcd's: it is missing")
+            raise failure(errors.NOT_ETCD, rpc, self.url, "the response is not from etcd: it is missing")
         try:
             return wire_format.decode(rpc.message + "Response", content)
         except wire_format.Malformed as error:
-            raise failure(errors.NOT_ETCD, rpc, self.url, f"the answer is not etcd's: {error}") from error
+            raise failure(errors.NOT_ETCD, rpc, self.url, f"the response is not from etcd: {error}") from error
 
     def _explain(self, rpc: Rpc, error: t.Any, deadline: float) -> errors.EtcdError:
         code, words = error.code().value[0], error.details() or ""
@@ -129,7 +129,7 @@ class GrpcTransport(Transport):
                 return unanswered
             except OSError:
                 pass
-        return failure(errors.TIMEOUT, rpc, self.url, "no answer in time", server_words=words)
+        return failure(errors.TIMEOUT, rpc, self.url, "timed out waiting for a response", server_words=words)
 
     def _broken(self, rpc: Rpc, words: str, deadline: float) -> errors.EtcdError:
         """gRPC says little of why it got no answer; a connection of our own finds out.
@@ -197,7 +197,7 @@ def _import(url: str) -> tuple[t.Any, t.Any]:
         words = (str(error).strip().splitlines() or [type(error).__name__])[0]
         raise errors.EtcdError(
             errors.TRANSPORT_UNAVAILABLE,
-            f"asking {url} over gRPC: the Python package etcd3 cannot be imported by {sys.executable}: {words}",
+            f"querying {url} over gRPC: the Python package etcd3 cannot be imported by {sys.executable}: {words}",
             endpoint=url,
             sent=False,
             next_step=_how_to_import(error),
@@ -209,7 +209,7 @@ def _how_to_import(error: Exception) -> str:
     if isinstance(error, TypeError) and "Descriptors" in str(error):
         return (
             "Set PROTOCOL_BUFFERS_PYTHON_IMPLEMENTATION=python in the task's environment: protobuf was loaded before "
-            "that could be chosen."
+            "the module could set it."
         )
     return f"Install it where the module runs: {sys.executable} -m pip install etcd3"
 

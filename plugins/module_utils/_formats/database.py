@@ -61,10 +61,10 @@ def has_held_keys(read_at: ReadAt) -> bool:
             return True
         size = meta.page_size * (1 + following)
         if size > LARGEST_PAGE:
-            raise NoDatabase("the page of its buckets is larger than etcd writes any")
+            raise NoDatabase("its root bucket page is too large")
         return _has_bucket_of_keys(read_at(start, size), count)
     except struct.error as error:
-        raise NoDatabase("it ends before the page of its buckets") from error
+        raise NoDatabase("it is truncated before its root bucket page") from error
 
 
 def _has_bucket_of_keys(page: bytes, count: int) -> bool:

@@ -93,7 +93,7 @@ class Transaction:
     def _add(self, kind: int, count: int, content: bytes) -> int:
         """The number of a new page, with as many pages after it as the content needs."""
         if count > _MOST_ELEMENTS:
-            raise DamagedPage("a page holds so many keys that there is no room for another one")
+            raise DamagedPage("a page exceeds the maximum number of keys")
         size = self._meta.page_size
         number, taken = self._next, -(-(_PAGE.size + len(content)) // size)
         page = _PAGE.pack(number, kind, count, taken - 1) + content

@@ -133,14 +133,14 @@ def count_keys(read_at: ReadAt) -> Summary:
 
 def _number(value: bytes) -> int:
     if len(value) != _NUMBER.size:
-        raise _Unknown("it is no number")
+        raise _Unknown("it is not a number")
     number: int = _NUMBER.unpack(value)[0]
     return number
 
 
 def _text(value: bytes) -> str:
     if not value.isascii() or not value.decode().isprintable():
-        raise _Unknown("it is no text")
+        raise _Unknown("it is not text")
     return value.decode()
 
 
@@ -154,7 +154,7 @@ def _names(database: Database, bucket: bytes) -> tuple[str, ...]:
 
 def _revision(key: bytes) -> int:
     if len(key) not in _REVISION_SIZES or key[_NUMBER.size] != _REVISION_LINE:
-        raise _Unknown("it is no revision")
+        raise _Unknown("it is not a revision")
     revision: int = _NUMBER.unpack_from(key)[0]
     return revision
 
@@ -176,7 +176,7 @@ def _downgrade_target(value: bytes) -> str | None:
         fields = json.loads(value)
         return str(fields["target-version"]) if fields["enabled"] else None
     except (ValueError, LookupError, TypeError, RecursionError) as error:
-        raise _Unknown("it is no downgrade") from error
+        raise _Unknown("it is not a downgrade record") from error
 
 
 def _members(database: Database) -> t.Iterator[StoredMember]:

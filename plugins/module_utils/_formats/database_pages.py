@@ -66,7 +66,7 @@ class Page:
             element = _leaf_item(self, position)
             size += len(element.key) + len(element.value)
             if size > len(self.content):
-                raise DamagedPage(f"what page {self.number} holds lies one over the other")
+                raise DamagedPage(f"the elements of page {self.number} overlap")
             yield element
 
     def children(self) -> t.Iterator[Child]:
@@ -98,7 +98,7 @@ class Database:
         for leaf in self._leaves(root) if root else ():
             for _flags, key, value in leaf.elements():
                 if before is not None and key <= before:
-                    raise DamagedPage(f"the keys of page {leaf.number} are not in their order")
+                    raise DamagedPage(f"the keys of page {leaf.number} are out of order")
                 yield key, value
                 before = key
 
@@ -148,7 +148,7 @@ class Database:
             _flags, offset, key_size, _value_size = _LEAF.unpack(head)
             if element + offset + key_size <= size and key_size <= MAX_KEY_SIZE:
                 return self._read_at(start + offset, key_size)
-        raise DamagedPage(f"page {number} names what is outside of it")
+        raise DamagedPage(f"page {number} has an out-of-bounds element")
 
     def _root_of(self, bucket: bytes) -> Page | None:
         value = self.buckets().get(bucket)
@@ -185,7 +185,7 @@ class Database:
         is_leaf, count, following = self._head(number)
         size = self.meta.page_size * (1 + following)
         if size > LARGEST_PAGE:
-            raise DamagedPage(f"page {number} is larger than etcd writes any")
+            raise DamagedPage(f"page {number} is too large")
         content = self._read_at(number * self.meta.page_size, size)
         if len(content) < size:
             raise DamagedPage(f"page {number} lies beyond the end of the file")
@@ -194,25 +194,25 @@ class Database:
     def _head(self, number: int) -> tuple[bool, int, int]:
         """Whether it is a leaf, how many elements it has, and how many pages follow that belong to it."""
         if not _META_PAGES <= number < self.meta.pages:
-            raise DamagedPage(f"page {number} is named, but there is none")
+            raise DamagedPage(f"page {number} is referenced but does not exist")
         head = self._read_at(number * self.meta.page_size, _PAGE.size)
         if len(head) < _PAGE.size:
             raise DamagedPage(f"page {number} lies beyond the end of the file")
         itself, flags, count, following = _PAGE.unpack(head)
         if itself != number or flags not in (_BRANCH_PAGE, _LEAF_PAGE) or number + following >= self.meta.pages:
-            raise DamagedPage(f"page {number} is not the page of keys that it should be")
+            raise DamagedPage(f"page {number} is not the expected branch or leaf page")
         if not count and flags == _BRANCH_PAGE:
-            raise DamagedPage(f"page {number} has no pages below it")
+            raise DamagedPage(f"page {number} has no child pages")
         return flags == _LEAF_PAGE, count, following
 
 
-_IN_A_CIRCLE = "pages point at each other in a circle, or are far too many"
+_IN_A_CIRCLE = "the pages form a cycle or exceed the page limit"
 
 
 def _bucket_root(value: bytes) -> int:
     """The page of a bucket; 0 where its only page is in its value."""
     if len(value) < _BUCKET.size:
-        raise DamagedPage("a bucket names no page")
+        raise DamagedPage("a bucket has no root page")
     root: int = _BUCKET.unpack_from(value)[0]
     return root
 
@@ -220,10 +220,10 @@ def _bucket_root(value: bytes) -> int:
 def _inline_page(value: bytes) -> Page:
     content = value[_BUCKET.size :]
     if len(content) < _PAGE.size:
-        raise DamagedPage("a bucket names no page")
+        raise DamagedPage("a bucket has no root page")
     _itself, flags, count, _following = _PAGE.unpack_from(content)
     if flags != _LEAF_PAGE:
-        raise DamagedPage("the page inside of a bucket is no page of keys")
+        raise DamagedPage("a bucket's inline page is not a leaf page")
     return Page(0, True, count, content)
 
 
@@ -249,4 +249,4 @@ def _branch_child(page: Page, position: int) -> int:
 
 
 def _outside(page: Page) -> DamagedPage:
-    return DamagedPage(f"page {page.number} names what is outside of it")
+    return DamagedPage(f"page {page.number} has an out-of-bounds element")

@@ -43,6 +43,6 @@ def _positions(content: bytes) -> t.Iterator[tuple[int, int, int]]:
             size = length & ~_LONG_FORM
             length, start = int.from_bytes(content[start : start + size], "big"), start + size
         if start + length > len(content):
-            raise ValueError("a field is longer than what holds it")
+            raise ValueError("a field is longer than its container")
         yield position, start, start + length
         position = start + length

@@ -42,8 +42,8 @@ _LABELS = {
     (der.OID, der.FIRST_OPTIONAL): PKCS7,
 }
 _PKCS12 = re.compile(rb"\x30(?:\x80|\x81.|\x82..|\x83...)\x02\x01\x03\x30", re.DOTALL)
-CONVERT_PKCS7 = "holds a PKCS#7 archive: convert it with openssl pkcs7 -print_certs"
-TEXT_FOR_PATH = "PEM text was given instead of a path: save it to a file, and give the path of that file"
+CONVERT_PKCS7 = "contains a PKCS#7 archive: convert it with openssl pkcs7 -print_certs"
+TEXT_FOR_PATH = "PEM text was given instead of a path: save it to a file, and use the path of that file"
 
 
 class PemError(ValueError):
@@ -94,7 +94,7 @@ def certificates(data: bytes) -> list[Block]:
     if not found:
         raise _missing("certificate", blocks)
     if any(_label_of(block.content) != CERTIFICATE for block in found):
-        raise PemError("holds a truncated or damaged certificate: copy it again, with its BEGIN and END lines")
+        raise PemError("contains a truncated or damaged certificate: copy it again, with its BEGIN and END lines")
     return found
 
 
@@ -110,7 +110,7 @@ def private_key(data: bytes) -> Block:
     if key.label == "OPENSSH PRIVATE KEY":
         raise PemError("is in OpenSSH format: convert it with ssh-keygen -p -m PKCS8")
     if not label.endswith(PRIVATE_KEY):
-        raise PemError("holds a truncated or damaged private key: copy it again, with its BEGIN and END lines")
+        raise PemError("contains a truncated or damaged private key: copy it again, with its BEGIN and END lines")
     return Block(label, key.content)
 
 
@@ -145,4 +145,4 @@ def _missing(what: str, blocks: t.Sequence[Block]) -> PemError:
     labels = sorted({block.label for block in blocks})
     if PKCS7 in labels and what == "certificate":
         return PemError(CONVERT_PKCS7)
-    return PemError(f"holds no {what} in PEM form" + (f", only {', '.join(labels)}" if labels else ""))
+    return PemError(f"contains no {what} in PEM format" + (f", only {', '.join(labels)}" if labels else ""))

@@ -196,17 +196,17 @@ class _Reading:
         )
         for (position, content), (kind, checksum, data) in zip(batch, records):
             if not _METADATA <= kind <= _SNAPSHOT:
-                raise _damage(position, content, "makes no sense")
+                raise _damage(position, content, "is malformed")
             # The first record of a segment continues the checksum of the one before, which may not have been read.
             if kind == _CHECKSUM:
                 if self._checksum not in (0, checksum):
-                    raise _damage(position, content, "does not continue the checksum of the segment before")
+                    raise _damage(position, content, "does not continue the checksum of the previous segment")
             elif not is_verified and crc32c(data, self._checksum) != checksum:
-                raise _damage(position, content, "does not have the checksum that it should")
+                raise _damage(position, content, "has a checksum mismatch")
             try:
                 self._take(kind, data)
             except Malformed as error:
-                raise Damaged(f"its record at byte {position} makes no sense ({error})") from error
+                raise Damaged(f"its record at byte {position} is malformed ({error})") from error
             self._checksum, self._end = checksum, end_of_frame(position, content)
 
     def _take(self, kind: int, data: bytes) -> None:
@@ -238,7 +238,7 @@ class _Reading:
         elif kind == _CONFIGURATION_ENTRY:
             self._changes.extend(configuration_change(index, entry.get("Data", b"")))
         else:
-            raise Damaged(f"entry {index} is of kind {kind}, which no release of etcd writes")
+            raise Damaged(f"entry {index} has the unknown type {kind}")
 
     def _take_request(self, index: int, data: bytes) -> None:
         if not data:
@@ -258,7 +258,7 @@ class _Reading:
             _drop_from(index, self._requests)
             _drop_from(index, self._changes)
         elif last and index > last + 1 and index > 1 + self._newest_snapshot:
-            raise Damaged(f"entry {index} follows entry {last}, and those between them are missing")
+            raise Damaged(f"entry {index} follows entry {last}, and the entries between them are missing")
         self._last_entry = index
         self._entry = data
 

@@ -38,7 +38,7 @@ def read_snapshot(content: bytes) -> SnapshotFile:
     file = decode("SnapshotFile", content)
     data = file.get("data", b"")
     if not data or crc32c(data) != file.get("crc"):
-        raise Malformed("it does not have the checksum that it should")
+        raise Malformed("it has a checksum mismatch")
     snapshot = decode("Snapshot", data)
     metadata = snapshot.get("metadata", {})
     return SnapshotFile(metadata.get("term", 0), metadata.get("index", 0), snapshot.get("data", b""))

@@ -58,7 +58,7 @@ class Members(t.NamedTuple):
 def id_of(text: str) -> int:
     """The id that etcd writes as a key. Raises NoMember."""
     if not _HEXADECIMAL.fullmatch(text):
-        raise NoMember(f"{text!r:.60} is not the id of a member")
+        raise NoMember(f"{text!r:.60} is not a member ID")
     return int(text, 16)
 
 
@@ -66,7 +66,7 @@ def member_of(value: str | bytes, member_id: int) -> StoredMember:
     """The member in the JSON of a database or of a change. Raises NoMember."""
     fields = _json(value)
     if fields.get("id") != member_id:
-        raise NoMember(f"what is kept for the member {member_id:x} is not a member of this id")
+        raise NoMember(f"the record of member {member_id:x} does not match that ID")
     return _member(member_id, fields)
 
 
@@ -75,7 +75,7 @@ def _member(member_id: int, fields: t.Mapping[str, t.Any]) -> StoredMember:
     urls = [fields.get(key) or [] for key in ("peerURLs", "clientURLs")]
     well = isinstance(name, str) and isinstance(is_learner, bool) and all(isinstance(each, list) for each in urls)
     if not well or not all(isinstance(url, str) for each in urls for url in each):
-        raise NoMember(f"what is kept for the member {member_id:x} is not a member")
+        raise NoMember(f"the record of member {member_id:x} is malformed")
     return StoredMember(member_id, name, tuple(urls[0]), tuple(urls[1]), is_learner)
 
 
@@ -104,7 +104,7 @@ def members_in_v2(store: bytes) -> Members | None:
     except NoMember:
         raise
     except (ValueError, LookupError, TypeError, AttributeError, RecursionError) as error:
-        raise NoMember(f"the members in version 2 cannot be read ({type(error).__name__})") from error
+        raise NoMember(f"the members in the v2 store cannot be read ({type(error).__name__})") from error
 
 
 def configuration_change(index: int, data: bytes) -> t.Iterator[MemberChange]:
@@ -117,7 +117,7 @@ def configuration_change(index: int, data: bytes) -> t.Iterator[MemberChange]:
         yield MemberChange(index, REMOVE, StoredMember(member_id))
         return
     if kind not in (_ADD_NODE, _UPDATE_NODE, _ADD_LEARNER_NODE):
-        raise Malformed(f"entry {index} changes members in a way that no release of etcd knows")
+        raise Malformed(f"entry {index} has an unknown membership change type")
     context = change.get("context", b"")
     member = member_of(context, member_id)
     if kind == _UPDATE_NODE:
@@ -193,7 +193,7 @@ def _json(value: str | bytes) -> t.Mapping[str, t.Any]:
     try:
         fields = json.loads(value)
     except (ValueError, RecursionError) as error:
-        raise NoMember("what is kept for a member is no JSON") from error
+        raise NoMember("a member record is not valid JSON") from error
     if not isinstance(fields, dict):
-        raise NoMember("what is kept for a member is no JSON object")
+        raise NoMember("a member record is not a JSON object")
     return fields

@@ -25,7 +25,7 @@ _CAUSES = (
     (rb"\xef\xbb\xbf-----", "has a byte order mark (BOM), which etcd cannot read: save it without the BOM"),
     (rb"-----END [A-Z0-9 ]+----- *-----BEGIN", "has two PEM blocks joined without a newline: add one between them"),
     (rb"(?m)^[ \t]+-----(BEGIN|END)", "is indented, which etcd cannot read: remove the indentation"),
-    (rb"BEGIN (TRUSTED|X509) CERT", "holds a TRUSTED CERTIFICATE or X509 CERTIFICATE: convert it with openssl x509"),
+    (rb"BEGIN (TRUSTED|X509) CERT", "contains a TRUSTED CERTIFICATE or X509 CERTIFICATE: convert it with openssl x509"),
 )
 _INVALID_LINES = "has line breaks or characters that are invalid in PEM: export it again"
 # serverAuth, clientAuth and anyExtendedKeyUsage.
@@ -69,7 +69,7 @@ def format_problem(data: bytes, kind: str) -> str:
         return "has its chain in the wrong order: put the certificate first, and its CAs after it"
     others = sorted({one.label for one in pem.strict_blocks(data) if not one.label.endswith(pem.CERTIFICATE)})
     if kind == BUNDLE and others:
-        return f"holds other blocks than certificates, with which etcd does not start: remove {', '.join(others)}"
+        return f"contains non-certificate blocks, which prevent etcd from starting: remove {', '.join(others)}"
     if der.fields(data):
         return f"is DER, and etcd needs PEM: convert it with openssl {'pkey' if kind == KEY else 'x509'} -inform DER"
     return next((cause for pattern, cause in _CAUSES if re.search(pattern, data)), _INVALID_LINES)
@@ -98,5 +98,5 @@ def _without_trust_settings(block: Block) -> Block:
     certificate, *settings = der.split(block.content)
     for_tls = {tag: any(one in uses for one in _TLS_USAGES) for tag, uses in der.fields(b"".join(settings))}
     if for_tls.get(der.FIRST_OPTIONAL) or not for_tls.get(der.SEQUENCE, True):
-        raise PemError("holds a TRUSTED CERTIFICATE that is marked as not trusted for TLS: remove it")
+        raise PemError("contains a TRUSTED CERTIFICATE that is marked as not trusted for TLS: remove it")
     return Block(pem.CERTIFICATE, certificate)

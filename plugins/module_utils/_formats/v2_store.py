@@ -55,7 +55,7 @@ def custom_keys(store: bytes) -> t.Iterator[str]:
             elif top["Path"] != _OF_ETCD and _children(top):
                 yield from _leaves(top)
     except (ValueError, LookupError, TypeError, AttributeError, RecursionError) as error:
-        raise NoStore(f"the content of version 2 cannot be read ({type(error).__name__})") from error
+        raise NoStore(f"the v2 store cannot be read ({type(error).__name__})") from error
 
 
 def _leaves(node: Node) -> t.Iterator[str]:

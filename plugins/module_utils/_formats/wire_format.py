@@ -260,7 +260,7 @@ def read_varint(content: bytes, position: int) -> tuple[int, int]:
         value |= (byte & 0x7F) << shift
         if byte < 0x80:
             return value & _MASK64, position
-    raise Malformed("a number of more than 10 bytes")
+    raise Malformed("a varint exceeds 10 bytes")
 
 
 def _read_raw(content: bytes, position: int, wire_type: int) -> tuple[int | bytes, int]:
@@ -271,7 +271,7 @@ def _read_raw(content: bytes, position: int, wire_type: int) -> tuple[int | byte
     elif wire_type in (_FIXED64, _FIXED32):
         size = 8 if wire_type == _FIXED64 else 4
     else:
-        raise Malformed(f"wire type {wire_type}")
+        raise Malformed(f"unsupported wire type {wire_type}")
     if position + size > len(content):
         raise Malformed("ends in the middle of a field")
     return content[position : position + size], position + size

@@ -48,10 +48,10 @@ def identity_of(head: bytes) -> tuple[int, int]:
                 metadata = decode("Metadata", record.get("data", b""))
                 return metadata["NodeID"], metadata["ClusterID"]
     except (Malformed, KeyError) as error:
-        raise NoIdentity(f"a record of it cannot be read ({error})") from error
+        raise NoIdentity(f"one of its records cannot be read ({error})") from error
     except Torn as error:
         raise NoIdentity("it ends before its metadata record") from error
-    raise NoIdentity("it has no metadata record at its head")
+    raise NoIdentity("it does not start with a metadata record")
 
 
 def framed(record: bytes) -> bytes:
@@ -84,11 +84,11 @@ def frames(pieces: t.Iterable[bytes]) -> t.Iterator[tuple[int, bytes]]:
                 # Comparing takes a hundredth of the time of any search.
                 if all(one == bytes(len(one)) for one in itertools.chain((rest[at:],), pieces)):
                     return
-                raise Torn(f"it goes on after the zeros at byte {position + at}")
+                raise Torn(f"it has data after the zero padding at byte {position + at}")
             start = at + LENGTH_BYTES
             end = start + (length & _LENGTH_MASK)
             if end - start > _LARGEST_RECORD:
-                raise Torn(f"the frame at byte {position + at} is longer than etcd writes any")
+                raise Torn(f"the frame at byte {position + at} is too large")
             following = end + ((length >> 56) & 0x7 if length >> 63 else 0)
             if following > len(rest):
                 break

@@ -100,7 +100,7 @@ def out_of_range(params: t.Mapping[str, t.Any]) -> str:
     for name, least in _AT_LEAST.items():
         given = params.get(name)
         if given is not None and not least <= given < float("inf"):
-            return f"{name} is {given:g}: it has to be a number of at least {least:g}"
+            return f"{name} is {given:g}: it must be a number of at least {least:g}"
     return ""
 
 
@@ -109,7 +109,7 @@ def connection_of(params: t.Mapping[str, t.Any]) -> Connection:
     options = {name: params[name] for name in CONNECTION}
     options["endpoints"] = tuple(url.strip() for url in options["endpoints"] if url.strip())
     if not options["endpoints"]:
-        raise InvalidEndpoint("endpoints is empty: give at least one client URL, such as http://127.0.0.1:2379")
+        raise InvalidEndpoint("endpoints is empty: list at least one client URL, such as http://127.0.0.1:2379")
     if not options["username"]:
         options["username"] = options["password"] = None
     return Connection(**options)

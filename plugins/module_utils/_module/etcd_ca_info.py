@@ -52,7 +52,7 @@ def describe_cas(module: AnsibleModule) -> None:
             _given(module.params) if module.params["files"] or module.params["bundles"] else _private(module.params)
         )
     except OSError as error:
-        module.fail_json(msg=f"{error.filename} cannot be read: {error.strerror}. Run this as a user who may read it.")
+        module.fail_json(msg=f"{error.filename} cannot be read: {error.strerror}. Run this as a user with read access.")
     except UnusableFiles as problem:
         module.fail_json(msg=str(problem))
     for warning in result.pop("warnings", ()):
@@ -77,7 +77,7 @@ def _given_files(files: t.Mapping[str, str]) -> dict[str, str]:
     absent = [path for name, path in paths.items() if name not in certificates]
     if absent:
         verb = "does" if len(absent) == 1 else "do"
-        raise UnusableFiles(f"{' and '.join(absent)} {verb} not exist. Give the files of the CAs to trust.")
+        raise UnusableFiles(f"{' and '.join(absent)} {verb} not exist. Provide the CA certificates to trust.")
     return certificates
 
 
@@ -111,7 +111,7 @@ def _certificates(paths: t.Mapping[str, str]) -> dict[str, str]:
     encrypted = [paths[name] for name, data in found.items() if is_vault(data.decode("latin-1"))]
     if encrypted:
         files = " ".join(encrypted)
-        raise UnusableFiles(f"Certificates are no secret, and have to be readable: run ansible-vault decrypt {files}.")
+        raise UnusableFiles(f"Certificates are public and must not be encrypted. Run ansible-vault decrypt {files}.")
     return {name: _bundle(paths[name], data) for name, data in found.items()}
 
 

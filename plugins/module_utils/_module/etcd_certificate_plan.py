@@ -97,8 +97,8 @@ def _host(found: t.Mapping[str, t.Any]) -> HostCertificates:
             starts_at_boot=found["service"].get("enabled", False) and found["host"]["data_dir"]["state"] == DATA,
         )
     except (AttributeError, KeyError, TypeError) as problem:
-        words = f"one of the hosts is not a result of etcd_host_info: {problem!r} is missing or of another type"
-        raise EtcdError(errors.SERVER_ERROR, words, next_step="Give the registered results as they are.") from problem
+        words = f"an item of hosts is not a result of etcd_host_info: {problem!r} is missing or has the wrong type"
+        raise EtcdError(errors.SERVER_ERROR, words, next_step="Pass the registered results unchanged.") from problem
 
 
 def _file(path: str) -> str:
@@ -130,4 +130,4 @@ def read_chain(name: str, file: str, text: str) -> Chain:
         return tuple(signed(one) for one in read_certificates(text.encode("utf-8")))
     except NoCertificate as problem:
         words = f"{file} of {name}: {problem}"
-        raise EtcdError(errors.TLS_ERROR, words, next_step="Give a file of certificates in PEM form.") from problem
+        raise EtcdError(errors.TLS_ERROR, words, next_step="Provide a file of PEM certificates.") from problem

@@ -247,8 +247,8 @@ def result_of(decision: Decision, hosts: tuple[Host, ...], due: t.Sequence[DueCe
         "warnings": [
             *deployment.warnings,
             *(
-                f"The member {member.label} ({hex_id(member.member_id)}) has no host in the group. "
-                "Put its host into the group, or remove it."
+                f"The member {member.label} ({hex_id(member.member_id)}) has no host in the group. Add its host to "
+                "the group, or remove the member."
                 for member in deployment.unlisted
             ),
         ],

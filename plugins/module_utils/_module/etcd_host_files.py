@@ -75,7 +75,7 @@ def wanted_files(params: t.Mapping[str, t.Any]) -> tuple[list[Directory], list[F
     directories = [Directory(one["path"], _access(one), one["exclusive"]) for one in params["directories"]]
     files = [_file(one, secrets) for one in params["files"]]
     for path in sorted({*secrets} - {file.path for file in files}):
-        raise HostFileProblem(f"{path} is among the secrets and not among the files. Name it in both")
+        raise HostFileProblem(f"{path} is in secrets but not in files. List it in both")
     return directories, files, [Rename(**one) for one in params["renames"]]
 
 
@@ -89,7 +89,7 @@ def settled(params: t.Mapping[str, t.Any], check: bool) -> Result:
 def _access(one: t.Mapping[str, t.Any]) -> Access:
     if not re.fullmatch("0?[0-7]{3}", one["mode"]):
         raise HostFileProblem(
-            "{}: the mode {} is not an octal number of three digits. Give one such as 0644".format(
+            "{}: the mode {} is not a three-digit octal number. Use a mode such as 0644".format(
                 one["path"], one["mode"]
             )
         )
@@ -101,8 +101,8 @@ def _file(one: t.Mapping[str, t.Any], secrets: t.Mapping[str, str]) -> File:
     given = {"content": one["content"], "program": one["program"], "secret": secrets.get(path)}
     found = [kind for kind, content in given.items() if content is not None]
     if len(found) != 1:
-        seen = f"both a {' and a '.join(found)}" if found else "neither a content nor a secret"
-        raise HostFileProblem(f"{path} has {seen}. Give one of them")
+        seen = f"both {' and '.join(found)}" if found else "neither content nor secret"
+        raise HostFileProblem(f"{path} has {seen}. Set exactly one")
     kind, content = found[0], str(given[found[0]])
     if kind == "program":
         return File(path, base64.b64decode(content), _access(one), kind)

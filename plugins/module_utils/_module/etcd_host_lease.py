@@ -99,10 +99,10 @@ def _decided(params: t.Mapping[str, t.Any], wanted: Holder, found: Lease | None,
 def _check(params: t.Mapping[str, t.Any]) -> None:
     if not re.fullmatch(r"[A-Za-z0-9_@:][A-Za-z0-9_@:.\\-]*", params["name"]):
         raise LeaseProblem(
-            f"{params['name']!r} is not the name of a unit. Give the name of the systemd unit, such as etcd"
+            f"{params['name']!r} is not a valid unit name. Use the name of the systemd unit, such as etcd"
         )
     if not 1 <= params["ttl"] < float("inf"):
-        raise LeaseProblem(f"ttl is {params['ttl']:g}: it has to be a number of at least 1")
+        raise LeaseProblem(f"ttl is {params['ttl']:g}: it must be a number of at least 1")
     if params["holder"] is None:
         raise LeaseProblem(
             "holder is missing. The action plugin of this module sets it: run the module in a playbook, as "

@@ -34,7 +34,7 @@ def restore_member(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     if params["name"] not in initial_cluster:
         raise Refused(_not_a_member(params["name"], initial_cluster))
     if params["release"] and minor_of(params["release"]) is None:
-        message = f"{params['release']!r} is not a release of etcd"
+        message = f"{params['release']!r} is not an etcd version"
         raise Refused(Refusal(codes.VERSION_UNSUPPORTED, message, "Set release to a version such as 3.6.16."))
     refusal = shared_address(initial_cluster)
     if refusal:

@@ -29,15 +29,15 @@ def identity_of(params: t.Mapping[str, t.Any]) -> Identity:
         raise Refused(
             Refusal(
                 codes.AMBIGUOUS_IDENTITY,
-                "name is empty, and nothing else says which member is meant",
-                "Give a name, peer_urls or a member_id.",
+                "name is empty, and no other option identifies the member",
+                "Set name, peer_urls or member_id.",
             )
         )
     if params["state"] == PRESENT and not is_readable(name):
         raise Refused(
             Refusal(
                 codes.AMBIGUOUS_IDENTITY,
-                f"{name!r} cannot be the name of a member: etcd could not read it back from ETCD_INITIAL_CLUSTER",
+                f"{name!r} is not a valid member name: etcd could not parse it in ETCD_INITIAL_CLUSTER",
                 "Choose a name without commas, equals signs and spaces.",
             )
         )

@@ -32,7 +32,7 @@ def preflight(params: t.Mapping[str, t.Any], run: Runner) -> Result:
         raise EtcdError(
             PREFLIGHT_FAILED,
             f"cannot check the new configuration: {error}",
-            next_step="Check the files that the task names, and run it with become.",
+            next_step="Check the files passed to the task, and run it with become.",
         ) from error
 
 

@@ -49,7 +49,7 @@ def parse_options(spec: Spec, given: Spec, warn: t.Callable[[str], None], parent
         elif context.get("keep_empty"):
             parsed[key] = value
         elif option.get("required") or key == "state":
-            raise InvalidOption(f"{name} is empty: give a value, or check the variable that it comes from")
+            raise InvalidOption(f"{name} is empty: set a value, or check the variable that it comes from")
         elif value is not None or "fallback" not in option:  # null disables the fallback to the environment
             del parsed[key]
     return parsed
@@ -79,10 +79,10 @@ def _folded(choice: object) -> str:
 
 def _exact_text(value: object) -> str:
     if value is None:
-        raise ValueError("is empty: give a value, or remove the entry")
+        raise ValueError("is empty: set a value, or remove the entry")
     if isinstance(value, (bool, list, dict)):
         kind = "boolean" if isinstance(value, bool) else "list" if isinstance(value, list) else "dictionary"
-        raise ValueError(f"has to be a text, but was read as a {kind}: give one value, in quotes")
+        raise ValueError(f"must be a string, but was read as a {kind}: use a single quoted value")
     return str(value)
 
 
@@ -95,7 +95,7 @@ def _bool(value: object) -> bool:
     try:
         return bool(check_type_bool(value))
     except TypeError:
-        raise ValueError(f"is {value!r}: give true or false") from None
+        raise ValueError(f"is {value!r}: use true or false") from None
 
 
 def _float(value: object) -> float:
@@ -104,14 +104,14 @@ def _float(value: object) -> float:
     except ValueError:
         number = math.nan
     if not math.isfinite(number):
-        raise ValueError(f"is {value!r}: give a number, without a unit")
+        raise ValueError(f"is {value!r}: use a number, without a unit")
     return number
 
 
 def _int(value: object) -> int:
     number = _float(value)
     if not number.is_integer():
-        raise ValueError(f"is {value!r}: give a whole number")
+        raise ValueError(f"is {value!r}: use a whole number")
     return int(str(value)) if str(value).isdecimal() else int(number)
 
 
@@ -128,12 +128,12 @@ def _path(value: object) -> str:
     """Keeps `..`, whose meaning depends on symbolic links."""
     path = check_type_path(_text(value).strip())
     if not path or path.startswith("~"):
-        raise ValueError(f"is {value!r}, which cannot be expanded to a path: give an absolute path")
+        raise ValueError(f"is {value!r}, which cannot be expanded to a path: use an absolute path")
     if not os.path.isabs(path):
         try:
             path = os.path.join(os.getcwd(), path)
         except OSError:
-            raise ValueError("is relative, but the working directory is unavailable: give an absolute path") from None
+            raise ValueError("is relative, but the working directory is unavailable: use an absolute path") from None
     return "/" + "/".join(part for part in path.split("/") if part not in ("", "."))
 
 
@@ -150,7 +150,7 @@ def _list(value: object) -> list[t.Any]:
         try:
             return list(ast.literal_eval(value))
         except (SyntaxError, TypeError, ValueError):
-            raise ValueError("is not a valid list: give a YAML list, or values separated by commas") from None
+            raise ValueError("is not a valid list: use a YAML list, or values separated by commas") from None
     # Commas alone must not become the empty list, which can mean all members.
     return [item.strip() for item in re.split(r"[,\n]", value) if item.strip()] or [value]
 
@@ -159,7 +159,7 @@ def _dict(value: object) -> dict[str, t.Any]:
     try:
         return dict(check_type_dict(value))
     except (TypeError, ValueError):
-        raise ValueError("is not a dictionary: give a YAML dictionary, or key=value pairs") from None
+        raise ValueError("is not a dictionary: use a YAML dictionary, or key=value pairs") from None
 
 
 def _initial_cluster(value: object) -> dict[str, list[str]]:
@@ -174,21 +174,21 @@ def _initial_cluster(value: object) -> dict[str, list[str]]:
     for key, urls in pairs:
         name = str(key).strip()
         if not name or not urls:
-            raise ValueError(f"has the incomplete entry {name or urls!r}: give each member as name=URL")
+            raise ValueError(f"has the incomplete entry {name or urls!r}: write each member as name=URL")
         members.setdefault(name, []).extend(str(url).strip() for url in _list(urls))
     return members
 
 
 def _hex_id(value: object) -> str:
     if not isinstance(value, str) or not re.fullmatch(r"(0x)?[0-9a-f]{1,16}", value.lower()):
-        raise ValueError(f"is {value!r}: give a hexadecimal ID, in quotes")
+        raise ValueError(f"is {value!r}: use a hexadecimal ID, in quotes")
     return value
 
 
 def _snapshot(value: object) -> dict[str, t.Any]:
     snapshot = _dict(value)
     if not all(isinstance(snapshot.get(key), str) for key in ("path", "sha256")):
-        raise ValueError("needs path and sha256: give the snapshot value that quorum.etcd.etcd_snapshot returns")
+        raise ValueError("needs path and sha256: pass the snapshot value that quorum.etcd.etcd_snapshot returns")
     return snapshot
 
 

@@ -40,7 +40,7 @@ def run_module(module: AnsibleModule, operation: t.Callable[[], Result]) -> None
     except Exception as fault:  # noqa: BLE001  # pylint: disable=broad-except  # no traceback reaches a user
         module.fail_json(
             **failure(
-                EtcdError(SERVER_ERROR, f"a fault of this module ({type(fault).__name__}: {fault})", next_step=_REPORT)
+                EtcdError(SERVER_ERROR, f"internal module error ({type(fault).__name__}: {fault})", next_step=_REPORT)
             )
         )
     for warning in result.pop("warnings", ()):
@@ -48,7 +48,7 @@ def run_module(module: AnsibleModule, operation: t.Callable[[], Result]) -> None
     module.exit_json(**result)
 
 
-_REPORT = "Please report it with the task and the etcd releases in use; look at the member list before running again."
+_REPORT = "Report this bug with the task and the etcd versions in use. Check the member list before running again."
 
 
 def failure(cause: Exception) -> Result:
@@ -115,11 +115,11 @@ _NEXT_STEPS = {
     "timeout": (
         "Check the network to the endpoints and the members' logs, or raise request_timeout; then run this again."
     ),
-    "tls_error": "Check ca_cert, client_cert, client_key and whether the endpoint speaks https.",
-    "auth_required": "Give username and password of an etcd user with the role root.",
+    "tls_error": "Check ca_cert, client_cert, client_key and whether the endpoint uses https.",
+    "auth_required": "Set username and password to those of an etcd user with the root role.",
     "auth_failed": "Check username and password.",
-    "permission_denied": "Use an etcd user with the role root.",
-    "not_etcd": "Check the endpoints: they have to be client URLs of etcd members.",
-    "transport_unavailable": "Choose another transport, or install what it needs.",
-    "server_error": "Look at the log of the member that answered, then run this again.",
+    "permission_denied": "Use an etcd user with the root role.",
+    "not_etcd": "Check the endpoints: they must be client URLs of etcd members.",
+    "transport_unavailable": "Choose another transport, or install its dependencies.",
+    "server_error": "Check the log of the member that responded, then run this again.",
 }

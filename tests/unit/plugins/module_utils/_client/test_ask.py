@@ -114,7 +114,7 @@ def test_what_is_no_endpoint_is_not_opened():
 
 def test_a_user_logs_in_without_tls_only_where_such_an_endpoint_was_given():
     secured = Connection(("https://h:1",), "gateway", username="root", password="secret")
-    with pytest.raises(errors.EtcdError, match="others could read the password") as caught:
+    with pytest.raises(errors.EtcdError, match="would expose the password") as caught:
         open_endpoint("http://i:1", secured)
     assert (caught.value.code, caught.value.sent) == (errors.TLS_ERROR, False)
     assert open_endpoint("http://i:1", replace(secured, endpoints=("https://h:1", "http://h:1"))).url == "http://i:1"

@@ -86,8 +86,8 @@ def test_a_healthy_member_of_a_release_that_tells_less():
 @pytest.mark.parametrize(
     ("page", "trouble"),
     [
-        (HANGS, "gives no answer about its health in time"),
-        ((200, "[]"), "/health is not etcd's"),
+        (HANGS, "the health check timed out"),
+        ((200, "[]"), "/health is not from etcd"),
         ((503, '{"health":"false"}'), "not healthy"),
     ],
 )

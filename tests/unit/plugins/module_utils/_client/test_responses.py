@@ -103,14 +103,14 @@ def test_the_release_of_a_version(text, release):
 
 @pytest.mark.parametrize("token", ["a\r\nHost: elsewhere", "中", "\ud800", "\0"])
 def test_a_token_that_no_header_can_hold_is_none(token):
-    with pytest.raises(ValueError, match="no header"):
+    with pytest.raises(ValueError, match="invalid in a header"):
         responses.token({"token": token})
 
 
 @pytest.mark.parametrize(
     ("read", "fields", "problem"),
     [
-        (responses.status, {"version": "9" * 5000 + ".1"}, "a text of 5002 characters"),
+        (responses.status, {"version": "9" * 5000 + ".1"}, "string of 5002 characters"),
         (responses.member_list, {"members": [{"ID": "1"}] * 600}, "more than 500 members"),
         (
             responses.member_list,

@@ -132,7 +132,7 @@ def test_a_member_that_falls_silent_is_given_up(monkeypatch):
 
     with grpc_server(answer) as url:
         found = failure(url, silence=0.3)
-    assert (found.code, found.message.partition(": ")[2]) == (errors.TIMEOUT, "nothing came for 0.3 seconds")
+    assert (found.code, found.message.partition(": ")[2]) == (errors.TIMEOUT, "no data received for 0.3 seconds")
 
 
 def test_the_gateway_is_asked_where_nobody_speaks_grpc():
@@ -182,22 +182,22 @@ def frame(kind: int, flags: int, content: bytes) -> bytes:
 
 
 GRPC_FAULTS = {
-    "it hangs up": (b"", "the connection ended in the middle of an answer"),
+    "it hangs up": (b"", "the connection was closed in the middle of a response"),
     "it resets the call": (frame(3, 0, b"\0\0\0\2"), "the server reset the stream (HTTP/2 error 2)"),
     "it resets the call with too many bytes": (frame(3, 0, b"\xff" * 16384), "the server reset the stream"),
-    "its message is none": (frame(0, 0, b"\1hello"), "this is no message of gRPC"),
-    "it ends without a word": (frame(0, 1, b"\0\0\0\0\2\x10\x07"), "the answer ended without a word of etcd"),
+    "its message is none": (frame(0, 0, b"\1hello"), "invalid gRPC message"),
+    "it ends without a word": (frame(0, 1, b"\0\0\0\0\2\x10\x07"), "the response ended without a gRPC status"),
     "its headers are none": (frame(1, 4, b"\x40"), "headers cannot be read"),
-    "its headers go on": (frame(1, 0, b"\x88"), "headers of more than one frame"),
+    "its headers go on": (frame(1, 0, b"\x88"), "headers span more than one frame"),
     "its headers never end": (
         b"".join(frame(1, 4, encode_headers([(f"name{number}", "")])) for number in range(200)),
         "more than 100 headers",
     ),
-    "its headers have no room for their padding": (frame(1, 0xC, b""), "a frame that is shorter than its padding"),
-    "its content has no room for its padding": (frame(0, 8, b"\6hello"), "a frame that is shorter than its padding"),
+    "its headers have no room for their padding": (frame(1, 0xC, b""), "a frame is shorter than its padding"),
+    "its content has no room for its padding": (frame(0, 8, b"\6hello"), "a frame is shorter than its padding"),
     "its code is none": (
         frame(0, 0, bytes(5)) + frame(1, 5, encode_headers([("grpc-status", "9" * 5000)])),
-        "the answer ended without a word of etcd",
+        "the response ended without a gRPC status",
     ),
 }
 
@@ -229,7 +229,7 @@ def test_the_gateway_is_asked_where_a_proxy_answers_over_http_2_with_a_page():
     with raw_server(SETTINGS + page, chunks(line(0)) + b"0\r\n\r\n") as url:
         assert received(url) == [Blob(PIECE, 0)]
     with raw_server(SETTINGS + page) as url:
-        assert "it does not speak gRPC: HTTP status 404" in failure(url, "grpc").message
+        assert "the response is not gRPC: HTTP status 404" in failure(url, "grpc").message
 
 
 def test_the_gateway_is_asked_where_a_proxy_with_tls_knows_no_http_2(tmp_path: Path):
@@ -257,4 +257,4 @@ def test_the_gateway_is_asked_where_a_proxy_with_tls_knows_no_http_2(tmp_path: P
 def test_a_web_server_that_speaks_http_2_is_no_etcd():
     padded = frame(1, 0x2D, b"\2" + bytes(5) + b"\x8d" + bytes(2))
     with raw_server(SETTINGS + padded) as url:
-        assert "it does not speak gRPC: HTTP status 404" in failure(url, "grpc").message
+        assert "the response is not gRPC: HTTP status 404" in failure(url, "grpc").message

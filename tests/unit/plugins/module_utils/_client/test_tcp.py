@@ -23,7 +23,7 @@ def system_error(number: int) -> OSError:
 
 
 REJECTED = "No route to host; most likely a firewall rejects connections to port 2380, or the host is down"
-DROPPED = "no connection in time; most likely a firewall drops what is sent to port 2380, or the host is down"
+DROPPED = "the connection timed out; most likely a firewall drops packets to port 2380, or the host is down"
 CASES = [
     (system_error(errno.EHOSTUNREACH), REJECTED, errors.CONNECTION_REFUSED),
     (socket.timeout("timed out"), DROPPED, errors.TIMEOUT),
@@ -57,7 +57,7 @@ def test_an_endpoint_says_what_is_most_likely_and_which_two_ports_to_open(case):
         open_socket.open_connection(
             rpcs.STATUS, parse_endpoint("http://10.0.0.2:2380"), Connection(), time.monotonic() + 60
         )
-    assert caught.value.message == f"asking the status of http://10.0.0.2:2380: {words}"
+    assert caught.value.message == f"requesting the status of http://10.0.0.2:2380: {words}"
     assert caught.value.code == code
     assert ("2379" in caught.value.next_step and "2380" in caught.value.next_step) is ("firewall" in words)
     assert caught.value.sent is False

@@ -282,7 +282,7 @@ EXPLAINED = [
         WITH_CERTIFICATE,
         "signed by the server's trusted CA",
     ),
-    (ConnectionResetError(104, "Connection reset by peer"), WITH_CERTIFICATE, "in date"),
+    (ConnectionResetError(104, "Connection reset by peer"), WITH_CERTIFICATE, "currently valid"),
 ]
 
 

@@ -69,10 +69,10 @@ def test_a_meta_page_that_names_what_no_file_has_is_none(root, pages):
 
 def test_a_page_of_buckets_that_would_fill_the_memory_is_not_read():
     content = meta_page(0, 4096, 2, 1 << 40, 9).ljust(2 * 4096, b"\0") + struct.pack("<QHHI", 2, 2, 1, 1 << 31)
-    with pytest.raises(NoDatabase, match="larger than etcd writes any"):
+    with pytest.raises(NoDatabase, match="too large"):
         held(content)
 
 
 def test_a_database_that_ends_early_is_none():
-    with pytest.raises(NoDatabase, match="ends before"):
+    with pytest.raises(NoDatabase, match="truncated before"):
         held(database(4096, ["key"])[: 2 * 4096])

@@ -59,7 +59,7 @@ def test_a_bucket_holds_what_it_was_given_and_nothing_else(size):
 def test_a_page_that_can_hold_no_more_keys_is_told():
     transaction = Transaction(reader(DatabaseTree({"key": []}).content))
     transaction.replace(b"key", {number.to_bytes(3, "big"): b"" for number in range(0xFFFF)})
-    with pytest.raises(DamagedPage, match="no room for another one"):
+    with pytest.raises(DamagedPage, match="maximum number of keys"):
         transaction.replace(b"key", {number.to_bytes(3, "big"): b"" for number in range(0x10000)})
 
 

@@ -130,15 +130,15 @@ def test_what_is_not_there_is_not_known_and_no_damage():
     [
         ("members", [(b"a1", b"{")], "members", "bucket members"),
         ("members", [(b"a1", b"[]")], "members", "bucket members"),
-        ("members", [(b"a1", json.dumps(LEARNER).encode())], "members", "not a member of this id"),
-        ("members", [(b"a1", b'{"id":161,"peerURLs":[1]}')], "members", "is not a member"),
-        ("members", [(b"xy", b"{}")], "members", "not the id of a member"),
+        ("members", [(b"a1", json.dumps(LEARNER).encode())], "members", "does not match that ID"),
+        ("members", [(b"a1", b'{"id":161,"peerURLs":[1]}')], "members", "is malformed"),
+        ("members", [(b"xy", b"{}")], "members", "not a member ID"),
         ("members_removed", [(b"", b"")], "removed", "bucket members_removed"),
-        ("meta", [(b"consistent_index", b"1")], "consistent_index", "no number"),
+        ("meta", [(b"consistent_index", b"1")], "consistent_index", "not a number"),
         ("meta", [(b"finishedCompactRev", b"1")], "revision", "compacted revision"),
-        ("meta", [(b"storageVersion", b"\xff")], "storage_version", "no text"),
-        ("key", [(b"1", b"")], "revision", "no revision"),
-        ("cluster", [(b"downgrade", b"{}")], "downgrade_target", "no downgrade"),
+        ("meta", [(b"storageVersion", b"\xff")], "storage_version", "not text"),
+        ("key", [(b"1", b"")], "revision", "not a revision"),
+        ("cluster", [(b"downgrade", b"{}")], "downgrade_target", "not a downgrade"),
         ("alarm", [(b"\xff", b"")], "alarms", "bucket alarm"),
     ],
 )
@@ -177,10 +177,10 @@ def test_a_page_that_is_not_what_it_should_be_is_told(at, new):
 def test_pages_in_a_circle_are_told():
     top = branch()
     last = page(top, *((16 + 16 * at + 8, struct.pack("<Q", top)) for at in range(7)))
-    assert "in a circle" in read(last).problems[0]
+    assert "form a cycle" in read(last).problems[0]
     with pytest.raises(DamagedPage, match="more than once"):
         counted(last)
-    with pytest.raises(DamagedPage, match="in a circle"):
+    with pytest.raises(DamagedPage, match="form a cycle"):
         list(Database(lambda position, size: last[position : position + size]).items(b"key"))
 
 
@@ -199,12 +199,12 @@ def test_values_that_lie_one_over_the_other_do_not_fill_the_memory():
     content = bytearray(tree.content)
     for number in range(200):
         struct.pack_into("<I", content, at + 16 * number + 12, 4096 - 16 - 16 * 200 - number - 1)
-    assert "one over the other" in " ".join(read(bytes(content)).problems)
+    assert "overlap" in " ".join(read(bytes(content)).problems)
 
 
 def test_keys_that_are_not_in_their_order_are_told():
     content = DatabaseTree(buckets(meta=keys(2))).content.replace(revision(2), revision(9))
-    assert "not in their order" in " ".join(read(content).problems)
+    assert "out of order" in " ".join(read(content).problems)
 
 
 @given(st.integers(0, len(WHOLE.content)))

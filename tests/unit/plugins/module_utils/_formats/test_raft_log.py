@@ -165,13 +165,13 @@ def test_a_request_that_is_not_what_was_written_is_damage(log, of_the_end):
     del log.starts[-1]
     position = log.segments[-1].index(b"/0/version")
     log.segments[-1][position + of_the_end] ^= 1
-    with pytest.raises(Damaged, match=r"0\.wal cannot be read: its record at byte \d+ does not have the checksum"):
+    with pytest.raises(Damaged, match=r"0\.wal cannot be read: its record at byte \d+ has a checksum mismatch"):
         read(log)
 
 
 def test_a_record_that_is_no_message_is_damage(log):
     log.segments[-1][log.starts[-1] + 8] = 0xFF
-    with pytest.raises(Damaged, match="makes no sense"):
+    with pytest.raises(Damaged, match="is malformed"):
         read(log)
 
 
@@ -180,14 +180,14 @@ def test_a_state_of_raft_that_is_no_message_is_damage(log):
     assert log.segments[-1][end - 2 : end] == b"\x18\x04"
     log.segments[-1][end - 2] = 0x1F
     log.entry(5)
-    with pytest.raises(Damaged, match=r"0\.wal cannot be read: its record at byte \d+ does not have"):
+    with pytest.raises(Damaged, match=r"0\.wal cannot be read: its record at byte \d+ has a checksum mismatch"):
         read(log)
 
 
 def test_an_entry_that_no_release_of_etcd_can_read_is_damage(log):
     log.entry(5, b"\x12\x01\xff\x0a")
     log.state(5)
-    with pytest.raises(Damaged, match="makes no sense"):
+    with pytest.raises(Damaged, match="is malformed"):
         read(log)
 
 
@@ -210,7 +210,7 @@ def test_a_record_that_is_longer_than_any_is_not_waited_for():
         yield (1 << 40).to_bytes(8, "little")
         raise AssertionError("it read on")
 
-    assert "longer than etcd writes any" in read_log([("0.wal", pieces())]).torn
+    assert "too large" in read_log([("0.wal", pieces())]).torn
 
 
 def test_a_log_without_records_holds_nothing():
@@ -274,7 +274,7 @@ def test_the_last_entry_and_the_last_state_are_what_was_written_or_damage(log, w
             log.entry(6 + record)
     end = segment.index(b"\x18\x05", position)
     segment[end + 1] ^= 0x03
-    with pytest.raises(Damaged, match=r"checksum|those between them are missing"):
+    with pytest.raises(Damaged, match=r"checksum|the entries between them are missing"):
         read(log)
 
 
@@ -286,7 +286,7 @@ def test_a_change_of_members_is_not_taken_for_another_entry(log):
     segment = log.segments[-1]
     at = segment.index(b"\x08\x01\x10\x01\x18\x05")
     segment[at + 1] = 0
-    with pytest.raises(Damaged, match="does not have the checksum"):
+    with pytest.raises(Damaged, match="has a checksum mismatch"):
         read(log)
 
 
@@ -309,7 +309,7 @@ def test_what_follows_the_zeros_at_the_end_is_told(log):
     log.segments[0] += bytes(4096)
     for size in (10, 1 << 20):
         found = read(log, size)
-        assert (found.last_index, found.torn) == (4, f"it goes on after the zeros at byte {start}")
+        assert (found.last_index, found.torn) == (4, f"it has data after the zero padding at byte {start}")
 
 
 def test_entries_that_are_missing_are_damage(log):
@@ -321,5 +321,5 @@ def test_entries_that_are_missing_are_damage(log):
 def test_an_entry_of_an_unknown_kind_is_damage(log):
     log.entry(5, PUT, kind=2)
     log.state(5)
-    with pytest.raises(Damaged, match="kind 2"):
+    with pytest.raises(Damaged, match="type 2"):
         read(log)

@@ -63,7 +63,7 @@ def test_a_change_of_the_configuration_is_read(changes, expected):
 def test_what_is_no_change_is_told():
     with pytest.raises(Malformed, match="entry 5"):
         configuration(4, 1)
-    with pytest.raises(NoMember, match="no JSON"):
+    with pytest.raises(NoMember, match="not valid JSON"):
         list(configuration_change(5, encode("ConfChange", {"node_id": 1, "context": b"{"})))
 
 

@@ -62,7 +62,7 @@ def test_options_come_from_the_file_then_from_the_environment(given, environment
         ({"client_cert": "/a"}, "parameters are required together: client_cert, client_key"),
         ({"username": "root"}, "parameters are required together: username, password"),
         ({"transport": "http"}, "value of transport must be one of: auto, gateway, grpc, got: http"),
-        ({"request_timeout": 0}, "request_timeout is 0: it has to be a number of at least 0.1"),
+        ({"request_timeout": 0}, "request_timeout is 0: it must be a number of at least 0.1"),
     ],
 )
 def test_options_that_cannot_be_are_refused(given, problem):
@@ -74,17 +74,17 @@ def test_options_that_cannot_be_are_refused(given, problem):
 @pytest.mark.parametrize(
     ("endpoint", "problem"),
     [
-        ("http://10.0.0.1", "endpoint 'http://10.0.0.1' has no port: etcd's own is 2379."),
+        ("http://10.0.0.1", "endpoint 'http://10.0.0.1' has no port: add one (etcd's default is 2379)."),
         (
             "http://root:geheim@10.0.0.1:2379",
-            "an endpoint carries a user name before its host: give username and password as options of their own.",
+            "an endpoint contains a user name: use the username and password options instead.",
         ),
     ],
 )
 def test_an_endpoint_that_cannot_be_one_is_refused_without_repeating_a_password(endpoint, problem):
     with pytest.raises(NoInventory) as refused:
         describe_members(connection_options({"endpoints": [endpoint]}))
-    assert str(refused.value) == f"{problem} Check the endpoints: they have to be client URLs of etcd members."
+    assert str(refused.value) == f"{problem} Check the endpoints: they must be client URLs of etcd members."
 
 
 def test_only_what_makes_the_list_or_its_names_doubtful_is_a_warning():
