@@ -18,7 +18,7 @@ import typing as t
 
 from ..._core.service.listen_addresses import ListenAddress, bind_ip, listen_addresses
 from ..._core.service.preflight import PreflightFailed, correction
-from ..host.service import _as_either
+from ..host.service import _read_proc
 
 _TCP_LISTEN = "0A"
 # A service in a restart loop may open or close a socket between the bind and the inspection of its process.
@@ -58,7 +58,7 @@ def _held_only_by(pid: int, address: ListenAddress) -> bool:
     holders = dict(_listeners(address))
     try:
         try:
-            return bool(holders) and holders.keys() <= _as_either(pid, lambda: _open_files(pid))
+            return bool(holders) and holders.keys() <= _read_proc(pid, lambda: _open_files(pid))
         except PermissionError:
             # In a container, the descriptors of a process with capabilities are hidden from every user.
             return set(holders.values()) == {os.stat(f"/proc/{pid}").st_uid}
