@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""The time limits of backups, and what `status` and `check` report about them."""
+"""Backup timeouts, and the backup information that `status` and `check` report."""
 
 from __future__ import annotations
 
@@ -26,8 +26,9 @@ def offsite_seconds(size: int, timeout: float) -> float:
 
 
 class HostBackups(t.NamedTuple):
-    """The backups of a host: whether their timer runs, why the last run failed, and whether one is missing that was
-    due. Of the newest one the time, such as 2026-12-18T03:02:11Z, and the size in bytes; without one both are empty.
+    """A host's backup status. `is_on` means that the timer is active, and `is_late` that a backup is overdue.
+
+    `taken_at` (such as 2026-12-18T03:02:11Z) and `size` (bytes) describe the newest backup, if there is one.
     """
 
     host: str
@@ -63,19 +64,19 @@ def _problem(one: HostBackups) -> str:
     if one.error:
         return f"The last backup on {one.host} failed: {one.error}"
     if not one.is_on:
-        return f"The timer of the backups on {one.host} does not run. Run quorum.etcd.deploy."
+        return f"The backup timer on {one.host} is not active. Run quorum.etcd.deploy."
     if one.is_late:
-        newest = f"of {_time(one.taken_at)}" if one.taken_at else "missing"
-        return f"The newest backup on {one.host} is {newest}, and one was due since. Look at the log of its service."
+        newest = f"from {_format_time(one.taken_at)}" if one.taken_at else "missing"
+        return f"A backup on {one.host} is overdue; the newest is {newest}. Check the backup service's log."
     return ""
 
 
 def newest_backup(found: t.Iterable[HostBackups]) -> str:
-    """A sentence about the newest one of all hosts; empty if there is none."""
+    """Describes the newest backup across all hosts; empty if there is none."""
     newest = max((one for one in found if one.taken_at), key=lambda one: one.taken_at, default=None)
     if newest is None:
         return ""
-    return f"The newest backup is of {_time(newest.taken_at)} on {newest.host}, {size_text(newest.size)}."
+    return f"The newest backup is from {_format_time(newest.taken_at)} on {newest.host}, {size_text(newest.size)}."
 
 
 def backup_summary(found: t.Sequence[HostBackups]) -> list[str]:
@@ -83,23 +84,23 @@ def backup_summary(found: t.Sequence[HostBackups]) -> list[str]:
     lines = [newest_backup(found)]
     last = max(found, key=lambda one: one.rehearsed_at, default=None)
     if last and last.rehearsed_at:
-        lines.append(f"A backup last restored in a rehearsal at {_time(last.rehearsed_at)}:")
+        lines.append(f"The last successful restore rehearsal was at {_format_time(last.rehearsed_at)}:")
         lines.append(f"  {last.rehearsed_path} on {last.host}")
     return list(filter(None, lines))
 
 
-def _time(taken_at: str) -> str:
-    """For people, who do not look for seconds."""
+def _format_time(taken_at: str) -> str:
+    """Formats a timestamp to the minute."""
     return f"{taken_at[:16].replace('T', ' ')} UTC"
 
 
 def backups_on(found: t.Mapping[str, t.Any]) -> t.Iterator[HostBackups]:
-    """Those of a host, from a result of etcd_host_info; none where it takes none by itself."""
-    told = found.get("backups")
-    if told:
-        # A stopped member has stopped its timer, and is reported itself.
-        is_on = told["active"] or not found["host"]["running"]
-        yield from_status(found["host"]["name"], told)._replace(is_on=is_on, is_late=told["late"])
+    """Extracts the backup status from an etcd_host_info result; empty without scheduled backups."""
+    reported = found.get("backups")
+    if reported:
+        # The timer stops with its member, and a stopped member is reported separately.
+        is_on = reported["active"] or not found["host"]["running"]
+        yield from_status(found["host"]["name"], reported)._replace(is_on=is_on, is_late=reported["late"])
 
 
 def from_status(host: str, status: t.Mapping[str, t.Any]) -> HostBackups:

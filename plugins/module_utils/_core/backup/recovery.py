@@ -3,11 +3,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Whether a cluster has lost its quorum for good, whose data a new one is made from, and what may be missing in them.
+"""Plans recovery from permanent quorum loss: selects the survivor and assesses the possible data loss.
 
-A write is acknowledged once a quorum has it in its logs. So it is in every log that an election could have won: that
-with the last entry of the highest term, and among these the longest (raft 5.4.1). That rule also picks the survivor.
-What a log calls committed says less, since etcd writes that down later.
+A write is acknowledged once a quorum has logged it, so it is in the log of every member that could win an election. The
+survivor is selected by the election rule: the highest last term, then the longest log (raft 5.4.1). The commit index is
+less reliable, because etcd persists it later.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ from ..state.data_directory import DataDirectory
 from ..state.model import Cluster, Member, hex_id
 from ..state.quorum import Quorum, is_healthy, quorum_of
 
-# What is to be done.
+# Recovery actions.
 NOTHING = "nothing"
 START = "start"
 RECOVER = "recover"
@@ -31,9 +31,7 @@ DATABASE_OPTION = "etcd_cluster_recover_database_only"
 
 
 class Remains(t.NamedTuple):
-    """A host that could be reached, by the name of its member, and what is left on its disk. One that `is_vacant` never
-    had data, or has lost them.
-    """
+    """The data on a reachable host, by member name. `is_vacant` means that it never had data or has lost it."""
 
     name: str
     is_running: bool = False
@@ -42,7 +40,7 @@ class Remains(t.NamedTuple):
 
     @property
     def position(self) -> tuple[int, int]:
-        """How far its log goes, as raft compares logs."""
+        """The last term and index, in the order in which raft compares logs."""
         return self.directory.last_term or 0, self.directory.last_index or 0
 
     @property
@@ -53,21 +51,17 @@ class Remains(t.NamedTuple):
 
     @property
     def has_database_only(self) -> bool:
-        """Whether its log is damaged or missing, while its database can be read."""
+        """Whether its WAL is damaged or missing but its database is readable."""
         return not self.is_vacant and has_database_only(self.directory)
 
     @property
     def is_untouched(self) -> bool:
-        """Whether its data were restored from a snapshot, and no cluster has gone on with them yet. Then its log has
-        one entry for each member, and no more.
-        """
+        """Whether its data was restored from a snapshot and never used. The log then has one entry per member."""
         return self.has_data and self.position == (1, len(self.directory.members_at_last_index or ()))
 
 
 class Consent(t.NamedTuple):
-    """The member that the user names as the survivor, the refusal codes that are accepted, and whether the survivor's
-    database may be used without its log if that is damaged.
-    """
+    """The user's choices: the survivor, the accepted refusal codes, and whether a damaged WAL may be discarded."""
 
     survivor: str = ""
     accept: frozenset[str] = frozenset()
@@ -75,28 +69,24 @@ class Consent(t.NamedTuple):
 
 
 class Loss(t.NamedTuple):
-    """What the logs that can be read say of acknowledged writes. `voters` are those of the lost cluster, `unread` those
-    whose logs nobody can read.
-    """
+    """The possible loss of acknowledged writes. `unread` are the voting members whose logs are unavailable."""
 
     voters: tuple[Member, ...]
     unread: tuple[Member, ...]
 
     @property
     def quorum(self) -> Quorum:
-        """As if all whose logs can be read were healthy."""
+        """The quorum if every member with a readable log were healthy."""
         return Quorum(len(self.voters), len(self.voters) - len(self.unread))
 
     @property
     def is_possible(self) -> bool:
-        """Whether the others may have acknowledged a write among themselves."""
+        """Whether the unavailable members alone could have acknowledged a write."""
         return len(self.unread) >= self.quorum.size
 
 
 class Assessment(t.NamedTuple):
-    """What can be had of a lost cluster: the hosts with its data, the one of them that has all that the others have,
-    and what may be missing there too.
-    """
+    """The hosts with a lost cluster's data, the most up-to-date one, and the possible data loss."""
 
     candidates: tuple[Remains, ...]
     best: Remains
@@ -104,7 +94,7 @@ class Assessment(t.NamedTuple):
 
 
 class Recovery(t.NamedTuple):
-    """What is to be done, and from whose data."""
+    """The recovery action and the host whose data it uses."""
 
     action: str
     survivor: Remains | None = None
@@ -112,7 +102,7 @@ class Recovery(t.NamedTuple):
 
 
 def recover(cluster: Cluster | None, hosts: t.Sequence[Remains], consent: Consent) -> Recovery | Refusal:
-    """What brings back a quorum; `cluster` is what answers, and None if nothing does."""
+    """Plans how to regain quorum. `cluster` is None if no member responds."""
     if cluster is not None and cluster.has_quorum:
         return _with_quorum(cluster, hosts, consent)
     found = assess(hosts, consent.survivor)
@@ -121,23 +111,25 @@ def recover(cluster: Cluster | None, hosts: t.Sequence[Remains], consent: Consen
     named = next((host for host in found.candidates if host.name == consent.survivor), None)
     chosen = named or found.best
     if chosen.has_database_only and not (named and consent.database_only):
-        return _can_return(cluster, found) or _damaged_log(chosen, found)
+        return _check_quorum_lost(cluster, found) or _damaged_wal(chosen, found)
     if named is None:
-        return _can_return(cluster, found) or _unconfirmed(found)
+        return _check_quorum_lost(cluster, found) or _unconfirmed(found)
     if named.is_untouched and len(found.candidates) == len(hosts) and not found.loss.unread:
         return Recovery(START, named)
-    # Then no host has gone on with the restored data, and the named one lacks nothing.
+    # No host has used the restored data yet, so the named host is not behind.
     if found.best.is_untouched:
         return Recovery(RECOVER, named)
-    warnings = judge((lambda: _can_return(cluster, found), lambda: _behind(named, found.best)), consent.accept)
+    warnings = judge(
+        (lambda: _check_quorum_lost(cluster, found), lambda: _check_up_to_date(named, found.best)), consent.accept
+    )
     return warnings if isinstance(warnings, Refusal) else Recovery(RECOVER, named, warnings)
 
 
 def assess(hosts: t.Sequence[Remains], survivor: str = "") -> Assessment | Refusal:
-    """What is left of the cluster whose data the named host has, or all hosts that have any."""
+    """Assesses the survivor's cluster or, if no survivor is named, the only cluster that has data on the hosts."""
     # Intact logs come first, so that they win a tie.
     with_data = [host for host in hosts if host.has_data]
-    with_data += [_by_database(host, hosts) for host in hosts if host.has_database_only]
+    with_data += [_from_database(host, hosts) for host in hosts if host.has_database_only]
     named = next((host for host in with_data if host.name == survivor), None)
     if not with_data or (survivor and named is None):
         return _no_survivor(survivor, with_data)
@@ -145,22 +137,22 @@ def assess(hosts: t.Sequence[Remains], survivor: str = "") -> Assessment | Refus
     if named is None and len(clusters) > 1:
         return _several_clusters(clusters, with_data)
     cluster_id = (named or with_data[0]).directory.cluster_id
-    of_cluster = [host for host in with_data if host.directory.cluster_id == cluster_id]
-    # Its list of members is the newest, so whoever is not in it was removed.
-    best = max(of_cluster, key=lambda host: host.position)
+    same_cluster = [host for host in with_data if host.directory.cluster_id == cluster_id]
+    # This host has the newest member list, so members that are missing from it were removed.
+    best = max(same_cluster, key=lambda host: host.position)
     ids = {member.member_id for member in best.directory.members_at_last_index or ()}
-    candidates = tuple(host for host in of_cluster if host.directory.member_id in ids or host is named)
+    candidates = tuple(host for host in same_cluster if host.directory.member_id in ids or host is named)
     intact = [host for host in candidates if host.has_data]
     return Assessment(candidates, best, _loss(max(intact, key=lambda host: host.position, default=best), intact))
 
 
 def has_database_only(found: DataDirectory) -> bool:
-    """Whether the log is damaged or missing, while the database of a member can be read."""
+    """Whether the WAL is damaged or missing but the member's database is readable."""
     return bool(found.damaged and found.database_readable and found.stored_members)
 
 
-def _by_database(host: Remains, hosts: t.Sequence[Remains]) -> Remains:
-    """The host with the identity, position and members that its database has, in place of those of its log."""
+def _from_database(host: Remains, hosts: t.Sequence[Remains]) -> Remains:
+    """Takes the host's identity, log position and member list from its database instead of its WAL."""
     found = host.directory
     members = found.stored_members or ()
     if found.storage_version is None:
@@ -184,7 +176,7 @@ def _by_database(host: Remains, hosts: t.Sequence[Remains]) -> Remains:
 
 
 def _loss(best: Remains, candidates: t.Sequence[Remains]) -> Loss:
-    """Whether the last change of members was committed may be open: then by those with which more can be missing."""
+    """The last membership change may be uncommitted, so this uses the worse of the two member lists."""
     read = {host.directory.member_id for host in candidates}
     losses = []
     for members in (best.directory.members, best.directory.members_at_last_index):
@@ -194,7 +186,7 @@ def _loss(best: Remains, candidates: t.Sequence[Remains]) -> Loss:
 
 
 def _with_quorum(cluster: Cluster, hosts: t.Sequence[Remains], consent: Consent) -> Recovery | Refusal:
-    """Nothing is lost. Of a recovery that was interrupted the last members are yet to be started."""
+    """No data is lost, but an interrupted recovery may have left members to start."""
     own = [cluster.member(host.directory.member_id or 0) for host in hosts]
     if all(member and is_healthy(cluster, member) for member in own):
         return Recovery(NOTHING)
@@ -202,67 +194,67 @@ def _with_quorum(cluster: Cluster, hosts: t.Sequence[Remains], consent: Consent)
         return Recovery(START)
     return Refusal(
         codes.QUORUM_ALIVE,
-        f"the cluster {hex_id(cluster.cluster_id)} has a quorum, so there is nothing to recover",
+        f"the cluster {hex_id(cluster.cluster_id)} has quorum, so there is nothing to recover",
         "Run quorum.etcd.deploy, which starts stopped members and adds missing ones.",
         before=quorum_of(cluster),
     )
 
 
 def _no_survivor(survivor: str, with_data: t.Sequence[Remains]) -> Refusal:
-    whose = f"{survivor} is no host of the group that" if survivor else "no host of the group"
+    subject = f"{survivor} is not a" if survivor else "there is no"
     return Refusal(
         codes.NO_SURVIVOR,
-        f"{whose} can be reached and has data of a member that can be read",
-        f"Name one of these: {', '.join(host.name for host in with_data)}."
+        f"{subject} reachable host in the group with readable member data",
+        f"Choose one of these hosts: {', '.join(host.name for host in with_data)}."
         if with_data
         else "Restore a snapshot (quorum.etcd.restore).",
     )
 
 
 def _several_clusters(clusters: t.Collection[int], with_data: t.Sequence[Remains]) -> Refusal:
-    held = "; ".join(
+    details = "; ".join(
         f"{hex_id(one) if one else 'unknown'}: "
         + ", ".join(host.name for host in with_data if (host.directory.cluster_id or 0) == one)
         for one in sorted(clusters)
     )
     return Refusal(
         codes.CLUSTER_ID_MISMATCH,
-        f"the hosts have data of {len(clusters)} different clusters ({held})",
-        f"Name the host whose data are to be kept: -e {OPTION}=NAME",
+        f"the hosts have data from {len(clusters)} different clusters ({details})",
+        f"Choose the host whose data to keep: -e {OPTION}=NAME",
     )
 
 
-def _can_return(cluster: Cluster | None, found: Assessment) -> Refusal | None:
-    """Members that answer count, also if their hosts cannot be reached."""
-    answering = {status.member_id for status in cluster.statuses} if cluster else set()
-    lost = [voter for voter in found.loss.unread if voter.member_id not in answering]
+def _check_quorum_lost(cluster: Cluster | None, found: Assessment) -> Refusal | None:
+    """Refuses if quorum can return. Responding members count even if their hosts are unreachable."""
+    responding = {status.member_id for status in cluster.statuses} if cluster else set()
+    lost = [voter for voter in found.loss.unread if voter.member_id not in responding]
     quorum = Quorum(len(found.loss.voters), len(found.loss.voters) - len(lost))
     if not quorum.holds:
         return None
     stopped = [host.name for host in found.candidates if host.has_data and not host.is_running]
     return Refusal(
         codes.QUORUM_CAN_RETURN,
-        f"{quorum.healthy} of {quorum.voters} voters still have their data, and {quorum.size} are a quorum, so the "
-        "cluster can come back with all that it had",
+        f"{quorum.healthy} of {quorum.voters} voting members still have their data, and quorum requires "
+        f"{quorum.size}, so the cluster can resume without data loss",
         f"Start {', '.join(stopped)}: run quorum.etcd.deploy."
         if stopped
-        else "Etcd runs on all of them. Their logs say why they do not reach each other.",
+        else "etcd is running on all of them. Check their logs to see why they cannot reach each other.",
         before=quorum,
     )
 
 
 def _unconfirmed(found: Assessment) -> Refusal:
-    """Whether the others are lost for good only the user can know: they may go on behind a network that is down."""
+    """Only the user can know that the other members are lost: they may be running behind a network partition."""
     lost = ", ".join(voter.label for voter in found.loss.unread)
     return Refusal(
         codes.RECOVERY_UNCONFIRMED,
-        f"there is no quorum without {lost}, whose data cannot be read; {found.best.name} has the most of what is left",
-        f"Only if {lost} will never come back, make a new cluster: -e {OPTION}={found.best.name}",
+        f"there is no quorum without {lost}, whose data cannot be read; {found.best.name} has the newest data left",
+        f"Only if {lost} will never return, create a new cluster: -e {OPTION}={found.best.name}",
         before=found.loss.quorum,
     )
 
 
-def _behind(named: Remains, best: Remains) -> Refusal | None:
+def _check_up_to_date(named: Remains, best: Remains) -> Refusal | None:
     if named.position == best.position:
         return None
     (term, index), (best_term, best_index) = named.position, best.position
@@ -284,28 +276,28 @@ def _arguments(host: Remains) -> str:
 
 
 def database_loss(found: DataDirectory) -> str:
-    """What may be lost if the database is used without the log."""
+    """Describes the possible data loss if the database is used without the WAL."""
     return (
         f"The database holds the writes up to revision {found.revision} (entry {found.consistent_index}). Later writes "
-        "are lost without the log, even if they were acknowledged."
+        "are lost without the WAL, even if they were acknowledged."
     )
 
 
-def _damaged_log(host: Remains, found: Assessment) -> Refusal:
+def _damaged_wal(host: Remains, found: Assessment) -> Refusal:
     best = found.best
     return Refusal(
         codes.DATA_DAMAGED,
-        f"the write-ahead log of {host.name} cannot be used: {'; '.join(host.directory.damaged)}",
-        f"Recover from {best.name}, whose log is intact: {_arguments(best)}"
+        f"the WAL of {host.name} cannot be used: {'; '.join(host.directory.damaged)}",
+        f"Recover from {best.name}, whose WAL is intact: {_arguments(best)}"
         if best.has_data
-        else f"{database_loss(host.directory)} If no other member will ever come back, recover from the database "
+        else f"{database_loss(host.directory)} If no other member will ever return, recover from the database "
         f"alone: {_arguments(host)}",
         before=found.loss.quorum,
     )
 
 
 def unusable_directory(data_dir: str, found: DataDirectory) -> Refusal:
-    """As `data_damaged`, and offers the database alone where that can be read."""
+    """Like `data_damaged`, but suggests database_only if the database is readable."""
     refusal = data_damaged(data_dir, found.damaged)
     if not has_database_only(found):
         return refusal
@@ -314,8 +306,8 @@ def unusable_directory(data_dir: str, found: DataDirectory) -> Refusal:
 
 
 def data_damaged(data_dir: str, problems: t.Sequence[str]) -> Refusal:
-    """Of a data directory that cannot be read to its end, or has no member in it."""
-    why = "; ".join(problems) or "its log does not say who its member is"
+    """The refusal for a data directory that is partly unreadable or identifies no member."""
+    why = "; ".join(problems) or "its WAL does not identify a member"
     return Refusal(
         codes.DATA_DAMAGED, f"the data in {data_dir} cannot be read: {why}", "Use the data of another member."
     )

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Why a member is not restored from a snapshot on its host."""
+"""Checks and refusals for restoring a member from a snapshot."""
 
 from __future__ import annotations
 
@@ -17,41 +17,41 @@ from ..state import peer_urls, versions
 _MAX_REVISION = 2**62
 
 
-def data_in_the_way(data_dir: str, whose: str) -> Refusal:
+def data_in_the_way(data_dir: str, description: str) -> Refusal:
     return Refusal(
         codes.STALE_DATA,
-        f"{data_dir} already holds data: {whose}",
-        "Check whether they are still needed. To keep them under another name and restore, set replace.",
+        f"{data_dir} already holds data: {description}",
+        "Check whether the data is still needed. To keep it under another name and restore, set replace.",
     )
 
 
 def data_in_use(data_dir: str) -> Refusal:
     return Refusal(
         codes.DATA_IN_USE,
-        f"an etcd runs with the data in {data_dir}",
+        f"a running etcd process is using the data in {data_dir}",
         "Stop it first.",
     )
 
 
-def too_new(path: str, held: str | None, release: str | None) -> Refusal | None:
-    """Refuses a snapshot that is newer than this collection knows, or than the binary that is to start with it.
+def too_new(path: str, data_version: str | None, release: str | None) -> Refusal | None:
+    """Refuses a snapshot that is newer than the collection supports, or newer than the etcd binary.
 
-    `held` is its storage version or cluster version. A missing version is accepted.
+    `data_version` is its storage version or cluster version. A missing version is accepted.
     """
-    snapshot, program = versions.minor_of(held or ""), versions.minor_of(release or "")
-    if held and (snapshot is None or snapshot > versions.NEWEST_TESTED):
+    snapshot, binary = versions.minor_of(data_version or ""), versions.minor_of(release or "")
+    if data_version and (snapshot is None or snapshot > versions.NEWEST_TESTED):
         return Refusal(
             codes.VERSION_UNSUPPORTED,
-            f"{path} has the storage version {held}, and this release of quorum.etcd can restore only snapshots of "
-            f"etcd {versions.minor_words(versions.NEWEST_TESTED)} or older",
+            f"{path} has the storage version {data_version}, and this release of quorum.etcd can restore only "
+            f"snapshots of etcd {versions.minor_words(versions.NEWEST_TESTED)} or older",
             "Upgrade the collection, or run `etcdutl snapshot restore` of that etcd version on each host.",
         )
-    if snapshot is None or program is None or snapshot <= program:
+    if snapshot is None or binary is None or snapshot <= binary:
         return None
     needed = versions.minor_words(snapshot)
     return Refusal(
         codes.VERSION_UNSUPPORTED,
-        f"{path} is a snapshot of etcd {needed}, and etcd {release} would have to start with it",
+        f"{path} is a snapshot of etcd {needed}, which etcd {release} cannot read",
         f"Install etcd {needed} or newer first.",
     )
 
@@ -83,7 +83,7 @@ def revision_overflow(revision: int, bump: int) -> Refusal | None:
 def no_checksum(path: str) -> Refusal:
     return Refusal(
         codes.SNAPSHOT_DAMAGED,
-        f"{path} has no checksum at its end: it was cut off, or is a copy of member/snap/db from a data directory",
+        f"{path} has no checksum: it is truncated, or is a copy of member/snap/db from a data directory",
         "Use a snapshot if you have one. A copied database lacks the writes that were only in the WAL, and changed "
         "values cannot be detected. To use it anyway, set skip_hash_check (etcd_cluster_restore_skip_hash_check).",
     )
@@ -110,6 +110,6 @@ def no_scratch_space(purpose: str, problem: str) -> Refusal:
 def rehearsal_failed(cause: str) -> Refusal:
     return Refusal(
         codes.REHEARSAL_FAILED,
-        f"a throwaway etcd did not serve the restored snapshot: {cause}",
+        f"a temporary etcd did not serve the restored snapshot: {cause}",
         "If the cause is in the data, use another snapshot. Otherwise check the etcd binary and the free memory.",
     )

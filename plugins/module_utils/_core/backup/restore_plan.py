@@ -3,12 +3,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""The plan of a restore: whether the hosts of a group may become a new cluster that begins with a snapshot.
+"""Plans restoring a snapshot on the hosts of a group as a new cluster.
 
-The same snapshot makes the same cluster. So a run that was killed is known by the ids on the hosts, and is finished.
+The same snapshot yields the same cluster ID, so an interrupted restore is detected from the IDs and resumed.
 
-No member starts before all hosts have their data, and a host is `is_unfinished` until its member has been ready. So
-once one has been, a host without data has lost what it acknowledged, and must not begin with the snapshot again.
+No member starts before all hosts have their data, and a host stays `is_unfinished` until its member has been ready.
+Once any member has been ready, a host without data may have lost acknowledged writes and must not be restored again.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from __future__ import annotations
 import typing as t
 
 from ..deploy.deployment import Deployment, Verdict
-from ..deploy.host_checks import moved, names, namesakes
+from ..deploy.host_checks import check_dirs_unchanged, check_unique_identities, host_names
 from ..deploy.move import RESTORE, START, Move
 from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal
@@ -27,7 +27,7 @@ from .restore_checks import too_new
 
 
 class Source(t.NamedTuple):
-    """A snapshot, and the id of the cluster that it makes of the hosts. `release` is the one that wrote it."""
+    """A snapshot, the ID of the cluster that it creates on these hosts, and the etcd version that wrote it."""
 
     path: str
     cluster_id: int
@@ -38,56 +38,57 @@ class Source(t.NamedTuple):
 def restoration(
     cluster: Cluster | None, hosts: t.Sequence[Host], source: Source, consents: Consents, has_password: bool = False
 ) -> Verdict:
-    """What makes these hosts the cluster of a snapshot; `cluster` is the one that answers now."""
-    refusal = namesakes(hosts) or moved(hosts, consents)
+    """`cluster` is the cluster that currently responds, if any."""
+    refusal = check_unique_identities(hosts) or check_dirs_unchanged(hosts, consents)
     if refusal:
         return refusal
-    others = [host for host in hosts if not _holds(host, source)]
-    if any(_holds(host, source) and not host.past.is_unfinished for host in hosts):
-        return _lost_since(others, source) if others else _started(hosts)
+    others = [host for host in hosts if not _is_restored(host, source)]
+    if any(_is_restored(host, source) and not host.past.is_unfinished for host in hosts):
+        return _data_lost_after_restore(others, source) if others else _plan_start(hosts)
     return (
-        _unfit(hosts, source, has_password)
-        or _elsewhere(cluster, hosts, source)
-        or _replaces(cluster, others, source, consents)
+        _check_snapshot(hosts, source, has_password)
+        or _check_split_brain(cluster, hosts, source)
+        or _check_overwrite(cluster, others, source, consents)
         or Deployment(tuple(Move(RESTORE, 0, host.name, host.peer_urls) for host in hosts))
     )
 
 
-def _holds(host: Host, source: Source) -> bool:
+def _is_restored(host: Host, source: Source) -> bool:
     return host.data_dir.state == DATA and host.data_dir.cluster_id == source.cluster_id
 
 
-def _started(hosts: t.Sequence[Host]) -> Deployment:
-    """Nothing is restored; a run that was killed while it started the members may have left some out."""
-    idle = [host for host in hosts if not host.is_running]
-    moves = tuple(Move(START, host.data_dir.member_id, host.name, host.peer_urls) for host in idle)
-    return Deployment(moves, tuple(host.name for host in idle))
+def _plan_start(hosts: t.Sequence[Host]) -> Deployment:
+    """Starts the members that an interrupted restore left stopped."""
+    stopped = [host for host in hosts if not host.is_running]
+    moves = tuple(Move(START, host.data_dir.member_id, host.name, host.peer_urls) for host in stopped)
+    return Deployment(moves, tuple(host.name for host in stopped))
 
 
-def _lost_since(others: t.Sequence[Host], source: Source) -> Refusal:
+def _data_lost_after_restore(others: t.Sequence[Host], source: Source) -> Refusal:
     verb = "has" if len(others) == 1 else "have"
     return Refusal(
         codes.DATA_LOST,
-        f"the cluster {hex_id(source.cluster_id)} was made from {source.path} and has been in use since, and "
-        f"{names(others)} {verb} no data of it",
-        f"To keep what was written since, rebuild the member: quorum.etcd.replace with etcd_cluster_member="
-        f"{others[0].name}. To go back to the snapshot on all hosts, set etcd_cluster_restore_again to a new text.",
+        f"the cluster {hex_id(source.cluster_id)} was restored from {source.path} and has been in use since, but "
+        f"{host_names(others)} {verb} none of its data",
+        "To keep the writes since the restore, rebuild the member: run quorum.etcd.replace with "
+        f"etcd_cluster_member={others[0].name}. To restore the snapshot again on all hosts, set "
+        "etcd_cluster_restore_again to a new value.",
     )
 
 
-def _unfit(hosts: t.Sequence[Host], source: Source, has_password: bool) -> Refusal | None:
+def _check_snapshot(hosts: t.Sequence[Host], source: Source, has_password: bool) -> Refusal | None:
     refusal = next(filter(None, (too_new(source.path, source.release, host.release) for host in hosts)), None)
     if refusal or not source.has_authentication or has_password:
         return refusal
     return Refusal(
         codes.ROOT_PASSWORD_UNKNOWN,
-        f"authentication is on in {source.path}, so it will be on in the new cluster, and no password is given",
+        f"authentication is enabled in {source.path} and will be enabled in the new cluster, but no password is set",
         "Set etcd_cluster_root_password to the password that root had when the snapshot was taken.",
     )
 
 
-def _elsewhere(cluster: Cluster | None, hosts: t.Sequence[Host], source: Source) -> Refusal | None:
-    """Members without a host here would go on as the old cluster, beside the new one."""
+def _check_split_brain(cluster: Cluster | None, hosts: t.Sequence[Host], source: Source) -> Refusal | None:
+    """Refuses if members outside the group would keep running as the old cluster."""
     ids = {host.data_dir.member_id for host in hosts}
     if cluster is None or cluster.cluster_id == source.cluster_id:
         return None
@@ -97,42 +98,48 @@ def _elsewhere(cluster: Cluster | None, hosts: t.Sequence[Host], source: Source)
     labels = ", ".join(member.label for member in alive)
     return Refusal(
         codes.SPLIT_BRAIN,
-        f"{labels} would go on as the cluster {hex_id(cluster.cluster_id)}, beside the restored one: no host of the "
-        "group is that member's",
-        "Put the hosts of all members that run into the group, or stop their etcd.",
+        f"the old cluster {hex_id(cluster.cluster_id)} would keep running alongside the restored one, on members "
+        f"outside the group: {labels}",
+        "Add the hosts of all running members to the group, or stop etcd on them.",
         before=quorum_of(cluster),
     )
 
 
-def _replaces(cluster: Cluster | None, others: t.Sequence[Host], source: Source, consents: Consents) -> Refusal | None:
-    """Whatever there is of another cluster is only given up by its name."""
+def _check_overwrite(
+    cluster: Cluster | None, others: t.Sequence[Host], source: Source, consents: Consents
+) -> Refusal | None:
+    """Refuses to replace an existing cluster's data unless the user confirms the cluster name."""
     if consents.forget and consents.forget == consents.cluster_name:
         return None
     if cluster is not None and cluster.cluster_id != source.cluster_id:
         quorum = quorum_of(cluster)
-        return _named_first(_words_of(cluster, quorum), consents, quorum)
-    held = [host for host in others if not host.data_dir.is_vacant and host.data_dir.state != STAGED]
-    if held:
-        has = "has" if len(held) == 1 else "have"
-        return _named_first(f"{names(held)} still {has} the data of a cluster that does not answer", consents)
+        return _confirmation_required(_describe(cluster, quorum), consents, quorum)
+    with_data = [host for host in others if not host.data_dir.is_vacant and host.data_dir.state != STAGED]
+    if with_data:
+        has = "has" if len(with_data) == 1 else "have"
+        return _confirmation_required(
+            f"{host_names(with_data)} still {has} the data of a cluster that does not respond", consents
+        )
     lost = [host for host in others if host.has_lost_data]
     if lost:
         were = "was a member" if len(lost) == 1 else "were members"
-        return _named_first(f"{names(lost)} {were} before, and the data may be on a disk that is not mounted", consents)
+        return _confirmation_required(
+            f"{host_names(lost)} {were} before, and the data may be on a disk that is not mounted", consents
+        )
     return None
 
 
-def _words_of(cluster: Cluster, quorum: Quorum) -> str:
-    state = "has a quorum" if quorum.holds else "has no quorum"
-    return f"the cluster {hex_id(cluster.cluster_id)} of this group answers and {state}"
+def _describe(cluster: Cluster, quorum: Quorum) -> str:
+    state = "has quorum" if quorum.holds else "has no quorum"
+    return f"this group's cluster {hex_id(cluster.cluster_id)} responds and {state}"
 
 
-def _named_first(found: str, consents: Consents, before: Quorum | None = None) -> Refusal:
-    seen = f", not {consents.forget}" if consents.forget else ""
+def _confirmation_required(found: str, consents: Consents, before: Quorum | None = None) -> Refusal:
+    mismatch = f", not {consents.forget}" if consents.forget else ""
     return Refusal(
         codes.WOULD_REPLACE_DATA,
-        f"{found}; a restore would put the snapshot in the place of all its data",
-        f"If quorum.etcd.deploy brings it back, nothing is lost. To restore all the same, name the cluster: "
-        f"etcd_cluster_forget={consents.cluster_name}{seen}. Its data stay on the hosts under another name.",
+        f"{found}; a restore would replace all its data with the snapshot",
+        "Try quorum.etcd.deploy first, which loses no data. To restore anyway, set "
+        f"etcd_cluster_forget={consents.cluster_name}{mismatch}. The old data stays on the hosts under another name.",
         before=before,
     )

@@ -3,35 +3,33 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Why a file cannot be used as a snapshot, or none can be written."""
+"""Refusals for snapshot files that cannot be read or written."""
 
 from __future__ import annotations
 
 from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal
 
-_ANOTHER = "Use another snapshot"
+_USE_ANOTHER = "Use another snapshot"
 
 
 def missing(path: str) -> Refusal:
-    return Refusal(codes.SNAPSHOT_MISSING, f"there is no file {path}", "Correct the path, or take a snapshot first.")
+    return Refusal(codes.SNAPSHOT_MISSING, f"{path} does not exist", "Correct the path, or take a snapshot first.")
 
 
-def foreign(path: str, why: str) -> Refusal:
-    """A file that never was a snapshot."""
+def foreign(path: str, reason: str) -> Refusal:
     return Refusal(
         codes.NOT_A_SNAPSHOT,
-        f"{path} is not a snapshot of etcd: {why}",
-        f"{_ANOTHER}. If this file is not needed, replace it (force: true).",
+        f"{path} is not an etcd snapshot: {reason}",
+        f"{_USE_ANOTHER}. If this file is not needed, replace it (force: true).",
     )
 
 
-def damaged(path: str, why: str) -> Refusal:
-    """A file that was a snapshot, or a part of one."""
+def damaged(path: str, reason: str) -> Refusal:
     return Refusal(
         codes.SNAPSHOT_DAMAGED,
-        f"the snapshot {path} is damaged: {why}",
-        f"{_ANOTHER}, or take this one again (force: true).",
+        f"the snapshot {path} is damaged: {reason}",
+        f"{_USE_ANOTHER}, or take this one again (force: true).",
     )
 
 
@@ -45,16 +43,16 @@ def no_intact_copy(failures: str) -> Refusal:
     )
 
 
-def unusable_path(path: str, words: str) -> Refusal:
-    return Refusal(codes.PATH_UNUSABLE, f"{path} cannot be used: {words}", "Correct that, then run this again.")
+def unusable_path(path: str, reason: str) -> Refusal:
+    return Refusal(codes.PATH_UNUSABLE, f"{path} cannot be used: {reason}", "Fix the problem, then run this again.")
 
 
 def too_little_room(directory: str, needed: int, free: int) -> Refusal | None:
-    """Whether a snapshot does not fit; sizes in bytes."""
+    """Sizes are in bytes."""
     if needed <= free:
         return None
     return Refusal(
         codes.TOO_LITTLE_ROOM,
-        f"the snapshot needs {needed} bytes in {directory}, and {free} are free",
-        "Free some room there, or give another directory.",
+        f"the snapshot needs {needed} bytes in {directory}, but only {free} are free",
+        "Free disk space, or choose another directory.",
     )

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Snapshots of a cluster as files: what one holds, which member gives the best one, and which old ones may go."""
+"""Snapshot metadata, source member selection and retention."""
 
 from __future__ import annotations
 
@@ -20,11 +20,11 @@ SECONDS_PER_DAY = 86400
 
 
 class Snapshot(t.NamedTuple):
-    """A file that was found to be whole, and what it holds. What cannot be had is None.
+    """The metadata of a verified snapshot file. Unknown values are None.
 
-    `sha256` is that of the whole file, `keys` counts every revision of a key, and `hash` is etcd's own, of all keys at
-    `revision`, compacted up to `compacted_revision`. `member` is the name of the member that gave it. `taken_at` is
-    text such as 2026-12-18T02:00:00Z.
+    `sha256` covers the whole file. `keys` counts every revision of a key. `hash` is etcd's KV hash at `revision`,
+    compacted up to `compacted_revision`. `member` names the source member. `taken_at` is a timestamp such as
+    2026-12-18T02:00:00Z.
     """
 
     path: str
@@ -44,24 +44,24 @@ class Snapshot(t.NamedTuple):
 
 
 class Source(t.NamedTuple):
-    """A member that can give a snapshot; `warning` says what may be missing in it."""
+    """A member that can provide a snapshot. `warning` is set if its data may be incomplete."""
 
     member: Member
     warning: str = ""
 
 
 def sources_of(cluster: Cluster) -> tuple[Source, ...] | Refusal:
-    """The members to ask for a snapshot, the best one first.
+    """The members to request a snapshot from, in order of preference.
 
-    Healthy followers, the one that has applied most before the others, then the leader, since a snapshot is work for
-    the disk. Whoever else answers comes last: a snapshot of a cluster in trouble is worth most.
+    Healthy followers come first, by applied index, and then the leader, because a snapshot loads the disk. Unhealthy
+    members that respond are the last resort, because a failing cluster needs a snapshot most.
     """
     refusal = is_one_cluster(cluster)
     if refusal:
         return refusal
-    # A member whose disk is full can be read as well as before.
+    # A member with a NOSPACE alarm can still be read.
     cluster = without_nospace(cluster)
-    answering = sorted(
+    responding = sorted(
         (voter for voter in cluster.voters if cluster.status_of(voter.member_id)),
         key=lambda voter: (
             not is_healthy(cluster, voter),
@@ -70,26 +70,26 @@ def sources_of(cluster: Cluster) -> tuple[Source, ...] | Refusal:
             voter.member_id,
         ),
     )
-    if answering:
-        return tuple(Source(voter, _warning(cluster, voter)) for voter in answering)
+    if responding:
+        return tuple(Source(voter, _warning(cluster, voter)) for voter in responding)
     quorum = quorum_of(cluster)
     return Refusal(
         codes.NO_QUORUM,
-        f"no voter answers that could give a snapshot: {quorum}",
-        "Start one of the members. If none can be started, make a snapshot of the data directory of one.",
+        f"cannot take a snapshot because no voting member responds: {quorum}",
+        "Start a member. If none can be started, take a snapshot from a member's data directory.",
         before=quorum,
     )
 
 
 def _warning(cluster: Cluster, voter: Member) -> str:
     reason = unhealthy_reason(cluster, voter)
-    return f"{voter.label} {reason}, so the snapshot may not hold what the other members have" if reason else ""
+    return f"{voter.label} {reason}, so the snapshot may lack writes that other members have" if reason else ""
 
 
 class Kept(t.NamedTuple):
-    """A snapshot in the directory, as the file beside it says; `age` in seconds, `revision` None if it is not known.
+    """A stored snapshot, as described by its metadata file. `age` is in seconds; `revision` is None if unknown.
 
-    `written` is the modification time of the file, which orders the snapshots of one second.
+    `written` is the file's modification time, which orders snapshots taken in the same second.
     """
 
     path: str
@@ -100,7 +100,7 @@ class Kept(t.NamedTuple):
 
 
 class Retention(t.NamedTuple):
-    """How many snapshots stay, the newest included, and for how many days; None for any number."""
+    """The number of snapshots to keep, including the newest, and their maximum age. None means no limit."""
 
     keep: int | None = None
     days: float | None = None
@@ -109,15 +109,14 @@ class Retention(t.NamedTuple):
 def outdated(
     kept: t.Sequence[Kept], this: Kept, retention: Retention, diverged: t.Callable[[str, str], bool] = lambda *_: False
 ) -> tuple[str, ...]:
-    """The paths of the snapshots that may go, the oldest last.
+    """The paths of the snapshots to delete, the oldest last.
 
-    `this` is the one that was taken or checked, which is whole: it stays, and so does the newest of all, which may be
-    another one. If it is among `kept`, its age is the one there. Of other clusters, and where the cluster is not known,
-    all stay. So do all from before the cluster was rebuilt. `diverged` gets the paths of an older and a newer snapshot,
-    and says whether their contents contradict each other.
+    `this` is the snapshot that was just taken or verified; if it is in `kept`, the age there applies. It is always
+    retained, as are the newest snapshot, snapshots of other or unknown clusters, and snapshots from before a rebuild.
+    `diverged` takes the paths of an older and a newer snapshot and returns whether their contents conflict.
     """
     ranked = sorted(
-        (one for one in _with(kept, this) if one.cluster_id == this.cluster_id != ""),
+        (one for one in _including(kept, this) if one.cluster_id == this.cluster_id != ""),
         key=lambda one: (one.age, one.path != this.path, -one.written, one.path),
     )
     expired = [
@@ -142,13 +141,15 @@ def _protected_by_rebuild(ranked: t.Sequence[Kept], diverged: t.Callable[[str, s
     for number, older in enumerate(ranked[1:], start=1):
         first = max(number - 2, 0)
         after = ranked[first:number]
-        if (older.revision is not None and _began_anew(older.revision, after)) or diverged(older.path, after[-1].path):
+        if (older.revision is not None and _revision_was_reset(older.revision, after)) or diverged(
+            older.path, after[-1].path
+        ):
             return ranked[first:]
     return ()
 
 
-def _began_anew(revision: int, after: t.Sequence[Kept]) -> bool:
-    """Whether two snapshots in a row are below, or the next one is far below: it may have been filled again since."""
+def _revision_was_reset(revision: int, after: t.Sequence[Kept]) -> bool:
+    """Whether two consecutive snapshots have a lower revision, or the next is far lower (it may be refilled later)."""
     return _is_below(after[-1], revision // 2) or all(_is_below(one, revision) for one in after)
 
 
@@ -156,5 +157,5 @@ def _is_below(snapshot: Kept, revision: int) -> bool:
     return snapshot.revision is not None and snapshot.revision < revision
 
 
-def _with(kept: t.Sequence[Kept], this: Kept) -> tuple[Kept, ...]:
+def _including(kept: t.Sequence[Kept], this: Kept) -> tuple[Kept, ...]:
     return tuple(kept) if any(one.path == this.path for one in kept) else (*kept, this)

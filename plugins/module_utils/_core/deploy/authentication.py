@@ -3,10 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Enabling authentication: the steps that lead to it, and why it is refused.
+"""Plans the steps that enable authentication.
 
-While authentication is off, etcd lets everybody in, and tells nobody whether a password is right. From the moment that
-it is on, whoever has no user is locked out, and only root can switch it off again. So everything is judged before.
+While authentication is disabled, etcd accepts every client and cannot verify a password. Once it is enabled, clients
+without a user are locked out and only root can disable it, so all checks run first.
 """
 
 from __future__ import annotations
@@ -18,8 +18,8 @@ from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal, judge
 
 ROOT = "root"
-# A role that permits nothing. While it exists, the user root is one that a run of ours has created and not finished
-# with, whose password may be set without asking.
+# A marker role without permissions. While it exists, the root user belongs to an unfinished run, and its password may
+# be set without confirmation.
 UNFINISHED_ROLE = "quorum_etcd_unfinished"
 # The revision of a store that was never written to.
 FIRST_REVISION = 1
@@ -34,7 +34,7 @@ UNMARK = "unmark"
 
 @dataclass(frozen=True)
 class Authentication:
-    """What a cluster knows of users, and `revision`, the newest of its store. `root_roles` are the user root's."""
+    """A cluster's authentication state and current store revision."""
 
     is_enabled: bool
     users: tuple[str, ...] = ()
@@ -53,66 +53,67 @@ class Authentication:
 
 @dataclass(frozen=True)
 class AuthenticationPlan:
-    """Steps to authentication, in order; none where it is on."""
+    """The ordered steps that enable authentication."""
 
     steps: tuple[str, ...] = ()
     warnings: tuple[str, ...] = ()
 
 
-def plan_authentication(seen: Authentication, accept: t.Container[str]) -> AuthenticationPlan | Refusal:
-    """How authentication is enabled with a root of a known password, or why it is not."""
-    if seen.is_enabled:
-        return AuthenticationPlan((UNMARK,) if seen.is_unfinished else ())
-    verdict = judge((lambda: _locks_out_clients(seen), lambda: _root_password_unknown(seen)), accept)
+def plan_authentication(state: Authentication, accept: t.Container[str]) -> AuthenticationPlan | Refusal:
+    """Plans enabling authentication with a known root password."""
+    if state.is_enabled:
+        return AuthenticationPlan((UNMARK,) if state.is_unfinished else ())
+    verdict = judge((lambda: _check_client_lockout(state), lambda: _check_existing_root(state)), accept)
     if isinstance(verdict, Refusal):
         return verdict
-    return AuthenticationPlan(_steps(seen), verdict)
+    return AuthenticationPlan(_steps(state), verdict)
 
 
-def _steps(seen: Authentication) -> tuple[str, ...]:
+def _steps(state: Authentication) -> tuple[str, ...]:
     wanted = (
-        (MARK_UNFINISHED, not seen.is_unfinished),
-        (ADD_ROOT, not seen.has_root),
-        (SET_ROOT_PASSWORD, seen.has_root),
-        (GRANT_ROLE_ROOT, ROOT not in seen.root_roles),
+        (MARK_UNFINISHED, not state.is_unfinished),
+        (ADD_ROOT, not state.has_root),
+        (SET_ROOT_PASSWORD, state.has_root),
+        (GRANT_ROLE_ROOT, ROOT not in state.root_roles),
         (ENABLE, True),
         (UNMARK, True),
     )
     return tuple(step for step, is_wanted in wanted if is_wanted)
 
 
-def _locks_out_clients(seen: Authentication) -> Refusal | None:
-    """Who has written is a client. Whoever only reads, or waits, of an empty store cannot be seen."""
-    if seen.revision <= FIRST_REVISION:
+def _check_client_lockout(state: Authentication) -> Refusal | None:
+    """Detects clients by their writes. Clients that only read or watch an empty store are undetectable."""
+    if state.revision <= FIRST_REVISION:
         return None
-    others = [user for user in seen.users if user != ROOT]
+    others = [user for user in state.users if user != ROOT]
     users = f"its users are {', '.join(others)}" if others else "it has no users for them"
     return Refusal(
         codes.WOULD_LOCK_OUT_CLIENTS,
-        f"cannot enable authentication: clients use the cluster (its revision is {seen.revision}), and from then on it "
-        f"refuses each of them that does not log in as a user; {users}",
-        "Create a user with the needed roles for every client, or give it a certificate whose common name is a user, "
-        f"and let the clients log in. Then accept {codes.WOULD_LOCK_OUT_CLIENTS}.",
+        f"cannot enable authentication: the cluster is in use (revision {state.revision}), and clients that do not "
+        f"authenticate would be locked out; {users}",
+        "Create a user with the required roles for every client, and configure the client with a password or with a "
+        f"certificate whose common name is that user. Then accept {codes.WOULD_LOCK_OUT_CLIENTS}.",
     )
 
 
-def _root_password_unknown(seen: Authentication) -> Refusal | None:
-    if not seen.has_root or seen.is_unfinished:
+def _check_existing_root(state: Authentication) -> Refusal | None:
+    if not state.has_root or state.is_unfinished:
         return None
     return Refusal(
         codes.ROOT_PASSWORD_UNKNOWN,
-        "cannot enable authentication: the user root exists already, perhaps with another password than the given one; "
-        "etcd does not tell while authentication is off",
-        f"Accept {codes.ROOT_PASSWORD_UNKNOWN} to give root the given password, if nobody needs the old one.",
+        "cannot enable authentication: the root user already exists and may have a different password, which etcd "
+        "cannot verify while authentication is disabled",
+        f"If the old password is no longer needed, accept {codes.ROOT_PASSWORD_UNKNOWN} to overwrite it.",
     )
 
 
-def picture(seen: Authentication) -> str:
-    """Authentication and users as lines of text, for diffs."""
-    return f"authentication: {'enabled' if seen.is_enabled else 'disabled'}\nusers: {', '.join(seen.users) or 'none'}\n"
+def picture(state: Authentication) -> str:
+    return (
+        f"authentication: {'enabled' if state.is_enabled else 'disabled'}\nusers: {', '.join(state.users) or 'none'}\n"
+    )
 
 
-def enabled(seen: Authentication) -> Authentication:
-    """What the steps lead to."""
-    users = seen.users if seen.has_root else tuple(sorted((*seen.users, ROOT)))
-    return Authentication(True, users, root_roles=(ROOT,), revision=seen.revision)
+def enabled(state: Authentication) -> Authentication:
+    """The expected state after all steps."""
+    users = state.users if state.has_root else tuple(sorted((*state.users, ROOT)))
+    return Authentication(True, users, root_roles=(ROOT,), revision=state.revision)

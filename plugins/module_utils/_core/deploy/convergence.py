@@ -3,12 +3,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""From a cluster as observed to the members that it should have: every move on the way, in an order that is safe.
+"""Plans the moves from the observed membership to the desired one, in a safe order.
 
-The order: whoever is joining arrives or leaves first, the dead go before the living, an addition goes before a removal
-where the cluster would otherwise get smaller than it is meant to be, the leader goes last. Nothing here judges whether
-a move is safe: each one is what `plan.plan` answers for the cluster that the moves before it leave, so this list and
-etcd_member cannot disagree. Assumed are only things that the hosts do: a member that is started runs, and catches up.
+Pending joins are completed or reverted first. Unhealthy members are removed before healthy ones, and the leader last.
+An addition precedes a removal if the cluster would otherwise shrink below the desired size.
+
+`decision.plan` checks each move against the projected cluster, so this plan always agrees with etcd_member. The only
+assumption is that a started member runs and catches up.
 """
 
 from __future__ import annotations
@@ -33,11 +34,10 @@ from .move import START, Move
 
 @dataclass(frozen=True)
 class DesiredMember:
-    """A member that the cluster should have, as a voter. Peer URLs are normalised.
+    """A desired voting member, with normalised peer URLs.
 
-    `has_data` says whether its host holds the data of a member; None where that is not known. A dead member whose host
-    holds none can never come back: its record is removed, and it joins as a new member. `release`, `is_log_clean` and
-    `accept` are those of its goal, should it have to join.
+    `has_data` is whether its host holds member data, or None if unknown. A member that is down and has no data is
+    removed and rejoins as a new member. `release`, `is_log_clean` and `accept` apply if it has to join.
     """
 
     name: str
@@ -49,23 +49,22 @@ class DesiredMember:
 
 
 def moves(cluster: Cluster, desired: t.Sequence[DesiredMember], remove_unlisted: bool = True) -> tuple[Move, ...]:
-    """The moves that make `desired` the members of the cluster; none where they are, and are all started voters.
+    """The moves that make every desired member a started voting member.
 
-    Members that are not desired are removed if `remove_unlisted` says so, and else left alone. Ends with a refused move
-    where the way is blocked.
+    Other members are removed only with `remove_unlisted`. If the plan is blocked, its last move carries the refusal.
     """
-    contradiction = _contradiction(desired)
-    if contradiction:
-        return (Move(ADD_LEARNER, refusal=contradiction),)
-    route = _Route(cluster, remove_unlisted)
-    while route.advance(_attempts(route.cluster, desired, remove_unlisted)):
+    conflict = _check_unique_identities(desired)
+    if conflict:
+        return (Move(ADD_LEARNER, refusal=conflict),)
+    planner = _Planner(cluster, remove_unlisted)
+    while planner.advance(_attempts(planner.cluster, desired, remove_unlisted)):
         pass
-    return tuple(route.moves)
+    return tuple(planner.moves)
 
 
 @dataclass(frozen=True)
 class _Attempt:
-    """A move that is due: on a member that is there, or for one that is to be added."""
+    """A candidate move for an existing or a new member."""
 
     action: str
     member: Member | None = None
@@ -80,8 +79,8 @@ class _Attempt:
         return Step(self.action, self.member.member_id, self.member.name or name, urls)
 
 
-class _Route:
-    """The moves so far, and the cluster that they leave."""
+class _Planner:
+    """The moves planned so far, and the projected cluster."""
 
     def __init__(self, cluster: Cluster, remove_unlisted: bool) -> None:
         self.cluster = cluster
@@ -90,14 +89,14 @@ class _Route:
         self._remove_unlisted = remove_unlisted
 
     def advance(self, attempts: t.Sequence[_Attempt]) -> bool:
-        """Makes the first of these moves that is possible. Whether there is more to do."""
+        """Applies the first permitted move. Returns whether planning should continue."""
         refused: Move | None = None
         for attempt in attempts:
             verdict = self._decide(attempt)
             if not isinstance(verdict, Refusal):
-                self.cluster = _assuming(self.cluster, attempt)
+                self.cluster = _assume_ready(self.cluster, attempt)
                 for step in verdict:
-                    self._make(step)
+                    self._apply(step)
                 return True
             refused = refused or self._move(attempt.step, verdict)
         if refused:
@@ -107,18 +106,18 @@ class _Route:
     def _decide(self, attempt: _Attempt) -> tuple[Step, ...] | Refusal:
         if attempt.action == START:
             refusal = can_be_changed(self.cluster)
-            # Starting its members is what brings a lost quorum back.
-            in_the_way = refusal if refusal and refusal.code != codes.NO_QUORUM else None
-            return in_the_way or _first_start_refused(self.cluster, attempt) or (attempt.step,)
+            # Starting members is how quorum is restored.
+            blocking = refusal if refusal and refusal.code != codes.NO_QUORUM else None
+            return blocking or _check_first_start(self.cluster, attempt) or (attempt.step,)
         if attempt.action == UPDATE_PEER_URLS and attempt.desired and attempt.desired.has_data is False:
-            return _lives_elsewhere(self.cluster, attempt.member, attempt.desired)
-        verdict = plan(_assuming(self.cluster, attempt), _goal(attempt))
+            return _name_in_use(self.cluster, attempt.member, attempt.desired)
+        verdict = plan(_assume_ready(self.cluster, attempt), _goal(attempt))
         return verdict if isinstance(verdict, Refusal) else verdict.steps
 
-    def _make(self, step: Step) -> None:
+    def _apply(self, step: Step) -> None:
         self.moves.append(self._move(step))
         if step.action == START:
-            self.cluster = _started(self.cluster, step)
+            self.cluster = _assume_started(self.cluster, step)
         else:
             self.cluster = project(self.cluster, step._replace(member_id=step.member_id or self._next_id()))
 
@@ -128,79 +127,79 @@ class _Route:
         )
 
     def _next_id(self) -> int:
-        """An id for a member that is yet to be added, which no member has: etcd's own have 64 bits."""
+        """A placeholder ID for a new member, outside etcd's 64-bit range."""
         return max(1 << 64, 1 + max((member.member_id for member in self.cluster.members), default=0))
 
 
-# What is due
+# Candidate moves
 
 
 def _attempts(cluster: Cluster, desired: t.Sequence[DesiredMember], remove_unlisted: bool) -> tuple[_Attempt, ...]:
-    """What is due next. More than one only where the second may clear the way for the first."""
-    records = [(one, _record(cluster, one)) for one in desired]
-    spent = {member.member_id for one, member in records if member and _is_spent(cluster, member, one, remove_unlisted)}
-    held = {member.member_id: one for one, member in records if member and member.member_id not in spent}
-    missing = [one for one, member in records if member is None or member.member_id in spent]
+    """The candidates for the next move. There are several only if a later one may unblock the first."""
+    records = [(one, _find_member(cluster, one)) for one in desired]
+    defunct = {
+        member.member_id for one, member in records if member and _is_defunct(cluster, member, one, remove_unlisted)
+    }
+    kept = {member.member_id: one for one, member in records if member and member.member_id not in defunct}
+    missing = [one for one, member in records if member is None or member.member_id in defunct]
     leaving = [
         member
         for member in cluster.members
-        if member.member_id not in held and (remove_unlisted or member.member_id in spent)
+        if member.member_id not in kept and (remove_unlisted or member.member_id in defunct)
     ]
-    returns = _returns(cluster, held)
+    starts = _starts(cluster, kept)
     return (
-        # Without a quorum nobody arrives, and whoever comes back may bring it.
-        (() if cluster.has_quorum else returns)
-        or _arrivals(cluster, held, leaving)
-        or returns
+        # Joins need quorum, and starting a stopped member may restore it.
+        (() if cluster.has_quorum else starts)
+        or _pending_joins(cluster, kept, leaving)
+        or starts
         or _removals(cluster, [member for member in leaving if not is_healthy(cluster, member)])
-        or _updates(cluster, held)
-        or _exchange(cluster, missing, leaving, len(desired))
+        or _peer_url_updates(cluster, kept)
+        or _add_or_remove(cluster, missing, leaving, len(desired))
     )
 
 
-def _arrivals(
-    cluster: Cluster, held: t.Mapping[int, DesiredMember], leaving: t.Sequence[Member]
+def _pending_joins(
+    cluster: Cluster, kept: t.Mapping[int, DesiredMember], leaving: t.Sequence[Member]
 ) -> tuple[_Attempt, ...]:
-    """One that is on its way into the cluster arrives, or goes again."""
+    """Completes or reverts a pending join."""
     for member in cluster.members:
         if member.is_started and member.is_voter:
             continue
         if member in leaving:
             return (_Attempt(REMOVE, member),)
-        one = held.get(member.member_id)
+        one = kept.get(member.member_id)
         if one:
             return (_Attempt(PROMOTE if cluster.status_of(member.member_id) else START, member, one),)
     return ()
 
 
-def _returns(cluster: Cluster, held: t.Mapping[int, DesiredMember]) -> tuple[_Attempt, ...]:
-    silent = [
-        member for member in cluster.voters if member.member_id in held and cluster.status_of(member.member_id) is None
+def _starts(cluster: Cluster, kept: t.Mapping[int, DesiredMember]) -> tuple[_Attempt, ...]:
+    down = [
+        member for member in cluster.voters if member.member_id in kept and cluster.status_of(member.member_id) is None
     ]
-    able = [
-        member for member in silent if _is_at_home(member, held[member.member_id]) or held[member.member_id].has_data
+    startable = [
+        member for member in down if _has_same_urls(member, kept[member.member_id]) or kept[member.member_id].has_data
     ]
-    return tuple(_Attempt(START, member, held[member.member_id]) for member in able[:1])
+    return tuple(_Attempt(START, member, kept[member.member_id]) for member in startable[:1])
 
 
-def _updates(cluster: Cluster, held: t.Mapping[int, DesiredMember]) -> tuple[_Attempt, ...]:
-    """All of them, since one may need the address that another gives up."""
+def _peer_url_updates(cluster: Cluster, kept: t.Mapping[int, DesiredMember]) -> tuple[_Attempt, ...]:
+    """All peer URL updates, because one may need an address that another frees."""
     moved = [
         member
         for member in cluster.voters
-        if member.member_id in held and not _is_at_home(member, held[member.member_id])
+        if member.member_id in kept and not _has_same_urls(member, kept[member.member_id])
     ]
-    return tuple(_Attempt(UPDATE_PEER_URLS, member, held[member.member_id]) for member in _leader_last(cluster, moved))
+    return tuple(_Attempt(UPDATE_PEER_URLS, member, kept[member.member_id]) for member in _leader_last(cluster, moved))
 
 
-def _exchange(
+def _add_or_remove(
     cluster: Cluster, missing: t.Sequence[DesiredMember], leaving: t.Sequence[Member], size: int
 ) -> tuple[_Attempt, ...]:
-    """Additions and removals in turn: at most one voter above the desired number, and none below it for want of an
-    addition.
-    """
-    free = [one for one in missing if not any(_is_in_the_way(member, one) for member in cluster.members)]
-    blocking = [member for member in leaving if any(_is_in_the_way(member, one) for one in missing)]
+    """Alternates additions and removals to keep the voting members at the desired number or one above it."""
+    free = [one for one in missing if not any(_conflicts_with(member, one) for member in cluster.members)]
+    blocking = [member for member in leaving if any(_conflicts_with(member, one) for one in missing)]
     if leaving and (not missing or len(cluster.voters) > size):
         return _removals(cluster, blocking or leaving)
     if missing and (free or not blocking):
@@ -208,8 +207,8 @@ def _exchange(
     return _removals(cluster, blocking)
 
 
-def _is_in_the_way(member: Member, one: DesiredMember) -> bool:
-    """Whether a newcomer cannot be added before this member is gone: it has its address or its name."""
+def _conflicts_with(member: Member, one: DesiredMember) -> bool:
+    """Whether the member has the name or an address of the desired member, and must be removed first."""
     return member.name == one.name or bool(addresses(member.peer_urls) & addresses(one.peer_urls))
 
 
@@ -221,78 +220,74 @@ def _leader_last(cluster: Cluster, members: t.Sequence[Member]) -> list[Member]:
     return sorted(members, key=lambda member: (member.member_id == cluster.leader_id, member.member_id))
 
 
-# Who is who
+# Member matching
 
 
-def _contradiction(desired: t.Sequence[DesiredMember]) -> Refusal | None:
+def _check_unique_identities(desired: t.Sequence[DesiredMember]) -> Refusal | None:
     for position, one in enumerate(desired):
         for other in desired[:position]:
             if one.name == other.name or addresses(one.peer_urls) & addresses(other.peer_urls):
                 return Refusal(
                     codes.AMBIGUOUS_IDENTITY,
-                    f"two of the desired members share a name or an address: {_words(other)} and {_words(one)}",
-                    "Give every desired member a name and peer URLs of its own.",
+                    f"two of the desired members share a name or an address: {_describe(other)} and {_describe(one)}",
+                    "Give every desired member a unique name and unique peer URLs.",
                 )
     return None
 
 
-def _words(one: DesiredMember) -> str:
+def _describe(one: DesiredMember) -> str:
     return "{} ({})".format(one.name, ", ".join(one.peer_urls))
 
 
-def _record(cluster: Cluster, one: DesiredMember) -> Member | None:
-    """The member that a desired one is: by its peer URLs if nobody else's name is on them, else by its name while that
-    is unique.
-    """
-    at_home = [member for member in cluster.members if _is_at_home(member, one) and member.name in ("", one.name)]
+def _find_member(cluster: Cluster, one: DesiredMember) -> Member | None:
+    """Matches by peer URLs, unless they belong to a member with another name, and then by unique name."""
+    by_urls = [member for member in cluster.members if _has_same_urls(member, one) and member.name in ("", one.name)]
     named = [member for member in cluster.members if member.name == one.name]
-    return next(iter(at_home or (named if len(named) == 1 else [])), None)
+    return next(iter(by_urls or (named if len(named) == 1 else [])), None)
 
 
-def _is_spent(cluster: Cluster, member: Member, one: DesiredMember, remove_unlisted: bool) -> bool:
-    """Whether a dead member's record is all that is left of it: its data is gone, or its name now stands for another
-    address.
-    """
+def _is_defunct(cluster: Cluster, member: Member, one: DesiredMember, remove_unlisted: bool) -> bool:
+    """Whether a member that is down cannot return: its data is gone, or its name was assigned to another address."""
     if not member.is_started or cluster.status_of(member.member_id):
         return False
     if one.has_data is None:
-        return remove_unlisted and not _is_at_home(member, one) and not _is_reached(cluster, one)
+        return remove_unlisted and not _has_same_urls(member, one) and not _is_reachable(cluster, one)
     return not one.has_data
 
 
-def _is_at_home(member: Member, one: DesiredMember) -> bool:
+def _has_same_urls(member: Member, one: DesiredMember) -> bool:
     return comparable(member.peer_urls) == comparable(one.peer_urls)
 
 
-def _is_reached(cluster: Cluster, one: DesiredMember) -> bool:
+def _is_reachable(cluster: Cluster, one: DesiredMember) -> bool:
     return all(any(probe.reachable and probe.url == url for probe in cluster.probes) for url in one.peer_urls)
 
 
-def _lives_elsewhere(cluster: Cluster, member: Member | None, one: DesiredMember) -> Refusal:
-    """A host without data has the name of a member that answers at another address: it is not that member, moved."""
+def _name_in_use(cluster: Cluster, member: Member | None, one: DesiredMember) -> Refusal:
+    """Refuses a host without data that has the name of a member running at another address."""
     where = ", ".join(member.peer_urls) if member else ""
     return Refusal(
         codes.AMBIGUOUS_IDENTITY,
-        f"the host of {_words(one)} holds no data, and {one.name} runs at {where}",
-        f"To put the host in its place, run quorum.etcd.replace with etcd_cluster_member={one.name}. To add the host "
-        "beside it, give it another name.",
+        f"the host of {_describe(one)} holds no data, and {one.name} runs at {where}",
+        f"To replace the member with this host, run quorum.etcd.replace with etcd_cluster_member={one.name}. To add "
+        "the host as another member, give it a different name.",
         before=quorum_of(cluster),
     )
 
 
-def _first_start_refused(cluster: Cluster, attempt: _Attempt) -> Refusal | None:
-    """A member that was registered and never ran joins when it starts, and has to fit as one that is added."""
+def _check_first_start(cluster: Cluster, attempt: _Attempt) -> Refusal | None:
+    """A registered member joins on its first start, so it must pass the join checks."""
     member, desired = attempt.member, attempt.desired
     if member is None or desired is None or member.is_started:
         return None
-    found = judge(joiner_checks(cluster, attempt.step, _joining(desired, attempt.step)), desired.accept)
+    found = judge(joiner_checks(cluster, attempt.step, _join_goal(desired, attempt.step)), desired.accept)
     return found if isinstance(found, Refusal) else None
 
 
-# What a move is asked as, and what it leaves
+# Goals and projections
 
 
-def _joining(desired: DesiredMember, step: Step) -> Goal:
+def _join_goal(desired: DesiredMember, step: Step) -> Goal:
     return Goal(
         PRESENT,
         Identity(name=step.name, peer_urls=step.peer_urls),
@@ -305,7 +300,7 @@ def _joining(desired: DesiredMember, step: Step) -> Goal:
 def _goal(attempt: _Attempt) -> Goal:
     step = attempt.step
     if step.action == ADD_LEARNER and attempt.desired:
-        return _joining(attempt.desired, step)
+        return _join_goal(attempt.desired, step)
     urls = step.peer_urls if step.action == UPDATE_PEER_URLS else ()
     return Goal(_STATES[step.action], Identity(peer_urls=urls, member_ids=(step.member_id,)))
 
@@ -313,10 +308,10 @@ def _goal(attempt: _Attempt) -> Goal:
 _STATES: t.Mapping[str, str] = {UPDATE_PEER_URLS: PRESENT, PROMOTE: PROMOTED, REMOVE: ABSENT}
 
 
-def _assuming(cluster: Cluster, attempt: _Attempt) -> Cluster:
-    """The cluster once the host has done its part: the learner has caught up, the member listens on its new address."""
+def _assume_ready(cluster: Cluster, attempt: _Attempt) -> Cluster:
+    """Assumes that the learner has caught up, or that the member listens on its new address."""
     if attempt.action == PROMOTE and attempt.member:
-        return _caught_up(cluster, attempt.member)
+        return _assume_caught_up(cluster, attempt.member)
     if attempt.action == UPDATE_PEER_URLS and attempt.member and cluster.status_of(attempt.member.member_id):
         tried = {probe.url for probe in cluster.probes}
         return replace(
@@ -325,7 +320,7 @@ def _assuming(cluster: Cluster, attempt: _Attempt) -> Cluster:
     return cluster
 
 
-def _caught_up(cluster: Cluster, learner: Member) -> Cluster:
+def _assume_caught_up(cluster: Cluster, learner: Member) -> Cluster:
     newest = raft_index_of_leader(cluster)
     statuses = tuple(
         replace(status, raft_index=max(status.raft_index, newest)) if status.member_id == learner.member_id else status
@@ -334,8 +329,8 @@ def _caught_up(cluster: Cluster, learner: Member) -> Cluster:
     return replace(cluster, statuses=statuses, live_learner_ids=(*cluster.live_learner_ids, learner.member_id))
 
 
-def _started(cluster: Cluster, step: Step) -> Cluster:
-    """The cluster once the member runs, and follows the leader."""
+def _assume_started(cluster: Cluster, step: Step) -> Cluster:
+    """Assumes that the member runs and follows the leader."""
     newest = raft_index_of_leader(cluster)
     version = next((status.version for status in cluster.statuses if status.cluster_id == cluster.cluster_id), "")
     status = Status(
@@ -355,11 +350,11 @@ def _started(cluster: Cluster, step: Step) -> Cluster:
         statuses=(*cluster.statuses, status),
         silences=tuple(silence for silence in cluster.silences if silence.member_id != step.member_id),
     )
-    return running if cluster.has_quorum and cluster.leader_id else _elected(running)
+    return running if cluster.has_quorum and cluster.leader_id else _assume_elected(running)
 
 
-def _elected(cluster: Cluster) -> Cluster:
-    """The cluster once those who answer have elected a leader, if they are enough to."""
+def _assume_elected(cluster: Cluster) -> Cluster:
+    """Assumes that the responding members elect a leader if they form a quorum."""
     led = replace(
         cluster,
         has_quorum=True,

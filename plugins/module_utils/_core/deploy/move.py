@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""One move of a group on its way: what a deployment, an upgrade and a downgrade are made of."""
+"""A single step of a deployment, upgrade or downgrade plan."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ import typing as t
 if t.TYPE_CHECKING:
     from ..refusals.refusal import Refusal
 
-# What the member's host does, and etcd is not asked for.
+# Actions that run on the member's host instead of through the etcd API.
 START = "start"
 RESTART = "restart"
 DOWNGRADE = "downgrade"
@@ -20,10 +20,9 @@ RESTORE = "restore"
 
 
 class Move(t.NamedTuple):
-    """One move: an action of `steps`, or one that the member's host does. `member_id` is 0 where etcd has yet to give
-    the id.
+    """An action from `steps`, or a host action. `member_id` is 0 until etcd assigns one.
 
-    A move with a `refusal` is not possible; it is the last one.
+    A move with a `refusal` is blocked and ends the plan.
     """
 
     action: str

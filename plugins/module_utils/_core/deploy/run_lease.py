@@ -3,11 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""One run at a time changes a cluster: whose the lease on a host is, and who may take, renew or release it.
+"""Rules for taking, renewing and releasing the host lease, which lets one run at a time change a cluster.
 
-A lease ends by its age on the clock of its host, which neither jumps nor stands still. Where both runs are processes of
-one controller, it ends with the process that holds it and not before: there a run that was killed can be told from one
-that only takes long.
+A lease expires by the host's uptime, which is monotonic. Between runs on the same controller it lasts exactly as long
+as the holder's process, because there a killed run can be distinguished from a slow one.
 """
 
 from __future__ import annotations
@@ -18,15 +17,15 @@ from dataclasses import asdict, dataclass, fields, replace
 from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal
 
-# Of its time to live: a lease that is younger than this need not be renewed.
-_FRESH_PART = 1 / 12
+# A lease younger than this fraction of its TTL needs no renewal.
+_FRESH_FRACTION = 1 / 12
 
 
 @dataclass(frozen=True)
 class Holder:
-    """A run of Ansible. `run_id` is that of its process; `since` is a time in UTC, for humans.
+    """An Ansible run. `run_id` identifies its process; `since` is a UTC time for display.
 
-    `boot_id` and `pid_namespace` say where `process` is a process; they are empty where a controller cannot tell.
+    `boot_id` and `pid_namespace` give the scope of the PID in `process`. They are empty if unknown.
     """
 
     run_id: str
@@ -42,19 +41,19 @@ class Holder:
 
     def __str__(self) -> str:
         return (
-            f'{self.playbook} (play "{self.play}"), which {self.user} runs on {self.host} since {self.since} as '
+            f'{self.playbook} (play "{self.play}"), run by {self.user} on {self.host} since {self.since} as '
             f"process {self.process}"
         )
 
     def shares_controller_with(self, other: Holder) -> bool:
-        """Whether each of the two can see the process of the other."""
+        """Whether the two runs can see each other's processes."""
         mine, theirs = (self.boot_id, self.pid_namespace), (other.boot_id, other.pid_namespace)
         return all(mine) and mine == theirs
 
 
 @dataclass(frozen=True)
 class Instant:
-    """A moment on a host: seconds since it was booted, and which boot that was."""
+    """A point in time on a host, as a boot ID and seconds of uptime."""
 
     boot_id: str
     uptime: float
@@ -62,7 +61,7 @@ class Instant:
 
 @dataclass(frozen=True)
 class Lease:
-    """What a host has recorded of the last run that held its lease."""
+    """A host's record of the last run that held its lease."""
 
     holder: Holder
     ttl: float
@@ -70,72 +69,72 @@ class Lease:
     is_released: bool = False
 
     def seconds_left(self, now: Instant) -> float:
-        """0 where it has ended by itself. The uptime of another boot says nothing about its age."""
+        """0 if the lease has expired, was released, or dates from an earlier boot."""
         if self.is_released or self.renewed_at.boot_id != now.boot_id:
             return 0.0
         return max(self.renewed_at.uptime + self.ttl - now.uptime, 0.0)
 
 
-def take(found: Lease | None, wanted: Holder, ttl: float, now: Instant, dead_run: str = "") -> Lease | Refusal:
-    """The lease for a run that begins. `dead_run` is the id of a run whose process the controller has found dead."""
-    if found is None or found.is_released:
-        return Lease(wanted, ttl, now)
-    if found.holder.run_id == wanted.run_id:
-        return Lease(replace(wanted, since=found.holder.since), ttl, now)
-    if found.holder.shares_controller_with(wanted):
-        return Lease(wanted, ttl, now) if found.holder.run_id == dead_run else _in_progress_here(found)
-    left = found.seconds_left(now)
-    return _in_progress_elsewhere(found, left) if left > 0 else Lease(wanted, ttl, now)
+def take(current: Lease | None, caller: Holder, ttl: float, now: Instant, dead_run: str = "") -> Lease | Refusal:
+    """Takes the lease for a new run. `dead_run` is the ID of a run whose process is known to have exited."""
+    if current is None or current.is_released:
+        return Lease(caller, ttl, now)
+    if current.holder.run_id == caller.run_id:
+        return Lease(replace(caller, since=current.holder.since), ttl, now)
+    if current.holder.shares_controller_with(caller):
+        return Lease(caller, ttl, now) if current.holder.run_id == dead_run else _in_progress_here(current)
+    left = current.seconds_left(now)
+    return _in_progress_elsewhere(current, left) if left > 0 else Lease(caller, ttl, now)
 
 
-def renew(found: Lease | None, wanted: Holder, ttl: float, now: Instant) -> Lease | Refusal:
-    """The lease for a run that goes on. A lease that ended and that nobody else took is still its own."""
-    # Only a host that was booted since has no lease any more: one that was released is recorded as such.
-    if found is None:
-        return Lease(wanted, ttl, now)
-    return lost(found, wanted.run_id) or Lease(replace(wanted, since=found.holder.since), ttl, now)
+def renew(current: Lease | None, caller: Holder, ttl: float, now: Instant) -> Lease | Refusal:
+    """Renews the lease, even after it has expired, unless another run has taken it."""
+    # A released lease is still recorded, so a missing one means that the host has rebooted.
+    if current is None:
+        return Lease(caller, ttl, now)
+    return lost(current, caller.run_id) or Lease(replace(caller, since=current.holder.since), ttl, now)
 
 
-def lost(found: Lease | None, run_id: str) -> Refusal | None:
-    """Whether another run has taken the lease that this one had."""
-    if found is None or found.holder.run_id == run_id:
+def lost(current: Lease | None, run_id: str) -> Refusal | None:
+    """Refuses to continue if another run has taken the lease."""
+    if current is None or current.holder.run_id == run_id:
         return None
     return Refusal(
         codes.LEASE_LOST,
-        f"this run did not renew its lease in time, and another one has taken it: {found.holder}",
-        "This run has stopped before its next move. Run it again when the other one has ended.",
+        f"this run did not renew its lease in time, and another run has taken it: {current.holder}",
+        "This run stopped before its next change. Run it again when the other run has finished.",
     )
 
 
 def is_fresh(age: float, ttl: float) -> bool:
-    """Whether a lease that was taken or renewed `age` seconds ago lasts about as long as one that is renewed now.
+    """Whether renewal can be skipped for a lease that was taken or renewed `age` seconds ago.
 
-    Nobody else can have taken it meanwhile: it ends by its age, or with its run, which is the one that asks.
+    No other run can have taken it, because it has not expired and its holder is the caller.
     """
-    return 0 <= age < ttl * _FRESH_PART
+    return 0 <= age < ttl * _FRESH_FRACTION
 
 
-def release(found: Lease | None, wanted: Holder) -> Lease | None:
-    """The lease as it is recorded at the end of a run; None where it is not its own."""
-    if found is None or found.holder.run_id != wanted.run_id:
+def release(current: Lease | None, caller: Holder) -> Lease | None:
+    """The record to store at the end of a run; None if the run does not hold the lease."""
+    if current is None or current.holder.run_id != caller.run_id:
         return None
-    return replace(found, is_released=True)
+    return replace(current, is_released=True)
 
 
-def _in_progress_here(found: Lease) -> Refusal:
-    holder = found.holder
-    return _in_progress(holder, f"If it hangs, end process {holder.process} on {holder.host}.")
+def _in_progress_here(current: Lease) -> Refusal:
+    holder = current.holder
+    return _in_progress(holder, f"If it hangs, kill process {holder.process} on {holder.host}.")
 
 
-def _in_progress_elsewhere(found: Lease, left: float) -> Refusal:
-    return _in_progress(found.holder, f"If it was killed, its lease ends by itself in {left:.0f} s.")
+def _in_progress_elsewhere(current: Lease, left: float) -> Refusal:
+    return _in_progress(current.holder, f"If it was killed, its lease expires in {left:.0f} s.")
 
 
-def _in_progress(holder: Holder, way_out: str) -> Refusal:
+def _in_progress(holder: Holder, advice: str) -> Refusal:
     return Refusal(
         codes.RUN_IN_PROGRESS,
         f"another run is changing this cluster: {holder}",
-        f"Run this again when it has ended, or wait for it with etcd_cluster_wait_for_run. {way_out}",
+        f"Run this again when it has finished, or wait for it with etcd_cluster_wait_for_run. {advice}",
     )
 
 
@@ -144,9 +143,9 @@ def holder_data(holder: Holder) -> dict[str, t.Any]:
 
 
 def holder_of(data: t.Mapping[str, t.Any]) -> Holder:
-    """Raises KeyError or ValueError where the data are none of a holder."""
-    words = {field.name: str(data[field.name]) for field in fields(Holder) if field.name != "process"}
-    return Holder(process=int(data["process"]), **words)
+    """Raises KeyError or ValueError for invalid data."""
+    strings = {field.name: str(data[field.name]) for field in fields(Holder) if field.name != "process"}
+    return Holder(process=int(data["process"]), **strings)
 
 
 def lease_data(lease: Lease) -> dict[str, t.Any]:
@@ -154,7 +153,7 @@ def lease_data(lease: Lease) -> dict[str, t.Any]:
 
 
 def lease_of(data: t.Mapping[str, t.Any]) -> Lease:
-    """Raises KeyError, TypeError or ValueError where the data are none of a lease."""
+    """Raises KeyError, TypeError or ValueError for invalid data."""
     renewed_at = data["renewed_at"]
     return Lease(
         holder=holder_of(data["holder"]),

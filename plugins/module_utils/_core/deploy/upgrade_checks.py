@@ -3,9 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What stands before an upgrade, member by member: the checks of its release, of its files, and of its health.
+"""Pre-upgrade checks of each member's version, files and health.
 
-Each check is asked about all members for the verdict, and about one after the other for the table that people see.
+Each check runs on all members together for the decision, and on each member separately for the check table.
 """
 
 from __future__ import annotations
@@ -24,9 +24,8 @@ from ..state.versions import Crossing, Minor, Version
 
 
 @dataclass(frozen=True)
-class Roll:
-    """An upgrade as it is asked for. With `takes_snapshots`, what the new release cannot read in a log is put
-    right before."""
+class UpgradeRequest:
+    """A requested upgrade. With `takes_snapshots`, snapshots first cover WAL entries that the target cannot replay."""
 
     cluster: Cluster
     hosts: t.Sequence[Host]
@@ -46,68 +45,67 @@ class Roll:
     def crossing(self) -> Crossing:
         return versions.crossing_to(self.minor)
 
-    def text_of(self, member: Member) -> str:
-        """The release that the member answered with, as it is; empty where it did not."""
+    def version_text(self, member: Member) -> str:
+        """The version string that the member reported; empty if it did not respond."""
         status = self.cluster.status_of(member.member_id)
         return status.version if status else ""
 
     def version_of(self, member: Member) -> Version | None:
-        return versions.parse(self.text_of(member))
+        return versions.parse(self.version_text(member))
 
     def runs_target(self, member: Member) -> bool:
-        return versions.same_release(self.text_of(member), self.release)
+        return versions.same_release(self.version_text(member), self.release)
 
-    def crossers(self, members: t.Iterable[Member]) -> tuple[Member, ...]:
-        """Those of the members that go to another minor release."""
+    def changing_minor(self, members: t.Iterable[Member]) -> tuple[Member, ...]:
+        """The members whose minor version changes."""
         return tuple(member for member in members if (self.version_of(member) or self.target)[:2] != self.minor)
 
     def host_of(self, member: Member) -> Host | None:
         return next((host for host in self.hosts if host.data_dir.member_id == member.member_id), None)
 
     def raft_files_of(self, member: Member) -> RaftFiles:
-        """What was read of the member's host; with a reason where nothing was."""
+        """The raft files read from the member's host. `reason` is set if they were not read."""
         host = self.host_of(member)
         return host.raft_files if host and host.raft_files else RaftFiles(reason="they were not read")
 
     def listed(self, members: t.Iterable[Member]) -> str:
-        return ", ".join(sorted(self._words(member) for member in members))
+        return ", ".join(sorted(self._describe(member) for member in members))
 
-    def _words(self, member: Member) -> str:
-        return f"{member.label} ({self.text_of(member)})" if self.text_of(member) else member.label
+    def _describe(self, member: Member) -> str:
+        return f"{member.label} ({self.version_text(member)})" if self.version_text(member) else member.label
 
     def refused(self, code: str, why: str, next_step: str, passing: bool = False) -> Refusal:
         return Refusal(code, f"cannot upgrade to {self.release}: {why}", next_step, passing=passing)
 
 
-Judge = t.Callable[[Roll, t.Sequence[Member]], t.Optional[Refusal]]
+CheckFunction = t.Callable[[UpgradeRequest, t.Sequence[Member]], t.Optional[Refusal]]
 
 
 @dataclass(frozen=True)
-class Gate:
-    """A check of members, and its words in the table, in which `{minor}` is the minor release that is gone to.
+class MemberCheck:
+    """A member check and its name in the check table, where `{minor}` is the target minor version.
 
-    One with `of_crossing` has a meaning only for members that go to another minor release, if that crossing has what it
-    returns.
+    With `applies_if`, the check applies only to members that change minor version, and only if that predicate holds.
     """
 
-    judge: Judge
-    words: str
-    of_crossing: t.Callable[[Crossing], object] | None = None
+    run: CheckFunction
+    name: str
+    applies_if: t.Callable[[Crossing], object] | None = None
 
-    def concerns(self, roll: Roll, members: t.Sequence[Member]) -> bool:
-        if self.of_crossing is None:
+    def applies_to(self, request: UpgradeRequest, members: t.Sequence[Member]) -> bool:
+        if self.applies_if is None:
             return True
-        return bool(self.of_crossing(roll.crossing) and roll.crossers(members))
+        return bool(self.applies_if(request.crossing) and request.changing_minor(members))
 
 
-def goes_up_by_one_minor(roll: Roll, members: t.Sequence[Member]) -> Refusal | None:
-    far = [member for member in members if _is_too_far(roll.version_of(member), roll.target)]
+def check_version_step(request: UpgradeRequest, members: t.Sequence[Member]) -> Refusal | None:
+    far = [member for member in members if _is_too_far(request.version_of(member), request.target)]
     if not far:
         return None
-    oldest = min(filter(None, map(roll.version_of, far)))
-    return roll.refused(
+    oldest = min(filter(None, map(request.version_of, far)))
+    return request.refused(
         codes.VERSION_UNSUPPORTED,
-        f"{roll.listed(far)} would skip a minor release, and etcd goes up one at a time",
+        f"{request.listed(far)} would skip a minor version, which etcd does not support",
         f"Upgrade every member to the newest {oldest[0]}.{oldest[1] + 1} first.",
     )
 
@@ -116,149 +114,158 @@ def _is_too_far(version: Version | None, target: Version) -> bool:
     return version is not None and target[:2] not in (version[:2], (version[0], version[1] + 1))
 
 
-def has_no_authentication(roll: Roll, members: t.Sequence[Member]) -> Refusal | None:
-    before = roll.crossers(members)
-    if not before or not roll.cluster.authenticated:
+def check_authentication_disabled(request: UpgradeRequest, members: t.Sequence[Member]) -> Refusal | None:
+    before = request.changing_minor(members)
+    if not before or not request.cluster.authenticated:
         return None
     return Refusal(
         codes.VERSION_UNSUPPORTED,
-        f"cannot upgrade {roll.listed(before)} to {roll.release} while authentication is on: etcd 3.5 logs it "
-        "in a form that members of 3.4 do not understand",
-        "Switch authentication off (etcdctl auth disable), upgrade without a user, and switch it on again.",
+        f"cannot upgrade {request.listed(before)} to {request.release} while authentication is enabled: etcd 3.5 "
+        "writes authentication entries that 3.4 members cannot read",
+        "Disable authentication (etcdctl auth disable), upgrade without credentials, and enable it again.",
     )
 
 
-def is_new_enough(roll: Roll, members: t.Sequence[Member]) -> Refusal | None:
-    early = [member for member in roll.crossers(members) if _rules_for(roll, member)]
-    if not early:
+def check_minimum_version(request: UpgradeRequest, members: t.Sequence[Member]) -> Refusal | None:
+    too_old = [member for member in request.changing_minor(members) if _rules_for(request, member)]
+    if not too_old:
         return None
     reasons = "; ".join(
-        rule.summary for rule in roll.crossing.rules if any(rule in _rules_for(roll, member) for member in early)
+        rule.summary
+        for rule in request.crossing.rules
+        if any(rule in _rules_for(request, member) for member in too_old)
     )
     return Refusal(
         codes.VERSION_BUG,
-        f"cannot upgrade {roll.listed(early)} to {roll.release}: on these releases {reasons}",
-        f"Upgrade every member to {roll.crossing.first} first, and then to {roll.release}.",
+        f"cannot upgrade {request.listed(too_old)} to {request.release}: on these versions {reasons}",
+        f"Upgrade every member to {request.crossing.first} first, and then to {request.release}.",
     )
 
 
-def _rules_for(roll: Roll, member: Member) -> tuple[versions.ReleaseRule, ...]:
-    version = roll.version_of(member)
-    return tuple(rule for rule in roll.crossing.rules if version is not None and rule.affects(version))
+def _rules_for(request: UpgradeRequest, member: Member) -> tuple[versions.ReleaseRule, ...]:
+    version = request.version_of(member)
+    return tuple(rule for rule in request.crossing.rules if version is not None and rule.affects(version))
 
 
-def has_known_release(roll: Roll, members: t.Sequence[Member]) -> Refusal | None:
-    unknown = [member for member in members if roll.version_of(member) is None]
+def check_version_known(request: UpgradeRequest, members: t.Sequence[Member]) -> Refusal | None:
+    unknown = [member for member in members if request.version_of(member) is None]
     if not unknown:
         return None
     return Refusal(
         codes.VERSION_UNSUPPORTED,
-        f"cannot tell which release {roll.listed(unknown)} is",
-        "Check what answers at the client URLs.",
+        f"cannot determine the etcd version of {request.listed(unknown)}",
+        "Check which service listens on the client URLs.",
     )
 
 
-def is_healthy(roll: Roll, members: t.Sequence[Member]) -> Refusal | None:
-    return gate.all_run(roll.cluster, tuple(members))
+def check_health(request: UpgradeRequest, members: t.Sequence[Member]) -> Refusal | None:
+    return gate.all_run(request.cluster, tuple(members))
 
 
-def has_storage_version(roll: Roll, members: t.Sequence[Member]) -> Refusal | None:
-    """Whether the members' data are of the minor release below. They are some seconds after the last member runs it.
+def check_storage_version(request: UpgradeRequest, members: t.Sequence[Member]) -> Refusal | None:
+    """Requires the storage version just below the target, which etcd sets seconds after the last member runs it.
 
     The storage version follows the cluster version (etcd 3.6.16 server/etcdserver/version/monitor.go
-    UpdateStorageVersionIfNeeded), so this stands for both.
+    UpdateStorageVersionIfNeeded), so this checks both.
     """
-    told = ((member, _storage_version(roll, member)) for member in members)
+    reported = ((member, _storage_version(request, member)) for member in members)
     late = [
-        f"{member.label} ({storage or 'not told'})"
-        for member, storage in told
-        if versions.minor_of(storage) != roll.below
+        f"{member.label} ({storage or 'not reported'})"
+        for member, storage in reported
+        if versions.minor_of(storage) != request.below
     ]
     if not late:
         return None
-    wanted = versions.minor_words(roll.below)
-    return roll.refused(
+    wanted = versions.minor_words(request.below)
+    return request.refused(
         codes.CLUSTER_UNSETTLED,
         f"the storage version of {', '.join(sorted(late))} is not {wanted} yet",
-        f"It follows within seconds, once every member runs {wanted}. If it does not, look at the log of the leader.",
+        f"Wait a few seconds after every member runs {wanted}. If it does not change, check the leader's log.",
         passing=True,
     )
 
 
-def _storage_version(roll: Roll, member: Member) -> str:
-    status = roll.cluster.status_of(member.member_id)
+def _storage_version(request: UpgradeRequest, member: Member) -> str:
+    status = request.cluster.status_of(member.member_id)
     return status.storage_version if status else ""
 
 
-def has_no_v2_keys(roll: Roll, members: t.Sequence[Member]) -> Refusal | None:
-    crossers = roll.crossers(members)
-    held = [(member, roll.raft_files_of(member).v2_keys) for member in crossers]
-    listed = "; ".join(sorted(f"{member.label} ({', '.join(keys)})" for member, keys in held if keys))
+def check_v2_keys(request: UpgradeRequest, members: t.Sequence[Member]) -> Refusal | None:
+    changing_minor = request.changing_minor(members)
+    by_member = [(member, request.raft_files_of(member).v2_keys) for member in changing_minor]
+    listed = "; ".join(sorted(f"{member.label} ({', '.join(keys)})" for member, keys in by_member if keys))
     if not listed:
-        return _unread(roll, crossers)
-    return roll.refused(
+        return _check_files_read(request, changing_minor)
+    return request.refused(
         codes.V2_KEYS,
-        f"with keys of etcd's version 2 it does not start, and there are some in the files of {listed}",
-        "While every member runs 3.5: delete them with enable-v2: true (ETCDCTL_API=2 etcdctl rm --recursive), start "
-        "each member without it and with snapshot-count: 1, write something a few times, and take this setting back.",
+        f"it does not start with keys in the v2 store, which exist on {listed}",
+        "While every member runs 3.5, set enable-v2: true and delete the keys (ETCDCTL_API=2 etcdctl rm "
+        "--recursive). Then restart each member without enable-v2 and with snapshot-count: 1, write a few keys, and "
+        "revert snapshot-count.",
     )
 
 
 def last_unreadable_index(crossing: Crossing, files: RaftFiles) -> int:
-    """The index of the last entry after the newest snapshot at which the new release panics; 0 if there is none."""
+    """The index of the last entry after the newest snapshot that makes the new version panic; 0 if there is none."""
     if crossing.v2_requests_panic:
         return files.last_v2_request_index
     return files.last_v2_read_index if crossing.v2_keys_panic else 0
 
 
-def is_in_the_way(crossing: Crossing, files: RaftFiles) -> bool:
-    """Whether a member with these files holds anything with which the new release does not start."""
+def blocks_upgrade(crossing: Crossing, files: RaftFiles) -> bool:
+    """Whether these files would prevent the new version from starting."""
     return bool(last_unreadable_index(crossing, files) or (crossing.v2_keys_panic and files.v2_keys))
 
 
-def _change_made_again(roll: Roll, files: RaftFiles) -> int:
-    """The index of the last change of members that the database does not know to be in it; 0 if there is none, or if
-    there is no other member to be marked.
+def _replayed_change_index(request: UpgradeRequest, files: RaftFiles) -> int:
+    """The index of the last membership change that the database has not recorded as applied.
+
+    0 if there is none, or if there is no other member that a replay could mark as removed.
     """
     is_stored = files.stored_index >= files.last_change_index
-    return 0 if is_stored or len(roll.cluster.members) == 1 else files.last_change_index
+    return 0 if is_stored or len(request.cluster.members) == 1 else files.last_change_index
 
 
-def has_stored_members(roll: Roll, members: t.Sequence[Member]) -> Refusal | None:
-    """Whether no change of members is made a second time. Only a cluster to which hardly anything was written since is
-    concerned, so files that cannot be read are no reason to stop.
+def check_membership_stored(request: UpgradeRequest, members: t.Sequence[Member]) -> Refusal | None:
+    """Refuses an upgrade that would replay a membership change.
+
+    This affects only clusters with almost no writes since the change, so unreadable files do not block the upgrade.
     """
-    late = [member for member in roll.crossers(members) if _change_made_again(roll, roll.raft_files_of(member))]
+    late = [
+        member
+        for member in request.changing_minor(members)
+        if _replayed_change_index(request, request.raft_files_of(member))
+    ]
     if not late:
         return None
-    return roll.refused(
+    return request.refused(
         codes.MEMBERS_NOT_STORED,
-        f"nothing was written since the members of {roll.listed(late)} changed, so it would make these changes again, "
-        "and mark living members as removed",
-        "Let the upgrade take snapshots (etcd_cluster_upgrade_take_snapshots), or write any key.",
+        f"nothing was written on {request.listed(late)} since the last membership change, so the new version would "
+        "replay the changes and mark current members as removed",
+        "Enable etcd_cluster_upgrade_take_snapshots, or write any key.",
     )
 
 
-def has_no_member_marked_removed(roll: Roll, members: t.Sequence[Member]) -> Refusal | None:
-    """Whether no database marks a living member as removed: the new release would shut it out."""
-    marks = {number for member in roll.crossers(members) for number in roll.raft_files_of(member).removed}
-    marked = [member for member in roll.cluster.members if member.member_id in marks]
+def check_removed_marks(request: UpgradeRequest, members: t.Sequence[Member]) -> Refusal | None:
+    """Refuses if a database marks a current member as removed, because the new version would reject that member."""
+    marks = {number for member in request.changing_minor(members) for number in request.raft_files_of(member).removed}
+    marked = [member for member in request.cluster.members if member.member_id in marks]
     if not marked:
         return None
     names = ", ".join(sorted(member.label for member in marked))
-    return roll.refused(
+    return request.refused(
         codes.MEMBER_MARKED_REMOVED,
-        f"it would shut out {names}, which a database marks as removed",
-        f"Replace {names} one after the other first (quorum.etcd.replace with etcd_cluster_member), which gives each a "
-        "new id.",
+        f"it would reject {names}, which a database marks as removed",
+        f"Replace {names} first, one at a time (quorum.etcd.replace with etcd_cluster_member), to assign new member "
+        "IDs.",
     )
 
 
-def can_be_replayed(roll: Roll, members: t.Sequence[Member]) -> Refusal | None:
-    """Whether the new release can read every entry that a member has to replay: those after its newest snapshot."""
-    crossers = roll.crossers(members)
-    held = ((member, roll.raft_files_of(member)) for member in crossers)
-    indexes = ((member, last_unreadable_index(roll.crossing, files), files) for member, files in held)
+def check_wal_replay(request: UpgradeRequest, members: t.Sequence[Member]) -> Refusal | None:
+    """Requires that the new version can read every WAL entry after each member's newest snapshot."""
+    changing_minor = request.changing_minor(members)
+    by_member = ((member, request.raft_files_of(member)) for member in changing_minor)
+    indexes = ((member, last_unreadable_index(request.crossing, files), files) for member, files in by_member)
     listed = ", ".join(
         sorted(
             f"{member.label} (entry {index}, snapshot {files.snapshot_index or 'none'})"
@@ -267,48 +274,50 @@ def can_be_replayed(roll: Roll, members: t.Sequence[Member]) -> Refusal | None:
         )
     )
     if not listed:
-        return _unread(roll, crossers)
-    return roll.refused(
+        return _check_files_read(request, changing_minor)
+    return request.refused(
         codes.V2_REQUESTS_IN_LOG,
-        f"it panics at {roll.crossing.unreadable}, and would find one after the newest snapshot of {listed}",
-        "Let the upgrade take snapshots (etcd_cluster_upgrade_take_snapshots), or start each of these members once "
-        "with snapshot-count: 1, and write something.",
+        f"it panics on {request.crossing.unreadable}, and would find one after the newest snapshot of {listed}",
+        "Enable etcd_cluster_upgrade_take_snapshots, or restart each of these members once with snapshot-count: 1 "
+        "and write any key.",
     )
 
 
-def _unread(roll: Roll, members: t.Iterable[Member]) -> Refusal | None:
-    unread = {member.label: roll.raft_files_of(member).reason for member in members}
+def _check_files_read(request: UpgradeRequest, members: t.Iterable[Member]) -> Refusal | None:
+    unread = {member.label: request.raft_files_of(member).reason for member in members}
     listed = "; ".join(f"{label} ({reason})" for label, reason in sorted(unread.items()) if reason)
     if not listed:
         return None
-    return roll.refused(
+    return request.refused(
         codes.RAFT_FILES_UNREAD,
-        f"it is not known whether it can start with the snapshots and the log of {listed}",
-        "Let quorum.etcd.etcd_host_info read them on each host (raft_files: true), as root.",
+        f"cannot verify that it can start with the snapshot and WAL files of {listed}",
+        "Run quorum.etcd.etcd_host_info as root with raft_files: true on each host.",
     )
 
 
-STEPWISE = Gate(goes_up_by_one_minor, "goes up by at most one minor release")
-WITHOUT_AUTHENTICATION = Gate(
-    has_no_authentication, "authentication is off", lambda crossing: crossing.without_authentication
+STEPWISE = MemberCheck(check_version_step, "goes up by at most one minor release")
+WITHOUT_AUTHENTICATION = MemberCheck(
+    check_authentication_disabled, "authentication is off", lambda crossing: crossing.without_authentication
 )
-NEW_ENOUGH = Gate(is_new_enough, "new enough for {minor}", lambda crossing: crossing.rules)
-KNOWN_RELEASE = Gate(has_known_release, "tells its release")
-HEALTHY = Gate(is_healthy, "is a healthy voter")
-STORAGE_VERSION = Gate(
-    has_storage_version, "storage version is {below}", lambda crossing: crossing.needs_storage_version
+NEW_ENOUGH = MemberCheck(check_minimum_version, "new enough for {minor}", lambda crossing: crossing.rules)
+KNOWN_VERSION = MemberCheck(check_version_known, "tells its release")
+HEALTHY = MemberCheck(check_health, "is a healthy voter")
+STORAGE_VERSION = MemberCheck(
+    check_storage_version, "storage version is {below}", lambda crossing: crossing.needs_storage_version
 )
-NO_V2_KEYS = Gate(has_no_v2_keys, "has no keys of version 2", lambda crossing: crossing.v2_keys_panic)
-REPLAYABLE = Gate(can_be_replayed, "{minor} can read its log", lambda crossing: crossing.unreadable)
-STORED_MEMBERS = Gate(has_stored_members, "its database knows its members", lambda crossing: crossing.replays_changes)
-NONE_MARKED_REMOVED = Gate(
-    has_no_member_marked_removed, "marks no living member as removed", lambda crossing: crossing.reads_removed
+NO_V2_KEYS = MemberCheck(check_v2_keys, "has no keys of version 2", lambda crossing: crossing.v2_keys_panic)
+REPLAYABLE = MemberCheck(check_wal_replay, "{minor} can read its log", lambda crossing: crossing.unreadable)
+STORED_MEMBERS = MemberCheck(
+    check_membership_stored, "its database knows its members", lambda crossing: crossing.replays_changes
 )
-GATES = (
+NONE_MARKED_REMOVED = MemberCheck(
+    check_removed_marks, "marks no living member as removed", lambda crossing: crossing.reads_removed
+)
+CHECKS = (
     STEPWISE,
     WITHOUT_AUTHENTICATION,
     NEW_ENOUGH,
-    KNOWN_RELEASE,
+    KNOWN_VERSION,
     HEALTHY,
     STORAGE_VERSION,
     STORED_MEMBERS,
@@ -316,52 +325,51 @@ GATES = (
     NO_V2_KEYS,
     REPLAYABLE,
 )
-_PUT_RIGHT_BY_SNAPSHOTS = (codes.V2_REQUESTS_IN_LOG, codes.MEMBERS_NOT_STORED)
+_FIXED_BY_SNAPSHOTS = (codes.V2_REQUESTS_IN_LOG, codes.MEMBERS_NOT_STORED)
 
 
-def passed(roll: Roll, gate_: Gate, members: t.Sequence[Member]) -> Refusal | None:
-    """The refusal of a gate, if it has a meaning for these members. What is put right by the run is none."""
-    found = gate_.judge(roll, members) if gate_.concerns(roll, members) else None
-    return None if found and _is_put_right(roll, found) else found
+def run_check(request: UpgradeRequest, check: MemberCheck, members: t.Sequence[Member]) -> Refusal | None:
+    """Runs a check if it applies to these members. Ignores problems that the upgrade fixes itself."""
+    found = check.run(request, members) if check.applies_to(request, members) else None
+    return None if found and _is_fixed_by_snapshots(request, found) else found
 
 
-def _is_put_right(roll: Roll, found: Refusal) -> bool:
-    return roll.takes_snapshots and found.code in _PUT_RIGHT_BY_SNAPSHOTS
+def _is_fixed_by_snapshots(request: UpgradeRequest, found: Refusal) -> bool:
+    return request.takes_snapshots and found.code in _FIXED_BY_SNAPSHOTS
 
 
-def findings(roll: Roll, members: t.Sequence[Member], accept: t.Container[str]) -> tuple[Finding, ...]:
-    """What every gate that has a meaning says of each member, in the order of the members."""
+def findings(request: UpgradeRequest, members: t.Sequence[Member], accept: t.Container[str]) -> tuple[Finding, ...]:
+    """The result of every applicable check, in member order."""
     return tuple(
-        _finding(roll, gate_, member, accept)
+        _finding(request, check, member, accept)
         for member in members
-        for gate_ in GATES
-        if gate_.concerns(roll, (member,))
+        for check in CHECKS
+        if check.applies_to(request, (member,))
     )
 
 
-def _finding(roll: Roll, gate_: Gate, member: Member, accept: t.Container[str]) -> Finding:
-    words = gate_.words.format(minor=versions.minor_words(roll.minor), below=versions.minor_words(roll.below))
-    found = gate_.judge(roll, (member,))
-    if found and _is_put_right(roll, found):
-        return Finding(member.label, words, PUT_RIGHT, found.code)
-    return finding_of(member.label, words, found, accept)
+def _finding(request: UpgradeRequest, check: MemberCheck, member: Member, accept: t.Container[str]) -> Finding:
+    name = check.name.format(minor=versions.minor_words(request.minor), below=versions.minor_words(request.below))
+    found = check.run(request, (member,))
+    if found and _is_fixed_by_snapshots(request, found):
+        return Finding(member.label, name, PUT_RIGHT, found.code)
+    return finding_of(member.label, name, found, accept)
 
 
-def finding_of(host: str, words: str, found: Refusal | None, accept: t.Container[str]) -> Finding:
+def finding_of(host: str, name: str, found: Refusal | None, accept: t.Container[str]) -> Finding:
     if found is None or (found.code in accept and CODES[found.code].acceptable):
-        return Finding(host, words)
-    return Finding(host, words, IN_THE_WAY, found.code)
+        return Finding(host, name)
+    return Finding(host, name, IN_THE_WAY, found.code)
 
 
 @dataclass(frozen=True)
-class DueSnapshot:
-    """A member that has to take a snapshot, the index of the last entry that it has to hold, and the snapshot-count of
-    one start that makes it do so.
+class RequiredSnapshot:
+    """A raft snapshot that must include `entry`, and the snapshot-count that triggers it in one restart.
 
-    etcd takes one as soon as more than `snapshot_count` entries were applied since the last (3.5.34
+    etcd takes a snapshot once more than `snapshot_count` entries were applied since the last one (3.5.34
     server/etcdserver/server.go triggerSnapshot, 3.6.16 shouldSnapshotToDisk), and each start adds at least one entry
-    (publishV3). So one that is at most the distance from the entry to the end of the log always gives a snapshot behind
-    the entry, and under load no more of them than needed.
+    (publishV3). The distance from `entry` to the end of the log therefore guarantees a snapshot after the entry,
+    without needless snapshots under load.
     """
 
     member: Member
@@ -369,15 +377,15 @@ class DueSnapshot:
     snapshot_count: int
 
 
-def due_snapshots(roll: Roll, members: t.Sequence[Member]) -> tuple[DueSnapshot, ...]:
-    """Empty where nothing is put right, since what stands in the way was refused."""
-    held = ((member, roll.raft_files_of(member)) for member in roll.crossers(members))
-    indexes = ((member, _entry_to_hold(roll, files), files.last_index) for member, files in held)
-    return tuple(DueSnapshot(member, index, max(1, last - index)) for member, index, last in indexes if index)
+def required_snapshots(request: UpgradeRequest, members: t.Sequence[Member]) -> tuple[RequiredSnapshot, ...]:
+    """The snapshots needed before the upgrade. Without `takes_snapshots`, the checks refuse such cases."""
+    by_member = ((member, request.raft_files_of(member)) for member in request.changing_minor(members))
+    indexes = ((member, _last_unsafe_index(request, files), files.last_index) for member, files in by_member)
+    return tuple(RequiredSnapshot(member, index, max(1, last - index)) for member, index, last in indexes if index)
 
 
-def _entry_to_hold(roll: Roll, files: RaftFiles) -> int:
-    """The last entry that the new release must not replay; 0 if there is none."""
-    if roll.crossing.replays_changes:
-        return _change_made_again(roll, files)
-    return last_unreadable_index(roll.crossing, files)
+def _last_unsafe_index(request: UpgradeRequest, files: RaftFiles) -> int:
+    """The last entry that the new version must not replay; 0 if there is none."""
+    if request.crossing.replays_changes:
+        return _replayed_change_index(request, files)
+    return last_unreadable_index(request.crossing, files)

@@ -3,15 +3,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""A rolling downgrade by one minor release: when it may begin, who is next, and what is still awaited.
+"""Preconditions and wait conditions for a rolling downgrade by one minor version.
 
-Etcd's own rules (etcd.io/docs/v3.7/downgrades/downgrade_3_7; 3.7.3 server/etcdserver/version/monitor.go,
-server/etcdserver/version/version.go): once a downgrade is enabled, the leader lowers the version of the cluster, and
-then each member lowers the version of its storage. Only on such data does a program of the older release start. The
-leader ends the downgrade when every member runs the older release. It does neither of the two while it does not know
-the release of a member: a member that is down, a learner too, keeps the downgrade on for ever.
+Once a downgrade is enabled, the leader lowers the cluster version and each member then lowers its storage version. Only
+then can an older binary start. The leader completes the downgrade when every member runs the older version. It takes
+neither step while any member's version is unknown, so a member that is down, even a learner, blocks the downgrade
+indefinitely. See etcd.io/docs/v3.7/downgrades/downgrade_3_7, and 3.7.3 server/etcdserver/version/monitor.go and
+version.go.
 
-Within a minor release nothing is enabled: the storage is the same.
+A downgrade within a minor version need not be enabled, because the storage version is the same.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ from ..state import versions
 from ..state.model import Cluster, Status
 from ..state.quorum import quorum_of
 from ..state.versions import Minor, minor_words
-from .downgrade_checks import CANCEL, Way, minor_of_member, release_of
+from .downgrade_checks import CANCEL_ADVICE, DowngradeChecks, label_with_version, minor_of_member
 
 _TARGET = re.compile(r"(\d+)\.(\d+)(\.\d+)?")
 
@@ -37,54 +37,55 @@ _TARGET = re.compile(r"(\d+)\.(\d+)(\.\d+)?")
 
 
 def minor_of_target(target: str) -> Minor | None:
-    """`3.6` and `3.6.16` as numbers; None for what is neither."""
+    """Parses a target such as `3.6` or `3.6.16`; None if it is invalid."""
     match = _TARGET.fullmatch(target)
     return (int(match[1]), int(match[2])) if match else None
 
 
 def not_a_target(target: str) -> Refusal:
     return Refusal(
-        codes.VERSION_UNSUPPORTED, f"{target!r} is not a release of etcd", "Give its numbers, for example 3.6.16."
+        codes.VERSION_UNSUPPORTED, f"{target!r} is not an etcd version", "Specify a version number, for example 3.6.16."
     )
 
 
-# What stands in the way, and what is awaited
+# Preconditions and wait conditions
 
 
 def obstacle(cluster: Cluster, minor: Minor, release: str = "") -> Refusal | None:
-    """Why the cluster cannot go down to this minor release now, or go on with it."""
-    way = Way(cluster, minor, release or minor_words(minor))
+    """Checks that a downgrade to this minor version can start or continue."""
+    checks = DowngradeChecks(cluster, minor, release or minor_words(minor))
     return can_be_changed(cluster) or next(
-        (refusal for refusal in (check() for check in (*way.releases(), *way.members())) if refusal), None
+        (refusal for refusal in (check() for check in (*checks.version_checks(), *checks.member_checks())) if refusal),
+        None,
     )
 
 
 def not_risen(cluster: Cluster, minor: Minor) -> Refusal | None:
-    """Whether a downgrade cannot be enabled yet: right after an upgrade or a cancellation etcd takes some seconds to
-    raise its versions, and refuses every target until then.
-    """
+    """After an upgrade or a cancellation, etcd rejects every target for the seconds it takes to raise its versions."""
     newer = newer_than(cluster, minor)
     behind = [status for status in newer if minor_of(status.storage_version) != minor_of(status.version)]
     if not behind:
         return None
     return Refusal(
         codes.CLUSTER_UNSETTLED,
-        f"the downgrade to {minor_words(minor)} cannot be enabled yet: {_storages(cluster, behind)}",
-        "etcd raises the storage version some seconds after the last member was upgraded. If it does not, look at the "
+        f"the downgrade to {minor_words(minor)} cannot be enabled yet: {_describe_storage(cluster, behind)}",
+        "etcd raises the storage version a few seconds after the last member is upgraded. If it does not, check the "
         "leader's log.",
         before=quorum_of(cluster),
     )
 
 
 def not_lowered(cluster: Cluster, minor: Minor) -> Refusal | None:
-    """Whose data the older program could not read yet, once the downgrade is on."""
+    """Checks that the older binary can read every member's data after the downgrade was enabled."""
     if is_lowered(cluster, minor):
         return None
     return Refusal(
         codes.CLUSTER_UNSETTLED,
-        f"the downgrade to {minor_words(minor)} is enabled, and not every member is ready for it: "
-        f"{_storages(cluster, newer_than(cluster, minor))}",
-        "Look at the logs of the leader and of these members. Then run this again to go on waiting, or " + CANCEL + ".",
+        f"the downgrade to {minor_words(minor)} is enabled, but not every member is ready for it: "
+        f"{_describe_storage(cluster, newer_than(cluster, minor))}",
+        "Check the logs of the leader and these members. Then run this again to keep waiting, or "
+        + CANCEL_ADVICE
+        + ".",
         before=quorum_of(cluster),
     )
 
@@ -92,75 +93,76 @@ def not_lowered(cluster: Cluster, minor: Minor) -> Refusal | None:
 def cancelled_by_another(cluster: Cluster, minor: Minor) -> Refusal:
     return Refusal(
         codes.CLUSTER_UNSETTLED,
-        f"this run enabled the downgrade to {minor_words(minor)}, and somebody has cancelled it since",
-        "Find out who did, then run this again.",
+        f"this run enabled the downgrade to {minor_words(minor)}, but another client has cancelled it",
+        "Find out why it was cancelled, then run this again.",
         before=quorum_of(cluster),
         final=True,
     )
 
 
 def still_on(cluster: Cluster) -> Refusal:
-    """The downgrade that was to be cancelled is on."""
-    who = [_label(cluster, status) for status in cluster.statuses if status.downgrade_target]
-    words = f" (says {', '.join(who)})" if who else ""
+    """The refusal for a cancellation that had no effect."""
+    reporters = [_label(cluster, status) for status in cluster.statuses if status.downgrade_target]
+    source = f" (reported by {', '.join(reporters)})" if reporters else ""
     return Refusal(
         codes.CLUSTER_UNSETTLED,
-        f"the downgrade is still on{words}, although etcd was asked to cancel it",
-        "etcd reports success even if it could not cancel. Look at the leader's log, then run this again.",
+        f"the downgrade is still in progress{source} after the request to cancel it",
+        "etcd reports success even if the cancellation fails. Check the leader's log, then run this again.",
         before=quorum_of(cluster),
     )
 
 
 def unfinished(cluster: Cluster, minor: Minor) -> Refusal | None:
-    """What is missing from the end of the downgrade, as far as the members say it."""
-    return _running_newer(cluster, minor) or _not_ended(cluster, minor)
+    """Checks that the members report the downgrade as complete."""
+    return _check_all_downgraded(cluster, minor) or _check_target_cleared(cluster, minor)
 
 
-def _running_newer(cluster: Cluster, minor: Minor) -> Refusal | None:
+def _check_all_downgraded(cluster: Cluster, minor: Minor) -> Refusal | None:
     others = [member for member in cluster.members if minor_of_member(cluster, member) != minor]
     if not others:
         return None
-    names = ", ".join(release_of(cluster, member) for member in others)
+    names = ", ".join(label_with_version(cluster, member) for member in others)
     return Refusal(
         codes.CLUSTER_UNSETTLED,
-        f"the downgrade to {minor_words(minor)} has not ended: {names} does not run {minor_words(minor)}",
-        f"Downgrade every member (quorum.etcd.downgrade), or {CANCEL}.",
+        f"the downgrade to {minor_words(minor)} is not complete: {names} does not run {minor_words(minor)}",
+        f"Downgrade every member (quorum.etcd.downgrade), or {CANCEL_ADVICE}.",
         before=quorum_of(cluster),
     )
 
 
-def _not_ended(cluster: Cluster, minor: Minor) -> Refusal | None:
-    open_ones = [
+def _check_target_cleared(cluster: Cluster, minor: Minor) -> Refusal | None:
+    pending = [
         status
         for status in cluster.statuses
         if status.downgrade_target or minor_of(status.storage_version or minor_words(minor)) != minor
     ]
-    return awaiting_end(cluster, minor, _storages(cluster, open_ones)) if open_ones else None
+    return awaiting_end(cluster, minor, _describe_storage(cluster, pending)) if pending else None
 
 
 def awaiting_end(cluster: Cluster, minor: Minor, why: str) -> Refusal:
-    """Every member runs the older release, and the leader has yet to end the downgrade."""
+    """The refusal while every member runs the older version but the leader has not completed the downgrade."""
     return Refusal(
         codes.CLUSTER_UNSETTLED,
-        f"every member runs {minor_words(minor)}, and etcd has not ended the downgrade yet: {why}",
-        "The leader ends it a few seconds after the last member. If it does not, look at its log.",
+        f"every member runs {minor_words(minor)}, but etcd has not completed the downgrade yet: {why}",
+        "The leader completes it a few seconds after the last member is downgraded. If it does not, check the "
+        "leader's log.",
         before=quorum_of(cluster),
     )
 
 
-def refused_by_etcd(cluster: Cluster, minor: Minor, server_words: str) -> Refusal:
+def refused_by_etcd(cluster: Cluster, minor: Minor, server_error: str) -> Refusal:
     return Refusal(
         codes.VERSION_UNSUPPORTED,
-        f"cannot downgrade to {minor_words(minor)}: etcd answers '{server_words}'",
-        "etcd goes down by one minor release from the version of the cluster (etcdcluster at /version).",
+        f"cannot downgrade to {minor_words(minor)}: etcd responded with '{server_error}'",
+        "Specify the minor version just below the cluster version (etcdcluster at /version).",
         before=quorum_of(cluster),
     )
 
 
-def _storages(cluster: Cluster, statuses: t.Sequence[Status]) -> str:
+def _describe_storage(cluster: Cluster, statuses: t.Sequence[Status]) -> str:
     return ", ".join(
         f"{_label(cluster, status)} runs {status.version} with storage version {status.storage_version or 'unknown'}"
-        + (f" and goes down to {status.downgrade_target}" if status.downgrade_target else "")
+        + (f" and downgrade target {status.downgrade_target}" if status.downgrade_target else "")
         for status in statuses
     )
 
@@ -170,11 +172,11 @@ def _label(cluster: Cluster, status: Status) -> str:
     return member.label if member else f"{status.member_id:x}"
 
 
-# What a change leads to, for check mode
+# Projections for check mode
 
 
 def enabled(cluster: Cluster, minor: Minor) -> Cluster:
-    """The cluster once it is ready for programs of the older release."""
+    """The cluster once it is ready for the older binaries."""
     version = f"{minor_words(minor)}.0"
     newer = newer_than(cluster, minor)
     return replace(
@@ -191,20 +193,20 @@ def cancelled(cluster: Cluster) -> Cluster:
 
 
 def outcome_text(cluster: Cluster) -> str:
-    """Where a cluster stands after a cancellation, and which ways lead on."""
+    """Describes the cluster after a cancellation, and the possible next steps."""
     lines = picture(cluster)
     minors = sorted({minor_of(status.version) for status in cluster.statuses})
     if len(minors) < 2:
         return lines
     newest = max(cluster.versions, key=lambda version: versions.parse(version) or (0, 0, 0))
     return (
-        f"{lines}Members run {' and '.join(map(minor_words, minors))}. Go on in either direction: up with "
-        f"quorum.etcd.upgrade and etcd_cluster_upgrade_to: {newest}, or down with quorum.etcd.downgrade.\n"
+        f"{lines}Members run {' and '.join(map(minor_words, minors))}. Run either quorum.etcd.upgrade with "
+        f"etcd_cluster_upgrade_to: {newest}, or quorum.etcd.downgrade.\n"
     )
 
 
 def picture(cluster: Cluster) -> str:
-    """Releases, storage and target as lines of text, for diffs."""
+    """The etcd versions, storage versions and downgrade target, for diffs."""
     lines = [
         f"{_label(cluster, status)}: etcd {status.version}, storage version {status.storage_version or '-'}"
         for status in cluster.statuses

@@ -3,13 +3,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Where a cluster is on its way down to an older minor release, by what its members say."""
+"""The progress of a downgrade, as reported by the members."""
 
 from __future__ import annotations
 
 import typing as t
 
-from ..deploy.storage_version import FIRST_TO_GO_DOWN, goes_to, minor_of
+from ..deploy.storage_version import FIRST_DOWNGRADABLE, is_downgrading_to, minor_of
 
 if t.TYPE_CHECKING:
     from ..state.model import Cluster
@@ -17,15 +17,17 @@ if t.TYPE_CHECKING:
 
 
 def is_on(cluster: Cluster, minor: Minor | None = None) -> bool:
-    """Whether a member of 3.6 or newer says that a downgrade is on, to this minor release where one is named."""
-    return any(minor is None or goes_to(status, minor) for status in cluster.statuses if status.downgrade_target)
+    """Whether a member (3.6 or newer) reports a downgrade in progress, optionally to the given minor version."""
+    return any(
+        minor is None or is_downgrading_to(status, minor) for status in cluster.statuses if status.downgrade_target
+    )
 
 
 def tells_downgrade(cluster: Cluster) -> bool:
-    """Whether any member says if a downgrade is on: those before 3.6 do not."""
-    return any(minor_of(status.version) >= FIRST_TO_GO_DOWN for status in cluster.statuses)
+    """Whether any member reports its downgrade status. Members before 3.6 do not."""
+    return any(minor_of(status.version) >= FIRST_DOWNGRADABLE for status in cluster.statuses)
 
 
 def lowest_of(cluster: Cluster) -> Minor:
-    """The oldest minor release that a member answers with. There is always one that answers."""
+    """The oldest minor version among the responding members, of which there is always at least one."""
     return min(minor_of(status.version) for status in cluster.statuses)

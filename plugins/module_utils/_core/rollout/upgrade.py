@@ -3,13 +3,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""A rolling upgrade: which members are upgraded, in which order, and when it is refused.
+"""Plans a rolling upgrade from the versions that the members report.
 
-Decided from the releases that the members answer with. Members that run the release already are left alone, so the
-next run completes an interrupted upgrade.
+Members that already run the target are skipped, so a rerun completes an interrupted upgrade.
 
-Etcd's own rules are those of https://etcd.io/docs/v3.6/upgrades/: within a minor release, or to the next one; never
-back; only while all members are healthy.
+etcd's rules apply (https://etcd.io/docs/v3.6/upgrades/): upgrade within a minor version or to the next one, never
+backwards, and only while all members are healthy.
 """
 
 from __future__ import annotations
@@ -21,7 +20,7 @@ from dataclasses import dataclass
 from ..deploy import upgrade_checks
 from ..deploy.deployment import TAKE_SNAPSHOT, Deployment, Verdict
 from ..deploy.move import Move
-from ..deploy.upgrade_checks import Roll
+from ..deploy.upgrade_checks import UpgradeRequest
 from ..member import checks, gate
 from ..member.plan_warnings import promotion_warnings, untested_warnings
 from ..refusals import refusal as codes
@@ -34,10 +33,10 @@ from ..state.model import Cluster, Member
 from ..state.steps import Step
 from . import rolling
 
-# What the hosts do, besides the moves of `deployment`.
+# A host action, in addition to those in `deployment`.
 UPGRADE = "upgrade"
 
-_RELEASE = re.compile(r"\d+\.\d+\.\d+")
+_VERSION = re.compile(r"\d+\.\d+\.\d+")
 
 
 def upgrade(
@@ -47,149 +46,161 @@ def upgrade(
     accept: t.Container[str] = (),
     takes_snapshots: bool = False,
 ) -> Verdict:
-    """The moves after which every member runs `release`, such as 3.5.16: one for each that does not, the leader last.
+    """Plans an upgrade to `release`, such as 3.5.16, with one move per outdated member and the leader last.
 
-    `accept` holds refusal codes to override: `version_bug`, and `would_lose_quorum` for a cluster of two. With
-    `takes_snapshots`, members that could not start with 3.7 take a snapshot before.
+    `accept` holds refusal codes to override: `version_bug`, and `would_lose_quorum` for a two-member cluster. With
+    `takes_snapshots`, members whose WAL the new version cannot replay take a snapshot first.
     """
-    target = versions.parse(release) if _RELEASE.fullmatch(release) else None
+    target = versions.parse(release) if _VERSION.fullmatch(release) else None
     if target is None:
         return Refusal(
             codes.VERSION_UNSUPPORTED,
-            f"{release!r} is not a release of etcd",
-            "Give all three numbers, for example 3.5.30.",
+            f"{release!r} is not an etcd version",
+            "Specify a full version number, for example 3.5.30.",
         )
     if cluster is None:
         return Refusal(
             codes.NO_QUORUM,
-            f"cannot upgrade to {release}: no member answers, so the present release is unknown",
+            f"cannot upgrade to {release}: no member responds, so the current version is unknown",
             "Start the members first (quorum.etcd.deploy).",
         )
-    return _Upgrade(Roll(cluster, hosts, release, target, takes_snapshots)).verdict(accept)
+    return _Upgrade(UpgradeRequest(cluster, hosts, release, target, takes_snapshots)).plan(accept)
 
 
 @dataclass(frozen=True)
 class _Upgrade:
-    roll: Roll
+    request: UpgradeRequest
 
-    def verdict(self, accept: t.Container[str]) -> Verdict:
-        roll = self.roll
-        refusal = can_be_changed(roll.cluster) or self._goes_down()
+    def plan(self, accept: t.Container[str]) -> Verdict:
+        request = self.request
+        refusal = can_be_changed(request.cluster) or self._check_direction()
         if refusal:
             return refusal
-        due = self._due()
-        if not due:
-            return Deployment(release=roll.release)
-        found = self._findings(due, accept)
-        warnings = judge(self._checks(due), accept)
+        pending = self._pending_members()
+        if not pending:
+            return Deployment(release=request.release)
+        found = self._findings(pending, accept)
+        warnings = judge(self._checks(pending), accept)
         if isinstance(warnings, Refusal):
             return warnings._replace(findings=found)
-        snapshots = upgrade_checks.due_snapshots(roll, due)
+        snapshots = upgrade_checks.required_snapshots(request, pending)
         return Deployment(
             moves=(
                 *(_move(TAKE_SNAPSHOT, one.member) for one in snapshots),
-                *(_move(UPGRADE, member) for member in due),
+                *(_move(UPGRADE, member) for member in pending),
             ),
-            release=roll.release,
-            warnings=(*warnings, *promotion_warnings((roll.release,)), *self._advice(due)),
+            release=request.release,
+            warnings=(*warnings, *promotion_warnings((request.release,)), *self._advice(pending)),
             snapshots=snapshots,
             findings=found,
         )
 
-    def _due(self) -> tuple[Member, ...]:
-        """Who does not run the release, or does not say so; the leader last."""
-        cluster = self.roll.cluster
-        return rolling.leader_last(cluster, (member for member in cluster.members if not self.roll.runs_target(member)))
-
-    def _checks(self, due: tuple[Member, ...]) -> tuple[Check, ...]:
-        """What no waiting changes comes first; what the hosts' files say comes last, since they have to be the members'
-        own.
-        """
-        cluster, roll = self.roll.cluster, self.roll
-        step = Step(UPGRADE, due[0].member_id, due[0].name)
-        return (
-            lambda: checks.no_downgrade(cluster, step),
-            lambda: upgrade_checks.passed(roll, upgrade_checks.STEPWISE, due),
-            lambda: upgrade_checks.passed(roll, upgrade_checks.WITHOUT_AUTHENTICATION, due),
-            lambda: upgrade_checks.passed(roll, upgrade_checks.NEW_ENOUGH, due),
-            self._is_unsound,
-            lambda: checks.nothing_pending(cluster, step, None),
-            lambda: next(filter(None, (gate.may_stop(cluster, member) for member in due)), None),
-            lambda: gate.all_run(cluster, cluster.members),
-            lambda: upgrade_checks.passed(roll, upgrade_checks.KNOWN_RELEASE, due),
-            lambda: rolling.another_group(cluster, roll.hosts, due, f"upgrade to {roll.release}"),
-            lambda: upgrade_checks.passed(roll, upgrade_checks.STORED_MEMBERS, due),
-            lambda: upgrade_checks.passed(roll, upgrade_checks.NONE_MARKED_REMOVED, due),
-            lambda: upgrade_checks.passed(roll, upgrade_checks.NO_V2_KEYS, due),
-            # Of every member, as soon as one of them crosses.
-            lambda: upgrade_checks.passed(roll, upgrade_checks.STORAGE_VERSION, cluster.members),
-            lambda: upgrade_checks.passed(roll, upgrade_checks.REPLAYABLE, due),
+    def _pending_members(self) -> tuple[Member, ...]:
+        """The members that do not report the target version, the leader last."""
+        cluster = self.request.cluster
+        return rolling.leader_last(
+            cluster, (member for member in cluster.members if not self.request.runs_target(member))
         )
 
-    def _findings(self, due: tuple[Member, ...], accept: t.Container[str]) -> tuple[Finding, ...]:
-        """What was checked of the cluster, and of each member that is due, for people."""
-        cluster, roll = self.roll.cluster, self.roll
-        step = Step(UPGRADE, due[0].member_id, due[0].name)
-        of_the_cluster: tuple[tuple[str, Check], ...] = (
+    def _checks(self, pending: tuple[Member, ...]) -> tuple[Check, ...]:
+        """Permanent problems come first. File checks come last, after the hosts have been matched to the members."""
+        cluster, request = self.request.cluster, self.request
+        step = Step(UPGRADE, pending[0].member_id, pending[0].name)
+        return (
+            lambda: checks.no_downgrade(cluster, step),
+            lambda: upgrade_checks.run_check(request, upgrade_checks.STEPWISE, pending),
+            lambda: upgrade_checks.run_check(request, upgrade_checks.WITHOUT_AUTHENTICATION, pending),
+            lambda: upgrade_checks.run_check(request, upgrade_checks.NEW_ENOUGH, pending),
+            self._check_known_bugs,
+            lambda: checks.nothing_pending(cluster, step, None),
+            lambda: next(filter(None, (gate.may_stop(cluster, member) for member in pending)), None),
+            lambda: gate.all_run(cluster, cluster.members),
+            lambda: upgrade_checks.run_check(request, upgrade_checks.KNOWN_VERSION, pending),
+            lambda: rolling.check_hosts_match_members(cluster, request.hosts, pending, f"upgrade to {request.release}"),
+            lambda: upgrade_checks.run_check(request, upgrade_checks.STORED_MEMBERS, pending),
+            lambda: upgrade_checks.run_check(request, upgrade_checks.NONE_MARKED_REMOVED, pending),
+            lambda: upgrade_checks.run_check(request, upgrade_checks.NO_V2_KEYS, pending),
+            # Applies to all members if any of them changes minor version.
+            lambda: upgrade_checks.run_check(request, upgrade_checks.STORAGE_VERSION, cluster.members),
+            lambda: upgrade_checks.run_check(request, upgrade_checks.REPLAYABLE, pending),
+        )
+
+    def _findings(self, pending: tuple[Member, ...], accept: t.Container[str]) -> tuple[Finding, ...]:
+        """The check table rows for the cluster and for each pending member."""
+        cluster, request = self.request.cluster, self.request
+        step = Step(UPGRADE, pending[0].member_id, pending[0].name)
+        cluster_checks: tuple[tuple[str, Check], ...] = (
             ("no downgrade is on", lambda: checks.no_downgrade(cluster, step)),
-            (f"{roll.release} is a sound release", self._is_unsound),
+            (f"{request.release} is a sound release", self._check_known_bugs),
             ("no member is joining", lambda: checks.nothing_pending(cluster, step, None)),
             (
                 "its members are those of the group",
-                lambda: rolling.another_group(cluster, roll.hosts, due, f"upgrade to {roll.release}"),
+                lambda: rolling.check_hosts_match_members(
+                    cluster, request.hosts, pending, f"upgrade to {request.release}"
+                ),
             ),
         )
         return (
-            *(upgrade_checks.finding_of("", words, check(), accept) for words, check in of_the_cluster),
-            *upgrade_checks.findings(roll, due, accept),
+            *(upgrade_checks.finding_of("", title, check(), accept) for title, check in cluster_checks),
+            *upgrade_checks.findings(request, pending, accept),
         )
 
-    # Releases
+    # Versions
 
-    def _goes_down(self) -> Refusal | None:
-        roll = self.roll
-        higher = [member for member in roll.cluster.members if (roll.version_of(member) or roll.target) > roll.target]
+    def _check_direction(self) -> Refusal | None:
+        request = self.request
+        higher = [
+            member
+            for member in request.cluster.members
+            if (request.version_of(member) or request.target) > request.target
+        ]
         if not higher:
             return None
-        return roll.refused(
+        return request.refused(
             codes.VERSION_UNSUPPORTED,
-            f"{roll.listed(higher)} would go down to an older release",
-            "Give a release at least as new as that of every member. The way back is quorum.etcd.downgrade, see "
-            "docs/guides/downgrade.md.",
+            f"{request.listed(higher)} would be downgraded",
+            "Specify a version at least as new as every member's. To downgrade, run quorum.etcd.downgrade (see "
+            "docs/guides/downgrade.md).",
         )
 
-    def _is_unsound(self) -> Refusal | None:
-        roll = self.roll
-        broken = [rule for rule in versions.UNSOUND if rule.affects(roll.target)]
+    def _check_known_bugs(self) -> Refusal | None:
+        request = self.request
+        broken = [rule for rule in versions.UNSOUND if rule.affects(request.target)]
         if not broken:
             return None
-        fixed = max(rule.fixed[roll.minor] or 0 for rule in broken)
-        return roll.refused(
+        fixed = max(rule.fixed[request.minor] or 0 for rule in broken)
+        return request.refused(
             codes.VERSION_BUG,
-            f"on this release {'; '.join(rule.summary for rule in broken)}",
-            f"Upgrade to {versions.minor_words(roll.minor)}.{fixed} or newer.",
+            f"on this version {'; '.join(rule.summary for rule in broken)}",
+            f"Upgrade to {versions.minor_words(request.minor)}.{fixed} or newer.",
         )
 
-    def _advice(self, due: tuple[Member, ...]) -> tuple[str, ...]:
-        return (*self._advice_on_the_present(due), *self._advice_on_the_target())
+    def _advice(self, pending: tuple[Member, ...]) -> tuple[str, ...]:
+        return (*self._current_version_advice(pending), *self._target_version_advice())
 
-    def _advice_on_the_present(self, due: tuple[Member, ...]) -> tuple[str, ...]:
-        roll = self.roll
-        first = versions.parse(roll.crossing.first)
-        early = [member for member in roll.crossers(due) if first and (roll.version_of(member) or first) < first]
-        if not early:
+    def _current_version_advice(self, pending: tuple[Member, ...]) -> tuple[str, ...]:
+        request = self.request
+        first = versions.parse(request.crossing.first)
+        too_old = [
+            member
+            for member in request.changing_minor(pending)
+            if first and (request.version_of(member) or first) < first
+        ]
+        if not too_old:
             return ()
-        return (f"etcd advises upgrading to {roll.crossing.first} before {roll.release}: {roll.listed(early)}.",)
+        return (
+            f"etcd advises upgrading to {request.crossing.first} before {request.release}: {request.listed(too_old)}.",
+        )
 
-    def _advice_on_the_target(self) -> tuple[str, ...]:
-        roll = self.roll
-        better = versions.ADVISED.get(roll.minor)
+    def _target_version_advice(self) -> tuple[str, ...]:
+        request = self.request
+        better = versions.ADVISED.get(request.minor)
         advised = (
-            (f"Rather go to {better.release} or newer than to {roll.release}: {better.reason}.",)
-            if better and roll.target < (versions.parse(better.release) or roll.target)
+            (f"Prefer {better.release} or newer to {request.release}: {better.reason}.",)
+            if better and request.target < (versions.parse(better.release) or request.target)
             else ()
         )
-        return (*advised, *untested_warnings((roll.release,)))
+        return (*advised, *untested_warnings((request.release,)))
 
 
 def _move(action: str, member: Member) -> Move:

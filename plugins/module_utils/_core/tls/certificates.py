@@ -3,11 +3,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What is to be done about the certificates of a cluster: which CA signs, which hosts get what, and who is restarted.
+"""Plans a cluster's certificates: the signing CA, the files for each host, and the restarts.
 
-A rotation of the CAs has stages. Each one shows in the directory of the CAs, so a run that was killed is resumed from
-the files alone: new CAs lie in `new-trusted/` while the old ones sign, in `new-signing/` while they sign themselves,
-and in both places while they take the place of the old ones.
+The stage of a CA rotation is derived from the CA directory, so an interrupted run resumes from the files alone. New CAs
+are in `new-trusted/` while the old ones sign, in `new-signing/` once they sign, and in both `new-signing/` and the top
+level while they replace the old ones.
 """
 
 from __future__ import annotations
@@ -33,29 +33,31 @@ LEAF_FILES = tuple(kind + suffix for kind in CA_OF for suffix in (".key", ".crt"
 
 NEW_TRUSTED = "new-trusted"
 NEW_SIGNING = "new-signing"
-CA_PATHS = tuple(folder + name for folder in ("", NEW_TRUSTED + "/", NEW_SIGNING + "/") for name in CAS)
+CA_PATHS = tuple(prefix + name for prefix in ("", NEW_TRUSTED + "/", NEW_SIGNING + "/") for name in CAS)
 
-# How far a rotation of the CAs is.
+# CA rotation stages.
 SETTLED = "settled"
 TRUSTED = "new_ca_trusted"
 SIGNING = "new_ca_signs"
 TAKING_OVER = "new_ca_takes_over"
 
-# What the certificates are planned for: what is due, new ones for every host, or new CAs as well.
+# Renewal scopes: the certificates that are due, all certificates, or the CAs as well.
 DUE = "due"
 ALL = "all"
 ROTATE_CA = "ca"
 
-# The variable that tells of a running member which CAs it was started with.
+# The environment variable that identifies the CA bundles that a running member was started with.
 TRUST_MARK = "QUORUM_ETCD_TRUST"
 _MARK_LENGTH = 16
 
 
 @dataclass(frozen=True)
 class CaState:
-    """The CAs of a cluster: the certificates that members are to trust (PEM, by CA), and the CA that signs: its path
-    and its certificate. `elsewhere` are CAs (PEM) in other directories, where an operator may look for lost ones.
-    `certificates` are all private CAs (PEM) by path.
+    """A cluster's CAs. All certificates are PEM text.
+
+    By CA name, `trusted` has the certificates that members must trust, `signers` the signing CA's path, and `signing`
+    its certificate. `elsewhere` has CAs in other directories, to help locate lost ones. `certificates` has all private
+    CAs by path.
     """
 
     stage: str = SETTLED
@@ -70,26 +72,26 @@ class CaState:
         return all(self.trusted.get(name) for name in CAS)
 
     def bundle(self, name: str) -> str:
-        """The file of CA certificates that members are to trust. One alone is used as its file stands."""
+        """The CA bundle for the members. A single CA file is used verbatim."""
         return "\n".join(self.trusted.get(name, ()))
 
     @property
     def trust_mark(self) -> str:
-        """Changes whenever members have to be restarted to trust what they are to trust; empty without CAs."""
-        return mark_of(self.bundle(name) for name in CAS) if self.exists else ""
+        """A digest that changes when members need a restart to load new bundles; empty without CAs."""
+        return bundle_digest(self.bundle(name) for name in CAS) if self.exists else ""
 
 
-def mark_of(bundles: t.Iterable[str]) -> str:
-    """The mark of these bundles, in the order of CAS."""
+def bundle_digest(bundles: t.Iterable[str]) -> str:
+    """The digest of the bundles, which must be in the order of CAS."""
     return hashlib.sha256("".join(bundles).encode()).hexdigest()[:_MARK_LENGTH]
 
 
 def private_cas(found: t.Mapping[str, str], elsewhere: t.Mapping[str, str] | None = None) -> CaState:
-    """The state of private CAs, from their certificates (PEM) by path, as in CA_PATHS; missing ones are left out."""
+    """The state of private CAs, from the PEM certificates that exist at CA_PATHS."""
     signers = {name: _signer(found, name) for name in CAS}
     return CaState(
         stage=_stage(found),
-        # Sorted, so that the bundle does not depend on which of them signs: that would cost a restart.
+        # Sorted, so that switching the signer does not change the bundle and force a restart.
         trusted={name: tuple(sorted({found[path] for path in _paths(name) if path in found})) for name in CAS},
         signers=signers,
         signing={name: found[path] for name, path in signers.items() if path in found},
@@ -99,7 +101,7 @@ def private_cas(found: t.Mapping[str, str], elsewhere: t.Mapping[str, str] | Non
 
 
 def given_cas(bundles: t.Mapping[str, str]) -> CaState:
-    """The state of CAs that somebody else keeps: their bundles (PEM), by CA."""
+    """The state of externally managed CAs, from their PEM bundles by CA name."""
     return CaState(trusted={name: (bundles[name],) for name in CAS if bundles.get(name)})
 
 
@@ -108,7 +110,7 @@ def _paths(name: str) -> tuple[str, ...]:
 
 
 def _stage(found: t.Mapping[str, str]) -> str:
-    # A new CA lies in both places once it has taken over, and is about to leave the first.
+    # A new CA is in both locations between replacing the old one and being removed from new-signing/.
     if any(found.get(f"{NEW_SIGNING}/{name}", "") == found.get(name) for name in CAS):
         return TAKING_OVER
     if any(f"{NEW_SIGNING}/{name}" in found for name in CAS):
@@ -123,12 +125,14 @@ def _signer(found: t.Mapping[str, str], name: str) -> str:
 
 @dataclass(frozen=True)
 class HostCertificates:
-    """What a host has. `files` are the contents of its certificates and CA bundles by file name, `missing` the keys and
-    certificates that are not there, `due` why certificates have to be made anew, by kind, and `given` the contents that
-    somebody else made for it, by file name. With the `unusable` kinds of certificates etcd cannot serve.
+    """A host's TLS state.
 
-    `mark` is the trust mark of its running process; `outdated` names the settings that the process was started without.
-    It `starts_at_boot` if it has a member's data and its unit is enabled.
+    `files` has the installed certificates and CA bundles by file name, and `given` the user-provided ones. `missing`
+    lists absent keys and certificates. `due` has the renewal reason by certificate kind, and `unusable` the kinds that
+    etcd cannot serve with.
+
+    `mark` is the running process's trust mark, and `outdated` the settings that changed since it started.
+    `starts_at_boot` means that the host has member data and an enabled unit.
     """
 
     name: str
@@ -146,12 +150,12 @@ class HostCertificates:
 
     @property
     def serves_tls(self) -> bool:
-        """Whether its member runs and has what it serves with. No other one can prove a new certificate."""
+        """Whether the member runs with usable certificates. Only then can a new certificate be verified on it."""
         return self.is_running and not self.missing and not self.serves_unusable
 
     @property
     def serves_unusable(self) -> bool:
-        """Whether its member runs with certificates that nobody accepts."""
+        """Whether its member runs with certificates that peers or clients reject."""
         return self.is_running and not self.missing and bool(self.unusable or self.ca_expiry.certificates)
 
     def depends_on_expired(self, found: Expiring) -> bool:
@@ -159,7 +163,7 @@ class HostCertificates:
 
     @property
     def reasons(self) -> t.Mapping[str, str]:
-        """Why each file is renewed, by file name. A host without any gets its first ones, for no other reason."""
+        """The renewal reason by file name; empty for a host that gets its first certificates."""
         if set(self.missing) >= set(LEAF_FILES):
             return {}
         missing = dict.fromkeys(self.missing, "it is missing")
@@ -169,7 +173,7 @@ class HostCertificates:
 
 @dataclass(frozen=True)
 class Intent:
-    """What the certificates are planned for (`renew`), and whether to stop before the old CAs are dropped."""
+    """The renewal scope, and whether to stop before the old CAs are dropped."""
 
     is_private: bool = True
     renew: str = DUE
@@ -178,7 +182,7 @@ class Intent:
 
 @dataclass(frozen=True)
 class HostPlan:
-    """What a host gets: other CAs to trust, and keys and certificates of its own."""
+    """The changes on one host: new CA bundles, and new keys and certificates."""
 
     name: str
     installs_ca: bool
@@ -217,9 +221,11 @@ class CaRecovery:
 
 @dataclass(frozen=True)
 class CertificatePlan:
-    """What is to be done. `restarts_all` says whether every member is to be restarted for its CAs, `text` what a
-    rotation would do, empty for nothing. `warnings` name what expires and is not renewed. `changes_trust` says
-    whether a running member needs a rolling restart for a new CA bundle.
+    """The certificate changes for all hosts.
+
+    `restarts_all` is whether every member needs a restart for its CAs. `text` describes the rotation, if any.
+    `warnings` name expiring certificates that are not renewed. `changes_trust` is whether a running member needs a
+    rolling restart for a new CA bundle.
     """
 
     hosts: tuple[HostPlan, ...]
@@ -233,14 +239,12 @@ class CertificatePlan:
 
     @property
     def rolling(self) -> tuple[str, ...]:
-        """Of those that are due, the members that serve TLS: each must prove its new certificates before the next."""
+        """The members that serve TLS and need renewal. Each is verified before the next is renewed."""
         return tuple(host.name for host in self.hosts if host.renews and host.serves_tls)
 
     @property
     def unusable(self) -> tuple[str, ...]:
-        """Of those that are due, the members that nobody can reach over TLS: with new certificates they can be, and
-        until then perhaps the whole cluster cannot.
-        """
+        """The members that are unreachable over TLS until renewed, which may make the whole cluster unreachable."""
         return tuple(
             host.name
             for host in self.hosts
@@ -249,7 +253,7 @@ class CertificatePlan:
 
     @property
     def cut_off(self) -> str:
-        """What has to be replaced before anybody can query the cluster; empty while a quorum can be reached."""
+        """Describes the files to replace before the cluster can be queried; empty while a quorum is reachable."""
         if self.recovery.text:
             return self.recovery.text
         accepted = sum(1 for host in self.hosts if host.serves_tls)
@@ -262,7 +266,7 @@ class CertificatePlan:
             if host.name in self.unusable
             for file, reason in host.reasons.items()
         )
-        return f"{_CUT_OFF_NOW}\n{''.join(lines)}{_CUT_OFF_UNTIL}\n"
+        return f"{_UNREACHABLE_HEADER}\n{''.join(lines)}{_UNREACHABLE_FOOTER}\n"
 
     @property
     def due(self) -> tuple[str, ...]:
@@ -270,14 +274,14 @@ class CertificatePlan:
 
     @property
     def has_arrived(self) -> bool:
-        """Whether every host is where this stage leads to, so that the next one may begin."""
+        """Whether every host has completed the current stage, so that the next one can begin."""
         return all(host.has_arrived for host in self.hosts)
 
     def outdated(self, host: HostCertificates) -> tuple[str, ...]:
-        """The settings for which a member is to be restarted in a renewal.
+        """The settings that require a restart of this member during a renewal.
 
-        New certificates are served without a restart, whatever else may be outdated. For new CAs every member is
-        restarted.
+        New certificates need no restart, even if other settings are outdated. New CAs require a restart of every
+        member.
         """
         if not self.is_private or (self.renew == ROTATE_CA and not self.restarts_all):
             return host.outdated
@@ -286,20 +290,17 @@ class CertificatePlan:
         return host.outdated if self.renew == ALL and self.changes_trust else ()
 
 
-_CUT_OFF_NOW = "Nobody can query the cluster, because the members do not accept these certificates:"
-_CUT_OFF_UNTIL = "quorum.etcd.deploy replaces them first. Everything else can be planned only after that."
+_UNREACHABLE_HEADER = "The cluster cannot be queried, because the members reject these certificates:"
+_UNREACHABLE_FOOTER = "quorum.etcd.deploy replaces them first. Everything else can be planned only after that."
 
-# Reads the certificates in a text: who each is, and who signed it.
+# Parses the certificates in PEM text.
 Reader = t.Callable[[str, str, str], Chain]
 
 
 def plan_certificates(
     ca: CaState, hosts: t.Sequence[HostCertificates], intent: Intent, read: Reader, now: float = 0.0
 ) -> CertificatePlan | Refusal:
-    """What is to be done, or why it must not be. `read` takes the name of a host, of a file, and its contents.
-
-    `now` is the time in seconds since the epoch.
-    """
+    """`read` takes a host name, a file name and the file's contents. `now` is in seconds since the epoch."""
     refusal = _refuse_lost_ca(ca, hosts, read) if intent.is_private else None
     expired = _expired_cas(ca, read, now)
     refusal = refusal or _refuse_expired_ca(ca, expired, intent)
@@ -308,9 +309,9 @@ def plan_certificates(
     if intent.is_private:
         hosts = [_with_ca_expiry(ca, host, read, now) for host in hosts]
     plans = tuple(_plan_host(ca, host, intent) for host in hosts)
-    have = [_has(host, read) for host in hosts]
+    installed = [_installed_files(host, read) for host in hosts]
     for host, plan in zip(hosts, plans):
-        refusal = refuse_cut_off(_gets(ca, host, plan, intent, read), have) if plan.is_due else None
+        refusal = refuse_cut_off(_planned_files(ca, host, plan, intent, read), installed) if plan.is_due else None
         if refusal is not None:
             return refusal
     has_arrived = all(plan.has_arrived for plan in plans)
@@ -363,7 +364,7 @@ def _with_ca_expiry(ca: CaState, host: HostCertificates, read: Reader, now: floa
     if not reported:
         return host
     signing = {f"{name}.crt": read(_CA_DIRECTORY, f"{name}.crt", text)[:1] for name, text in ca.signing.items()}
-    return replace(host, ca_expiry=ca_expiry_of(_has(host, read), reported, signing, now))
+    return replace(host, ca_expiry=ca_expiry_of(_installed_files(host, read), reported, signing, now))
 
 
 def _plan_recovery(expired: tuple[str, ...], hosts: t.Sequence[HostCertificates], intent: Intent) -> CaRecovery:
@@ -381,41 +382,41 @@ def _plan_recovery(expired: tuple[str, ...], hosts: t.Sequence[HostCertificates]
 
 
 def _warnings(hosts: t.Sequence[HostCertificates], plans: t.Sequence[HostPlan], intent: Intent) -> tuple[str, ...]:
-    stays = [
+    not_renewed = [
         one
         for host, plan in zip(hosts, plans)
         for one in host.expiring
         if (one.is_ca or one.file not in plan.reasons) and not host.depends_on_expired(one)
     ]
-    advice = _REPLACE_PRIVATE_CA if intent.is_private else _GIVE_ANOTHER
-    return expiry_lines(stays, advice)
+    advice = _REPLACE_PRIVATE_CA if intent.is_private else _PROVIDE_NEW
+    return expiry_lines(not_renewed, advice)
 
 
 def _plan_host(ca: CaState, host: HostCertificates, intent: Intent) -> HostPlan:
     installs_ca = any(host.files.get(f"{name}.crt") != ca.bundle(name) for name in CAS)
     renews = bool(host.missing or host.due or (intent.is_private and intent.renew == ALL))
-    is_of_ca = not host.missing and CA_REPLACED not in host.due.values()
-    has_arrived = is_of_ca and not installs_ca and TRUST_MARK not in host.outdated
+    has_current_signer = not host.missing and CA_REPLACED not in host.due.values()
+    has_arrived = has_current_signer and not installs_ca and TRUST_MARK not in host.outdated
     return HostPlan(host.name, installs_ca, renews, has_arrived, host.serves_tls, host.serves_unusable, host.reasons)
 
 
 def _restarts_all(stage: str, has_arrived: bool, keep_old_ca: bool) -> bool:
-    """Where a rotation is only finished, no CA is made, and members are restarted only where that is due."""
+    """A run that only finishes an earlier rotation creates no CA and restarts only outdated members."""
     return has_arrived if stage == SETTLED else not (stage == SIGNING and keep_old_ca)
 
 
-def _has(host: HostCertificates, read: Reader) -> TlsFiles:
-    """A member trusts what its files hold if it was started with them, or has yet to be started."""
-    mark = mark_of(host.files.get(f"{name}.crt", "") for name in CAS)
+def _installed_files(host: HostCertificates, read: Reader) -> TlsFiles:
+    """The installed files. The bundles are in effect if the member was started with them or is stopped."""
+    mark = bundle_digest(host.files.get(f"{name}.crt", "") for name in CAS)
     return _tls_files(host.name, host.files, read, is_current=not host.is_running or host.mark == mark)
 
 
-def _gets(ca: CaState, host: HostCertificates, plan: HostPlan, intent: Intent, read: Reader) -> TlsFiles:
-    """Of a certificate that has yet to be made, the CA that signs it stands for it."""
+def _planned_files(ca: CaState, host: HostCertificates, plan: HostPlan, intent: Intent, read: Reader) -> TlsFiles:
+    """The planned files. A certificate that is not issued yet is represented by its signing CA."""
     files = {f"{name}.crt": ca.bundle(name) for name in CAS}
     if plan.renews:
-        made = {f"{kind}.crt": ca.signing.get(name, "") for kind, name in CA_OF.items()}
-        files.update(made if intent.is_private else host.given)
+        issued = {f"{kind}.crt": ca.signing.get(name, "") for kind, name in CA_OF.items()}
+        files.update(issued if intent.is_private else host.given)
     return _tls_files(host.name, {file: text for file, text in files.items() if text}, read, is_current=True)
 
 
@@ -468,21 +469,21 @@ def _refuse_bundle(ca: CaState, host: HostCertificates, name: str, read: Reader)
     return Refusal(
         codes.CA_LOST,
         message,
-        f"{_where(places)} If its certificates were given, set etcd_cluster_certificates to given. The running members "
-        "would not trust other CAs.",
+        f"{_lost_ca_advice(places)} If the certificates are externally managed, set etcd_cluster_certificates to "
+        "given. The running members would not trust new CAs.",
     )
 
 
-def _where(places: t.Sequence[str]) -> str:
-    """Where to find a CA that the hosts trust."""
+def _lost_ca_advice(places: t.Sequence[str]) -> str:
+    """Advice on locating the CA that the hosts trust."""
     if places:
-        return f"It is in {places[0]}. Move that directory to a place that survives, and set etcd_cluster_ca_dir to it."
-    return "Set etcd_cluster_ca_host and etcd_cluster_ca_dir to where the CAs are kept, or restore them from a backup."
+        return f"It is in {places[0]}. Move that directory to a persistent location, and set etcd_cluster_ca_dir to it."
+    return "Set etcd_cluster_ca_host and etcd_cluster_ca_dir to the location of the CAs, or restore them from a backup."
 
 
 _CA_DIRECTORY = "the private CAs"
 _REPLACE_PRIVATE_CA = "Run quorum.etcd.rotate_certificates with etcd_cluster_rotate_ca."
-_GIVE_ANOTHER = "Provide another one."
+_PROVIDE_NEW = "Provide a new one."
 _CREATE = "new CAs would be created"
 _TRUST_BOTH = "every member would be restarted, one at a time, to trust both the old and the new CAs"
 _RENEW_ALL = (

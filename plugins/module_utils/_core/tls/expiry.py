@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Which certificates and CAs of a cluster expire soon, in words."""
+"""Messages about certificates and CAs that expire soon."""
 
 from __future__ import annotations
 
@@ -18,9 +18,7 @@ _RECOVER_CA = "If it is a private CA of the role, run quorum.etcd.rotate_certifi
 
 @dataclass(frozen=True)
 class Expiring:
-    """A certificate that expires in so many whole days, which are negative once it has; in this file (its name) of this
-    host.
-    """
+    """An expiring certificate, by host and file name. `days` is the whole days left, negative after expiry."""
 
     host: str
     file: str
@@ -39,7 +37,7 @@ def days_left(issued: Issued, now: float) -> int:
 
 
 def expiry_lines(found: t.Iterable[Expiring], advice: str = "") -> tuple[str, ...]:
-    """A sentence for each certificate, with all hosts for which it is true; the soonest first.
+    """One sentence per certificate with all affected hosts, the earliest expiry first.
 
     `advice` follows each sentence. Without it, only an expired CA gets a next step.
     """
@@ -48,8 +46,8 @@ def expiry_lines(found: t.Iterable[Expiring], advice: str = "") -> tuple[str, ..
         next_step = advice or (_RECOVER_CA if one.is_expired_ca else "")
         hosts.setdefault((one.days, _subject(one), next_step), []).append(one.host)
     return tuple(
-        f"{what} on {', '.join(sorted(names))} {_when(days)}. {next_step}".rstrip()
-        for (days, what, next_step), names in sorted(hosts.items())
+        f"{subject} on {', '.join(sorted(names))} {_when(days)}. {next_step}".rstrip()
+        for (days, subject, next_step), names in sorted(hosts.items())
     )
 
 
@@ -66,7 +64,7 @@ def _when(days: int) -> str:
 
 
 def expiring_on(found: t.Mapping[str, t.Any]) -> t.Iterator[Expiring]:
-    """What expires on a host, from a result of etcd_host_info."""
+    """Extracts the expiring certificates from an etcd_host_info result."""
     for one in found["expiring"]:
         file = one["path"].rpartition("/")[2]
         yield Expiring(found["host"]["name"], file, one["days"], one["ca"], one["common_name"])

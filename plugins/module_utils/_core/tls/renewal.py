@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Why a certificate has to be renewed: it ends soon, it lacks a name, or another CA signs now."""
+"""Reasons to renew a certificate: it expires soon, it lacks a name, or its CA was replaced."""
 
 from __future__ import annotations
 
@@ -18,10 +18,10 @@ SECONDS_A_DAY = 24 * 60 * 60
 
 @dataclass(frozen=True)
 class Issued:
-    """A certificate as it is: valid from `not_before` until `not_after` (seconds since the epoch), for these DNS names
-    and addresses (in the form of Python's socket module), and what it says of its signer.
+    """An issued certificate. Times are seconds since the epoch.
 
-    `usages` are extended key usages, None where it does not restrict them.
+    `names` are DNS names and IP addresses, formatted as by Python's socket module. `usages` are the extended key
+    usages, or None if unrestricted.
     """
 
     not_after: float
@@ -35,9 +35,7 @@ class Issued:
 
 @dataclass(frozen=True)
 class Requirement:
-    """What a certificate has to be: made for these names, valid for so many days more, and signed by this CA (None: by
-    any).
-    """
+    """The required names, remaining validity and signing CA. If `ca` is None, any CA is accepted."""
 
     names: tuple[str, ...] = ()
     renew_before_days: float = 30.0
@@ -56,23 +54,24 @@ def _reasons(issued: Issued, required: Requirement, now: float) -> t.Iterator[st
     days = (issued.not_after - now) / SECONDS_A_DAY
     if days <= 0:
         yield "it has expired"
-    # Before what has time: a rotation of the CAs that was interrupted is known by it.
+    # Precedes the less urgent reasons, because it is used to detect an interrupted CA rotation.
     if required.ca is not None and not issued.signed.is_signed_by(required.ca):
         yield CA_REPLACED
     if days <= required.renew_before_days:
         yield f"it expires in {int(days)} days"
     missing = sorted({comparable(name) for name in required.names} - issued.names)
     if missing:
-        yield f"it does not name {', '.join(missing)}"
+        yield f"it does not cover {', '.join(missing)}"
 
 
 def reason_to_replace(has_given_certificate: bool, has_given_key: bool) -> str:
-    """Why files that the operator gives have to be installed; empty if they are in place. Nothing else is judged, not
-    even whether they have expired: who gives them renews them.
+    """The reason to install user-provided files; empty if they are installed.
+
+    Nothing else is checked, not even expiry, because the user is responsible for renewing them.
     """
     if not has_given_certificate:
-        return "another certificate was given"
-    return "" if has_given_key else "another key was given"
+        return "a different certificate was provided"
+    return "" if has_given_key else "a different key was provided"
 
 
 def comparable(name: str) -> str:

@@ -3,11 +3,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Whether new certificates would cut a member off: who trusts whom, by what the certificates say of their signers.
+"""Checks that new certificates and CA bundles keep the members trusting each other, based on issuer fields.
 
-A running member reads its own certificates anew for every connection, and the CAs that it trusts only when it starts
-(etcd client/pkg/transport/listener.go). So a new certificate must come from a CA that every running member trusts
-already, and a new CA bundle must hold the CAs of all certificates that are in use.
+A running member reloads its certificates for every connection, but reads its CA bundles only at startup (etcd
+client/pkg/transport/listener.go). A new certificate must therefore come from a CA that every running member already
+trusts, and a new bundle must contain the CAs of all certificates in use.
 """
 
 from __future__ import annotations
@@ -22,9 +22,9 @@ from ..refusals.refusal import Refusal
 
 @dataclass(frozen=True)
 class Signed:
-    """Which certificate this is, and which one signed it.
+    """The identity of a certificate and of its issuer.
 
-    Keys are key identifiers, empty where it does not say; names are compared as they are.
+    `key` and `signing_key` are key identifiers, empty if absent. Names are compared verbatim.
     """
 
     subject: str
@@ -48,7 +48,7 @@ class Signed:
         return bool(self.public_key) and self.public_key == other.public_key
 
     def is_signed_by(self, ca: Signed) -> bool:
-        """Whether it says so. One that signed itself was signed by no other, even by one of the same name."""
+        """Compares issuer fields, not signatures. A self-signed certificate matches only itself."""
         # A leaf may have the subject of its CA, so equal names alone only identify a root.
         uses_own_key = self.signing_key == self.key if self.signing_key else self.declares_ca
         if self.subject == self.issuer and uses_own_key:
@@ -58,19 +58,18 @@ class Signed:
         return not (self.signing_key and ca.key) or self.signing_key == ca.key
 
 
-# A certificate, and after it those that lead from it to a CA. A certificate that has yet to be made is represented by
-# the CA that will sign it.
+# A certificate followed by its intermediates. A certificate that is not issued yet is represented by its signing CA.
 Chain = t.Tuple[Signed, ...]
 
-# The certificates of a host, and the CA bundle that says whether each is trusted.
+# The CA bundle that verifies each of a host's certificates.
 BUNDLE_OF: t.Mapping[str, str] = {"server.crt": "ca.crt", "client.crt": "ca.crt", "peer.crt": "peer-ca.crt"}
 
 
 @dataclass(frozen=True)
 class TlsFiles:
-    """A host's certificates and the CA bundles that it trusts, by the name of their file; missing files are left out.
+    """A host's existing certificates and CA bundles, by file name.
 
-    Not `is_current` where its member runs, and was started with other bundles than these.
+    `is_current` is false if the running member was started with different bundles.
     """
 
     name: str
@@ -94,11 +93,13 @@ def is_trusted(chain: Chain, cas: t.Iterable[Signed]) -> bool:
 
 
 def refuse_cut_off(wanted: TlsFiles, hosts: t.Sequence[TlsFiles]) -> Refusal | None:
-    """Why a host must not get its `wanted` files while `hosts` have what they have; None where it may."""
-    now = next((host for host in hosts if host.name == wanted.name), TlsFiles(wanted.name))
-    new = {file: chain for file, chain in wanted.certificates.items() if now.certificates.get(file) != chain}
+    """Refuses the `wanted` files if they are incompatible with the files installed on `hosts`."""
+    installed = next((host for host in hosts if host.name == wanted.name), TlsFiles(wanted.name))
+    new = {file: chain for file, chain in wanted.certificates.items() if installed.certificates.get(file) != chain}
     return (
-        _refuse_mismatch(wanted) or _refuse_certificates(wanted.name, new, hosts) or _refuse_bundles(wanted, now, hosts)
+        _refuse_mismatch(wanted)
+        or _refuse_certificates(wanted.name, new, hosts)
+        or _refuse_bundles(wanted, installed, hosts)
     )
 
 
@@ -107,8 +108,8 @@ def _refuse_mismatch(wanted: TlsFiles) -> Refusal | None:
         bundle = BUNDLE_OF[file]
         if bundle in wanted.bundles and not is_trusted(chain, wanted.bundles[bundle]):
             return _untrusted(
-                f"the new {file} of {wanted.name} was not signed by a CA of its new {bundle}",
-                "Give a certificate and a CA bundle that belong together.",
+                f"the new {file} of {wanted.name} was not signed by a CA in its new {bundle}",
+                "Provide a matching certificate and CA bundle.",
             )
     return None
 
@@ -118,17 +119,15 @@ def _refuse_certificates(name: str, new: t.Mapping[str, Chain], hosts: t.Sequenc
         for host in hosts:
             if not _accepts(host, file, chain):
                 return _untrusted(
-                    f"{host.name} would not accept the new {file} of {name}: its etcd may not trust the signer",
-                    f"First run with both CAs, the old and the new one, in {BUNDLE_OF[file]}, and with the old "
-                    "certificates; that restarts the members. Then give the new certificates.",
+                    f"{host.name} would not accept the new {file} of {name}: its running etcd may not trust the issuer",
+                    f"First run with the old certificates and both the old and the new CA in {BUNDLE_OF[file]}, which "
+                    "restarts the members. Then provide the new certificates.",
                 )
     return None
 
 
 def _accepts(host: TlsFiles, file: str, chain: Chain) -> bool:
-    """Whether a running member trusts a certificate: its bundle does, or the signer is that of a certificate in use,
-    and so trusted everywhere.
-    """
+    """Whether a running member trusts a certificate, through its bundle or because the issuer is already in use."""
     bundle = BUNDLE_OF[file]
     if bundle not in host.bundles:
         return True
@@ -141,9 +140,9 @@ def _accepts(host: TlsFiles, file: str, chain: Chain) -> bool:
     )
 
 
-def _refuse_bundles(wanted: TlsFiles, now: TlsFiles, hosts: t.Sequence[TlsFiles]) -> Refusal | None:
+def _refuse_bundles(wanted: TlsFiles, installed: TlsFiles, hosts: t.Sequence[TlsFiles]) -> Refusal | None:
     for bundle, cas in wanted.bundles.items():
-        if now.bundles.get(bundle, cas) == cas:
+        if installed.bundles.get(bundle, cas) == cas:
             continue
         for host in hosts:
             for file, chain in host.certificates.items():
@@ -151,7 +150,7 @@ def _refuse_bundles(wanted: TlsFiles, now: TlsFiles, hosts: t.Sequence[TlsFiles]
                     return _untrusted(
                         f"the new {bundle} of {wanted.name} lacks the CA that signed {file} of {host.name}, "
                         "which is in use",
-                        "Put that CA into the file as well, until every host has a certificate of another one.",
+                        "Keep that CA in the bundle until every host has a certificate from another CA.",
                     )
     return None
 

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is said of backups that hosts take by themselves."""
+"""Status messages for scheduled backups."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.backups i
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import converters
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.sizes import size_text
 
-LATE = "The newest backup on n1 is {}, and one was due since. Look at the log of its service."
+LATE = "A backup on n1 is overdue; the newest is {}. Check the backup service's log."
 TAKEN, SIZE = "2026-12-18T03:02:11Z", 20_480_032
 NEWEST = {"taken_at": TAKEN, "size": SIZE}
 
@@ -29,21 +29,21 @@ NEWEST = {"taken_at": TAKEN, "size": SIZE}
     [
         (HostBackups("n1", taken_at=TAKEN), ()),
         (HostBackups("n1", error="No room."), ("The last backup on n1 failed: No room.",)),
-        # The reason goes before what follows from it.
+        # The cause takes precedence over its effects.
         (HostBackups("n1", is_on=False, error="No room.", is_late=True), ("The last backup on n1 failed: No room.",)),
-        (HostBackups("n1", is_on=False), ("The timer of the backups on n1 does not run. Run quorum.etcd.deploy.",)),
-        (HostBackups("n1", is_late=True, taken_at=TAKEN), (LATE.format("of 2026-12-18 03:02 UTC"),)),
+        (HostBackups("n1", is_on=False), ("The backup timer on n1 is not active. Run quorum.etcd.deploy.",)),
+        (HostBackups("n1", is_late=True, taken_at=TAKEN), (LATE.format("from 2026-12-18 03:02 UTC"),)),
         (HostBackups("n1", is_late=True), (LATE.format("missing"),)),
     ],
 )
-def test_somebody_is_told_of_a_backup_that_is_missing(found, said):
+def test_missing_backup_is_reported(found, said):
     assert backup_problems([found, HostBackups("n2")]) == said
 
 
 def test_the_newest_backup_of_all_hosts_is_named():
     found = [HostBackups("n1", taken_at="2026-12-18T03:02:11Z", size=10), HostBackups("n2")]
     newer = HostBackups("n3", error="No room.", taken_at="2026-12-18T03:07:00Z", size=20_480_032)
-    assert newest_backup([*found, newer]) == "The newest backup is of 2026-12-18 03:07 UTC on n3, 20.5 MB."
+    assert newest_backup([*found, newer]) == "The newest backup is from 2026-12-18 03:07 UTC on n3, 20.5 MB."
     assert newest_backup(found[1:]) == ""
 
 
@@ -61,11 +61,11 @@ def told_by_host(active=False, late=False, error=None, newest=None):
             True,
             [HostBackups("n1", is_on=False, error="No room.", is_late=True)],
         ),
-        # Its timer stops with a member, which is reported itself.
+        # The timer stops with its member, which is reported separately.
         (told_by_host(), False, [HostBackups("n1")]),
     ],
 )
-def test_what_etcd_host_info_returned_is_understood(told, running, understood):
+def test_etcd_host_info_result_is_parsed(told, running, understood):
     assert list(backups_on({"host": {"name": "n1", "running": running}, "backups": told})) == understood
 
 

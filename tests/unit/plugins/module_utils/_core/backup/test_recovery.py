@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""When a cluster is recovered, from whose data, and what may be missing in them."""
+"""Recovery decisions, survivor selection and possible data loss."""
 
 from __future__ import annotations
 
@@ -72,29 +72,29 @@ def words(hosts: list[Remains], unreachable: tuple[str, ...] = (), survivor: str
     return " ".join(recovery_text(hosts, unreachable, survivor).split())
 
 
-# Whether there is anything to recover
+# Preconditions
 
 
-def test_while_a_quorum_can_come_back_it_says_whom_to_start():
+def test_recoverable_quorum_names_the_members_to_start():
     found = refused([left("m1", running=True), left("m2"), blank("m3")])
     assert found.code == "quorum_can_return"
-    assert "2 of 3 voters" in found.message
+    assert "2 of 3 voting members" in found.message
     assert "Start m2" in found.next_step
 
 
-def test_where_all_of_them_run_their_logs_tell_more():
+def test_refusal_points_to_the_logs_if_all_members_run():
     found = refused([left("m1", running=True), left("m2", running=True)])
     assert found.code == "quorum_can_return"
     assert "logs" in found.next_step
 
 
-def test_members_that_answer_count_although_their_hosts_cannot_be_reached():
+def test_responding_members_count_despite_unreachable_hosts():
     observed = cluster(leaderless("m1"), leaderless("m2"), dead("m3"))
     assert verdict([left("m1")], observed=observed) == "quorum_can_return"
     assert verdict([left("m1")], "m1", observed=observed) == "quorum_can_return"
 
 
-def test_the_user_may_know_that_a_start_does_not_help():
+def test_quorum_can_return_is_acceptable():
     assert verdict([left("m1"), left("m2")], "m1", ("quorum_can_return",)) == "recover m1"
 
 
@@ -109,44 +109,44 @@ def test_after_a_recovery_there_is_nothing_to_do():
     assert verdict([left("m1"), left("m2"), left("m3")], "m1", observed=observed) == "nothing"
 
 
-def test_what_an_interrupted_recovery_has_not_started_is_started():
+def test_interrupted_recovery_starts_remaining_members():
     observed = cluster(healthy("m1"), healthy("m2"), dead("m3"))
     hosts = [left("m1"), left("m2"), left("m3")]
     assert verdict(hosts, "m1", observed=observed) == "start"
     assert verdict(hosts, observed=observed) == "quorum_alive"
 
 
-# Whose data
+# Survivor selection
 
 
-def test_the_first_run_proposes_the_host_whose_log_goes_furthest():
+def test_first_run_proposes_the_most_up_to_date_host():
     found = refused([left("m1", 100, FIVE), left("m2", 104, FIVE), blank("m3")])
     assert found.code == "recovery_unconfirmed"
     assert found.next_step.endswith("etcd_cluster_recover_from=m2")
     assert (found.before.voters, found.before.healthy) == (5, 2)
 
 
-def test_whether_the_others_are_lost_for_good_is_left_to_the_user():
+def test_user_must_confirm_permanent_loss():
     found = refused([left("m1")])
     assert "no quorum without m2, m3" in found.message
-    assert "Only if m2, m3 will never come back" in found.next_step
+    assert "Only if m2, m3 will never return" in found.next_step
 
 
-def test_a_later_term_counts_more_than_a_longer_log_and_than_what_is_committed():
+def test_later_term_outranks_log_length_and_commit_index():
     older = left("m1", 200, FIVE, term=3, commit_index=200)
     newer = left("m2", 150, FIVE, term=4, commit_index=90)
     assert refused([older, newer]).next_step.endswith("=m2")
 
 
-def test_a_learner_can_be_the_one_with_the_most():
+def test_learner_can_be_the_survivor():
     assert refused([left("m1", 100, WITH_LEARNER), left("m4", 101, WITH_LEARNER)]).next_step.endswith("=m4")
 
 
-def test_with_consent_it_is_recovered():
+def test_confirmed_recovery_proceeds():
     assert verdict([left("m1"), blank("m2")], "m1") == "recover m1"
 
 
-def test_a_host_that_is_behind_needs_the_users_word():
+def test_outdated_survivor_needs_confirmation():
     hosts = [left("m1", 100, FIVE), left("m2", 104, FIVE)]
     found = refused(hosts, "m1")
     assert found.code == "survivor_behind"
@@ -157,19 +157,19 @@ def test_a_host_that_is_behind_needs_the_users_word():
     assert "would be lost" in accepted.warnings[0]
 
 
-def test_one_that_is_level_does_not():
+def test_equally_recent_survivor_needs_no_confirmation():
     assert verdict([left("m1", 100, FIVE), left("m2", 100, FIVE)], "m2") == "recover m2"
 
 
-def test_damaged_data_are_no_survivor():
+def test_damaged_host_cannot_be_the_survivor():
     hosts = [left("m1", 200, FIVE, damaged=("its database is half there",)), left("m2", 100, FIVE)]
     assert refused(hosts).next_step.endswith("=m2")
     found = refused(hosts, "m1")
     assert found.code == "no_survivor"
-    assert found.next_step == "Name one of these: m2."
+    assert found.next_step == "Choose one of these hosts: m2."
 
 
-def test_without_any_data_there_is_only_a_backup():
+def test_restore_is_suggested_without_any_data():
     found = refused([blank("m1"), blank("m2")])
     assert found.code == "no_survivor"
     assert "quorum.etcd.restore" in found.next_step
@@ -182,7 +182,7 @@ def test_a_removed_member_is_no_survivor_unless_it_is_named():
     assert verdict(hosts, "m9", ("survivor_behind",)) == "recover m9"
 
 
-def test_of_two_clusters_the_user_names_one():
+def test_two_clusters_require_a_named_survivor():
     hosts = [left("m1"), left("m2", 500, cluster_id=7)]
     found = refused(hosts)
     assert found.code == "cluster_id_mismatch"
@@ -193,28 +193,28 @@ def test_of_two_clusters_the_user_names_one():
 # Resuming
 
 
-def test_a_run_that_was_killed_while_it_replaced_the_data_goes_on():
-    """Some hosts have the new data by then, and none has started with them."""
+def test_recovery_resumes_after_interrupted_data_replacement():
+    """Some hosts already have the new data, but none has started with it."""
     new = {"term": 1, "index": 3, "cluster_id": 7}
     assert verdict([left("m1", **new), left("m2", **new), left("m3")], "m1") == "recover m1"
     assert verdict([left("m1"), left("m2", **new), left("m3", **new)], "m1") == "recover m1"
     assert verdict([left("m1", **new), left("m2", **new), left("m3", **new)], "m1") == "start m1"
 
 
-def test_new_members_of_which_one_was_lost_again_are_recovered():
+def test_recovery_repeats_if_a_restored_member_is_lost():
     """Started alone, they would wait for it."""
     new = {"term": 1, "index": 3, "cluster_id": 7}
     assert verdict([left("m1", **new)], "m1") == "recover m1"
     assert verdict([left("m1", **new), left("m2", **new)], "m1") == "recover m1"
 
 
-def test_a_new_member_that_was_never_started_is_behind_those_that_went_on():
+def test_unstarted_restored_member_is_behind_started_ones():
     never = left("m1", 5, FIVE, term=1)
     assert verdict([never, left("m2", 500, FIVE), blank("m3")], "m1") == "survivor_behind"
     assert verdict([never, left("m2", 500, FIVE), left("m3", 500, FIVE), blank("m4")], "m1") == "quorum_can_return"
 
 
-# What may be missing
+# Possible data loss
 
 
 @pytest.mark.parametrize(
@@ -228,17 +228,17 @@ def test_a_new_member_that_was_never_started_is_behind_those_that_went_on():
         (THREE[:1], 1, False),
     ],
 )
-def test_a_write_can_be_missing_only_if_those_who_are_lost_were_a_quorum(members, read, is_possible):
+def test_writes_can_be_lost_only_if_the_lost_members_were_a_quorum(members, read, is_possible):
     found = recovery.assess([left(f"m{number}", members=members) for number in range(1, read + 1)])
     assert found.loss.is_possible == is_possible
 
 
-def test_while_it_is_open_who_the_members_are_the_worse_case_counts():
+def test_uncommitted_membership_change_assumes_the_worse_case():
     host = left("m1", members=THREE, members_at_last_index=THREE[:2])
     assert recovery.assess([host]).loss.is_possible
 
 
-def test_the_text_shows_what_each_host_has_and_what_is_lost():
+def test_text_shows_host_data_and_possible_loss():
     text = recovery_text([left("m1", running=True), blank("m2")], ["m3"])
     assert text == (
         "HOST  ETCD         ROLE     TERM  LAST ENTRY  COMMITTED  REVISION\n"
@@ -246,17 +246,17 @@ def test_the_text_shows_what_each_host_has_and_what_is_lost():
         "m2    stopped      no data  -     -           -          -\n"
         "m3    unreachable  -        -     -           -          -\n"
         "\n"
-        "The log of m1 goes furthest: to entry 100 of term 3.\n"
+        "m1 has the most recent log: entry 100 of term 3.\n"
         "\n"
         "A write was acknowledged once 2 of 3 voters had it in their logs. The logs of\n"
-        "m2, m3 cannot be read. Writes that only they had are lost: usually those of the\n"
-        "last moment, and more if m1 was cut off or stopped before.\n"
+        "m2, m3 cannot be read. Writes stored only there are lost: usually just the\n"
+        "latest ones, but more if m1 was disconnected or stopped earlier.\n"
     )
 
 
 def test_the_text_says_when_nothing_is_lost():
-    assert "Only 2 of them cannot be read (m3, m4)" in words([left("m1", members=FOUR), left("m2", members=FOUR)])
-    assert "All of these logs can be read" in words([left("m1"), left("m2"), left("m3")])
+    assert "Only 2 of these logs cannot be read (m3, m4)" in words([left("m1", members=FOUR), left("m2", members=FOUR)])
+    assert "All of these logs are readable" in words([left("m1"), left("m2"), left("m3")])
 
 
 def test_the_text_names_damage_and_learners():
@@ -268,10 +268,10 @@ def test_the_text_names_damage_and_learners():
 
 def test_a_directory_that_cannot_be_used_says_why():
     assert "its log ends" in data_damaged("/data", ("its log ends",)).message
-    assert "who its member is" in data_damaged("/data", ()).message
+    assert "does not identify a member" in data_damaged("/data", ()).message
 
 
-# A damaged log
+# Damaged WAL
 
 
 def without_log(name, index=100, members=THREE, **more):

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""May a snapshot take the place of what the hosts of a group have? What was found on them → the moves, or a refusal."""
+"""Restore plans and refusals for given host states."""
 
 from __future__ import annotations
 
@@ -79,22 +79,22 @@ def trio(kind) -> list[Host]:
     return [kind(name) for name in ("m1", "m2", "m3")]
 
 
-def test_new_hosts_are_restored_without_a_word():
+def test_new_hosts_are_restored_without_confirmation():
     assert verdict(None, *trio(fresh)) == ALL
 
 
 @pytest.mark.parametrize(
     ("observed", "hosts", "says"),
     [
-        (ALIVE, trio(member), "the cluster c1 of this group answers and has a quorum"),
-        (cluster(healthy("m1"), dead("m2"), dead("m3")), trio(member), "answers and has no quorum"),
-        (None, trio(member), "m1, m2, m3 still have the data of a cluster that does not answer"),
+        (ALIVE, trio(member), "cluster c1 responds and has quorum"),
+        (cluster(healthy("m1"), dead("m2"), dead("m3")), trio(member), "responds and has no quorum"),
+        (None, trio(member), "m1, m2, m3 still have the data of a cluster that does not respond"),
         (None, [member("m1"), *trio(fresh)[1:]], "m1 still has the data of a cluster"),
         (None, trio(emptied), "m1, m2, m3 were members before, and the data may be on a disk that is not mounted"),
         (None, [emptied("m1"), *trio(fresh)[1:]], "m1 was a member before"),
     ],
 )
-def test_whatever_there_is_of_a_cluster_is_given_up_only_by_its_name(observed, hosts, says):
+def test_replacing_a_cluster_requires_its_name(observed, hosts, says):
     found = refusal(observed, *hosts)
     assert found.code == "would_replace_data"
     assert says in found.message
@@ -103,18 +103,18 @@ def test_whatever_there_is_of_a_cluster_is_given_up_only_by_its_name(observed, h
     assert verdict(observed, *hosts, consents=NAMED) == ALL
 
 
-def test_a_cluster_that_was_made_from_this_snapshot_stays_as_it_is():
+def test_already_restored_cluster_is_unchanged():
     assert verdict(None, *trio(restored)) == "nothing to do"
     assert verdict(replace(ALIVE, cluster_id=RESTORED), *trio(restored), consents=NAMED) == "nothing to do"
 
 
-def test_a_member_that_a_killed_run_has_not_started_is_started():
+def test_interrupted_restore_starts_remaining_members():
     found = restoration(None, [restored("m1"), restored("m2"), replace(restored("m3"), is_running=False)], SOURCE, NONE)
     assert not isinstance(found, Refusal)
     assert ([move.action for move in found.moves], found.starts, found.sequence) == (["start"], ("m3",), ())
 
 
-def test_a_run_that_was_killed_is_finished():
+def test_interrupted_restore_is_finished():
     half = [restored("m1", has_been_ready=False), restored("m2", has_been_ready=False)]
     assert verdict(None, *half, fresh("m3")) == ALL
     assert verdict(None, *half, restored("m3", has_been_ready=False)) == ALL
@@ -122,18 +122,18 @@ def test_a_run_that_was_killed_is_finished():
     assert verdict(None, *half, member("m3"), consents=NAMED) == ALL
 
 
-def test_a_member_that_lost_its_data_since_does_not_begin_with_the_snapshot_again():
-    """It would have forgotten what it acknowledged, and could elect a leader that lacks it."""
+def test_member_that_lost_data_after_the_restore_is_not_restored_again():
+    """It would lose acknowledged writes, and could elect a leader that lacks them."""
     found = refusal(None, restored("m1"), restored("m2"), fresh("m3"), consents=NAMED)
-    assert (found.code, "m3 has no data of it" in found.message) == ("data_lost", True)
+    assert (found.code, "m3 has none of its data" in found.message) == ("data_lost", True)
     assert "etcd_cluster_member=m3" in found.next_step
-    assert "m2, m3 have no data" in refusal(None, restored("m1"), fresh("m2"), fresh("m3")).message
+    assert "m2, m3 have none of its data" in refusal(None, restored("m1"), fresh("m2"), fresh("m3")).message
 
 
-def test_a_snapshot_of_a_newer_release_than_the_program_is_refused():
+def test_snapshot_newer_than_the_binary_is_refused():
     found = refusal(None, *trio(fresh), source=SOURCE._replace(release="3.7.0"))
     assert found.code == "version_unsupported"
-    assert "a snapshot of etcd 3.7, and etcd 3.6.16" in found.message
+    assert "a snapshot of etcd 3.7, which etcd 3.6.16" in found.message
 
 
 @pytest.mark.parametrize(
@@ -146,26 +146,27 @@ def test_a_snapshot_of_a_newer_release_than_the_program_is_refused():
         ("3.6.0", "", True),
     ],
 )
-def test_a_program_may_be_newer_than_the_snapshot(held, program, fits):
+def test_binary_may_be_newer_than_the_snapshot(held, program, fits):
     assert (too_new("/backups/monday.db", held, program) is None) is fits
 
 
-def test_users_of_the_snapshot_come_back_and_have_to_be_known():
+def test_snapshot_with_authentication_requires_the_password():
     source = SOURCE._replace(has_authentication=True)
     assert verdict(None, *trio(fresh), source=source) == "root_password_unknown"
     assert verdict(None, *trio(fresh), source=source, has_password=True) == ALL
 
 
-def test_members_outside_of_the_group_would_go_on_beside_the_new_cluster():
+def test_running_members_outside_the_group_are_refused():
     found = refusal(ALIVE, member("m1"), member("m2"), consents=NAMED)
-    assert (found.code, found.message.startswith("m3 would go on as the cluster c1")) == ("split_brain", True)
+    assert (found.code, found.message.endswith("outside the group: m3")) == ("split_brain", True)
+    assert "cluster c1" in found.message
     assert (
         verdict(cluster(healthy("m1"), healthy("m2"), dead("m3")), member("m1"), member("m2"), consents=NAMED)
         == "restore m1, restore m2"
     )
 
 
-def test_hosts_of_one_name_are_refused():
+def test_duplicate_member_names_are_refused():
     assert verdict(None, fresh("m1"), replace(fresh("m2"), name="m1")) == "ambiguous_identity"
 
 
@@ -174,7 +175,7 @@ def test_an_incomplete_directory_counts_as_data():
     assert verdict(None, broken, fresh("m2")) == "would_replace_data"
 
 
-def test_data_on_a_host_are_in_the_way_whoever_uses_them():
+def test_existing_data_and_data_in_use_are_refused():
     found = data_in_the_way("/var/lib/etcd", "those of the cluster c1")
     assert found.message == "/var/lib/etcd already holds data: those of the cluster c1"
     assert found.code == "stale_data"

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who is asked for a snapshot, and which old snapshots may go."""
+"""Snapshot source selection and retention."""
 
 from __future__ import annotations
 
@@ -37,14 +37,14 @@ SOURCES = {
 
 
 @pytest.mark.parametrize("case", SOURCES)
-def test_whom_to_ask_for_a_snapshot(case):
+def test_source_order(case):
     observed, expected = SOURCES[case]
     assert [source.member.name for source in sources_of(observed)] == expected
 
 
 def test_a_member_that_is_not_healthy_may_lack_writes():
     found = sources_of(cluster(leaderless("m1"), dead("m2"), dead("m3")))
-    assert found[0].warning == "m1 sees no leader, so the snapshot may not hold what the other members have"
+    assert found[0].warning == "m1 sees no leader, so the snapshot may lack writes that other members have"
     assert not any(source.warning for source in sources_of(cluster(*voters(3))))
 
 
@@ -52,13 +52,13 @@ def test_a_member_that_is_not_healthy_may_lack_writes():
     ("facts", "code"),
     [({"foreign_cluster_ids": (0xC2,)}, codes.CLUSTER_ID_MISMATCH), ({"rival_leader_ids": (1, 2)}, codes.SPLIT_BRAIN)],
 )
-def test_it_has_to_be_one_cluster(facts, code):
+def test_multiple_clusters_are_refused(facts, code):
     found = sources_of(cluster(*voters(3), **facts))
     assert isinstance(found, Refusal)
     assert found.code == code
 
 
-def test_a_learner_alone_gives_none():
+def test_learner_is_not_a_source():
     found = sources_of(cluster(dead("m1"), learner("m2")))
     assert isinstance(found, Refusal)
     assert found.code == codes.NO_QUORUM
@@ -80,18 +80,18 @@ RETENTIONS = {
 
 
 @pytest.mark.parametrize("case", RETENTIONS)
-def test_which_snapshots_may_go(case):
+def test_retention(case):
     retention, expected = RETENTIONS[case]
     assert outdated(FIVE, NOW, retention) == tuple(f"/backup/{days}" for days in expected)
 
 
-def test_the_newest_stays_also_where_an_older_one_is_checked():
+def test_newest_is_kept_when_an_older_one_is_verified():
     old = kept(3)._replace(age=0)
     assert outdated(FIVE, old, Retention(keep=1)) == ("/backup/1", "/backup/2", "/backup/4")
     assert outdated([kept(40), kept(50)], kept(50)._replace(age=0), Retention(days=30)) == ()
 
 
-def test_of_those_of_one_second_the_one_just_taken_is_the_newest():
+def test_current_snapshot_wins_a_timestamp_tie():
     before = Kept("/backup/0.db", "c1", 0)
     assert outdated([before, NOW], NOW, Retention(keep=1)) == (before.path,)
 
@@ -105,12 +105,12 @@ def test_snapshots_of_other_clusters_stay(ours, theirs):
     ("revisions", "left"),
     [
         ((700, 800, 5, 10, 900, 1000, 1100), [700, 800, 5, 10, 1000, 1100]),
-        # Somebody has loaded the data again after the first backup.
+        # The data was reloaded after the first backup.
         ((700, 800, 5, 2000, 3000, 4000), [700, 800, 5, 2000, 3000, 4000]),
     ],
 )
-def test_a_cluster_that_began_anew_does_not_push_out_the_backups_of_the_old_one(revisions, left):
-    """One backup a day, and the newest two are kept: those of the old cluster stay for good."""
+def test_backups_from_before_a_rebuild_are_kept(revisions, left):
+    """With daily backups and a retention of two, the old cluster's backups are kept indefinitely."""
     there: list[Kept] = []
     for day, revision in zip(range(len(revisions), 0, -1), revisions):
         new = kept(day)._replace(revision=revision)
@@ -119,13 +119,13 @@ def test_a_cluster_that_began_anew_does_not_push_out_the_backups_of_the_old_one(
     assert [one.revision for one in there] == left
 
 
-def test_a_single_backup_of_a_member_that_was_behind_is_no_new_beginning():
+def test_single_backup_of_a_lagging_member_is_not_a_rebuild():
     there = [kept(day)._replace(revision=revision) for day, revision in {4: 700, 3: 600, 2: 800, 1: 900}.items()]
     new = kept(0)._replace(revision=1000)
     assert outdated(there, new, Retention(keep=2)) == tuple(f"/backup/{day}" for day in (2, 3, 4))
 
 
-def test_the_newest_ones_are_those_that_stay():
+def test_newest_snapshots_are_kept():
     for count, days in product((1, 2, 3, 9), (0.5, 2, 9)):
         gone = outdated(FIVE, NOW, Retention(count, days))
         left = [one.age for one in FIVE if one.path not in gone]
@@ -133,10 +133,10 @@ def test_the_newest_ones_are_those_that_stay():
         assert all(one.age > max(left) for one in FIVE if one.path in gone)
 
 
-def test_room():
+def test_disk_space():
     assert too_little_room("/backup", 5, 5) is None
     found = too_little_room("/backup", 2147483680, 1073741824)
-    assert found.message == "the snapshot needs 2147483680 bytes in /backup, and 1073741824 are free"
+    assert found.message == "the snapshot needs 2147483680 bytes in /backup, but only 1073741824 are free"
 
 
 def test_contents_reveal_a_rebuild_that_revisions_do_not():

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""When authentication is enabled, by which steps, and who has to consent."""
+"""The steps and refusals for enabling authentication."""
 
 from __future__ import annotations
 
@@ -62,13 +62,13 @@ CASES = {
 
 
 @pytest.mark.parametrize("case", CASES)
-def test_the_steps_or_the_refusal(case):
+def test_plan_or_refusal(case):
     seen, accept, expected = CASES[case]
     verdict = plan_authentication(Authentication(**{"is_enabled": False, **seen}), accept)
     assert (verdict.code if isinstance(verdict, Refusal) else verdict.steps) == expected
 
 
-def test_what_was_accepted_is_a_warning():
+def test_accepted_refusal_becomes_a_warning():
     verdict = plan_authentication(Authentication(False, ("root",), revision=2), BOTH)
     assert isinstance(verdict, AuthenticationPlan)
     assert [warning.split(":")[0] for warning in verdict.warnings] == [f"Accepted {LOCKS_OUT}", f"Accepted {UNKNOWN}"]
@@ -77,14 +77,14 @@ def test_what_was_accepted_is_a_warning():
 @pytest.mark.parametrize(
     ("users", "words"), [((), "it has no users for them"), (("app", "backup", "root"), "its users are app, backup")]
 )
-def test_the_refusal_names_the_users_that_clients_could_be(users, words):
+def test_lockout_refusal_lists_existing_users(users, words):
     verdict = plan_authentication(Authentication(False, users, revision=9), {UNKNOWN})
     assert isinstance(verdict, Refusal)
     assert verdict.message.endswith(words)
-    assert "revision is 9" in verdict.message
+    assert "revision 9" in verdict.message
 
 
-def test_the_difference_that_a_run_makes():
+def test_diff():
     before = Authentication(False, ("zoe",))
     assert picture(before) == "authentication: disabled\nusers: zoe\n"
     assert picture(enabled(before)) == "authentication: enabled\nusers: root, zoe\n"

@@ -1,10 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What holds for the way from any cluster to any membership.
+"""Properties of the plan from any cluster to any membership.
 
-The moves are replayed on a model of its own, far simpler than the planner's: a list of members, who of them has a vote,
-and who runs. So a mistake in how the planner imagines the next cluster shows.
+The moves are replayed on a simple independent model of which members vote and run. This exposes errors in the planner's
+projections.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ from tests.unit.plugins.module_utils._core.clusters import healthy
 
 
 @dataclass
-class Seat:
+class ModelMember:
     """One member while the moves are replayed."""
 
     member_id: int
@@ -47,23 +47,24 @@ class Seat:
 
 
 def runs(cluster: Cluster, member: Member) -> bool:
-    """Who sees no leader only because there is none will see one as soon as enough are started."""
+    """A member that only lacks a leader counts as running: it gets one once enough members start."""
     found = diagnosis(cluster, member)
     return found is None or (found.kind == NOT_FOLLOWING and not cluster.leader_id)
 
 
 class Replay:
-    """The cluster while the moves are made, each of which has to be possible and to leave a quorum."""
+    """The model cluster. Every move must be possible and preserve quorum."""
 
     def __init__(self, cluster: Cluster) -> None:
         self.seats = [
-            Seat(one.member_id, one.name, one.peer_urls, one.is_voter, runs(cluster, one)) for one in cluster.members
+            ModelMember(one.member_id, one.name, one.peer_urls, one.is_voter, runs(cluster, one))
+            for one in cluster.members
         ]
         self.leader_id = cluster.leader_id
         self.had_quorum = self.has_quorum
 
     @property
-    def voters(self) -> list[Seat]:
+    def voters(self) -> list[ModelMember]:
         return [seat for seat in self.seats if seat.votes]
 
     @property
@@ -83,7 +84,7 @@ class Replay:
         assert self.has_quorum or not self.had_quorum or move.action == START
         self.had_quorum = self.has_quorum
 
-    def seat(self, move: Move) -> Seat:
+    def seat(self, move: Move) -> ModelMember:
         found = [
             one
             for one in self.seats
@@ -95,7 +96,7 @@ class Replay:
     def add(self, move: Move) -> None:
         assert all(seat.votes and seat.name for seat in self.seats), "nobody else is on the way in"
         assert not {url for seat in self.seats for url in seat.peer_urls} & set(move.peer_urls)
-        self.seats.append(Seat(0, move.name, move.peer_urls, False, False))
+        self.seats.append(ModelMember(0, move.name, move.peer_urls, False, False))
 
     def start(self, move: Move) -> None:
         seat = self.seat(move)
@@ -105,7 +106,7 @@ class Replay:
     def promote(self, move: Move) -> None:
         seat = self.seat(move)
         assert not seat.votes
-        # However far behind it was, it is waited for.
+        # The run waits for it to catch up, whatever its lag.
         seat.votes = seat.runs = True
 
     def update(self, move: Move) -> None:
@@ -124,14 +125,14 @@ class Replay:
         self.seats.remove(self.seat(move))
 
 
-def arrived(replay: Replay, desired: tuple[DesiredMember, ...]) -> bool:
-    """Whether the members are the desired ones, all of them voters that run."""
+def has_converged(replay: Replay, desired: tuple[DesiredMember, ...]) -> bool:
+    """Whether exactly the desired members exist, all running and voting."""
     there = sorted((seat.name, seat.peer_urls, seat.votes and seat.runs) for seat in replay.seats)
     return there == sorted((one.name, one.peer_urls, True) for one in desired)
 
 
 def as_observed(replay: Replay, cluster: Cluster) -> Cluster:
-    """The cluster that the moves have led to, as it would be observed then."""
+    """The model's final state as an observed cluster."""
     seats = [replace(seat, member_id=seat.member_id or 0xB00 + n) for n, seat in enumerate(replay.seats)]
     return build(
         *(healthy(seat.name, list(seat.peer_urls), seat.member_id) for seat in seats),
@@ -149,17 +150,17 @@ def replayed(cluster: Cluster, way: tuple[Move, ...]) -> Replay:
 
 
 @given(healthy_clusters(), clean_desired_sets())
-def test_from_any_healthy_cluster_the_way_leads_to_exactly_the_desired_members(cluster, desired):
+def test_any_healthy_cluster_converges(cluster, desired):
     way = moves(cluster, desired)
     event(f"{len(way) // 5 * 5} moves or more")
     assert [move.refusal for move in way if move.refusal] == []
     replay = replayed(cluster, way)
-    assert arrived(replay, desired)
+    assert has_converged(replay, desired)
     assert moves(as_observed(replay, cluster), desired) == ()
 
 
 @given(healthy_clusters(), clean_desired_sets())
-def test_the_number_of_voters_never_leaves_the_range_from_start_to_end_by_more_than_one(cluster, desired):
+def test_voter_count_stays_within_bounds(cluster, desired):
     """At most one above the larger, for an addition before a removal; never below the smaller."""
     replay, sizes = Replay(cluster), [len(cluster.voters)]
     for move in moves(cluster, desired):
@@ -170,17 +171,15 @@ def test_the_number_of_voters_never_leaves_the_range_from_start_to_end_by_more_t
 
 
 @given(healthy_clusters())
-def test_the_members_that_are_there_need_no_move(cluster):
+def test_converged_cluster_needs_no_moves(cluster):
     desired = tuple(DesiredMember(one.name, one.peer_urls) for one in cluster.voters)
     assert [move for move in moves(cluster, desired) if move.action != REMOVE] == []
     assert moves(cluster, desired, remove_unlisted=False) == ()
 
 
 @given(clusters(), any_desired_sets(), st.booleans())
-def test_from_any_cluster_every_move_is_possible_and_a_reason_ends_the_way(cluster, desired, remove_unlisted):
-    """Whatever has failed, whoever shares names or addresses: it ends, never without a quorum that was there, and says
-    why if it does not arrive.
-    """
+def test_any_cluster_converges_or_is_refused(cluster, desired, remove_unlisted):
+    """Planning terminates and preserves quorum, despite failures and duplicate names or addresses."""
     way = moves(cluster, desired, remove_unlisted)
     replay = replayed(cluster, way)
     blocked = way[-1].refusal if way else None

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the role does with the hosts of a group: what was found on them and who answers → the moves, or a refusal."""
+"""Deployment plans and refusals for given host and cluster states."""
 
 from __future__ import annotations
 
@@ -58,7 +58,7 @@ def stopped(name: str, **facts) -> Host:
 
 
 def with_data_of(name: str, member: str = "", cluster_id: int = CLUSTER_ID, **facts) -> Host:
-    """A host that has not its own member's data."""
+    """A host with another member's data."""
     return stopped(name, data_dir=DataDir(DATA, id_of(member or name), cluster_id), **facts)
 
 
@@ -85,40 +85,40 @@ def refusal(observed: Cluster | None, *hosts: Host, consents: Consents = NONE) -
 # A new cluster
 
 
-def test_no_data_and_no_answer_begins_a_cluster():
+def test_bootstrap_without_data_or_responding_members():
     assert verdict(None, fresh("m1"), fresh("m2", EMPTY), fresh("m3")) == "bootstrap m1, bootstrap m2, bootstrap m3"
 
 
-def test_data_on_one_host_never_begins_a_cluster():
+def test_data_on_one_host_prevents_bootstrap():
     found = deployment(None, fresh("m1"), fresh("m2"), stopped("m3"))
     assert [(move.action, move.name) for move in found.moves] == [("start", "m3")]
     assert not found.is_complete
 
 
-def test_an_etcd_that_runs_with_other_data_is_in_the_way():
+def test_etcd_running_with_other_data_is_refused():
     assert verdict(None, fresh("m1", is_running=True), fresh("m2")) == "stale_data"
 
 
-def test_a_beginning_that_was_told_and_not_started_is_told_again():
+def test_configured_but_unstarted_bootstrap_is_repeated():
     assert verdict(None, fresh("m1", first_start=A_BEGINNING), fresh("m2")) == "bootstrap m1, bootstrap m2"
 
 
-def test_a_beginning_that_was_interrupted_goes_on():
-    """One host had begun and waits for the others, who were told but not started."""
+def test_interrupted_bootstrap_resumes():
+    """One host has started and waits for the others, which are configured but stopped."""
     begun = running("m1", first_start=A_BEGINNING)
     told = (fresh("m2", first_start=A_BEGINNING), fresh("m3", first_start=A_BEGINNING))
     assert verdict(None, begun, *told) == "start m2, start m3"
 
 
-def test_a_beginning_is_not_resumed_beside_a_member_that_was_ready():
-    """The one with data has been a member: the others have lost theirs, and must not begin anew."""
+def test_bootstrap_does_not_resume_after_a_member_was_ready():
+    """The host with data was a member, so the others have lost their data and must not bootstrap."""
     assert (
         verdict(None, stopped("m1"), fresh("m2", first_start=A_BEGINNING), fresh("m3", first_start=A_BEGINNING))
         == "start m1"
     )
 
 
-def test_only_who_was_told_the_same_beginning_takes_part_in_it():
+def test_only_hosts_of_the_same_bootstrap_resume_it():
     another = FirstStart("m4=http://10.0.0.4:2380", "new")
     assert (
         verdict(
@@ -140,7 +140,7 @@ def test_members_that_are_all_stopped_are_started_together():
     assert not found.is_complete
 
 
-def test_members_that_run_and_do_not_answer_are_no_new_cluster():
+def test_unresponsive_running_members_prevent_bootstrap():
     found = refusal(None, running("m1"), fresh("m2"), fresh("m3"))
     assert found.code == "no_quorum"
     assert "m1" in found.message
@@ -154,7 +154,7 @@ def test_hosts_of_two_clusters_are_refused():
 
 
 @pytest.mark.parametrize("consents", [NONE, Consents(wipe_stale_data=True)])
-def test_nothing_is_wiped_while_no_member_answers(consents):
+def test_nothing_is_wiped_while_no_member_responds(consents):
     odd = fresh("m3", UNREADABLE, data_dir=DataDir(UNREADABLE, reason="/var/lib/etcd holds a database"))
     assert verdict(None, fresh("m1"), fresh("m2"), odd, consents=consents) == "stale_data"
     assert (
@@ -168,17 +168,17 @@ ODD = fresh("m3", data_dir=DataDir(UNREADABLE, reason="its log is damaged"))
 
 @pytest.mark.parametrize("consents", [NONE, Consents(wipe_stale_data=True)])
 @pytest.mark.parametrize("observed", [None, cluster(healthy("m1"), dead("m2"), dead("m3"))])
-def test_the_others_start_before_a_damaged_disk_is_judged(observed, consents):
+def test_other_members_start_before_a_damaged_disk_is_checked(observed, consents):
     one = running("m1") if observed else stopped("m1")
     found = deployment(observed, one, stopped("m2"), ODD, consents=consents)
     assert found.starts == (("m2",) if observed else ("m1", "m2"))
     assert not found.is_complete
 
 
-def test_a_damaged_disk_is_kept_while_no_member_answers():
+def test_damaged_disk_is_kept_while_no_member_responds():
     found = refusal(None, running("m1"), running("m2"), ODD)
     assert found.code == "stale_data"
-    assert found.next_step.startswith("Keep it.")
+    assert found.next_step.startswith("Keep the directory.")
 
 
 # m1 was cut off while m5 was replaced by another m5, so it still lists the first.
@@ -187,7 +187,7 @@ JOINED_SINCE = with_data_of("m5", "the second m5")
 
 
 @pytest.mark.parametrize("consents", [NONE, Consents(wipe_stale_data=True)])
-def test_without_a_quorum_nobody_is_taken_for_removed(consents):
+def test_no_member_is_considered_removed_without_quorum(consents):
     others = [stopped(name) for name in ("m2", "m3", "m4")]
     found = deployment(OLD_LIST, running("m1"), *others, JOINED_SINCE, consents=consents)
     assert (found.starts, found.is_complete) == (("m2", "m3", "m4"), False)
@@ -197,15 +197,15 @@ def test_without_a_quorum_nobody_is_taken_for_removed(consents):
     assert still_down.code == "no_quorum"
 
 
-def test_of_a_cluster_that_has_lost_more_the_addresses_are_not_the_cause():
+def test_addresses_are_not_blamed_when_too_much_data_is_lost():
     by_name = running("m1", peer_urls=("http://m1.example:2380",))
     lost = cluster(leaderless("m1"), dead("m2"), dead("m3"))
-    assert "recover the cluster" in refusal(lost, by_name, fresh("m4")).next_step
+    assert "quorum.etcd.recover" in refusal(lost, by_name, fresh("m4")).next_step
     assert "old addresses" not in refusal(lost, by_name, fresh("m4")).next_step
 
 
 def test_a_member_at_etcd_s_default_address_moves_before_others_join():
-    """They could not find it there."""
+    """Joining members could not reach it there."""
     alone = cluster(healthy("m1"))
     (only,) = alone.members
     alone = replace(alone, members=(replace(only, peer_urls=("http://localhost:2380",)),))
@@ -220,11 +220,11 @@ def test_an_election_does_not_start_a_member_that_was_removed():
     assert (found.code, found.patience == FINAL) == ("no_quorum", False)
 
 
-def test_hosts_that_all_have_new_addresses_are_told_how_to_find_each_other():
+def test_refusal_explains_changed_addresses():
     moved = [running(name, peer_urls=(url(f"m2{number}"),)) for number, name in enumerate(("m1", "m2", "m3"))]
     found = refusal(cluster(*map(leaderless, ("m1", "m2", "m3"))), *moved)
     assert found.code == "no_quorum"
-    assert found.next_step.startswith(f"The members look for m1 at {url('m1')}, and it is at {url('m20')}.")
+    assert found.next_step.startswith(f"The members expect m1 at {url('m1')}, but it is at {url('m20')}.")
 
 
 def test_a_copied_disk_is_refused():
@@ -232,12 +232,12 @@ def test_a_copied_disk_is_refused():
     assert verdict(cluster(*voters(3)), running("m1"), running("m2"), with_data_of("m3", "m1")) == "ambiguous_identity"
 
 
-# A cluster that answers
+# A running cluster
 
 THREE = (running("m1"), running("m2"), running("m3"))
 
 
-def test_a_cluster_as_it_should_be_is_left_alone():
+def test_converged_cluster_is_unchanged():
     assert verdict(cluster(*voters(3)), *THREE) == "nothing to do"
 
 
@@ -257,7 +257,7 @@ def test_a_stopped_member_is_started_although_the_quorum_is_lost():
     )
 
 
-def test_a_host_that_lost_its_disk_is_replaced_by_itself():
+def test_host_that_lost_its_disk_rejoins():
     moves = "remove m3, add_learner m3, start m3, promote m3"
     assert verdict(cluster(*voters(3, dead_ones=1)), running("m1"), running("m2"), fresh("m3")) == moves
 
@@ -295,13 +295,13 @@ def test_a_member_with_another_members_data_is_refused():
 
 
 def sequence(observed: Cluster, *hosts: Host, consents: Consents = NONE) -> tuple[tuple[str, ...], str]:
-    """Who is started first and all at once, and the moves that follow one by one."""
+    """The members that start first in parallel, and the sequential moves that follow."""
     found = deployment(observed, *hosts, consents=consents)
     return found.starts, ", ".join(f"{move.action} {move.name}" for move in found.sequence)
 
 
 def readdressed(name: str, place: int, **facts) -> Host:
-    """A stopped host whose member is to be reached at another address from now on."""
+    """A stopped host with a new peer address."""
     return stopped(name, peer_urls=(url(place),), **facts)
 
 
@@ -385,7 +385,7 @@ def test_data_of_another_cluster_is_wiped_with_consent_unless_its_etcd_runs():
     )
 
 
-def test_a_wipe_comes_after_what_has_to_go_before_it():
+def test_wipe_follows_its_prerequisite_moves():
     """The data of a member that was removed, on a host whose successor is dead too."""
     host = with_data_of("m3", "an earlier m3")
     consents = Consents(wipe_stale_data=True)
@@ -421,16 +421,16 @@ def test_a_healthy_member_is_rebuilt_on_its_own_host():
         (cluster(*voters(2), learner("m3")), running("m3"), "promote m3"),
     ],
 )
-def test_a_rebuild_that_was_interrupted_goes_on(observed, host, expected):
+def test_interrupted_rebuild_resumes(observed, host, expected):
     assert verdict(observed, running("m1"), running("m2"), host, consents=REBUILD_M3) == expected
 
 
-def test_the_rebuild_of_one_host_is_no_consent_for_another():
+def test_rebuild_applies_only_to_the_named_host():
     stale = with_data_of("m4", "somebody removed")
     assert verdict(cluster(*voters(3)), *THREE, stale, consents=REBUILD_M3) == "stale_data"
 
 
-def test_a_rebuild_never_costs_the_quorum():
+def test_rebuild_never_loses_quorum():
     hosts = (running("m1"), stopped("m2"), running("m3"))
     observed = cluster(healthy("m1"), dead("m2"), healthy("m3"))
     assert verdict(observed, *hosts, consents=REBUILD_M3).startswith("start m2, remove m3")
@@ -440,23 +440,23 @@ def test_a_rebuild_never_costs_the_quorum():
 # Restarts
 
 
-def test_who_runs_with_outdated_settings_is_restarted_the_leader_last():
+def test_outdated_members_restart_with_the_leader_last():
     hosts = [replace(host, outdated=("ETCD_QUOTA_BACKEND_BYTES",)) for host in THREE]
     assert verdict(cluster(*voters(3), leader="m2"), *hosts) == "restart m1, restart m3, restart m2"
 
 
 def moved(name: str, **facts) -> Host:
-    """A host whose member is to be reached by TLS from now on."""
+    """A host whose peer URL changes to HTTPS."""
     return running(name, peer_urls=(url(name).replace("http:", "https:"),), **facts)
 
 
-def test_who_is_to_listen_elsewhere_is_restarted_there_before_the_others_are_told_and_one_after_the_other():
+def test_each_restart_precedes_its_peer_url_update():
     hosts = [moved(name, outdated=("ETCD_LISTEN_PEER_URLS",)) for name in ("m1", "m2", "m3")]
     expected = "restart m2, update_peer_urls m2, restart m3, update_peer_urls m3, restart m1, update_peer_urls m1"
     assert verdict(cluster(*voters(3)), *hosts) == expected
 
 
-def test_whoever_leaves_an_address_to_a_newcomer_is_restarted_and_made_known_before_that_one_comes():
+def test_member_moves_before_a_new_member_takes_its_address():
     goes = running("m3", peer_urls=(url("m9"),), outdated=("ETCD_LISTEN_PEER_URLS",))
     comes = fresh("m4", peer_urls=(url("m3"),))
     others = running("m1", outdated=("ETCD_DEBUG",)), running("m2")
@@ -464,12 +464,12 @@ def test_whoever_leaves_an_address_to_a_newcomer_is_restarted_and_made_known_bef
     assert verdict(cluster(*voters(3)), *others, goes, comes) == expected
 
 
-def test_who_was_restarted_at_a_new_address_before_the_run_was_killed_is_made_known_before_anybody_else_is_restarted():
+def test_interrupted_peer_url_update_precedes_other_restarts():
     hosts = (moved("m1", outdated=("ETCD_LISTEN_PEER_URLS",)), moved("m2"), running("m3", outdated=("ETCD_DEBUG",)))
     assert verdict(cluster(*voters(3)), *hosts) == "update_peer_urls m2, restart m3, restart m1, update_peer_urls m1"
 
 
-def test_who_is_started_anyway_is_not_restarted():
+def test_started_member_is_not_also_restarted():
     observed = cluster(*voters(3, dead_ones=1))
     assert verdict(observed, running("m1"), running("m2"), stopped("m3", outdated=("ETCD_NAME",))) == "start m3"
 
@@ -482,14 +482,14 @@ def test_one_of_two_is_not_restarted_without_consent():
 
 
 def test_a_dead_member_without_a_host_is_removed_before_anybody_is_restarted():
-    """The run itself would find out only after it has written the new settings, and wait in vain."""
+    """Otherwise the run would write the new settings and then time out."""
     hosts = (running("m1", outdated=("ETCD_DEBUG",)), running("m2"))
     observed = cluster(*voters(3, dead_ones=1))
     for accepted in (frozenset(), frozenset({"would_lose_quorum"})):
         found = refusal(observed, *hosts, consents=Consents(accept=accepted))
-        assert found.message.endswith("without an answer: m3")
-        assert "1 of 3 voters would be healthy meanwhile, and 2 are needed" in found.message
-    # Who only lags is waited for, in its turn.
+        assert found.message.endswith("not responding: m3")
+        assert "1 of 3 voting members would be healthy, and quorum requires 2" in found.message
+    # A lagging member is waited for during the restart.
     assert verdict(cluster(healthy("m1"), healthy("m2"), lagging("m3")), *hosts) == "restart m1"
     both = Consents(remove_unlisted=True, accept=frozenset({"would_lose_quorum"}))
     assert verdict(observed, *hosts, consents=both) == "remove m3, restart m1"
@@ -501,9 +501,9 @@ def test_members_without_a_host_count_among_the_voters():
     assert verdict(cluster(*voters(2)), outdated) == "would_lose_quorum"
 
 
-def test_a_member_that_something_else_runs_than_the_service_is_not_left_out_without_a_word():
+def test_member_running_outside_its_service_is_refused():
     found = refusal(cluster(*voters(3)), running("m1"), running("m2"), stopped("m3", outdated=("requested",)))
-    assert "m3: it answers, and the service of its host does not run" in found.message
+    assert "m3: it responds, but its service is not running" in found.message
 
 
 def test_a_single_member_is_restarted():
@@ -523,7 +523,7 @@ def test_a_single_member_is_restarted():
         ("3.5.7", ("version_bug",), "restart m1"),
     ],
 )
-def test_members_serve_both_only_on_a_release_that_can(release, accept, outcome):
+def test_dual_scheme_requires_a_supporting_version(release, accept, outcome):
     observed = cluster(*voters(3), version=release)
     hosts = (running("m1", outdated=("ETCD_LISTEN_CLIENT_URLS",)), running("m2"), running("m3"))
     found = serve_both(observed, hosts, Consents(accept=frozenset(accept)))
@@ -536,19 +536,19 @@ def test_members_serve_both_only_on_a_release_that_can(release, accept, outcome)
         assert ["Accepted version_bug" in warning for warning in found.warnings[:1]] == [True] * len(accept)
 
 
-def test_whether_they_can_is_not_known_before_they_answer():
+def test_dual_scheme_check_needs_responding_members():
     hosts = (stopped("m1"), stopped("m2"), stopped("m3"))
     assert serve_both(None, hosts, NONE) == deploy(None, hosts, NONE)
 
 
-# The text
+# Plan text
 
 
 def text(observed: Cluster | None, *hosts: Host, consents: Consents = NONE) -> str:
     return plan_text(observed, hosts, deployment(observed, *hosts, consents=consents))
 
 
-def test_a_plan_reads_well_in_80_columns():
+def test_plan_fits_80_columns():
     observed = cluster(*voters(3, dead_ones=1))
     found = text(
         observed,
@@ -576,7 +576,7 @@ def test_a_plan_reads_well_in_80_columns():
     assert max(map(len, found.splitlines())) <= 80
 
 
-def test_certificates_that_are_due_stand_in_the_plan_and_then_there_is_something_to_do():
+def test_due_certificates_appear_in_the_plan():
     observed, due = cluster(*voters(3)), [DueCertificate("m10", "ca.crt", "x"), DueCertificate("m1", "server.crt", "y")]
     found = plan_text(observed, THREE, deployment(observed, *THREE), due)
     assert found.endswith(
@@ -590,11 +590,11 @@ def test_certificates_that_are_due_stand_in_the_plan_and_then_there_is_something
     ("observed", "hosts", "line"),
     [
         (None, [fresh("m1")], "    + m1  bootstrap             http://10.0.0.1:2380"),
-        (None, [stopped("m1"), fresh("m2")], "Further moves are planned once they answer."),
-        (None, [stopped("m1"), fresh("m2")], "No etcd answers. Data of the cluster c1: m1"),
+        (None, [stopped("m1"), fresh("m2")], "Further moves are planned once the members respond."),
+        (None, [stopped("m1"), fresh("m2")], "No member responds. Hosts with data of cluster c1: m1"),
         (cluster(*voters(3)), THREE, "There is nothing to do."),
-        (cluster(*voters(3)), THREE[:2], "Not in the group, and left alone: m3 (http://10.0.0.3:2380)"),
+        (cluster(*voters(3)), THREE[:2], "Not in the group, left unchanged: m3 (http://10.0.0.3:2380)"),
     ],
 )
-def test_a_plan_says(observed, hosts, line):
+def test_plan_text(observed, hosts, line):
     assert line in text(observed, *hosts).splitlines()

@@ -1,9 +1,9 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One run is enough: what the role starts and then does one by one leaves nothing for a second run.
+"""A deployment converges in one run.
 
-The run is replayed on a model of its own: who runs, where each one listens, who has a vote.
+The run is replayed on an independent model of which members run and vote, and where they listen.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ from tests.unit.plugins.module_utils._core.clusters import (
 
 
 @dataclass
-class Seat:
+class ModelMember:
     """A host and its member while the run is replayed."""
 
     name: str
@@ -43,7 +43,7 @@ class Seat:
 
 
 @st.composite
-def seats(draw: st.DrawFn) -> list[Seat]:
+def seats(draw: st.DrawFn) -> list[ModelMember]:
     """1 to 5 voters and perhaps a learner; each runs or was stopped, at its address or with a new one."""
     size, joins = draw(st.tuples(st.integers(1, 5), st.booleans()))
     facts = draw(st.lists(st.tuples(st.booleans(), st.booleans()), min_size=6, max_size=6))
@@ -51,21 +51,23 @@ def seats(draw: st.DrawFn) -> list[Seat]:
     for n, (is_running, moves) in enumerate(facts[: size + joins], 1):
         recorded = url(n)
         found.append(
-            Seat(f"m{n}", url(n + 100) if moves else recorded, recorded, recorded if is_running else "", n <= size)
+            ModelMember(
+                f"m{n}", url(n + 100) if moves else recorded, recorded, recorded if is_running else "", n <= size
+            )
         )
-    # Somebody has to answer: where nobody does, the members are started before there is a plan.
+    # At least one member must respond; otherwise the members are started before planning.
     found[0].listens = found[0].recorded
     return found
 
 
-def member(seat: Seat) -> clusters.Host:
+def member(seat: ModelMember) -> clusters.Host:
     """The member as it would be observed."""
     if seat.votes:
         return (healthy if seat.listens else dead)(seat.name, [seat.recorded])
     return learner(seat.name, peer_urls=[seat.recorded]) if seat.listens else dead_learner(seat.name)
 
 
-def planned(found: list[Seat]) -> Deployment:
+def planned(found: list[ModelMember]) -> Deployment:
     observed = cluster(*map(member, found))
     hosts = [
         Host(

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A program that somebody put on a host by hand, and that is older than the data it would be started with."""
+"""Manually installed binaries that are incompatible with the data."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from tests.unit.plugins.module_utils._core.clusters import CLUSTER_ID, cluster, 
 
 
 def on_data_of(storage: str, *versions: str, dead_ones: int = 0) -> Cluster:
-    """Three members of these releases, whose data are all of one."""
+    """Three members with these etcd versions and the same storage version."""
     names = ("m1", "m2", "m3")
     observed = cluster(*voters(3, dead_ones), versions=dict(zip(names, versions, strict=True)))
     return replace(observed, statuses=tuple(replace(each, storage_version=storage) for each in observed.statuses))
@@ -31,12 +31,12 @@ def host(name: str, release: str = "", **facts: Any) -> Host:
 
 
 def restarted(observed: Cluster, release: str) -> str:
-    """What becomes of a restart of m3, whose program is of this release."""
+    """The plan for restarting m3 with a binary of this version."""
     return outcome(deploy(observed, [host("m1"), host("m2"), host("m3", release, outdated=("etcd",))], Consents()))
 
 
 def started(observed: Cluster, release: str) -> str:
-    """What becomes of m3, which is down and has its data."""
+    """The plan for starting m3, which is stopped and has data."""
     return outcome(deploy(observed, [host("m1"), host("m2"), host("m3", release, is_running=False)], Consents()))
 
 
@@ -50,44 +50,42 @@ ALL_3_7 = on_data_of("3.7.0", "3.7.3", "3.7.3", "3.7.3")
 LOWERED = downgrading(on_data_of("3.6.0", "3.7.3", "3.7.3", "3.7.3"), "3.6.0")
 
 
-def test_a_member_is_not_restarted_with_a_program_that_is_older_than_its_data():
+def test_restart_with_a_binary_older_than_the_data_is_refused():
     assert restarted(ALL_3_7, "3.6.16+vendor") == (
-        "version_unsupported: cannot restart m3: its program is etcd 3.6.16+vendor, and the data of the cluster need "
-        "etcd 3.7; an older etcd does not start with them. Put a program of etcd 3.7 back on m3, or let etcd lower its "
-        "data first (quorum.etcd.downgrade with etcd_cluster_downgrade_to: 3.6.16)."
+        "version_unsupported: cannot restart m3: its binary is etcd 3.6.16+vendor, but the cluster's data requires "
+        "etcd 3.7. Reinstall etcd 3.7 on m3, or downgrade the "
+        "cluster first (quorum.etcd.downgrade with etcd_cluster_downgrade_to: 3.6.16)."
     )
 
 
 @pytest.mark.parametrize(
     ("observed", "release", "needed"),
     [
-        # A downgrade goes down by one minor release.
+        # A downgrade spans one minor version.
         (ALL_3_7, "3.5.34", "3.7"),
-        # Data of 3.5 cannot be lowered.
+        # 3.5 does not support downgrades.
         (on_data_of("", "3.5.34", "3.5.34", "3.5.34"), "3.4.23", "3.5"),
     ],
 )
-def test_where_the_data_cannot_be_lowered_so_far_only_the_program_helps(observed, release, needed):
-    assert restarted(observed, release).endswith(
-        f"need etcd {needed}; an older etcd does not start with them. Put a program of etcd {needed} back on m3."
-    )
+def test_unsupported_downgrade_is_not_suggested(observed, release, needed):
+    assert restarted(observed, release).endswith(f"requires etcd {needed}. Reinstall etcd {needed} on m3.")
 
 
-def test_half_way_up_nothing_older_than_the_data_still_are_is_started():
-    assert "need etcd 3.6;" in restarted(on_data_of("3.6.0", "3.7.3", "3.6.16", "3.7.3"), "3.5.34")
+def test_binary_older_than_the_data_is_refused_during_an_upgrade():
+    assert "requires etcd 3.6. " in restarted(on_data_of("3.6.0", "3.7.3", "3.6.16", "3.7.3"), "3.5.34")
 
 
-def test_nor_while_a_downgrade_is_on_and_the_data_are_not_lowered_yet():
+def test_older_binary_is_refused_until_storage_is_downgraded():
     assert restarted(downgrading(ALL_3_7, "3.6.0"), "3.6.16").startswith("version_unsupported")
 
 
-def test_nor_right_after_an_upgrade_when_the_data_are_about_to_be_raised():
+def test_older_binary_is_refused_right_after_an_upgrade():
     found = restarted(on_data_of("3.6.0", "3.7.3", "3.7.3", "3.7.3"), "3.6.16")
-    assert "need etcd 3.7;" in found
+    assert "requires etcd 3.7. " in found
     assert "etcd_cluster_downgrade_to: 3.6.16" in found
 
 
-def test_on_data_that_a_downgrade_has_lowered_it_is_restarted():
+def test_older_binary_is_accepted_on_downgraded_storage():
     assert restarted(LOWERED, "3.6.16") == "restart m3"
     assert restarted(LOWERED, "3.5.34").startswith("version_unsupported")
 
@@ -97,35 +95,35 @@ def test_on_data_that_a_downgrade_has_lowered_it_is_restarted():
     [
         (on_data_of("3.6.0", "3.7.3", "3.6.16", "3.7.3"), "3.6.16"),
         (on_data_of("3.5.0", "3.6.16", "3.5.34", "3.6.16"), "3.5.34"),
-        # Members before 3.6 do not tell of which release their data are.
+        # Members before 3.6 report no storage version.
         (on_data_of("", "3.5.34", "3.4.23", "3.5.34"), "3.4.23"),
         (ALL_3_7, "3.7.0"),
         (ALL_3_7, ""),
     ],
 )
-def test_half_way_up_it_may_go_back_and_the_patch_release_does_not_matter(observed, release):
+def test_partial_upgrade_can_revert_to_any_patch_version(observed, release):
     assert restarted(observed, release) == "restart m3"
 
 
-def test_a_member_that_is_down_is_not_started_with_it_either():
+def test_start_with_an_older_binary_is_refused():
     down = on_data_of("3.7.0", "3.7.3", "3.7.3", "3.7.3", dead_ones=1)
-    assert started(down, "3.6.16").startswith("version_unsupported: cannot start m3: its program is etcd 3.6.16, and")
+    assert started(down, "3.6.16").startswith("version_unsupported: cannot start m3: its binary is etcd 3.6.16, but")
     assert started(down, "3.7.3") == "start m3"
 
 
 @pytest.mark.parametrize(
     ("observed", "release"),
     [
-        # Its silence alone keeps the version of the cluster from rising.
+        # A stopped member keeps the cluster version from rising.
         (on_data_of("3.6.0", "3.7.3", "3.7.3", "", dead_ones=1), "3.6.16"),
         (on_data_of("", "3.5.34", "3.5.34", "", dead_ones=1), "3.4.23"),
     ],
 )
-def test_one_that_is_down_while_the_others_went_up_is_started(observed, release):
+def test_member_that_was_down_during_an_upgrade_is_started(observed, release):
     assert started(observed, release) == "start m3"
 
 
-def test_the_table_of_what_was_checked_names_the_program():
+def test_check_table_names_the_binary():
     found = deploy(ALL_3_7, [host("m1"), host("m2"), host("m3", "3.6.16", outdated=("etcd",))], Consents())
     assert isinstance(found, Refusal)
     assert found.findings == (
@@ -134,7 +132,7 @@ def test_the_table_of_what_was_checked_names_the_program():
 
 
 def restarted_alone(release: str, storage: str = "", cluster_version: str = "") -> str:
-    """What becomes of three hosts that are all down, one of which has a program of this release."""
+    """The plan for three stopped hosts, one of which has a binary of this version."""
     data = DataDir(DATA, id_of("m3"), CLUSTER_ID, storage_version=storage, cluster_version=cluster_version)
     down = [host("m1", is_running=False), host("m2", is_running=False)]
     return outcome(deploy(None, [*down, host("m3", release, is_running=False, data_dir=data)], Consents()))
@@ -144,12 +142,12 @@ def restarted_alone(release: str, storage: str = "", cluster_version: str = "") 
     ("release", "storage", "cluster_version", "needed"),
     [("3.6.16", "3.7.0", "3.7.0", "3.7"), ("3.4.23", "", "3.5.0", "3.5"), ("3.6.16", "3.7.0", "3.6.0", "3.7")],
 )
-def test_where_no_member_answers_the_data_tell_which_program_starts(release, storage, cluster_version, needed):
+def test_offline_check_uses_the_stored_version(release, storage, cluster_version, needed):
     found = restarted_alone(release, storage, cluster_version)
 
     assert found == (
-        f"version_unsupported: cannot start m3: its program is etcd {release}, and the data of the cluster need etcd "
-        f"{needed}; an older etcd does not start with them. Put a program of etcd {needed} back on m3."
+        f"version_unsupported: cannot start m3: its binary is etcd {release}, but the cluster's data requires etcd "
+        f"{needed}. Reinstall etcd {needed} on m3."
     )
 
 
@@ -159,39 +157,39 @@ def down_with(name: str, release: str, data: str) -> Host:
 
 
 def warnings_of(*hosts: Host) -> tuple[str, ...]:
-    """Of hosts that are all down, and are started."""
+    """The warnings for starting a fully stopped cluster."""
     found = deploy(None, hosts, Consents())
     assert isinstance(found, Deployment)
     assert len(found.starts) == len(hosts)
     return found.warnings
 
 
-def test_members_that_are_all_down_are_not_upgraded_without_a_word():
+def test_offline_upgrade_warns():
     """The system was upgraded while etcd was stopped, and etcd with it."""
     (warning,) = warnings_of(*(down_with(name, "3.7.3", "3.6.0") for name in ("m1", "m2", "m3")))
-    assert "of etcd 3.6: the start of the members is an upgrade" in warning
+    assert "(etcd 3.6), so starting the members is an unchecked upgrade" in warning
 
 
 @pytest.mark.parametrize("other", [("3.6.16", "3.6.0"), ("3.7.3", ""), ("", "3.6.0")])
-def test_an_upgrade_that_was_under_way_goes_on(other):
+def test_interrupted_upgrade_resumes(other):
     assert warnings_of(down_with("m1", "3.7.3", "3.6.0"), down_with("m2", *other)) == ()
 
 
-def test_the_version_of_a_cluster_that_was_never_whole_says_nothing():
-    """etcd has 3.0.0 there until all members have answered."""
+def test_initial_cluster_version_is_ignored():
+    """etcd stores 3.0.0 until all members have responded."""
     assert warnings_of(down_with("m1", "3.6.16", "3.0.0"), down_with("m2", "3.6.16", "3.0.0")) == ()
 
 
-def test_where_no_member_answers_a_program_does_not_skip_a_minor_release_either():
+def test_stopped_cluster_cannot_skip_a_minor_version():
     hosts = [down_with("m1", "3.4.23", "3.4.0"), down_with("m2", "3.6.16", "3.4.0")]
     found = deploy(None, hosts, Consents())
     assert isinstance(found, Refusal)
-    assert found.message.startswith("cannot start m2: its program is etcd 3.6.16, and the cluster is of etcd 3.4")
-    assert found.next_step.startswith("Put a program of etcd 3.4 back on m2")
+    assert found.message.startswith("cannot start m2: its binary is etcd 3.6.16, but the cluster version is 3.4")
+    assert found.next_step.startswith("Reinstall etcd 3.4 on m2")
 
 
 @pytest.mark.parametrize(("release", "starts"), [("3.5.34", True), ("3.6.16", True), ("3.7.3", False)])
-def test_a_member_that_is_down_does_not_pass_over_a_minor_release(release, starts):
+def test_stopped_member_cannot_skip_a_minor_version(release, starts):
     found = started(on_data_of("", "3.5.34", "3.5.34", "", dead_ones=1), release)
     assert found.startswith("start m3" if starts else "version_unsupported")
 
@@ -206,5 +204,5 @@ def test_a_member_that_is_down_does_not_pass_over_a_minor_release(release, start
         ("", "3.7.0", "3.7.0"),
     ],
 )
-def test_where_no_member_answers_hosts_start_with_a_program_that_reads_their_data(release, storage, cluster_version):
+def test_stopped_cluster_starts_with_compatible_binaries(release, storage, cluster_version):
     assert restarted_alone(release, storage, cluster_version) == "start m1, start m2, start m3"

@@ -1,9 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A rolling upgrade: the releases that run and the one that is wanted → who is upgraded in which order, or why nobody
-is.
-"""
+"""Upgrade plans and refusals for given running and target versions."""
 
 from __future__ import annotations
 
@@ -78,14 +76,14 @@ def hosts_of(observed: Cluster) -> list[FoundHost]:
 
 
 def of(*releases: str, leader: str = "m1", **facts) -> Cluster:
-    """Healthy voters m1, m2 ... of these releases."""
+    """Healthy voting members m1, m2 ... with these versions."""
     names = [f"m{number}" for number in range(1, len(releases) + 1)]
     observed = cluster(*map(healthy, names), versions=dict(zip(names, releases, strict=True)), leader=leader, **facts)
     return with_storage(observed, min((numbers for numbers in map(versions.parse, releases) if numbers), default=None))
 
 
 def with_storage(observed: Cluster, release: versions.Version | None) -> Cluster:
-    """All members' data are of the minor of this release; before 3.6 they do not say so."""
+    """Sets every member's storage version, which is not reported before 3.6."""
     told = f"{release[0]}.{release[1]}.0" if release and release >= (3, 6) else ""
     return replace(observed, statuses=tuple(replace(status, storage_version=told) for status in observed.statuses))
 
@@ -99,7 +97,7 @@ def judged(
 def verdict(
     observed: Cluster | None, release: str, hosts: Sequence[FoundHost] | None = None, accept: tuple[str, ...] = ()
 ) -> str:
-    """Who is upgraded, in order, or the code of the refusal."""
+    """The upgraded members in order, or the refusal code."""
     found = judged(observed, release, hosts, accept)
     if isinstance(found, Refusal):
         return found.code
@@ -119,7 +117,7 @@ def permitted(observed: Cluster, release: str, accept: tuple[str, ...] = ()) -> 
     return found
 
 
-# Who, and in which order
+# Member order
 
 
 @pytest.mark.parametrize(
@@ -133,7 +131,7 @@ def permitted(observed: Cluster, release: str, accept: tuple[str, ...] = ()) -> 
         (of("3.3.27", "3.3.27", "3.3.27"), "3.4.45", "m2 m3 m1"),
         (of("3.5.32", "3.5.32", "3.5.32"), "3.6.14", "m2 m3 m1"),
         (of("3.6.11", "3.6.11", "3.6.11"), "3.7.1", "m2 m3 m1"),
-        # Broken off, and gone on with.
+        # Interrupted and resumed.
         (of("3.5.30", "3.4.23", "3.4.23"), "3.5.30", "m2 m3"),
         (of("3.4.23", "3.5.30", "3.5.30"), "3.5.30", "m1"),
         (of("3.5.16", "3.4.23", "3.4.23"), "3.5.30", "m2 m3 m1"),
@@ -141,11 +139,11 @@ def permitted(observed: Cluster, release: str, accept: tuple[str, ...] = ()) -> 
         (of("3.5.30", "3.5.30"), "3.5.30", "nothing to do"),
     ],
 )
-def test_every_member_of_another_release_is_upgraded_the_leader_last(observed, release, expected):
+def test_outdated_members_are_upgraded_with_the_leader_last(observed, release, expected):
     assert verdict(observed, release) == expected
 
 
-# Releases
+# Versions
 
 
 @pytest.mark.parametrize(
@@ -155,21 +153,26 @@ def test_every_member_of_another_release_is_upgraded_the_leader_last(observed, r
         (of("3.5.30", "3.4.23", "3.5.30"), "3.6.14", "version_unsupported", "m2 (3.4.23) would skip"),
         (of("3.3.27", "3.3.27", "3.3.27"), "3.5.30", "version_unsupported", "skip a minor"),
         (of("3.6.14", "3.6.14", "3.6.14"), "4.0.0", "version_unsupported", "skip a minor"),
-        (of("3.5.30", "3.5.30", "3.5.30"), "3.4.45", "version_unsupported", "go down"),
-        (of("3.5.30", "3.5.30", "3.5.30"), "3.5.29", "version_unsupported", "go down"),
-        (of("3.4.23", "3.5.30", "3.4.23"), "3.4.45", "version_unsupported", "m2 (3.5.30) would go down"),
-        (of("3.4.23", "3.4.23", "3.5.30"), "3.4.23", "version_unsupported", "m3 (3.5.30) would go down"),
-        (of("3.4.45", "3.4.45", "3.4.45", authenticated=True), "3.5.30", "version_unsupported", "authentication is on"),
-        (of("3.4.23", "3.4.23", "3.4.23"), "3.5", "version_unsupported", "not a release"),
-        (of("3.4.23", "3.4.23", "3.4.23"), "3.5.0-rc.1", "version_unsupported", "not a release"),
-        (of("3.4.23", "3.4.23", "3.4.23"), "latest", "version_unsupported", "not a release"),
-        (of("3.4.23", "", "3.4.23"), "3.5.30", "version_unsupported", "cannot tell which release m2"),
+        (of("3.5.30", "3.5.30", "3.5.30"), "3.4.45", "version_unsupported", "be downgraded"),
+        (of("3.5.30", "3.5.30", "3.5.30"), "3.5.29", "version_unsupported", "be downgraded"),
+        (of("3.4.23", "3.5.30", "3.4.23"), "3.4.45", "version_unsupported", "m2 (3.5.30) would be downgraded"),
+        (of("3.4.23", "3.4.23", "3.5.30"), "3.4.23", "version_unsupported", "m3 (3.5.30) would be downgraded"),
+        (
+            of("3.4.45", "3.4.45", "3.4.45", authenticated=True),
+            "3.5.30",
+            "version_unsupported",
+            "authentication is enabled",
+        ),
+        (of("3.4.23", "3.4.23", "3.4.23"), "3.5", "version_unsupported", "not an etcd version"),
+        (of("3.4.23", "3.4.23", "3.4.23"), "3.5.0-rc.1", "version_unsupported", "not an etcd version"),
+        (of("3.4.23", "3.4.23", "3.4.23"), "latest", "version_unsupported", "not an etcd version"),
+        (of("3.4.23", "", "3.4.23"), "3.5.30", "version_unsupported", "cannot determine the etcd version of m2"),
         (of("3.4.23", "3.4.23", "3.4.23"), "3.5.0", "version_bug", "crashed under load"),
         (of("3.4.23", "3.4.23", "3.4.23"), "3.5.2", "version_bug", "crashed under load"),
         (of("3.4.23", "3.4.23", "3.4.23"), "3.5.5", "version_bug", "defragmentation"),
         (of("3.3.27", "3.3.27", "3.3.27"), "3.4.21", "version_bug", "authentication"),
         (of("3.5.16", "3.5.16", "3.5.16"), "3.6.14", "version_bug", "a promotion is not stored"),
-        (of("3.5.20", "3.5.20", "3.5.20"), "3.6.14", "version_bug", "a promotion is lost"),
+        (of("3.5.20", "3.5.20", "3.5.20"), "3.6.14", "version_bug", "lose a promotion"),
         (of("3.5.32", "3.5.25", "3.5.32"), "3.6.14", "version_bug", "m2 (3.5.25)"),
         (of("3.6.10", "3.6.11", "3.6.11"), "3.7.1", "version_bug", "m1 (3.6.10)"),
         (of("3.5.34", "3.5.34", "3.5.34"), "3.6.3", "version_bug", "may panic when it starts and replays"),
@@ -177,7 +180,7 @@ def test_every_member_of_another_release_is_upgraded_the_leader_last(observed, r
         (of("3.6.16", "3.6.16", "3.6.16"), "3.7.0", "version_bug", "GHSA-6vch and GHSA-xg4h"),
     ],
 )
-def test_a_release_that_etcd_cannot_or_should_not_go_to_is_refused(observed, release, code, words):
+def test_unsupported_or_unsafe_target_is_refused(observed, release, code, words):
     found = refusal(observed, release)
     assert found.code == code
     assert words in found.message
@@ -195,7 +198,7 @@ def test_a_release_that_etcd_cannot_or_should_not_go_to_is_refused(observed, rel
         (of("3.6.16", "3.6.16", "3.6.16"), "3.7.0", "Upgrade to 3.7.1 or newer."),
     ],
 )
-def test_the_way_there_is_named(observed, release, next_step):
+def test_refusal_names_the_upgrade_path(observed, release, next_step):
     assert refusal(observed, release).next_step == next_step
 
 
@@ -212,11 +215,11 @@ def test_the_way_there_is_named(observed, release, next_step):
         ("3.5.0", "3.5.30"),
     ],
 )
-def test_the_first_release_with_the_fixes_is_permitted(running, release):
+def test_first_fixed_version_is_permitted(running, release):
     assert verdict(of(running, running, running), release) == "m2 m3 m1"
 
 
-def test_authentication_stands_in_the_way_only_where_its_log_changes():
+def test_authentication_blocks_only_when_its_log_format_changes():
     assert verdict(of("3.4.23", "3.4.23", "3.4.23", authenticated=True), "3.4.45") == "m2 m3 m1"
     assert verdict(of("3.5.16", "3.5.16", "3.5.16", authenticated=True), "3.5.30") == "m2 m3 m1"
 
@@ -227,38 +230,38 @@ def test_a_version_bug_can_be_accepted_and_is_then_a_warning(running, release):
     assert found.warnings[0].startswith("Accepted version_bug: cannot upgrade")
 
 
-def test_what_etcd_cannot_do_can_not_be_accepted():
+def test_unsupported_upgrade_cannot_be_accepted():
     everything = tuple(CODES)
     assert verdict(of("3.4.23", "3.4.23", "3.4.23"), "3.6.14", accept=everything) == "version_unsupported"
     assert verdict(of("3.5.30", "3.5.30", "3.5.30"), "3.4.45", accept=everything) == "version_unsupported"
 
 
-def test_a_release_that_does_not_store_promotions_is_warned_of():
+def test_version_that_does_not_store_promotions_warns():
     warning, advice = permitted(of("3.4.23", "3.4.23", "3.4.23"), "3.5.16").warnings
     assert "On etcd 3.5.16 a promotion is not stored" in warning
-    assert advice.startswith("Rather go to 3.5.33 or newer than to 3.5.16: ")
+    assert advice.startswith("Prefer 3.5.33 or newer to 3.5.16: ")
     assert permitted(of("3.4.23", "3.4.23", "3.4.23"), "3.5.33").warnings == ()
 
 
-def test_going_to_3_6_from_less_than_is_advised_is_warned_of():
+def test_upgrade_to_3_6_from_below_the_advised_version_warns():
     (warning,) = permitted(of("3.5.32", "3.5.26", "3.5.32"), "3.6.14").warnings
     assert warning == "etcd advises upgrading to 3.5.32 before 3.6.14: m2 (3.5.26)."
     assert permitted(of("3.5.32", "3.5.32", "3.5.32"), "3.6.14").warnings == ()
 
 
-def test_a_better_release_of_the_same_minor_is_advised():
+def test_better_patch_version_is_advised():
     (warning,) = permitted(of("3.6.16", "3.6.16", "3.6.16"), "3.7.1").warnings
-    assert warning.startswith("Rather go to 3.7.2 or newer than to 3.7.1: ")
+    assert warning.startswith("Prefer 3.7.2 or newer to 3.7.1: ")
     assert permitted(of("3.6.16", "3.6.16", "3.6.16"), "3.7.2").warnings == ()
 
 
-def test_a_minor_that_is_not_known_yet_is_named_as_untested_and_asks_for_the_storage_version():
+def test_unknown_minor_is_untested_and_requires_the_storage_version():
     (warning,) = permitted(of("3.7.3", "3.7.3", "3.7.3"), "3.8.0").warnings
-    assert "etcd 3.8.0 is untested with this collection, which knows the releases up to 3.7" in warning
+    assert "etcd 3.8.0 is untested with this collection, which covers versions up to 3.7" in warning
     assert refusal(with_storage(of("3.7.3", "3.7.3", "3.7.3"), (3, 6, 0)), "3.8.0").code == "cluster_unsettled"
 
 
-def test_a_pre_release_is_older_than_its_release_and_the_build_of_a_vendor_is_not():
+def test_pre_release_is_older_than_its_release_but_a_vendor_build_is_not():
     assert verdict(of("3.6.4-rc.1", "3.6.4", "3.6.4+vendor"), "3.6.4") == "m1"
     assert "m1 (3.5.9-eks)" in refusal(of("3.5.9-eks", "3.5.32", "3.5.32"), "3.6.14").message
 
@@ -266,7 +269,7 @@ def test_a_pre_release_is_older_than_its_release_and_the_build_of_a_vendor_is_no
 # Downgrades
 
 
-def test_nobody_is_upgraded_while_a_downgrade_is_on():
+def test_upgrade_is_refused_during_a_downgrade():
     observed = downgrading(of("3.7.1", "3.7.1", "3.7.1"))
     assert refusal(observed, "3.7.3").code == "downgrade_in_progress"
     assert refusal(observed, "3.7.3").findings[0] == Finding(
@@ -275,7 +278,7 @@ def test_nobody_is_upgraded_while_a_downgrade_is_on():
     assert verdict(observed, "3.7.1") == "nothing to do"
 
 
-# What the members' data and files say
+# Storage version and raft files
 
 
 def test_from_3_6_to_3_7_the_storage_version_of_every_member_is_waited_for():
@@ -284,11 +287,11 @@ def test_from_3_6_to_3_7_the_storage_version_of_every_member_is_waited_for():
     found = refusal(replace(observed, statuses=(observed.statuses[0], late, observed.statuses[2])), "3.7.3")
     assert (found.code, found.patience) == ("cluster_unsettled", WAIT)
     assert "the storage version of m2 (3.5.0) is not 3.6 yet" in found.message
-    assert "m1 (not told)" in refusal(with_storage(observed, None), "3.7.3").message
+    assert "m1 (not reported)" in refusal(with_storage(observed, None), "3.7.3").message
     assert verdict(with_storage(observed, None), "3.6.17") == "m2 m3 m1"
 
 
-def test_who_is_on_3_7_already_is_asked_for_its_storage_version_as_well():
+def test_storage_version_is_also_checked_on_upgraded_members():
     observed = of("3.6.16", "3.7.3", "3.6.16")
     late = replace(observed.statuses[1], storage_version="3.5.0")
     found = refusal(replace(observed, statuses=(observed.statuses[0], late, observed.statuses[2])), "3.7.3")
@@ -310,7 +313,7 @@ def test_entries_that_3_7_cannot_read_are_refused_with_their_index():
     assert "etcd_cluster_upgrade_take_snapshots" in found.next_step
 
 
-def test_who_cannot_be_replayed_takes_a_snapshot_before_anybody_is_upgraded_the_leader_last():
+def test_snapshots_precede_all_upgrades_with_the_leader_last():
     found = upgrade(SIX, files(OF_3_5, RaftFiles(snapshot_index=13), OF_3_5), "3.7.3", takes_snapshots=True)
     assert isinstance(found, Deployment), found
     assert [f"{move.action} {move.name}" for move in found.moves] == [
@@ -324,7 +327,7 @@ def test_who_cannot_be_replayed_takes_a_snapshot_before_anybody_is_upgraded_the_
     assert found.sequence == found.moves
 
 
-def test_a_log_that_ends_with_such_an_entry_needs_a_snapshot_at_once():
+def test_unreadable_last_entry_needs_an_immediate_snapshot():
     found = upgrade(SIX, files(*[RaftFiles(last_v2_request_index=8, last_index=8)] * 3), "3.7.3", takes_snapshots=True)
     assert isinstance(found, Deployment), found
     assert {one.snapshot_count for one in found.snapshots} == {1}
@@ -335,10 +338,10 @@ LOOKED_AT = RaftFiles(last_v2_request_index=12, last_v2_read_index=8, last_index
 """By a health check of 3.4; the last start of 3.5 came after it."""
 
 
-def test_reads_of_version_2_are_in_the_way_of_3_6_and_put_right_as_what_3_7_cannot_read():
+def test_v2_reads_block_3_6_and_are_fixed_by_snapshots():
     found = refusal(FIVE, "3.6.16", files(LOOKED_AT, RaftFiles(last_v2_request_index=12), LOOKED_AT))
     assert found.code == "v2_requests_in_log"
-    assert "panics at requests of etcd's version 2" in found.message
+    assert "panics on v2 API requests" in found.message
     assert "m1 (entry 8, snapshot none), m3 (entry 8, snapshot none)" in found.message
     planned = upgrade(FIVE, files(LOOKED_AT, RaftFiles(), RaftFiles()), "3.6.16", takes_snapshots=True)
     assert isinstance(planned, Deployment), planned
@@ -346,7 +349,7 @@ def test_reads_of_version_2_are_in_the_way_of_3_6_and_put_right_as_what_3_7_cann
     assert verdict(of("3.4.23", "3.4.23", "3.4.23"), "3.5.34", files(LOOKED_AT, LOOKED_AT, LOOKED_AT)) == "m2 m3 m1"
 
 
-def test_keys_of_version_2_are_in_the_way_of_3_6_even_where_a_snapshot_could_be_taken():
+def test_v2_keys_block_3_6_even_with_snapshots():
     held = files(LOOKED_AT, RaftFiles(v2_keys=("/foo",)), RaftFiles())
     found = upgrade(FIVE, held, "3.6.16", takes_snapshots=True)
     assert isinstance(found, Refusal)
@@ -356,7 +359,7 @@ def test_keys_of_version_2_are_in_the_way_of_3_6_even_where_a_snapshot_could_be_
 JUST_CHANGED = RaftFiles(last_change_index=3, last_index=11)
 
 
-def test_changes_of_members_that_no_write_has_followed_are_not_made_again_by_3_5():
+def test_membership_changes_without_a_later_write_are_not_replayed_by_3_5():
     quiet = of("3.4.23", "3.4.23", "3.4.23")
     refused = refusal(quiet, "3.5.34", files(*[JUST_CHANGED] * 3))
     assert (refused.code, "write any key" in refused.next_step) == ("members_not_stored", True)
@@ -368,21 +371,21 @@ def test_changes_of_members_that_no_write_has_followed_are_not_made_again_by_3_5
 
 
 @pytest.mark.parametrize("written", [replace(JUST_CHANGED, stored_index=3), RaftFiles(stored_index=9), None])
-def test_after_a_write_nothing_is_made_again(written):
+def test_write_prevents_membership_replay(written):
     assert isinstance(upgrade(of("3.4.23", "3.4.23", "3.4.23"), files(*[written] * 3), "3.5.34"), Deployment)
 
 
-def test_a_living_member_that_one_database_holds_for_removed_is_in_the_way_of_3_6():
+def test_member_marked_as_removed_blocks_3_6():
     marking = RaftFiles(removed=(id_of("m2"), id_of("m9")))
     refused = refusal(FIVE, "3.6.16", files(marking, RaftFiles(), RaftFiles()))
     assert refused.code == "member_marked_removed"
-    assert "Replace m2 one after the other" in refused.next_step
+    assert "Replace m2 first" in refused.next_step
     only_former = RaftFiles(removed=(id_of("m9"),))
     assert isinstance(upgrade(FIVE, files(*[only_former] * 3), "3.6.16"), Deployment)
 
 
 @pytest.mark.parametrize(("observed", "release"), [(SIX, "3.7.3"), (of("3.5.34", "3.5.34", "3.5.34"), "3.6.16")])
-def test_files_that_nobody_could_read_are_never_taken_for_clean(observed, release):
+def test_unread_files_are_treated_as_unsafe(observed, release):
     unread = files(RaftFiles(), RaftFiles(reason="the log is torn"), None)
     found = refusal(observed, release, unread)
     assert found.code == "raft_files_unread"
@@ -391,13 +394,13 @@ def test_files_that_nobody_could_read_are_never_taken_for_clean(observed, releas
 
 
 @pytest.mark.parametrize("release", ["3.6.17", "3.7.3"])
-def test_files_are_asked_for_only_where_they_matter(release):
+def test_files_are_required_only_where_they_matter(release):
     observed, unread = of("3.6.16", "3.7.3", "3.7.3"), files(RaftFiles(), None, None)
     assert verdict(SIX, "3.6.17", files(None, None, None)) == "m2 m3 m1"
     assert verdict(observed, "3.7.3", unread) == "m1"
 
 
-def test_keys_of_version_2_on_any_host_are_refused_before_the_first_is_touched():
+def test_v2_keys_on_any_host_block_the_whole_upgrade():
     observed = of("3.5.34", "3.5.34", "3.5.34")
     found = refusal(observed, "3.6.16", files(RaftFiles(), RaftFiles(v2_keys=("/foo", "/bar")), None))
     assert found.code == "v2_keys"
@@ -405,12 +408,12 @@ def test_keys_of_version_2_on_any_host_are_refused_before_the_first_is_touched()
     assert verdict(observed, "3.5.35", files(None, RaftFiles(v2_keys=("/foo",)), None)) == "m2 m3 m1"
 
 
-def test_all_that_was_checked_is_a_table_of_at_most_80_columns():
+def test_check_table_fits_80_columns():
     observed, hosts = SIX, files(OF_3_5, RaftFiles(), RaftFiles())
     found = upgrade(observed, hosts, "3.7.3", takes_snapshots=True)
     assert isinstance(found, Deployment), found
     text = plan_text(observed, hosts, found)
-    assert "\nWhat was checked:\n    cluster  no downgrade is on" in text
+    assert "\nChecks:\n    cluster  no downgrade is on" in text
     assert re.search(r"\n    m1 +3.7 can read its log +would be put right\n", text)
     assert re.search(r"\n    m2 +storage version is 3.6 +passes\n", text)
     assert "\n    ~ m1  restart, to take a snapshot\n" in text
@@ -448,23 +451,23 @@ def old(*hosts: Host, **facts) -> Cluster:
         (None, "no_quorum"),
     ],
 )
-def test_a_cluster_that_is_not_whole_and_healthy_is_refused(observed, code):
+def test_incomplete_or_unhealthy_cluster_is_refused(observed, code):
     assert verdict(observed, "3.5.30") == code
 
 
-def test_a_member_that_comes_back_is_waited_for_and_a_wrong_release_is_not():
+def test_unhealthy_member_is_retried_but_a_wrong_version_is_not():
     assert refusal(old(*voters(3, 1)), "3.5.30").patience == WAIT
     assert refusal(old(*voters(5, 1)), "3.5.30").patience == WAIT
     assert refusal(old(*voters(2)), "3.5.30").patience == FINAL
     assert refusal(old(*voters(3, 1)), "3.6.14").patience == FINAL
 
 
-def test_the_arithmetic_of_a_stop_is_told():
+def test_refusal_reports_quorum_counts():
     found = refusal(old(*voters(2)), "3.5.30")
     assert (found.before.healthy, found.after.healthy, found.after.size) == (2, 1, 2)
 
 
-def test_the_interruption_of_a_cluster_of_two_can_be_accepted_and_nothing_else_of_its_health():
+def test_two_member_cluster_can_accept_only_the_interruption():
     assert verdict(old(*voters(2)), "3.5.30", accept=("would_lose_quorum",)) == "m2 m1"
     assert verdict(old(*voters(3, 1)), "3.5.30", accept=("would_lose_quorum",)) == "would_lose_quorum"
     assert verdict(old(*voters(3), learner("m4")), "3.5.30", accept=("another_learner",)) == "cluster_unsettled"
@@ -483,12 +486,12 @@ def test_the_interruption_of_a_cluster_of_two_can_be_accepted_and_nothing_else_o
             "member_not_found",
             "m4 is not a member",
         ),
-        ([host("m1"), host("m2"), host("m3", peer_urls=(url(33),))], "member_not_found", "m3 has other peer URLs"),
-        ([host("m1"), host("m2"), host("m3", is_running=False)], "member_not_found", "the service of m3 does not run"),
+        ([host("m1"), host("m2"), host("m3", peer_urls=(url(33),))], "member_not_found", "m3 has different peer URLs"),
+        ([host("m1"), host("m2"), host("m3", is_running=False)], "member_not_found", "the service on m3 does not run"),
         (
             [host("m1"), host("m2"), host("m3", data_dir=DataDir("absent"))],
             "member_not_found",
-            "the service of m3 does not run",
+            "the service on m3 does not run",
         ),
         ([host("m1"), host("m2"), host("m3", data_dir=DataDir(DATA, id_of("m3"), 0xC2))], "cluster_id_mismatch", "m3"),
         (
@@ -504,7 +507,7 @@ def test_hosts_that_are_not_exactly_the_members_are_refused(hosts, code, words):
     assert words in found.message
 
 
-def test_settings_that_a_restart_would_bring_are_no_matter_of_an_upgrade():
+def test_outdated_settings_do_not_affect_an_upgrade():
     assert (
         verdict(old(*voters(3)), "3.5.30", [host("m1"), host("m2", outdated=("ETCD_NAME",)), host("m3")]) == "m2 m3 m1"
     )
@@ -521,7 +524,7 @@ def test_settings_that_a_restart_would_bring_are_no_matter_of_an_upgrade():
 RELEASES = ("3.3.27", "3.4.21", "3.4.45", "3.5.5", "3.5.16", "3.5.25", "3.5.30", "3.5.32", "3.6.10", "3.6.14", "3.7.1")
 
 
-# From one release to one of the next, or of anything to anything.
+# To the next minor version, or between arbitrary versions.
 WAYS = [(running, wanted) for place, running in enumerate(RELEASES) for wanted in RELEASES[place : place + 5]]
 ANY_WAY = st.one_of(
     st.sampled_from(WAYS), st.sampled_from(WAYS), st.tuples(st.sampled_from(RELEASES), st.sampled_from(RELEASES))
@@ -530,7 +533,7 @@ ANY_WAY = st.one_of(
 
 @st.composite
 def upgrades(draw: st.DrawFn) -> tuple[Cluster, str]:
-    """Healthy voters, some of them upgraded already, with anybody leading; and the release that is asked for."""
+    """Healthy voting members, some already upgraded, with any leader, and a target version."""
     running, wanted = draw(ANY_WAY)
     releases = draw(st.lists(st.sampled_from((running, running, wanted)), min_size=1, max_size=7))
     return of(*releases, leader=f"m{draw(st.integers(1, len(releases)))}", authenticated=draw(st.booleans())), wanted
@@ -550,7 +553,7 @@ def numbers(release: str) -> versions.Version:
 
 @settings(max_examples=4 * settings().max_examples)
 @given(st.one_of(upgrades(), upgrades(), st.tuples(clusters(), st.sampled_from(RELEASES))), st.booleans())
-def test_a_permitted_upgrade_never_skips_a_minor_never_goes_down_and_ends_with_the_leader(asked, accepting):
+def test_permitted_upgrade_never_skips_or_downgrades_and_ends_with_the_leader(asked, accepting):
     observed, release = asked
     found = judged(observed, release, accept=("version_bug", "would_lose_quorum") if accepting else ())
     if isinstance(found, Refusal):
@@ -573,7 +576,7 @@ def test_a_permitted_upgrade_never_skips_a_minor_never_goes_down_and_ends_with_t
 
 
 @given(upgrades(), st.integers(0, 7))
-def test_an_upgrade_that_was_broken_off_anywhere_goes_on_with_the_rest_in_the_same_order(asked, done):
+def test_interrupted_upgrade_resumes_in_the_same_order(asked, done):
     observed, release = asked
     found = judged(observed, release, accept=("version_bug", "would_lose_quorum"))
     if isinstance(found, Refusal):
@@ -590,17 +593,17 @@ def test_an_upgrade_that_was_broken_off_anywhere_goes_on_with_the_rest_in_the_sa
     assert verdict(later, release, accept=("version_bug", "would_lose_quorum")) == rest
 
 
-# Words
+# Plan text
 
 
-def test_the_plan_says_who_goes_from_where_to_where():
+def test_plan_lists_current_and_target_versions():
     observed = of("3.4.23", "3.5.16", "3.4.23")
     text = plan_text(observed, hosts_of(observed), permitted(observed, "3.5.16"))
     assert "The plan has 2 moves:\n    ~ m3  upgrade 3.4.23 -> 3.5.16\n    ~ m1  upgrade 3.4.23 -> 3.5.16\n" in text
     assert text.endswith("\nAfterwards: every member runs etcd 3.5.16\n")
 
 
-def test_that_nothing_is_left_to_do_is_said_with_the_release():
+def test_empty_plan_names_the_version():
     observed = of("3.5.16", "3.5.16", "3.5.16")
     text = plan_text(observed, hosts_of(observed), permitted(observed, "3.5.16"))
     assert text.endswith("\nThere is nothing to do.\n\nEvery member runs etcd 3.5.16\n")

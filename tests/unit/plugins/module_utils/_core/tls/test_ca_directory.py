@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is said of the directory of private CAs, before anything is signed with its keys."""
+"""Warnings and errors about the private CA directory."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ def directory(**found: Any) -> CaDirectory:
         (None, UNREADABLE),
     ],
 )
-def test_a_key_tells_how_it_is_protected(text, protection):
+def test_key_protection_is_detected(text, protection):
     assert protection_of(text) == protection
 
 
@@ -58,17 +58,21 @@ def test_a_key_tells_how_it_is_protected(text, protection):
     [
         ({}, CA, []),
         ({"collection": INSTALLED}, NONE_YET, []),
-        ({"collection": INSTALLED}, CA, ["lost when it is installed again"]),
+        ({"collection": INSTALLED}, CA, ["lost when it is reinstalled"]),
         ({"checkout": "/src"}, CA, ["in the checkout /src. Add them to its .gitignore"]),
         ({"checkout": "/src", "keys": keys(VAULT, PASSPHRASE)}, CA, []),
-        ({"exposed": ("/ca", "/ca/ca.key")}, CA, ["Every user of the host may open /ca, /ca/ca.key. A deploy"]),
-        ({"foreign": ("/ca",)}, CA, ["Have its owner run chmod"]),
+        (
+            {"exposed": ("/ca", "/ca/ca.key")},
+            CA,
+            ["Every user on the host can access /ca, /ca/ca.key. The next deployment"],
+        ),
+        ({"foreign": ("/ca",)}, CA, ["Ask the owner to run chmod"]),
         ({"keys": keys(PLAIN, VAULT)}, CA, ["Not encrypted: /ca/ca.key."]),
         ({"keys": keys(PLAIN, PASSPHRASE)}, CA, []),
         ({"checkout": "/src", "exposed": ("/ca",)}, CA, ["/src", "chmod"]),
     ],
 )
-def test_an_operator_is_warned_of_a_bad_place(found, ca, said):
+def test_unsafe_location_warns(found, ca, said):
     warnings = list(warnings_of(directory(**found), ca))
     assert len(warnings) == len(said)
     assert all(words in warning for words, warning in zip(said, warnings)), warnings
@@ -89,14 +93,14 @@ def test_an_operator_is_warned_of_a_bad_place(found, ca, said):
         ({"keys": keys(PLAIN, PLAIN, problems=("Why.", "Why."))}, CA, ["Why."]),
     ],
 )
-def test_why_nothing_can_be_signed_is_told(found, ca, said):
+def test_signing_problems_are_reported(found, ca, said):
     problems = problems_of(directory(**found), ca)
     assert len(problems) == len(said)
     assert all(words in problem for words, problem in zip(said, problems)), problems
 
 
 def test_only_the_keys_that_sign_are_needed():
-    """While new CAs take over, a key of an old one is of no use any more."""
+    """Once the new CAs take over, the old keys are no longer needed."""
     replacing = private_cas({"ca": "a\n", "peer-ca": "b\n", "new-signing/ca": "c\n", "new-signing/peer-ca": "d\n"})
     new = {f"new-signing/{name}": CaKey(f"/ca/new-signing/{name}.key", PLAIN) for name in ("ca", "peer-ca")}
     assert problems_of(directory(keys={**keys(PLAIN, PLAIN, problems=("Old.", "Old.")), **new}), replacing) == ()

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is wrong with a certificate before etcd uses it, from a table of certificates."""
+"""Certificate validation."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def days(number):
 
 
 @pytest.mark.parametrize("usages", [{"serverAuth", "clientAuth"}, {"anyExtendedKeyUsage"}, None])
-def test_a_certificate_for_everything_has_no_problem(usages):
+def test_valid_certificate_has_no_problems(usages):
     leaf = replace(BOTH, usages=usages and frozenset(usages), common_name="n1")
     assert problems_of(USE, [leaf], [CA], NOW) == ()
 
@@ -38,36 +38,36 @@ def test_a_certificate_for_everything_has_no_problem(usages):
 @pytest.mark.parametrize(
     ("leaf", "problem"),
     [
-        (replace(BOTH, not_after=days(-12)), "has expired 12 days ago: it must be valid now"),
-        (replace(BOTH, not_after=days(-1)), "has expired 1 day ago: it must be valid now"),
-        (replace(BOTH, not_after=days(0)), "has expired less than a day ago: it must be valid now"),
+        (replace(BOTH, not_after=days(-12)), "expired 12 days ago: renew it"),
+        (replace(BOTH, not_after=days(-1)), "expired 1 day ago: renew it"),
+        (replace(BOTH, not_after=days(0)), "expired less than a day ago: renew it"),
         (
             replace(BOTH, not_before=days(3)),
-            "is not valid before 3 days from now: it must be valid now, and the clock of this machine must be right",
+            "is not valid until 3 days from now: check the system clock, or reissue it",
         ),
         (
             replace(BOTH, names=frozenset({"n1"})),
-            "does not name 10.0.0.1, but n1: it must name every host in the URLs of its member",
+            "is not valid for 10.0.0.1 (it covers n1): it must cover every host in the member's URLs",
         ),
         (
             replace(BOTH, names=frozenset()),
-            "does not name 10.0.0.1, but nothing: it must name every host in the URLs of its member",
+            "is not valid for 10.0.0.1 (it covers nothing): it must cover every host in the member's URLs",
         ),
-        (LEAF, "is not for clientAuth, but for serverAuth: etcd needs serverAuth and clientAuth"),
+        (LEAF, "does not allow clientAuth (it allows serverAuth): etcd needs serverAuth and clientAuth"),
         (
             replace(LEAF, usages=frozenset()),
             (
-                "is not for serverAuth and clientAuth, but for neither serverAuth nor clientAuth: etcd needs "
+                "does not allow serverAuth and clientAuth (it allows neither serverAuth nor clientAuth): etcd needs "
                 "serverAuth and clientAuth"
             ),
         ),
         (
             replace(BOTH, signed=Signed("leaf", "another", "2", "3")),
-            "was not signed by a CA in ca.crt: the two must belong together",
+            "was not signed by a CA in ca.crt: provide the matching CA bundle",
         ),
     ],
 )
-def test_each_problem_says_what_was_seen_and_what_is_needed(leaf, problem):
+def test_problem_messages(leaf, problem):
     assert problems_of(USE, [leaf], [CA], NOW) == (f"n1.crt {problem}",)
 
 
@@ -85,19 +85,19 @@ def test_all_problems_are_named_at_once():
         ({"fd00::1"}, "FD00:0::1", True),
     ],
 )
-def test_a_wildcard_stands_for_one_label_and_addresses_are_compared_by_value(names, name, is_covered):
+def test_wildcard_matches_one_label_and_addresses_are_compared_by_value(names, name, is_covered):
     found = problems_of(replace(USE, names=(name,)), [replace(BOTH, names=frozenset(names))], [CA], NOW)
     assert (found == ()) is is_covered
 
 
-def test_a_client_certificate_must_have_no_common_name_while_authentication_is_on():
+def test_client_certificate_must_have_no_common_name_with_authentication():
     use = replace(USE, names=(), usages=(CLIENT_AUTH,))
     leaf = replace(BOTH, common_name="admin")
     assert problems_of(use, [leaf], [CA], NOW) == ()
     assert problems_of(replace(use, is_anonymous=True), [leaf], [CA], NOW) == (
         (
-            "n1.crt has the common name admin, which etcd would take for a user, since authentication is on: it must "
-            "have none"
+            "n1.crt has the common name admin, which etcd treats as a user name while authentication is enabled: "
+            "use a certificate without a common name"
         ),
     )
     assert problems_of(replace(use, is_anonymous=True), [BOTH], [CA], NOW) == ()
@@ -109,7 +109,7 @@ def test_a_bundle_holds_nothing_but_cas(common_name):
     assert problems_of(USE, [BOTH], [CA, other], NOW) == (
         (
             f"ca.crt holds a certificate that is not a CA ({common_name or 'without a common name'}): it must hold "
-            "only the certificates of CAs"
+            "only CA certificates"
         ),
     )
 
@@ -118,6 +118,6 @@ def test_a_bundle_holds_nothing_but_cas(common_name):
 def test_the_ca_that_signed_must_be_valid_and_the_others_need_not(times):
     invalid = replace(CA, **times)
     assert problems_of(USE, [BOTH], [invalid], NOW) == (
-        "ca.crt holds the CA that signed n1.crt, but that CA is not valid now: it must be",
+        "ca.crt holds the CA that signed n1.crt, but that CA has expired or is not yet valid",
     )
     assert problems_of(USE, [BOTH], [replace(invalid, signed=Signed("old", "old", "9", "9")), CA], NOW) == ()

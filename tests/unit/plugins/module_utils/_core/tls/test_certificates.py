@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is planned for the certificates of a cluster, wherever a rotation of its CAs was interrupted."""
+"""Certificate plans at every stage of a CA rotation."""
 
 from __future__ import annotations
 
@@ -26,15 +26,15 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.certificates
     CertificatePlan,
     HostCertificates,
     Intent,
+    bundle_digest,
     given_cas,
-    mark_of,
     plan_certificates,
     private_cas,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.expiry import Expiring
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.trust import Chain, Signed
 
-# A certificate is written `subject<issuer`, a CA `subject<subject`; one file holds one of them in each line.
+# A certificate is written `subject<issuer` and a CA `subject<subject`, one per line.
 OLD = {"ca": "old<old\n", "peer-ca": "old peers<old peers\n"}
 NEW = {"ca": "new<new\n", "peer-ca": "new peers<new peers\n"}
 IN_TRUSTED = {f"new-trusted/{name}": text for name, text in NEW.items()}
@@ -60,7 +60,7 @@ def read(_host: str, _file: str, text: str) -> Chain:
 
 
 def host(ca: CaState, signed_by: dict[str, str] = OLD, name: str = "n1", **others: Any) -> HostCertificates:
-    """A member that runs with what the cluster is to trust, and with certificates of these CAs."""
+    """A running member with the current CA bundles and certificates from these CAs."""
     signers = {"server": signed_by["ca"], "client": signed_by["ca"], "peer": signed_by["peer-ca"]}
     leaves = {f"{kind}.crt": f"{kind} of {name}<{signer.split('<')[0]}\n" for kind, signer in signers.items()}
     bundles = {f"{ca_name}.crt": ca.bundle(ca_name) for ca_name in CAS}
@@ -80,7 +80,7 @@ def refusal(ca: CaState, *hosts: HostCertificates, **intent: Any) -> Refusal:
     return made
 
 
-# -- the CAs -----------------------------------------------------------------------------------------------------------
+# CAs
 
 
 @pytest.mark.parametrize(
@@ -101,7 +101,7 @@ def refusal(ca: CaState, *hosts: HostCertificates, **intent: Any) -> Refusal:
         ("only the new", SETTLED, [["new"], ["new peers"]], ["ca", "peer-ca"]),
     ],
 )
-def test_the_files_say_how_far_a_rotation_is_who_is_trusted_and_who_signs(where, stage, trusted, signers):
+def test_files_determine_stage_trust_and_signer(where, stage, trusted, signers):
     found = ON_THE_WAY[where]
     ca = private_cas(found)
     assert ca.stage == stage
@@ -120,8 +120,8 @@ def test_no_member_is_restarted_when_the_new_cas_begin_to_sign():
     assert len(marks) == 3
 
 
-def test_one_ca_alone_is_trusted_as_its_file_stands():
-    """So members that were started before there were rotations are not restarted for them."""
+def test_single_ca_file_is_used_verbatim():
+    """This avoids restarting members that were started with the plain CA file."""
     ca = private_cas(OLD)
     assert [ca.bundle(name) for name in CAS] == list(OLD.values())
     assert ca.trust_mark == hashlib.sha256("".join(OLD.values()).encode()).hexdigest()[:16]
@@ -139,7 +139,7 @@ def test_given_cas_are_trusted_as_they_are_given():
     assert ca.trust_mark == private_cas(OLD).trust_mark
 
 
-# -- what each host gets -----------------------------------------------------------------------------------------------
+# Host plans
 
 AT_REST = private_cas(OLD)
 NOTHING = (False, False, True)
@@ -157,24 +157,24 @@ NOTHING = (False, False, True)
         (host(AT_REST, due={"server": "it expires in 12 days"}), ROTATE_CA, (False, True, True)),
         (host(AT_REST, due={"server": "the CA that signed it has been replaced"}), ROTATE_CA, (False, True, False)),
         (host(AT_REST), ALL, (False, True, True)),
-        # It has the files, and was started before it had them.
+        # The member was started before the files were installed.
         (host(AT_REST, outdated=(TRUST_MARK,)), DUE, (False, False, False)),
         (host(AT_REST, outdated=("ETCD_SNAPSHOT_COUNT",)), DUE, NOTHING),
         (host(AT_REST, files={"peer-ca.crt": OLD["peer-ca"]}), DUE, (True, False, False)),
     ],
 )
-def test_a_host_gets_what_it_lacks(found, renew, gets):
+def test_host_gets_missing_files(found, renew, gets):
     (made,) = plan(AT_REST, found, renew=renew).hosts
     assert (made.installs_ca, made.renews, made.has_arrived) == gets
     assert made.is_due == (made.installs_ca or made.renews)
 
 
-def test_given_certificates_are_not_renewed_by_us():
+def test_given_certificates_are_not_renewed():
     (made,) = plan(given_cas(OLD), host(AT_REST), is_private=False, renew=ALL).hosts
     assert not made.renews
 
 
-# -- what must not be --------------------------------------------------------------------------------------------------
+# Refusals
 
 
 @pytest.mark.parametrize(
@@ -190,7 +190,7 @@ def test_given_certificates_are_not_renewed_by_us():
         ("only the new", OLD["ca"], "ca.crt"),
     ],
 )
-def test_a_ca_is_lost_where_a_host_trusts_none_that_is_left(where, trusts, lost):
+def test_ca_is_lost_if_a_host_trusts_no_existing_ca(where, trusts, lost):
     found = HostCertificates("n1", files={"ca.crt": trusts} if trusts else {})
     made = plan_certificates(private_cas(ON_THE_WAY[where]), [found], Intent(), read)
     assert isinstance(made, Refusal) == bool(lost), made
@@ -199,7 +199,7 @@ def test_a_ca_is_lost_where_a_host_trusts_none_that_is_left(where, trusts, lost)
         assert "backup" in made.next_step
 
 
-def test_a_ca_that_is_lost_is_named_where_it_is_found():
+def test_refusal_names_the_location_of_a_lost_ca():
     found = HostCertificates("n1", files={"ca.crt": OLD["ca"]})
     elsewhere = {"/other": NEW["ca"], "/former": NEW["ca"] + OLD["ca"]}
     made = plan_certificates(private_cas({}, elsewhere), [found], Intent(), read)
@@ -226,14 +226,14 @@ def test_no_ca_is_dropped_while_a_certificate_of_it_is_in_use():
     ("is_running", "mark", "is_refused"),
     [(True, "ours", False), (True, "", True), (True, "other", True), (False, "", False)],
 )
-def test_a_member_trusts_what_its_files_hold_if_it_was_started_with_them(is_running, mark, is_refused):
+def test_bundles_are_in_effect_if_the_member_started_with_them(is_running, mark, is_refused):
     signing = private_cas(ON_THE_WAY["new ones sign"])
     other = host(signing, name="n2", is_running=is_running, mark=signing.trust_mark if mark == "ours" else mark)
     made = plan_certificates(signing, [host(signing, missing=("server.crt",)), other], Intent(), read)
     assert isinstance(made, Refusal) == is_refused, made
 
 
-# -- what is due, and in which order -----------------------------------------------------------------------------------
+# Renewal order
 
 
 @pytest.mark.parametrize(
@@ -242,13 +242,13 @@ def test_a_member_trusts_what_its_files_hold_if_it_was_started_with_them(is_runn
         ({}, True, False),
         ({"is_running": False}, False, False),
         ({"is_running": False, "unusable": ("server",)}, False, False),
-        # It may serve without TLS, and has yet to get its first ones.
+        # It may be serving without TLS and has no certificates yet.
         ({"missing": ("peer.key",), "unusable": ("peer",)}, False, False),
         ({"unusable": ("server",)}, False, True),
     ],
 )
-def test_members_that_serve_tls_prove_their_new_certificates_one_after_the_other(facts, rolls, serves_unusable):
-    """With what the others have, nobody can reach them, so nothing can get worse."""
+def test_members_serving_tls_are_renewed_one_at_a_time(facts, rolls, serves_unusable):
+    """The other members are already unreachable, so renewing them together is safe."""
     made = plan(AT_REST, host(AT_REST, due={"server": "it expires in 9 days"}, **facts), host(AT_REST, name="n2"))
     assert made.due == ("n1",)
     assert made.rolling == (("n1",) if rolls else ())
@@ -278,8 +278,8 @@ def test_the_certificates_that_cut_the_cluster_off_are_named():
     ]
 
 
-def test_a_certificate_that_nobody_accepts_and_that_cannot_be_renewed_is_not_named():
-    """Its file is what the operator gives. Whoever gives it renews it."""
+def test_unusable_certificate_that_cannot_be_renewed_is_not_listed():
+    """The user provides this file and is responsible for renewing it."""
     assert plan(AT_REST, host(AT_REST, unusable=("server",))).unusable == ()
 
 
@@ -289,13 +289,13 @@ def test_the_files_that_are_renewed_are_named_with_the_reason():
     assert dict(of_host.reasons) == {"server.crt": "it is missing", "client.crt": "it has expired"}
 
 
-def test_a_host_that_has_none_yet_gets_its_first_ones_without_a_reason():
+def test_first_certificates_have_no_renewal_reason():
     found = HostCertificates("n1", missing=LEAF_FILES, due={"server": "there is none"})
     (of_host,) = plan(AT_REST, found).hosts
     assert (of_host.renews, dict(of_host.reasons)) == (True, {})
 
 
-def test_what_expires_and_is_not_renewed_is_warned_of():
+def test_expiring_certificate_warns_unless_renewed():
     expiring = tuple(Expiring("n1", *one) for one in (("ca.crt", 9, True, "old"), ("server.crt", 9), ("peer.crt", 8)))
     found = host(AT_REST, due={"server": "it expires in 9 days"}, expiring=expiring[:2])
     assert plan(AT_REST, found).warnings == (
@@ -306,11 +306,11 @@ def test_what_expires_and_is_not_renewed_is_warned_of():
     )
     given = given_cas(OLD)
     assert plan(given, host(AT_REST, expiring=expiring[2:]), is_private=False).warnings == (
-        "The certificate peer.crt on n1 expires in 8 days. Provide another one.",
+        "The certificate peer.crt on n1 expires in 8 days. Provide a new one.",
     )
 
 
-# -- a rotation --------------------------------------------------------------------------------------------------------
+# Rotation
 
 
 def arrived(where: str, signed_by: dict[str, str] = OLD) -> tuple[CaState, HostCertificates]:
@@ -330,7 +330,7 @@ def arrived(where: str, signed_by: dict[str, str] = OLD) -> tuple[CaState, HostC
         ("both have taken over", NEW, {}, ["only the new"]),
     ],
 )
-def test_a_rotation_says_what_is_left_of_its_way(where, signed_by, options, steps):
+def test_rotation_describes_its_remaining_steps(where, signed_by, options, steps):
     ca, found = arrived(where, signed_by)
     options = dict(options)
     if options.pop("due", False):
@@ -351,12 +351,12 @@ def test_a_rotation_says_what_is_left_of_its_way(where, signed_by, options, step
         ("both have taken over", {"renew": ROTATE_CA}, True),
     ],
 )
-def test_all_restarts_are_known_before_anything_is_begun(where, options, restarts):
+def test_restarts_are_known_in_advance(where, options, restarts):
     ca, found = arrived(where, NEW if "taken" in where else OLD)
     assert plan(ca, found, **options).restarts_all is restarts
 
 
-def test_what_an_interrupted_rotation_left_is_finished_before_new_cas_are_created():
+def test_interrupted_rotation_finishes_before_new_cas_are_created():
     ca = private_cas(NEW)
     made = plan(ca, host(ca, NEW, outdated=(TRUST_MARK,)), renew=ROTATE_CA)
     assert (made.has_arrived, made.restarts_all) == (False, False)
@@ -364,7 +364,7 @@ def test_what_an_interrupted_rotation_left_is_finished_before_new_cas_are_create
     assert "only the new" in made.text
 
 
-def test_new_certificates_alone_restart_nobody():
+def test_new_certificates_need_no_restart():
     made = plan(AT_REST, host(AT_REST, outdated=("ETCD_SNAPSHOT_COUNT",)), host(AT_REST, name="n2"), renew=ALL)
     assert made.due == ("n1", "n2")
     assert "without a restart" in made.text
@@ -389,17 +389,17 @@ def test_other_given_cas_restart_the_members():
     ],
     ids=["new certificates alone", "new CAs", "given CAs"],
 )
-def test_a_renewal_restarts_members_for_the_cas_that_they_trust_and_for_nothing_else(ca, options, outdated):
+def test_renewal_restarts_members_only_for_changed_cas(ca, options, outdated):
     found = host(ca, outdated=(TRUST_MARK, "ETCD_SNAPSHOT_COUNT"))
     settled = replace(found, outdated=())
     made = plan(ca, settled, **options)
     assert made.outdated(found) == outdated
 
 
-def test_where_nothing_is_due_nothing_is_said():
+def test_text_is_empty_if_nothing_is_due():
     assert plan(AT_REST, host(AT_REST)).text == ""
 
 
-def test_the_mark_is_of_both_bundles_in_their_order():
-    assert mark_of(["a", "b"]) != mark_of(["b", "a"])
-    assert len(mark_of(["a", "b"])) == 16
+def test_trust_mark_covers_both_bundles_in_order():
+    assert bundle_digest(["a", "b"]) != bundle_digest(["b", "a"])
+    assert len(bundle_digest(["a", "b"])) == 16

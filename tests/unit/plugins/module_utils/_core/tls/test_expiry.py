@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is said of certificates and CAs that expire soon."""
+"""Messages about certificates and CAs that expire soon."""
 
 from __future__ import annotations
 
@@ -17,12 +17,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.trust import
 
 
 @pytest.mark.parametrize(("days", "left"), [(0, 10), (9.5, 0), (10, 0), (10.1, -1), (12, -2)])
-def test_whole_days_are_left(days, left):
+def test_days_left_rounds_down(days, left):
     issued = Issued(10 * SECONDS_A_DAY, frozenset(), Signed("n1", "ca"))
     assert days_left(issued, days * SECONDS_A_DAY) == left
 
 
-def test_what_is_true_for_several_hosts_is_said_once_and_the_soonest_comes_first():
+def test_hosts_are_grouped_and_sorted_by_expiry():
     assert expiry_lines(
         [
             Expiring("n2", "ca.crt", 12, True, "orders ca"),
@@ -41,7 +41,7 @@ def test_what_is_true_for_several_hosts_is_said_once_and_the_soonest_comes_first
     )
 
 
-def test_what_etcd_host_info_returned_is_understood():
+def test_etcd_host_info_result_is_parsed():
     found = {
         "host": {"name": "n1"},
         "expiring": [{"path": "/etc/etcd/pki/ca.crt", "days": 3, "ca": True, "common_name": "orders ca"}],

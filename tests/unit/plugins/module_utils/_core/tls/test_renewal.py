@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Why a certificate is renewed, from a table of certificates."""
+"""Certificate renewal reasons."""
 
 from __future__ import annotations
 
@@ -35,11 +35,11 @@ def due(days=0.0, **required):
         (101, "it has expired"),
     ],
 )
-def test_a_certificate_is_renewed_30_days_before_it_ends(days, reason):
+def test_certificate_is_renewed_30_days_before_expiry(days, reason):
     assert due(days) == reason
 
 
-def test_how_many_days_before_is_the_operators_choice():
+def test_renewal_window_is_configurable():
     assert due(80, renew_before_days=10) == ""
     assert due(80, renew_before_days=20) == "it expires in 20 days"
 
@@ -49,7 +49,7 @@ def test_how_many_days_before_is_the_operators_choice():
     [
         (("n1",), ""),
         (("N1", "fd00:0::1"), ""),
-        (("n1", "n2", "10.0.0.1"), "it does not name 10.0.0.1, n2"),
+        (("n1", "n2", "10.0.0.1"), "it does not cover 10.0.0.1, n2"),
     ],
 )
 def test_a_certificate_is_renewed_when_it_lacks_a_name(names, reason):
@@ -71,7 +71,7 @@ def test_a_certificate_is_renewed_when_another_ca_signs(ca, reason):
     assert due(ca=ca) == reason
 
 
-def test_of_two_reasons_the_more_urgent_one_is_told():
+def test_most_urgent_reason_is_reported():
     assert due(101, names=("n2",), ca=NEW_CA) == "it has expired"
 
 
@@ -79,9 +79,9 @@ def test_of_two_reasons_the_more_urgent_one_is_told():
     ("certificate", "key", "reason"),
     [
         (True, True, ""),
-        (False, True, "another certificate was given"),
-        (False, False, "another certificate was given"),
-        (True, False, "another key was given"),
+        (False, True, "a different certificate was provided"),
+        (False, False, "a different certificate was provided"),
+        (True, False, "a different key was provided"),
     ],
 )
 def test_given_files_are_replaced_when_others_are_given(certificate, key, reason):

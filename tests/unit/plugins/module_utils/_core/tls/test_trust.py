@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who is cut off by new certificates, and the way from one CA to another on which nobody is."""
+"""Trust between members during certificate and CA changes."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ def leaf(ca: Signed, name: str = "leaf") -> tuple[Signed, ...]:
 
 
 def tls_files(name: str, signer: Signed, *trusted: Signed, is_current: bool = True) -> TlsFiles:
-    """A host of which everything is of one ca."""
+    """A host whose certificates all come from one CA."""
     return TlsFiles(
         name,
         {file: leaf(signer, f"{file} {name}") for file in ("server.crt", "client.crt", "peer.crt")},
@@ -47,16 +47,16 @@ def message(wanted: TlsFiles, *hosts: TlsFiles) -> str:
         ((*leaf(BETWEEN), BETWEEN), [OLD], True),
         ((*leaf(BETWEEN), BETWEEN), [NEW], False),
         (leaf(BETWEEN), [BETWEEN], True),
-        # Who does not say which key is judged by the name.
+        # Without a key identifier, names are compared.
         ((Signed("leaf", "etcd ca"),), [NEW], True),
         ((Signed("leaf", "another"),), [OLD, NEW], False),
-        # Of a certificate that is yet to be made, its signer stands for it.
+        # A certificate that is not issued yet is represented by its signer.
         ((OLD,), [OLD], True),
         ((NEW,), [OLD], False),
         # A leaf may have the subject of its CA, unless its key identifiers say that it signed itself.
         ((Signed("etcd ca", "etcd ca", declares_ca=False),), [OLD], True),
         ((Signed("etcd ca", "etcd ca", "own", "own", declares_ca=False),), [OLD], False),
-        # A chain that bites its own tail ends.
+        # A cyclic chain terminates.
         ((Signed("a", "b"), Signed("b", "a"), Signed("a", "b")), [OLD], False),
     ],
 )
@@ -69,10 +69,8 @@ WAY = [("old", OLD, (OLD,)), ("bundle", OLD, (OLD, NEW)), ("leaves", NEW, (OLD, 
 
 @pytest.mark.parametrize("step", [1, 2, 3])
 @pytest.mark.parametrize("done", [0, 1, 2])
-def test_nobody_is_cut_off_on_the_way_however_many_hosts_have_gone_it(step, done):
-    """Both CAs, then new certificates, then the new one alone; each host by itself, the others before or behind
-    it.
-    """
+def test_staged_rotation_preserves_trust_at_every_step(step, done):
+    """Trust both CAs, renew the certificates, then drop the old CA, one host at a time."""
     (_, *before), (_, *after) = WAY[step - 1], WAY[step]
     hosts = [
         tls_files(f"n{number}", after[0] if number < done else before[0], *(after[1] if number < done else before[1]))
@@ -86,10 +84,10 @@ def test_nobody_is_cut_off_on_the_way_however_many_hosts_have_gone_it(step, done
     [
         (tls_files("n1", NEW, NEW), "n1 would not accept the new server.crt of n1"),
         (tls_files("n1", NEW, OLD, NEW), "n1 would not accept the new server.crt of n1"),
-        (tls_files("n1", OLD, NEW), "the new server.crt of n1 was not signed by a CA of its new ca.crt"),
+        (tls_files("n1", OLD, NEW), "the new server.crt of n1 was not signed by a CA in its new ca.crt"),
     ],
 )
-def test_a_step_that_is_left_out_is_refused(wanted, words):
+def test_skipped_step_is_refused(wanted, words):
     hosts = [tls_files("n1", OLD, OLD), tls_files("n2", OLD, OLD)]
     assert words in message(wanted, *hosts)
 
@@ -107,8 +105,8 @@ def test_a_new_certificate_waits_for_the_last_member_to_trust_its_ca():
     assert "n2 would not accept" in message(tls_files("n1", NEW, OLD, NEW), *hosts)
 
 
-def test_a_member_that_was_not_restarted_since_trusts_only_what_is_in_use():
-    """Its file of CAs holds the new one already, its process may not."""
+def test_member_trusts_only_issuers_in_use_until_restarted():
+    """Its bundle already contains the new CA, but its process may not have loaded it."""
     hosts = [tls_files("n1", OLD, OLD, NEW), tls_files("n2", OLD, OLD, NEW, is_current=False)]
     assert "n2 would not accept" in message(tls_files("n1", NEW, OLD, NEW), *hosts)
     renewed = TlsFiles("n1", {"server.crt": leaf(OLD, "renewed")}, {"ca.crt": (OLD, NEW)})
@@ -116,7 +114,7 @@ def test_a_member_that_was_not_restarted_since_trusts_only_what_is_in_use():
     assert message(TlsFiles("n1", {"server.crt": (OLD,)}), *hosts) == ""
 
 
-def test_peers_are_judged_by_their_own_cas():
+def test_peer_certificates_use_the_peer_ca():
     other = Signed("peers", "peers", key="peers")
     host = TlsFiles(
         "n1", {"server.crt": leaf(OLD), "peer.crt": leaf(other)}, {"ca.crt": (OLD,), "peer-ca.crt": (other,)}
@@ -127,12 +125,12 @@ def test_peers_are_judged_by_their_own_cas():
     )
 
 
-def test_a_host_without_certificates_is_not_asked():
+def test_host_without_certificates_is_skipped():
     assert message(tls_files("n1", NEW, NEW), TlsFiles("n1"), TlsFiles("n2")) == ""
     assert "was not signed by" in message(tls_files("n1", OLD, NEW), TlsFiles("n1"))
 
 
-def test_what_is_not_changed_is_not_judged():
-    """A certificate that nobody trusts may be in place; it is not this run that brings it."""
+def test_unchanged_files_are_not_checked():
+    """An untrusted certificate that is already installed does not block the run."""
     odd = tls_files("n1", NEW, OLD)
     assert message(TlsFiles("n1", {}, {"ca.crt": (OLD,)}), odd) == ""
