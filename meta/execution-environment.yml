@@ -1,5 +1,5 @@
 ---
-# What an execution environment with this collection needs, for ansible-builder. A whole one is described in
+# Dependencies for ansible-builder. For a complete execution environment definition, see
 # extensions/awx/execution-environment.yml.
 version: 1
 dependencies:

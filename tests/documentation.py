@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Holds a module's documentation against its code: what it takes, what its examples give it, what it returns."""
+"""Compares a module's documented options, examples and return values with its code."""
 
 from __future__ import annotations
 
@@ -60,7 +60,7 @@ class Documented:
 
 
 class _SpecificationSeen(BaseException):
-    """Carries what a module hands to AnsibleModule out of its main()."""
+    """Aborts a module's main() once it has passed its arguments to AnsibleModule."""
 
 
 def module_files() -> list[Path]:
@@ -69,9 +69,7 @@ def module_files() -> list[Path]:
 
 @functools.cache
 def _all_documentation() -> Mapping[str, Any]:
-    """What ansible-doc says of every module, fragments merged in; in a process of its own, since it replaces Python's
-    import of collections.
-    """
+    """The ansible-doc output for all modules. Uses a subprocess, because Ansible installs its own import hook."""
     names = [f"{COLLECTION}.{path.stem}" for path in module_files()]
     command = [str(Path(sys.executable).with_name("ansible-doc")), "--type", "module", "--json", *names]
     environment = {
@@ -113,7 +111,7 @@ def argument_spec(name: str) -> Mapping[str, Any]:
 
 
 def tasks_in(document: Any) -> Iterator[Mapping[str, Any]]:
-    """Every task of an example, be it a list of tasks or of plays, blocks opened."""
+    """Every task in a list of tasks or plays, including those in blocks."""
     for entry in document or []:
         sections = [
             entry[section]
@@ -127,7 +125,7 @@ def tasks_in(document: Any) -> Iterator[Mapping[str, Any]]:
 
 
 def action_of(task: Mapping[str, Any]) -> str:
-    """The module that a task runs: its one key that is no keyword."""
+    """The module that a task runs: its only key that is not a keyword."""
     actions = [key for key in task if key not in KEYWORDS and not key.startswith("with_")]
     if len(actions) != 1:
         raise ValueError(
@@ -141,7 +139,7 @@ def examples_of(documented: Documented) -> list[Mapping[str, Any]]:
 
 
 def defaults_in(document: Any) -> Iterator[tuple[str, Mapping[str, Any]]]:
-    """What the plays and blocks of an example set by module_defaults."""
+    """The module_defaults of an example's plays and blocks."""
     for entry in document or []:
         yield from (entry.get("module_defaults") or {}).items()
         for section in ("tasks", "block"):
@@ -149,7 +147,7 @@ def defaults_in(document: Any) -> Iterator[tuple[str, Mapping[str, Any]]]:
 
 
 def _filled(value: Any, option: Mapping[str, Any]) -> Any:
-    """A value that a template may have become, so that the rest of its task can be judged."""
+    """Replace templates with sample values, so that the task can be validated."""
     if isinstance(value, str) and "{{" in value:
         choices = option.get("choices")
         return choices[0] if choices else SAMPLES[option.get("type", "str")]
@@ -161,10 +159,7 @@ def _filled(value: Any, option: Mapping[str, Any]) -> Any:
 
 
 def errors_of_arguments(name: str, arguments: Mapping[str, Any] | None, partial: bool = False) -> list[str]:
-    """What the module's own argument specification says of these arguments.
-
-    `partial`: defaults, which need not be complete.
-    """
+    """Validate arguments against the module's specification. With `partial`, required options may be missing."""
     given = argument_spec(name)
     options = given["argument_spec"]
     if partial:
@@ -178,9 +173,7 @@ _RELATIONS = ("mutually_exclusive", "required_together", "required_one_of", "req
 
 
 def gaps_in_returns(returns: Mapping[str, Any], inside: str = "") -> list[str]:
-    """What is missing in the RETURN block: each key has a description and a type, and at the top also `returned` and a
-    `sample`.
-    """
+    """Missing RETURN fields: description and type for all keys, and at the top level also `returned` and `sample`."""
     gaps = []
     for key, entry in returns.items():
         wanted = ["description", "type"] if inside else ["description", "type", "returned"]
@@ -194,7 +187,7 @@ def gaps_in_returns(returns: Mapping[str, Any], inside: str = "") -> list[str]:
 
 
 def contradictions(value: Any, returns: Mapping[str, Any], key: str, inside: str = "") -> list[str]:
-    """Where a value and the RETURN block disagree: keys that it does not know, types that are not as it says."""
+    """Undocumented keys and type mismatches in a returned value."""
     where = f"{inside}{key}"
     if key not in returns:
         return [f"{where}: returned, not documented"]
@@ -218,7 +211,7 @@ def contradictions(value: Any, returns: Mapping[str, Any], key: str, inside: str
     ]
 
 
-# What Ansible itself adds to every result, or documents for all modules alike.
+# Ansible's common return values.
 ADDED_BY_ANSIBLE = {
     "ansible_facts",
     "changed",
@@ -233,7 +226,7 @@ ADDED_BY_ANSIBLE = {
 
 
 def errors_of_result(name: str, result: Mapping[str, Any]) -> list[str]:
-    """Where a real result of a module and its RETURN block disagree, for tests that have run it."""
+    """Differences between an actual module result and its RETURN block."""
     returns = read(name).returns
     unknown = [
         found

@@ -8,15 +8,15 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    # The option of module_utils/_module/ that names the refusals which the user overrides.
     DOCUMENTATION = r"""
 options:
   accept:
     description:
-      - Refusal codes that you knowingly override in this task.
-      - The other codes cannot be overridden, because the cluster would be lost, or because etcd itself refuses.
-      - All modules that have this option take the same codes, so that one value serves a whole playbook. A module gives
-        only some of them.
+      - Refusal codes to override in this task. Each one disables a safety check, so read its section in
+        C(docs/reference/refusals.md) in the collection first.
+      - Other codes cannot be overridden, because the operation would destroy the cluster or be rejected by etcd.
+      - The choices are the same in all modules, so one value can be used throughout a playbook. Codes that do not apply
+        to a module have no effect.
     type: list
     elements: str
     choices:

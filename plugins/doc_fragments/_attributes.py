@@ -8,7 +8,7 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    # What every module says of itself; the module adds the support of each.
+    # Standard attributes. Each module adds its level of support.
     DOCUMENTATION = r"""
 options: {}
 attributes:
@@ -23,7 +23,7 @@ attributes:
       - This assumes that the system controlled or queried by the module has not changed in a relevant way.
 """
 
-    # A module that only looks.
+    # For read-only modules.
     INFO_MODULE = r"""
 options: {}
 attributes:
@@ -41,7 +41,7 @@ attributes:
       - This action does not modify state.
 """
 
-    # A member of the action group.
+    # For modules in the action group.
     ACTIONGROUP_ETCD = r"""
 options: {}
 attributes:

@@ -8,31 +8,30 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    # The options of module_utils/_module/: how a module, or an inventory, reaches the cluster.
+    # Connection options for modules and the inventory plugin.
     DOCUMENTATION = r"""
 options:
   endpoints:
     description:
-      - Client URLs of members of the cluster, as seen from the host that runs the module. An inventory plugin runs on
-        the controller.
-      - All endpoints are asked in parallel. One endpoint that answers is enough to find the other members. All
-        endpoints that do not answer take one O(request_timeout) together.
-      - Every URL must have a scheme. No request is sent to an V(https) URL without TLS.
-      - If the value is not specified, the value of environment variable E(ETCDCTL_ENDPOINTS) will be used instead.
-        Separate the URLs in it by commas.
+      - Client URLs of cluster members. They must be reachable from the host that runs the module, or from the
+        controller for the inventory plugin.
+      - One responding endpoint is enough to discover the other members. Endpoints are queried in parallel, so any
+        number of unresponsive endpoints delays a query by one O(request_timeout).
+      - Include the scheme in every URL. Requests to an V(https) URL never fall back to plain text.
+      - If not specified, the comma-separated URLs in the environment variable E(ETCDCTL_ENDPOINTS) are used.
     type: list
     elements: str
     default:
       - http://127.0.0.1:2379
   transport:
     description:
-      - How to connect to etcd. Both ways give the same results.
-      - V(gateway) uses etcd's JSON gateway over HTTP. It needs only Python on the host that runs the module, and is the
-        fastest.
-      - V(grpc) uses the Python package etcd3 on the host that runs the module. If etcd identifies users by the common
-        name of their certificate, only V(grpc) works.
-      - V(auto) uses V(gateway). If the gateway does not work, it uses V(grpc). If etcd3 is missing then, the error says
-        what to install.
+      - The protocol used to connect to etcd.
+      - V(gateway) uses etcd's JSON gateway over HTTP. It requires no additional Python packages and has the lowest
+        overhead.
+      - V(grpc) requires the Python package C(etcd3) on the host that runs the module. It returns the same results, and
+        is the only transport that supports authentication by the common name of a client certificate.
+      - V(auto) tries V(gateway) and falls back to V(grpc). If the fallback is needed and C(etcd3) is missing, the error
+        includes installation instructions.
     type: str
     choices:
       - auto
@@ -41,48 +40,46 @@ options:
     default: auto
   ca_cert:
     description:
-      - Path, on the host that runs the module, of the CA certificates in PEM format that verify the members'
-        certificates.
-      - Without this option the system's CA certificates are used.
-      - If the value is not specified, the value of environment variable E(ETCDCTL_CACERT) will be used instead.
+      - Path to the CA bundle in PEM format used to verify the members' certificates, on the host that runs the module.
+      - If not specified, the environment variable E(ETCDCTL_CACERT) is used. If neither is set, the system's CA
+        certificates are used.
     type: path
   client_cert:
     description:
-      - Path, on the host that runs the module, of the client certificate in PEM format.
-      - If the value is not specified, the value of environment variable E(ETCDCTL_CERT) will be used instead.
+      - Path to the client certificate in PEM format, on the host that runs the module.
+      - If not specified, the environment variable E(ETCDCTL_CERT) is used.
     type: path
   client_key:
     description:
-      - Path, on the host that runs the module, of the private key of O(client_cert), in PEM format.
-      - If the value is not specified, the value of environment variable E(ETCDCTL_KEY) will be used instead.
+      - Path to the private key for O(client_cert) in PEM format, on the host that runs the module.
+      - If not specified, the environment variable E(ETCDCTL_KEY) is used.
     type: path
   validate_certs:
     description:
       - Whether to verify the members' certificates.
-      - With V(false) anybody on the network can pretend to be the cluster. Use it only for trials.
+      - Only set this to V(false) for testing, because it allows anyone on the network to impersonate the cluster.
     type: bool
     default: true
   username:
     description:
-      - Name of the etcd user, for a cluster with authentication on. The user needs the role V(root) to change members.
-      - If the value is not specified, the value of environment variable E(ETCDCTL_USER) will be used instead,
-        which may be V(user:password).
+      - The etcd user, if authentication is enabled. Membership changes require the V(root) role.
+      - If not specified, the environment variable E(ETCDCTL_USER) is used, which may have the form V(user:password).
     type: str
   password:
     description:
-      - Password of the etcd user. It is never logged. Where it occurs in the result of a task, even in a part of a
-        word, Ansible replaces it with asterisks, so do not take a part of a name or an address.
-      - If the value is not specified, the value of environment variable E(ETCDCTL_PASSWORD) will be used instead. If
-        that is not set either, the password in E(ETCDCTL_USER) is used.
+      - The password for O(username). It is never logged.
+      - Ansible masks every occurrence of the password in task results, so it should not be a substring of a member name
+        or address.
+      - If not specified, the environment variable E(ETCDCTL_PASSWORD) is used, or else the password in E(ETCDCTL_USER).
     type: str
   request_timeout:
     description:
-      - Seconds that one request to one endpoint may take.
+      - Timeout in seconds for a single request to an endpoint.
     type: float
     default: 5
 """
 
-    # How Ansible itself finds the same options for a plugin. The password has no place in a settings file.
+    # Configuration sources for controller plugins. The password is deliberately not read from ansible.cfg.
     PLUGINS = r"""
 options:
   endpoints:

@@ -12,30 +12,30 @@ class ModuleDocFragment:
 options:
   directories:
     description:
-      - Directories, which are created in this order, before the files. Missing parent directories are created, too,
-        readable by everybody.
+      - Directories to create, in order, before any file is written. Missing parent directories are created
+        world-readable.
     type: list
     elements: dict
     default: []
     suboptions:
       path:
         description:
-          - The directory.
+          - Path to the directory.
         type: path
         required: true
       owner:
         description:
-          - Name or number of the user.
+          - Name or UID of the owner.
         type: str
         default: root
       group:
         description:
-          - Name or number of the group.
+          - Name or GID of the group.
         type: str
         default: root
       mode:
         description:
-          - The permissions, as an octal number of three digits.
+          - The permissions as three octal digits, with an optional leading zero.
         type: str
         default: "0755"
       exclusive:
@@ -45,61 +45,61 @@ options:
         default: false
   files:
     description:
-      - Files, which are replaced in this order. The file replaces a symbolic link in its place.
+      - Files to write, in order. A symbolic link at the destination is replaced, not followed.
     type: list
     elements: dict
     default: []
     suboptions:
       path:
         description:
-          - The file.
+          - Path to the file.
         type: path
         required: true
       owner:
         description:
-          - Name or number of the user.
+          - Name or UID of the owner.
         type: str
         default: root
       group:
         description:
-          - Name or number of the group.
+          - Name or GID of the group.
         type: str
         default: root
       mode:
         description:
-          - The permissions, as an octal number of three digits.
+          - The permissions as three octal digits, with an optional leading zero.
         type: str
         default: "0644"
       content:
         description:
-          - The content. Leave it out if the content is in O(secrets) or in O(files[].program).
+          - The file content. Omit this if the content is provided in O(secrets) or O(files[].program).
         type: str
       program:
         description:
-          - The content of a file that is no text, such as P(quorum.etcd.backup_program#lookup), encoded with Base64. It
-            is never shown.
+          - Base64-encoded binary content, for example from P(quorum.etcd.backup_program#lookup). It is not shown in the
+            diff.
         type: str
   renames:
     description:
-      - Files that are on the host already, such as programs that were unpacked beside their place. They are renamed in
-        this order, right before the O(files) are replaced. A file that was renamed by an earlier run is no error.
+      - Existing files on the host to move into place, such as unpacked binaries. They are renamed in order, immediately
+        before O(files) are replaced. Files that an earlier run has already renamed are skipped.
     type: list
     elements: dict
     default: []
     suboptions:
       source:
         description:
-          - The file, on the same file system as O(renames[].path).
+          - The source path. It must be on the same file system as O(renames[].path).
         type: path
         required: true
       path:
         description:
-          - Its new path. A file that is there is replaced.
+          - The destination path. An existing file is replaced.
         type: path
         required: true
   secrets:
     description:
-      - The contents of secret files, such as keys, by the path of the file. They are never shown and never logged.
+      - Maps file paths to secret content, such as private keys. The content is never shown or logged.
     type: dict
     default: {}
 """

@@ -12,8 +12,8 @@ class ModuleDocFragment:
 options:
   lease:
     description:
-      - A lease that this run has taken on the host with M(quorum.etcd.etcd_host_lease).
-      - The module renews it for as long as it works, and stops before its next step if the lease is lost.
+      - A host lease that this run has acquired with M(quorum.etcd.etcd_host_lease).
+      - The module keeps renewing the lease while it runs, and stops before the next step if the lease is lost.
     type: dict
     suboptions:
       name:
@@ -28,7 +28,7 @@ options:
         required: true
       directory:
         description:
-          - Directory of the lease.
+          - The directory that contains the lease file.
         type: path
         default: /run/quorum-etcd
 """

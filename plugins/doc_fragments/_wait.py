@@ -8,20 +8,24 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    # The options of module_utils/_module/: how long a module waits for what passes by itself.
     DOCUMENTATION = r"""
 options:
   wait_timeout:
     description:
-      - Seconds to wait for temporary conditions to end, such as a cluster that is not settled after a change, or a
-        learner that is still catching up.
-      - After that time the module fails, and says what it last saw.
+      - Maximum time in seconds to wait for temporary conditions to clear, such as a cluster that is settling after a
+        change or a member that is catching up.
+      - When the timeout expires, the module fails and reports the last observed state.
     type: float
     default: 120
+"""
+
+    LEARNER = r"""
+options:
   stall_timeout:
     description:
-      - Seconds without any progress of the learner's raft index after which the module gives up on the learner, even
-        before O(wait_timeout). Until the learner has received the database, a second for each 10 MiB of it is added.
+      - Time in seconds after which the module fails if a learner's Raft index has not advanced, even if O(wait_timeout)
+        has not expired.
+      - Until the learner has received the database, this timeout is extended by one second per 10 MiB of database size.
     type: float
     default: 60
 """

@@ -6,48 +6,48 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: cluster_findings
-short_description: Say what is wrong with an etcd cluster, for monitoring
+short_description: Classify the problems of an etcd cluster for monitoring
 version_added: 0.1.0
 author:
   - The quorum.etcd founders (@quorum-etcd)
 description:
-  - Sorts everything that is wrong with a cluster, its hosts and its certificates into failures and warnings. Somebody
-    must act on a failure. A warning can wait.
-  - A cluster without quorum or fault tolerance, a member that is down, an alarm, a database that is nearly full, a host
-    that cannot be reached or is not a member, a failed TLS handshake, a certificate or CA that expires, and a scheduled
-    backup that failed or is missing are failures. So are a failed rehearsal or off-site copy, and a damaged database.
-  - A learner, an even number of voters, different releases, a fragmented database, a small lag, two members with the
-    same name, and a member without a host are warnings.
+  - Classifies the problems of a cluster, its hosts and its certificates as failures, which require action, or as
+    warnings.
+  - Failures are loss of quorum or fault tolerance, a member that is down, an alarm, a nearly full or damaged database,
+    a host that is unreachable or not a member, a failed TLS handshake, an expiring certificate or CA, a failed or
+    missing scheduled backup, and a failed rehearsal or off-site copy.
+  - Warnings are a learner, an even number of voting members, mixed etcd versions, a fragmented database, minor lag,
+    duplicate member names, and a member without a host.
 options:
   _input:
     description:
-      - What the module M(quorum.etcd.etcd_cluster_info) returned, also if it failed. Its option C(desired_members) must
-        name the hosts.
+      - The result of M(quorum.etcd.etcd_cluster_info), even if it failed. Its C(desired_members) option must list the
+        hosts.
     type: dict
     required: true
   hosts:
     description:
-      - The results of M(quorum.etcd.etcd_host_info) for the hosts. Its option C(expiry_files) must name the
+      - The results of M(quorum.etcd.etcd_host_info) for the hosts. Its C(expiry_files) option must list the
         certificates.
     type: list
     elements: dict
     default: []
   unreachable:
     description:
-      - Names of hosts that cannot be reached.
+      - Names of the unreachable hosts.
     type: list
     elements: str
     default: []
   handshakes:
     description:
-      - The results of M(quorum.etcd.etcd_served_certificate), also if it failed.
+      - The results of M(quorum.etcd.etcd_served_certificate), including failed ones.
     type: list
     elements: dict
     default: []
   backup_dir:
     description:
-      - The directory of M(quorum.etcd.etcd_backup) on the controller. The results of rehearsals and off-site copies
-        that are recorded there are reported too.
+      - The destination directory of M(quorum.etcd.etcd_backup) on the controller. The rehearsal and off-site copy
+        results recorded there are included in the report.
     type: str
     default: ""
 """
@@ -63,7 +63,7 @@ EXAMPLES = r"""
   register: cluster
   failed_when: false
 
-- name: Stop if somebody has to act
+- name: Fail if the cluster needs attention
   ansible.builtin.fail:
     msg: "{{ findings.text }}"
   when: findings.failures | length > 0
@@ -73,7 +73,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 _value:
-  description: The failures and the warnings, each a list of sentences, and C(text), which lists all of them.
+  description: A dictionary with the message lists C(failures) and C(warnings), and a human-readable report in C(text).
   type: dict
 """
 
@@ -94,8 +94,8 @@ def cluster_findings(
     handshakes: t.Sequence[Found] = (),
     backup_dir: str = "",
 ) -> dict[str, t.Any]:
-    """See DOCUMENTATION. Raises AnsibleFilterError for what is no result of these modules."""
-    # Imported here, since each worker of Ansible that needs one filter of a collection loads all of them.
+    """See DOCUMENTATION. Raises AnsibleFilterError for invalid input."""
+    # Imported lazily, because an Ansible worker that uses one filter loads all filters in the collection.
     from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.backups import backup_summary, backups_on
     from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import Concern
     from ansible_collections.quorum.etcd.plugins.module_utils._core.health.findings import Seen, findings_of
@@ -121,7 +121,7 @@ def cluster_findings(
         )
     except (AttributeError, KeyError, TypeError) as error:
         raise AnsibleFilterError(
-            f"cluster_findings needs what the modules of quorum.etcd returned; in this there is no {error}"
+            f"cluster_findings received invalid input ({error}). Pass the results of the quorum.etcd modules."
         ) from error
     return {
         "failures": list(found.failures),
@@ -140,7 +140,5 @@ def _text(found: Findings, summary: t.Sequence[str]) -> str:
 
 
 class FilterModule:
-    """Ansible's way of finding the filter."""
-
     def filters(self) -> dict[str, t.Callable[..., t.Any]]:
         return {"cluster_findings": cluster_findings}

@@ -6,25 +6,26 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: log_complaints
-short_description: The last errors and warnings in a log of etcd
+short_description: Extract the latest errors and warnings from an etcd log
 version_added: 0.1.0
 author:
   - The quorum.etcd founders (@quorum-etcd)
 description:
-  - Finds the last errors and warnings of an etcd that ended, without the warnings that every etcd prints when it
-    starts.
-  - It reads the JSON and console formats of etcd 3.5 and newer, the format of older releases, and the panics and fatal
-    errors of Go. It ignores other lines, such as those of systemd.
+  - Returns the last errors and warnings that etcd logged before it exited, omitting routine startup warnings.
+  - Supports the JSON and console formats of etcd 3.5 and later, the log format of earlier versions, and Go panics and
+    fatal errors. Other lines, such as systemd messages, are ignored.
+extends_documentation_fragment:
+  - quorum.etcd._building_block
 options:
   _input:
     description:
-      - The lines of the log.
+      - The log lines.
     type: list
     elements: str
     required: true
   most:
     description:
-      - How many errors and warnings to return. Equal ones are returned once.
+      - The maximum number of messages to return. Duplicates are returned once.
     type: int
     default: 4
 seealso:
@@ -33,12 +34,12 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Read the log of etcd
+- name: Read the etcd log
   ansible.builtin.command: journalctl --unit etcd --lines 40 --output cat --no-pager
   register: log
   changed_when: false
 
-- name: Show its last errors and warnings
+- name: Show the latest errors and warnings
   quorum.etcd.show:
     text: "{{ log.stdout_lines | quorum.etcd.log_complaints | join('; ') }}"
 """
@@ -58,14 +59,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.service.etcd_log
 
 
 def log_complaints(lines: t.Sequence[str], most: int = 4) -> list[str]:
-    """The last `most` different complaints in these lines, the oldest first."""
+    """The last `most` distinct errors and warnings in these lines, the oldest first."""
     if isinstance(lines, str) or not isinstance(lines, t.Sequence):
-        raise AnsibleFilterError(f"log_complaints takes the lines of a log, and was given {type(lines).__name__}")
+        raise AnsibleFilterError(f"log_complaints requires a list of log lines, not {type(lines).__name__}")
     return complaints(lines)[-most:]
 
 
 class FilterModule:
-    """Ansible's way of finding the filter."""
-
     def filters(self) -> dict[str, t.Callable[..., t.Any]]:
         return {"log_complaints": log_complaints}

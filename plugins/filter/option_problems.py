@@ -6,34 +6,35 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: option_problems
-short_description: What is wrong with variables of the role etcd_cluster
+short_description: Validate variables of the etcd_cluster role
 version_added: 0.1.0
 author:
   - The quorum.etcd founders (@quorum-etcd)
 description:
-  - Checks variables of the role P(quorum.etcd.etcd_cluster#role), each by itself and beside the others, before any host
-    is touched.
-  - It accepts the same forms of a value as the role. It does not check what only etcd or systemd can judge, such as
-    the value of a flag.
-  - It knows the flags of etcd 3.4 to 3.7, and refuses settings that no release knows or that would override the role.
-  - With O(release), it warns of settings that this release deprecates.
-  - It prints a deprecation warning for each variable that is given under a deprecated name.
+  - Validates variables of the P(quorum.etcd.etcd_cluster#role) role, individually and in combination, without
+    contacting any host.
+  - Accepts the same value formats as the role. Values that only etcd or systemd can validate, such as flag values, are
+    not checked.
+  - Rejects settings that are not flags of etcd 3.4 to 3.7 or that would override settings managed by the role.
+  - Warns about deprecated variable names and, with O(release), about settings that are deprecated in that version.
+extends_documentation_fragment:
+  - quorum.etcd._building_block
 options:
   _input:
     description:
-      - Variables of the role by name. Variables that are not given are not checked.
+      - The role variables, indexed by name. Omitted variables are not checked.
     type: dict
     required: true
   release:
     description:
-      - The release of etcd that is to read C(etcd_cluster_settings), such as V(3.5.30). It has to know every flag,
-        under this name or another one. If it is empty, a flag is accepted if any release knows it.
+      - The etcd version to validate C(etcd_cluster_settings) against, for example V(3.5.30). It must support every
+        flag, possibly under another name. If empty, the flags of all supported versions are accepted.
     type: str
     default: ''
   secrets:
     description:
-      - Secret variables of the role by name. They must not occur in what the role reads from results, where Ansible
-        replaces them with asterisks. They are never shown.
+      - The secret role variables, indexed by name. They are never shown.
+      - Ansible masks secrets in task results, so they must not occur in any value that the role reads from a result.
     type: dict
     default: {}
 seealso:
@@ -42,14 +43,14 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Show what is wrong with the settings
+- name: Validate the etcd settings
   ansible.builtin.debug:
     msg: "{{ {'etcd_cluster_settings': {'quota-backend-byte': 1}} | quorum.etcd.option_problems('3.5.30') }}"
 """
 
 RETURN = r"""
 _value:
-  description: One sentence or more for each problem. The list is empty if there is none.
+  description: One message per problem. Empty if all variables are valid.
   type: list
   elements: str
   sample:
@@ -66,8 +67,8 @@ from ansible.utils.display import Display
 def option_problems(
     options: t.Any, release: str | None = "", secrets: t.Mapping[str, t.Any] | None = None
 ) -> list[str]:
-    """See DOCUMENTATION. Raises AnsibleFilterError for what is no dictionary."""
-    # Imported here, since each worker of Ansible that needs one filter of a collection loads all of them.
+    """See DOCUMENTATION. Raises AnsibleFilterError unless the input is a dictionary."""
+    # Imported lazily, because an Ansible worker that uses one filter loads all filters in the collection.
     from ansible_collections.quorum.etcd.plugins.module_utils._core.config import settings
     from ansible_collections.quorum.etcd.plugins.module_utils._core.options import deprecated_names, validation
 
@@ -82,7 +83,5 @@ def option_problems(
 
 
 class FilterModule:
-    """Ansible's way of finding the filter."""
-
     def filters(self) -> dict[str, t.Callable[..., t.Any]]:
         return {"option_problems": option_problems}

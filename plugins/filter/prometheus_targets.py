@@ -6,26 +6,25 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: prometheus_targets
-short_description: Turn the members of a cluster into targets of Prometheus
+short_description: Convert etcd members to Prometheus scrape targets
 version_added: 0.1.0
 author:
   - The quorum.etcd founders (@quorum-etcd)
 description:
-  - Makes the content of a file for C(file_sd_configs) of Prometheus. Each member is a target with the labels C(cluster)
-    and C(member), by which the alert rules of this collection go.
-  - The playbook C(quorum.etcd.monitor) writes this file.
+  - Generates the content of a target file for Prometheus C(file_sd_configs). Each member becomes a target with the
+    labels C(cluster) and C(member), which the collection's alert rules depend on.
+  - The C(quorum.etcd.monitor) playbook writes this file.
 options:
   _input:
     description:
-      - The members, each with its C(name), the C(address) of its host, its C(client_urls), and its C(metrics_urls) if
-        it has some.
-      - The first metrics URL that other hosts can reach is the target. If there is none, the first client URL is.
+      - The members, each with C(name), the host's C(address), C(client_urls) and optionally C(metrics_urls).
+      - The target is the first metrics URL that is reachable from other hosts, or else the first client URL.
     type: list
     elements: dict
     required: true
   cluster:
     description:
-      - The name of the cluster, for the label C(cluster).
+      - The value of the C(cluster) label.
     type: str
     required: true
 """
@@ -56,8 +55,8 @@ from ansible.errors import AnsibleFilterError
 
 
 def prometheus_targets(members: t.Sequence[t.Mapping[str, t.Any]], cluster: str) -> list[dict[str, t.Any]]:
-    """See DOCUMENTATION. Raises AnsibleFilterError for members that lack something."""
-    # Imported here, since each worker of Ansible that needs one filter of a collection loads all of them.
+    """See DOCUMENTATION. Raises AnsibleFilterError if a member lacks a required key."""
+    # Imported lazily, because an Ansible worker that uses one filter loads all filters in the collection.
     from ansible_collections.quorum.etcd.plugins.module_utils._core.output.monitoring import (
         ScrapedMember,
         scrape_targets,
@@ -80,7 +79,5 @@ def prometheus_targets(members: t.Sequence[t.Mapping[str, t.Any]], cluster: str)
 
 
 class FilterModule:
-    """Ansible's way of finding the filter."""
-
     def filters(self) -> dict[str, t.Callable[..., t.Any]]:
         return {"prometheus_targets": prometheus_targets}

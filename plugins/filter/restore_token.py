@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: restore_token
-short_description: Choose the cluster token of a restore
+short_description: Determine the cluster token for a restore
 version_added: 0.2.0
 author:
   - The quorum.etcd founders (@quorum-etcd)
@@ -16,6 +16,8 @@ description:
   - If the hosts were restored from the snapshot with another spelling of the label, such as V(True) for V(true), or
     V(false) for no label, it returns the token of that restore, so that the restore is not repeated.
 positional: label, hosts, snapshot
+extends_documentation_fragment:
+  - quorum.etcd._building_block
 options:
   _input:
     description: The name of the cluster.
@@ -58,7 +60,7 @@ def restore_token(
     name: str, label: t.Any, hosts: t.Sequence[t.Mapping[str, t.Any]], snapshot: t.Mapping[str, t.Any]
 ) -> str:
     """See DOCUMENTATION."""
-    # Imported here, since each worker of Ansible that needs one filter of a collection loads all of them.
+    # Imported lazily, because an Ansible worker that uses one filter loads all filters in the collection.
     from ansible_collections.quorum.etcd.plugins.module_utils._core.options import converters
     from ansible_collections.quorum.etcd.plugins.module_utils._core.state import model, peer_urls
     from ansible_collections.quorum.etcd.plugins.module_utils._formats.first_files import restored_cluster
@@ -77,7 +79,5 @@ def restore_token(
 
 
 class FilterModule:
-    """Ansible's way of finding the filter."""
-
     def filters(self) -> dict[str, t.Callable[..., t.Any]]:
         return {"restore_token": restore_token}

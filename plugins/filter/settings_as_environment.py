@@ -6,41 +6,43 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: settings_as_environment
-short_description: Turn etcd's settings into the environment variables that etcd reads
+short_description: Convert etcd settings to environment variables
 version_added: 0.1.0
 author:
   - The quorum.etcd founders (@quorum-etcd)
 description:
-  - etcd reads every command line flag also from an environment variable, for example C(--snapshot-count) from
+  - Converts etcd flags to the equivalent environment variables, for example C(--snapshot-count) to
     E(ETCD_SNAPSHOT_COUNT).
-  - Names differ between releases, and etcd only warns of a variable that it does not know. With O(release), each
-    setting gets the name that this release knows. For example C(experimental-initial-corrupt-check) becomes a part of
-    C(feature-gates) from etcd 3.6 on, and C(feature-gates) becomes flags of their own before.
+  - Flag names differ between versions, and etcd only logs a warning for an unknown variable. With O(release), each
+    setting is translated for that version. For example, C(experimental-initial-corrupt-check) becomes an entry in
+    C(feature-gates) for etcd 3.6 and later, and C(feature-gates) is split into individual flags for earlier versions.
+extends_documentation_fragment:
+  - quorum.etcd._building_block
 options:
   _input:
     description:
-      - Settings by the name of their flag, without the leading dashes. You can write underscores instead of dashes.
-      - Lists become comma-separated texts, and booleans become V(true) or V(false). Settings that are null are left
-        out.
-      - If two settings mean the same, the later one counts.
+      - The settings, indexed by flag name without leading dashes. Underscores can be used instead of dashes.
+      - Lists become comma-separated strings, and booleans become V(true) or V(false). Settings with the value V(null)
+        are omitted.
+      - If two settings are equivalent, the later one takes precedence.
     type: dict
     required: true
   release:
     description:
-      - The release of etcd that is to read the variables, such as V(3.7.3). What it has under no name is left out. Use
-        P(quorum.etcd.option_problems#filter) before, to learn which of the settings that is.
-      - If it is empty, the settings keep their names.
+      - The target etcd version, for example V(3.7.3). Settings that it does not support are omitted. Use
+        P(quorum.etcd.option_problems#filter) to detect them beforehand.
+      - If empty, setting names are not translated.
     type: str
     default: ''
 """
 
 EXAMPLES = r"""
-- name: Show the variables
+- name: Convert settings to environment variables
   ansible.builtin.debug:
     msg: "{{ {'snapshot-count': 10000, 'pre-vote': true} | quorum.etcd.settings_as_environment }}"
     # ETCD_SNAPSHOT_COUNT is '10000', and ETCD_PRE_VOTE is 'true'
 
-- name: Show the variables for another release
+- name: Convert settings for etcd 3.7
   ansible.builtin.debug:
     msg: "{{ {'experimental-initial-corrupt-check': true} | quorum.etcd.settings_as_environment('3.7.3') }}"
     # ETCD_FEATURE_GATES is 'InitialCorruptCheck=true'
@@ -48,7 +50,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 _value:
-  description: The variables, all values as text.
+  description: The environment variables, with all values as strings.
   type: dict
 """
 
@@ -58,8 +60,8 @@ from ansible.errors import AnsibleFilterError
 
 
 def settings_as_environment(settings: t.Any, release: str | None = "") -> dict[str, str]:
-    """See DOCUMENTATION. Raises AnsibleFilterError for what is no dictionary of plain values."""
-    # Imported here, since each worker of Ansible that needs one filter of a collection loads all of them.
+    """See DOCUMENTATION. Raises AnsibleFilterError unless the input is a dictionary of plain values."""
+    # Imported lazily, because an Ansible worker that uses one filter loads all filters in the collection.
     from ansible_collections.quorum.etcd.plugins.module_utils._core.config import environment
     from ansible_collections.quorum.etcd.plugins.module_utils._core.options import etcd_settings
 
@@ -68,12 +70,10 @@ def settings_as_environment(settings: t.Any, release: str | None = "") -> dict[s
     settings = etcd_settings.convert(settings)
     for name, value in settings.items():
         if not all(map(environment.is_one_line, value if isinstance(value, (list, tuple)) else [value])):
-            raise AnsibleFilterError(f"the setting {name} must be a plain value in one line, not {value!r}")
+            raise AnsibleFilterError(f"the setting {name} must be a plain value on a single line, not {value!r}")
     return environment.environment_of(settings, str(release or ""))
 
 
 class FilterModule:
-    """Ansible's way of finding the filter."""
-
     def filters(self) -> dict[str, t.Callable[..., t.Any]]:
         return {"settings_as_environment": settings_as_environment}

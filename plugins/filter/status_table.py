@@ -6,33 +6,33 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: status_table
-short_description: Show the result of etcd_cluster_info as a table
+short_description: Format the result of etcd_cluster_info as a table
 version_added: 0.1.0
 author:
   - The quorum.etcd founders (@quorum-etcd)
 description:
-  - Makes a table of the members of an etcd cluster. It is at most 80 columns wide, unless names are long or a member
-    raised two alarms. A column about which nothing is known is left out.
-  - If nobody can log in, because authentication is on and there is no quorum, it shows the endpoints and what they tell
-    without a login.
+  - Formats the members of an etcd cluster as a table. It is at most 80 characters wide, unless names are long or a
+    member has two alarms. The storage version and quota columns are omitted if they are empty.
+  - If authentication is enabled and the cluster cannot process logins, the table shows the unauthenticated status of
+    each endpoint instead.
 options:
   _input:
     description:
-      - What the module M(quorum.etcd.etcd_cluster_info) returned, also if it failed because nobody can log in.
+      - The result of M(quorum.etcd.etcd_cluster_info), even if it failed because the cluster cannot process logins.
     type: dict
     required: true
   hosts:
     description:
-      - The results of M(quorum.etcd.etcd_host_info) for the hosts. The certificates that expire, which are in
-        RV(quorum.etcd.etcd_host_info#module:expiring), and the newest of RV(quorum.etcd.etcd_host_info#module:backups)
-        are named below the table.
+      - The results of M(quorum.etcd.etcd_host_info) for the hosts. Expiring certificates from
+        RV(quorum.etcd.etcd_host_info#module:expiring) and the latest backup from
+        RV(quorum.etcd.etcd_host_info#module:backups) are listed below the table.
     type: list
     elements: dict
     default: []
   backup_dir:
     description:
-      - The directory of M(quorum.etcd.etcd_backup) on the controller. The results of rehearsals and off-site copies
-        that are recorded there are reported too.
+      - The destination directory of M(quorum.etcd.etcd_backup) on the controller. The rehearsal and off-site copy
+        results recorded there are included in the report.
     type: str
     default: ""
 """
@@ -44,14 +44,14 @@ EXAMPLES = r"""
       - http://10.0.0.1:2379
   register: cluster
 
-- name: Show it as a table
+- name: Show the cluster status as a table
   quorum.etcd.show:
     text: "{{ cluster | quorum.etcd.status_table }}"
 """
 
 RETURN = r"""
 _value:
-  description: The table, as lines of text.
+  description: The table as a multi-line string.
   type: str
 """
 
@@ -63,9 +63,9 @@ from ansible.errors import AnsibleFilterError
 COLUMNS = 80
 HEAD = ("MEMBER", "ROLE", "VERSION", "STORAGE", "DB SIZE", "IN USE", "QUOTA", "LAG", "STATE")
 ENDPOINTS_HEAD = ("ENDPOINT", "VERSION", "STORAGE", "STATE")
-# The figures stand under each other by their last digit.
+# Numeric columns are right-aligned.
 RIGHT = frozenset(("DB SIZE", "IN USE", "QUOTA", "LAG"))
-# Columns that only some releases, or only members that answer, can fill.
+# Omitted when empty: older etcd versions and unresponsive members do not report these.
 OPTIONAL = frozenset(("STORAGE", "QUOTA"))
 UNKNOWN = "-"
 GAP = "  "
@@ -75,8 +75,8 @@ Row = t.Tuple[str, ...]
 
 
 def status_table(cluster: t.Any, hosts: t.Sequence[Found] = (), backup_dir: str = "") -> str:
-    """See DOCUMENTATION. Raises AnsibleFilterError for what is no result of etcd_cluster_info."""
-    # Imported here, since each worker of Ansible that needs one filter of a collection loads all of them.
+    """See DOCUMENTATION. Raises AnsibleFilterError unless the input is a result of etcd_cluster_info."""
+    # Imported lazily, because an Ansible worker that uses one filter loads all filters in the collection.
     from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.backups import (
         backup_problems,
         backup_summary,
@@ -110,7 +110,7 @@ def status_table(cluster: t.Any, hosts: t.Sequence[Found] = (), backup_dir: str 
         )
     except (AttributeError, KeyError, TypeError) as error:
         raise AnsibleFilterError(
-            f"status_table needs what quorum.etcd.etcd_cluster_info returned; in this there is no {error}"
+            f"status_table received invalid input ({error}). Pass the result of quorum.etcd.etcd_cluster_info."
         ) from error
 
 
@@ -129,21 +129,21 @@ def _versions(cluster: Found) -> t.Iterator[str]:
     version, downgrade = cluster.get("cluster_version"), cluster.get("downgrade") or {}
     words = [f"cluster version {_minor(version)}"] if version else []
     if downgrade.get("enabled"):
-        words.append(f"a downgrade to {_minor(downgrade['target_version'])} is on")
+        words.append(f"a downgrade to {_minor(downgrade['target_version'])} is in progress")
     if words:
         yield ", ".join(words)
 
 
 def _minor(version: str | None) -> str:
-    """`3.6` of `3.6.0`: the version of a cluster or of its storage has no more to it."""
+    """Shorten `3.6.0` to `3.6`: cluster and storage versions have no meaningful patch number."""
     return ".".join(version.split(".")[:2]) if version else UNKNOWN
 
 
 def _endpoints(failed: Found) -> t.Iterator[str]:
-    """What is known where nobody can log in."""
+    """The status of a cluster that cannot process logins."""
     is_lost = failed["refusal"]["code"] == "no_quorum"
-    yield f"etcd cluster: {'WITHOUT QUORUM' if is_lost else 'TOO BUSY TO LET ANYBODY LOG IN'}"
-    yield "nobody can log in, so only what etcd tells anyone is known"
+    yield f"etcd cluster: {'WITHOUT QUORUM' if is_lost else 'TOO BUSY TO PROCESS LOGINS'}"
+    yield "login is unavailable, so only the unauthenticated status is shown"
     yield ""
     yield from _table([ENDPOINTS_HEAD, *map(_endpoint_row, failed["endpoints"])])
     yield from _concerns([failed["refusal"]["next_step"]])
@@ -228,7 +228,5 @@ def _concerns(messages: t.Sequence[str]) -> t.Iterator[str]:
 
 
 class FilterModule:
-    """Ansible's way of finding the filter."""
-
     def filters(self) -> dict[str, t.Callable[..., t.Any]]:
         return {"status_table": status_table}

@@ -6,20 +6,18 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: etcd_members
-short_description: The members of a live etcd cluster as an inventory
+short_description: Use the members of a running etcd cluster as an inventory source
 version_added: 0.1.0
 description:
-  - Asks a cluster for its members and their health, as M(quorum.etcd.etcd_cluster_info) does, and creates an inventory
-    host for each member.
-  - The group C(etcd) has all members, C(etcd_leader) has the leader, C(etcd_learners) has the learners, and
-    C(etcd_unhealthy) has the members that are not healthy, for example members that do not answer or have never
-    started. All four groups always exist. O(group) changes their names.
-  - The variables of a host are the keys that M(quorum.etcd.etcd_cluster_info) returns for its member, with the prefix
-    C(etcd_), such as C(etcd_id), C(etcd_role), C(etcd_version), C(etcd_healthy), C(etcd_reason) and C(etcd_raft_lag).
-    C(etcd_cluster_id), C(etcd_has_quorum) and C(etcd_quorum) describe the cluster, and are the same on every host.
-  - One endpoint that answers is enough. Without a quorum the list of members comes from one voter and may be stale, and
-    a warning says so.
-  - It only reads. It writes nothing to the cluster.
+  - Queries the members of a cluster and their health in the same way as M(quorum.etcd.etcd_cluster_info), and creates a
+    host for each member. The cluster is not modified.
+  - Always creates the groups C(etcd) (all members), C(etcd_leader), C(etcd_learners) and C(etcd_unhealthy), which
+    includes unresponsive and unstarted members. Use O(group) to rename them.
+  - Each key in RV(quorum.etcd.etcd_cluster_info#module:members) becomes a host variable with the prefix C(etcd_), for
+    example C(etcd_id), C(etcd_role), C(etcd_version), C(etcd_healthy), C(etcd_reason) and C(etcd_raft_lag).
+    C(etcd_cluster_id), C(etcd_has_quorum) and C(etcd_quorum) describe the cluster and are the same on every host.
+  - One responding endpoint is enough. If the cluster has lost quorum, the member list is read from a single voting
+    member, and the plugin warns that it may be stale.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
@@ -30,20 +28,18 @@ extends_documentation_fragment:
 options:
   plugin:
     description:
-      - Says that the file is for this plugin.
+      - The name of this plugin, which marks the file as its configuration.
     type: str
     required: true
     choices:
       - quorum.etcd.etcd_members
   hostname_from:
     description:
-      - Where the name of a host in the inventory comes from.
-      - V(name) is the member's name in the cluster. Characters that are special in a host pattern become V(_). A member
-        that has not started has no name yet, so its host gets the name of the host in its peer URL.
-      - V(peer_url) is the host in the member's first peer URL. V(client_url) is the host in the first client URL that
-        the member advertises.
-      - If several hosts would get the same name, or a host the name of a group, the member id is appended to the name,
-        such as C(n1-8211f1d0f64f3269).
+      - The source of the inventory host name.
+      - V(name) uses the member name, with characters that are special in host patterns replaced by V(_). An unstarted
+        member has no name, so the host in its peer URL is used.
+      - V(peer_url) uses the host in the first peer URL, and V(client_url) the host in the first advertised client URL.
+      - If a name conflicts with another host or a group, the member ID is appended, as in C(n1-8211f1d0f64f3269).
     type: str
     choices:
       - name
@@ -52,11 +48,11 @@ options:
     default: name
   ansible_host_from:
     description:
-      - Where C(ansible_host), the address that Ansible connects to, comes from.
-      - V(peer_url) is the host in the member's first peer URL, at which the other members reach it.
-      - V(client_url) is the host in the first client URL that the member advertises. If it advertises none, it is the
-        host in the peer URL.
-      - With V(none), C(ansible_host) is not set. Use O(compose), another inventory, or the name of the host instead.
+      - The source of the C(ansible_host) variable.
+      - V(peer_url) uses the host in the first peer URL.
+      - V(client_url) uses the host in the first advertised client URL, and falls back to the peer URL.
+      - V(none) leaves C(ansible_host) unset. Ansible then connects to the inventory host name, unless O(compose) or
+        another inventory sets the variable.
     type: str
     choices:
       - peer_url
@@ -65,21 +61,21 @@ options:
     default: peer_url
   group:
     description:
-      - Name of the group of all members. The names of the other three groups begin with it.
-      - If one inventory has two clusters, use different names.
+      - The name of the group that contains all members, and the prefix of the other three groups.
+      - Use a different name for each cluster in an inventory.
     type: str
     default: etcd
 notes:
-  - The name of the file must end with C(.etcd_members.yml) or C(.etcd_members.yaml).
-  - The connection options may be templates. They can use lookups, and the variables from the command line (C(-e)).
-  - With O(cache=true) the members and their health come from the last query. The cache has no credentials. Use
-    C(--flush-cache) to query again. If you change O(endpoints), the cached answer is not used.
+  - The configuration file name must end with C(.etcd_members.yml) or C(.etcd_members.yaml).
+  - The connection options support templates, including lookups and extra variables (C(-e)).
+  - With O(cache=true), members and their health are read from the cache, which contains no credentials. Use
+    C(--flush-cache) to refresh it. Changing O(endpoints) invalidates the cache.
 seealso:
   - module: quorum.etcd.etcd_cluster_info
 """
 
 EXAMPLES = r"""
-# cluster.etcd_members.yml, where one member that answers is enough
+# Minimal cluster.etcd_members.yml
 plugin: quorum.etcd.etcd_members
 endpoints:
   - http://10.0.0.1:2379
@@ -96,7 +92,7 @@ username: root
 password: "{{ lookup('ansible.builtin.env', 'ETCD_ROOT_PASSWORD') }}"
 
 ---
-# Groups by release, a group of members that lag, and how to connect
+# Group members by version and lag, and set connection variables
 plugin: quorum.etcd.etcd_members
 endpoints:
   - http://10.0.0.1:2379
@@ -113,7 +109,7 @@ compose:
   etcdctl_endpoint: etcd_client_urls | first | default(none)
 
 ---
-# The cached members, which are at most ten minutes old
+# Cache the member list for ten minutes
 plugin: quorum.etcd.etcd_members
 endpoints:
   - http://10.0.0.1:2379
@@ -123,7 +119,7 @@ cache_connection: ~/.cache/ansible-inventory
 cache_timeout: 600
 
 ---
-# A second cluster, with its own names of groups and hosts
+# A second cluster, with separate group and host names
 plugin: quorum.etcd.etcd_members
 endpoints:
   - http://10.1.0.1:2379
@@ -150,14 +146,14 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module.option_forms i
 
 try:
     from ansible.template import trust_as_template
-except ImportError:  # before 2.19 a text is trusted unless it says otherwise
+except ImportError:  # before ansible-core 2.19, strings are trusted unless marked unsafe
 
     def trust_as_template(value: str) -> str:
         return value
 
 
 ENDINGS = (".etcd_members.yml", ".etcd_members.yaml")
-# What a template, or an expression that does something, cannot do without.
+# Every template, and every expression with side effects, contains one of these characters.
 _CODE = re.compile(r"[{}()|]")
 
 
@@ -188,8 +184,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: i
     def set_options(
         self, task_keys: t.Any = None, var_options: t.Any = None, direct: dict[str, t.Any] | None = None
     ) -> None:
-        # Before Ansible gives each its type: a template has none, and one that makes a list would be split at its
-        # commas.
+        # Render templates before Ansible's type conversion, which would split a list template at its commas.
         super().set_options(task_keys=task_keys, var_options=var_options, direct=direct and self._parsed(direct))
 
     def _parsed(self, config: dict[str, t.Any]) -> dict[str, t.Any]:
@@ -206,25 +201,25 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: i
             raise AnsibleParserError(str(problem)) from None
 
     def _filled_in(self, config: dict[str, t.Any]) -> dict[str, t.Any]:
-        """The connection options of the file, templates filled in."""
+        """The file's connection options, with templates rendered."""
         return {name: self._rendered(name, config[name]) for name in CONNECTION if name in config}
 
     def _rendered(self, name: str, value: t.Any) -> t.Any:
         try:
             return self.templar.template(value)
         except AnsibleError as error:
-            raise AnsibleParserError(f"the template in {name} cannot be filled in: {error}") from None
+            raise AnsibleParserError(f"the template in {name} cannot be rendered: {error}") from None
 
     def _refuse_unknown(self, config: dict[str, t.Any]) -> None:
-        """A misspelt option would leave its default in force, and with `endpoints` another cluster be listed."""
+        """A misspelled option would keep its default, which for `endpoints` could list a different cluster."""
         unknown = sorted(set(config) - set(self.option_definitions))
         if unknown:
             known = ", ".join(sorted(self.option_definitions))
-            raise AnsibleParserError(f"there is no option {' or '.join(unknown)}: the options are {known}")
+            raise AnsibleParserError(f"unknown option {', '.join(unknown)}. Use one of: {known}")
 
     def _given(self, config: dict[str, t.Any]) -> dict[str, t.Any]:
-        """The connection options of the file and of ansible.cfg. Those of the environment are left to the argument
-        specification, which knows that a user may come with a password there."""
+        """The connection options from the file and ansible.cfg. Environment variables are left to the argument
+        specification, which handles `user:password`."""
         return {
             name: self.get_option(name)
             for name, rule in CONNECTION.items()
@@ -235,13 +230,13 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: i
         group = self.get_option("group")
         if not group or self._sanitize_group_name(group) != group:
             raise AnsibleParserError(
-                f"group is {group!r}: a group's name has letters, digits and underscores, and does not begin with "
-                "a digit"
+                f"group is {group!r}, which is not a valid group name. Use only letters, digits and underscores, "
+                "and do not start with a digit."
             )
         return Naming(self.get_option("hostname_from"), self.get_option("ansible_host_from"), group)
 
     def _cluster(self, path: str, connection: dict[str, t.Any], cache: bool) -> dict[str, t.Any]:
-        """The cluster from the cache where that is asked for and has it, else from the cluster itself."""
+        """Return the cached cluster state if caching is enabled and the entry is valid, or else query the cluster."""
         if not self.get_option("cache"):
             return describe_members(connection)
         key = self.get_cache_key(path)
@@ -282,7 +277,7 @@ def _is_in_environment(rule: dict[str, t.Any]) -> bool:
 
 
 def _harmless(value: t.Any) -> t.Any:
-    """A value that Ansible will never run: whoever may name a member may not run code on the controller.
+    """Prevent templating, so that a member name cannot run code on the controller.
 
     Text that cannot be code is trusted, since Ansible writes any other as a dictionary (`__ansible_unsafe`) into
     `ansible-inventory --list`.

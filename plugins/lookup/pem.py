@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: pem
-short_description: Read certificates, keys and CA bundles in the form that etcd needs
+short_description: Read and normalize certificates, keys and CA bundles for etcd
 version_added: 0.1.0
 author:
   - The quorum.etcd founders (@quorum-etcd)
@@ -15,6 +15,8 @@ description:
   - Corrects byte order marks, UTF-16, indentation, line breaks and the order of a chain. Removes CRLs and keys from
     certificates and bundles. PEM that etcd already reads is not reformatted.
   - Fails for damaged files, PKCS#7, PKCS#12 and keys with a passphrase.
+extends_documentation_fragment:
+  - quorum.etcd._building_block
 options:
   _terms:
     description:
@@ -24,8 +26,9 @@ options:
     required: true
   kind:
     description:
-      - What to read from the files. V(certificate) is a certificate with its chain, and V(bundle) a CA bundle.
-      - V(key) is a private key. Use the result only with C(no_log).
+      - The type of content to read.
+      - V(certificate) is a certificate with its chain, and V(bundle) is a CA bundle.
+      - V(key) is a private key. Only use the result in tasks with C(no_log).
     type: str
     choices: [certificate, key, bundle]
     default: certificate

@@ -7,20 +7,19 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_alarm
-short_description: List the alarms of an etcd cluster, and disarm them once that is safe
+short_description: List and safely disarm the alarms of an etcd cluster
 version_added: 0.1.0
 description:
-  - A member raises NOSPACE when its database has used up its quota. From then on etcd refuses all writes but deletions.
-    A member raises CORRUPT when its keyspace differs from that of the others. etcd disarms an alarm for anyone who
-    asks, whether or not its cause is gone. This module asks only when it is.
-  - "NOSPACE: the members above 90 per cent of their quota are defragmented, one at a time, the leader last. With
-    O(compact=true) the history of keys is dropped before that. The alarm is disarmed when every member is below 90 per
-    cent. Otherwise it stays on, and the module says what else helps (C(space_not_freed)). With O(compact=true) this is
-    done as soon as a member is above 90 per cent, before there is an alarm."
-  - "CORRUPT: the keyspaces of all voters are compared at one revision. If they are equal, the alarm is disarmed, but
-    only if you accept that (C(corruption_passed)). If a member differs from the majority, the module names it
-    (C(member_corrupt)). If no majority agrees, or a voter is missing, nothing proves whose data are right
-    (C(corruption_undecided)). In both cases the alarm stays on."
+  - Lists or disarms alarms. Unlike C(etcdctl alarm disarm), the module only disarms an alarm after verifying that its
+    cause is resolved.
+  - A member raises V(NOSPACE) when its database exceeds the quota. etcd then rejects all writes except deletions. The
+    module defragments the members that use more than 90 percent of their quota, one at a time and the leader last. It
+    disarms the alarm once all members are below 90 percent, and otherwise refuses with V(space_not_freed).
+  - A member raises V(CORRUPT) when its keyspace differs from the others. The module compares the keyspaces of all
+    voting members at the same revision. If they match, it disarms the alarm, provided that O(accept) contains
+    V(corruption_passed). It refuses with V(member_corrupt) if a member differs from the majority, and with
+    V(corruption_undecided) if there is no majority or a voting member is unavailable.
+  - Time spent on compaction and defragmentation does not count towards O(wait_timeout).
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
@@ -29,6 +28,7 @@ extends_documentation_fragment:
   - quorum.etcd._attributes.actiongroup_etcd
   - quorum.etcd._connection
   - quorum.etcd._lease
+  - quorum.etcd._wait
 attributes:
   check_mode:
     support: full
@@ -39,8 +39,8 @@ attributes:
 options:
   state:
     description:
-      - V(listed) lists the alarms, and how much of its quota each member uses. It changes nothing.
-      - V(absent) disarms them, after what is needed for that.
+      - V(listed) returns the active alarms and each member's quota usage without making changes.
+      - V(absent) performs the required maintenance and checks, and disarms the alarms.
     type: str
     choices:
       - listed
@@ -48,32 +48,26 @@ options:
     default: listed
   compact:
     description:
-      - Whether the history of keys may be dropped if a member is above 90 per cent of its quota. Every key keeps its
-        newest value.
-      - Watchers that were to start, or to go on, at an older revision get the error C(required revision has been
-        compacted), and have to read the keys again. Kubernetes does that by itself.
+      - Whether to compact the key history before defragmenting if a member uses more than 90 percent of its quota. With
+        V(true), both happen even if no alarm has been raised yet. The latest value of every key is kept.
+      - Watchers that start or resume at an older revision receive the error C(required revision has been compacted) and
+        must read the keys again. Kubernetes does this automatically.
     type: bool
     default: false
-  wait_timeout:
-    description:
-      - Seconds to wait for what passes by itself, such as a member that is catching up. The time that a compaction or a
-        defragmentation takes does not count.
-    type: float
-    default: 120
 seealso:
   - module: quorum.etcd.etcd_defrag
   - module: quorum.etcd.etcd_cluster_info
 """
 
 EXAMPLES = r"""
-- name: See which alarms are on
+- name: List active alarms
   quorum.etcd.etcd_alarm:
     endpoints:
       - http://10.0.0.1:2379
       - http://10.0.0.2:2379
   register: alarms
 
-- name: Make room and disarm NOSPACE
+- name: Free database space and disarm NOSPACE
   quorum.etcd.etcd_alarm:
     endpoints:
       - http://10.0.0.1:2379
@@ -85,7 +79,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 alarms:
-  description: The alarms that are on. After O(state=absent) those that are left, that is none.
+  description: The active alarms. Empty after O(state=absent).
   type: list
   elements: dict
   returned: success
@@ -96,111 +90,115 @@ alarms:
       type: str
       sample: NOSPACE
     member:
-      description: The member that raised it, in the form that M(quorum.etcd.etcd_member) returns. Null if it is no
-        member any more.
+      description: The member that raised the alarm, or V(null) if it has been removed. See
+        RV(quorum.etcd.etcd_member#module:member) for the structure.
       type: dict
       sample: null
 text:
-  description: The alarms and the use of the quotas, for people.
+  description: A human-readable summary of alarms and quota usage.
   type: str
   returned: success
   sample: |
     NOSPACE raised by n1
     n1 has 17000000 bytes, 4000000 in use, 101 per cent of a quota of 16777216
 defragmented:
-  description: What was freed, one entry for each member that was defragmented, in their order.
+  description: The defragmented members, in the order of defragmentation.
   type: list
   elements: dict
-  returned: success, and when something was freed before the module failed
+  returned: on success, and on failure if a member was already defragmented
   sample: []
   contains:
     id:
-      description: Id of the member in hexadecimal.
+      description: The member ID in hexadecimal.
       type: str
       sample: 8e9e05c52164694d
     name:
-      description: Its name.
+      description: The member name.
       type: str
       sample: n2
     before:
-      description: Size of its database before, in bytes.
+      description: The database size before defragmentation, in bytes.
       type: int
       sample: 209715200
     after:
-      description: Size of its database after, in bytes.
+      description: The database size after defragmentation, in bytes.
       type: int
       sample: 52428800
     freed:
-      description: The difference, in bytes.
+      description: The disk space freed, in bytes.
       type: int
       sample: 157286400
     seconds:
-      description: How long it took. The member applied nothing for so long.
+      description: The duration in seconds. The member applied no entries during this time.
       type: float
       sample: 1.204
 cluster_id:
-  description: Id of the cluster in hexadecimal.
+  description: The cluster ID in hexadecimal.
   type: str
-  returned: when the cluster was observed
+  returned: when the cluster state could be read
   sample: 8a8f1b6a3b2a5d1c
 leader:
-  description: The leader, in the form that M(quorum.etcd.etcd_member) returns. Null while there is no leader.
+  description: The current leader, or V(null) if there is none. See RV(quorum.etcd.etcd_member#module:leader) for the
+    structure.
   type: dict
-  returned: when the cluster was observed
+  returned: when the cluster state could be read
   sample: null
 quorum:
-  description: The arithmetic of the quorum, in the form that M(quorum.etcd.etcd_member) returns.
+  description: The quorum size and fault tolerance. See RV(quorum.etcd.etcd_member#module:quorum) for the structure.
   type: dict
-  returned: when the cluster was observed
+  returned: when the cluster state could be read
   sample: {voters: 3, size: 2, healthy: 3, fault_tolerance: 1}
 members:
-  description: All members, in the form that M(quorum.etcd.etcd_cluster_info) returns.
+  description: All members. See RV(quorum.etcd.etcd_cluster_info#module:members) for the structure.
   type: list
   elements: dict
-  returned: when the cluster was observed
+  returned: when the cluster state could be read
   sample: []
 plan:
-  description: The steps that were needed, in their order, in the form that M(quorum.etcd.etcd_member) returns. Empty if
-    there was nothing to do. The actions are V(compact), V(move_leader), V(defragment), V(disarm_nospace) and
-    V(disarm_corrupt). What a compaction frees is known only afterwards, so check mode assumes that it is enough.
+  description:
+    - The required steps, in order. Empty if no change is needed. See RV(quorum.etcd.etcd_member#module:plan) for the
+      structure.
+    - The actions are V(compact), V(move_leader), V(defragment), V(disarm_nospace) and V(disarm_corrupt).
+    - The effect of a compaction cannot be predicted, so check mode assumes that it frees enough space.
   type: list
   elements: dict
   returned: success
   sample:
     - {action: disarm_nospace, member: {id: 8e9e05c52164694d, name: n2, peer_urls: [http://10.0.0.2:2380]}}
 done:
-  description: The steps that were made, also when the module failed afterwards.
+  description: The completed steps, including those completed before a failure.
   type: list
   elements: dict
   returned: always
   sample: []
 waits:
-  description: What the module waited for, and how long, in the form that M(quorum.etcd.etcd_member) returns.
+  description: The temporary conditions that the module waited for. See RV(quorum.etcd.etcd_member#module:waits) for the
+    structure.
   type: list
   elements: dict
-  returned: when the cluster was observed
+  returned: when the cluster state could be read
   sample:
     - code: member_unhealthy
       message: "cannot disarm NOSPACE: ..."
       seconds: 1.5
 diff:
-  description: Alarms and the use of the quotas before and after. In check mode the steps that would be made.
+  description: The alarms and quota usage before and after the task. In check mode, the planned steps.
   type: dict
   returned: success
   sample: {before: "", after: ""}
 refusal:
-  description: Why nothing more was done, in the form that M(quorum.etcd.etcd_member) returns.
+  description: The reason for the refusal. See RV(quorum.etcd.etcd_member#module:refusal) for the structure.
   type: dict
-  returned: when the module refused
+  returned: when the operation is refused
   sample:
     code: space_not_freed
     message: "cannot disarm NOSPACE: ..."
     arithmetic: {before: null, after: null}
     next_step: "Let the history be dropped (compact: true), or ..."
 error:
-  description: What went wrong between the module and etcd, in the form that M(quorum.etcd.etcd_member) returns.
+  description: Details of a connection or server error. See RV(quorum.etcd.etcd_member#module:error) for the structure.
   type: dict
-  returned: when the module failed for another reason than a refusal
+  returned: on failures other than a refusal
   sample:
     code: permission_denied
     message: "disarming an alarm at http://10.0.0.1:2379: etcdserver: permission denied"

@@ -10,15 +10,15 @@ module: etcd_authentication
 short_description: Enable authentication in an etcd cluster
 version_added: 0.1.0
 description:
-  - Creates the user V(root) with the given password and the role V(root), and enables authentication.
-  - From then on etcd refuses every request without a user. So the module first checks whether clients use the cluster,
-    and refuses if they do (C(would_lock_out_clients)). A cluster has clients if anything was ever written to it.
-    Clients that only read an empty cluster cannot be seen.
-  - While authentication is off, etcd does not tell whether a password is right. So if the user V(root) exists already,
-    the module refuses too (C(root_password_unknown)). If you accept that code, it gives V(root) the given password.
-  - If authentication is on already, the module logs in as V(root) to check the password.
-  - If a run is interrupted, the next run completes it. To recognise an unfinished run, the module creates the role
-    V(quorum_etcd_unfinished), which permits nothing, and deletes it at the end.
+  - Creates the V(root) user with the given password, grants it the V(root) role, and enables authentication.
+  - etcd then rejects unauthenticated requests, so the module refuses with V(would_lock_out_clients) if the cluster is
+    in use. A cluster is considered in use if it has ever been written to. Clients that only read an empty cluster are
+    not detected.
+  - etcd cannot verify passwords while authentication is disabled. If the V(root) user already exists, the module
+    therefore refuses with V(root_password_unknown). Add this code to O(accept) to overwrite the password.
+  - If authentication is already enabled, the module logs in as V(root) to verify the password.
+  - An interrupted run is completed by the next run. As a marker, the module creates the role V(quorum_etcd_unfinished),
+    which has no permissions, and deletes it when it has finished.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
@@ -27,6 +27,7 @@ extends_documentation_fragment:
   - quorum.etcd._accept
   - quorum.etcd._connection
   - quorum.etcd._wait
+  - quorum.etcd._wait.learner
 attributes:
   check_mode:
     support: full
@@ -44,7 +45,7 @@ options:
     default: enabled
   root_password:
     description:
-      - Password of the user V(root). The module logs in with it, and does not use O(username) and O(password).
+      - The password for the V(root) user. The module logs in with it and ignores O(username) and O(password).
     type: str
     required: true
 seealso:
@@ -61,7 +62,7 @@ EXAMPLES = r"""
     client_key: /etc/etcd/pki/client.key
     root_password: "{{ vaulted_password }}"
 
-- name: Enable it in a cluster whose clients log in already
+- name: Enable authentication in a cluster whose clients already have credentials
   quorum.etcd.etcd_authentication:
     endpoints:
       - http://10.0.0.1:2379
@@ -72,19 +73,19 @@ EXAMPLES = r"""
 
 RETURN = r"""
 enabled:
-  description: Whether authentication is on when the task ends. In check mode, whether it is on now.
+  description: Whether authentication is enabled after the task. In check mode, the current state.
   type: bool
   returned: success
   sample: true
 users:
-  description: The names of all users. In check mode, as they would be.
+  description: The names of all users. In check mode, this includes users that would be created.
   type: list
   elements: str
   returned: success
   sample: [root]
 plan:
-  description: The steps that are needed, in the form that M(quorum.etcd.etcd_member) returns. Empty if
-    authentication is on.
+  description: The required steps. Empty if no change is needed. See RV(quorum.etcd.etcd_member#module:plan) for the
+    structure.
   type: list
   elements: dict
   returned: success
@@ -95,29 +96,29 @@ plan:
     - {action: enable, member: {id: null, name: null, peer_urls: []}}
     - {action: unmark, member: {id: null, name: null, peer_urls: []}}
 done:
-  description: The steps that were made.
+  description: The completed steps.
   type: list
   elements: dict
   returned: always
   sample: []
 diff:
-  description: Authentication and users before and after.
+  description: The authentication state and users before and after the task.
   type: dict
   returned: success
   sample: {before: "", after: ""}
 refusal:
-  description: Why authentication was not enabled, in the form that M(quorum.etcd.etcd_member) returns.
+  description: The reason for the refusal. See RV(quorum.etcd.etcd_member#module:refusal) for the structure.
   type: dict
-  returned: when the module refused
+  returned: when the operation is refused
   sample:
     code: root_password_unknown
     message: "cannot enable authentication: the user root exists already, perhaps with another password ..."
     arithmetic: {before: null, after: null}
     next_step: Accept root_password_unknown to give root the given password, if nobody needs the old one.
 error:
-  description: What went wrong between the module and etcd, in the form that M(quorum.etcd.etcd_member) returns.
+  description: Details of a connection or server error. See RV(quorum.etcd.etcd_member#module:error) for the structure.
   type: dict
-  returned: when the module failed for another reason than a refusal
+  returned: on failures other than a refusal
   sample:
     code: auth_failed
     message: "authenticating at http://10.0.0.1:2379: etcdserver: authentication failed, invalid user ID or password"

@@ -10,18 +10,20 @@ module: etcd_backup
 short_description: Back up an etcd cluster to the controller
 version_added: 0.1.0
 description:
-  - Takes a snapshot of a cluster as M(quorum.etcd.etcd_snapshot) does, and brings it to the controller, where no host
-    of the cluster can lose it.
-  - The snapshot is verified on the host, and every byte of it again on the controller. Only then does it get its name,
-    which is its time, and only then are old ones removed.
-  - On the host it needs room for a copy of the database in the directory for temporary files of Ansible
-    (C(ansible_remote_tmp)). If there is too little, nothing is written. The copy is deleted in the end.
+  - Takes a snapshot in the same way as M(quorum.etcd.etcd_snapshot) and transfers it to the controller, so that it
+    survives the loss of the cluster's hosts.
+  - The snapshot is verified on the host and again on the controller. Only then does the module save it under a
+    timestamped name and remove old backups.
+  - The host needs disk space for a temporary copy of the database in C(ansible_remote_tmp). The module checks this
+    before writing, and deletes the copy afterwards.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._attributes.actiongroup_etcd
   - quorum.etcd._connection
+  - quorum.etcd._snapshot
+  - quorum.etcd._wal_dir
 attributes:
   check_mode:
     support: full
@@ -34,93 +36,78 @@ attributes:
 options:
   dest:
     description:
-      - Directory on the controller, an absolute path. If it does not exist, it is created for its owner alone.
+      - Absolute path to the backup directory on the controller. A missing directory is created with access for its
+        owner only.
     type: path
     required: true
   keep:
     description:
-      - How many backups of this cluster stay in O(dest), the new one included. Older ones are removed.
-      - If the cluster was rebuilt empty with the same ID, all backups of the old cluster stay until you delete them,
-        and so do the first two of the new cluster.
+      - The number of backups of this cluster to keep in O(dest), including the new one. Older backups are removed.
+      - If the cluster was rebuilt empty with the same ID, all backups of the old cluster and the first two of the new
+        cluster are kept until you delete them.
     type: int
   keep_days:
     description:
-      - Backups of this cluster in O(dest) that are older than so many days are removed, except the new one.
+      - The maximum age in days of this cluster's backups in O(dest). Older backups are removed. The new backup is
+        always kept.
     type: float
   rehearse_with:
     description:
-      - Path of an etcd binary on the host. The module restores the backup to a temporary directory there, starts this
-        binary on it without a network port, and reads from it. Check mode skips this.
-      - If the rehearsal fails, the task fails. The new backup is kept, and no old one is removed.
-      - With O(data_dir), a backup that fails the rehearsal is not kept, and the member may still be running.
+      - Path to an etcd binary on the host for a restore rehearsal. The module restores the backup to a temporary
+        directory, starts this binary on it without opening a network port, and performs a read. Skipped in check mode.
+      - If the rehearsal fails, the task fails, the new backup is kept, and no old backup is removed.
+      - With O(data_dir), a backup that fails the rehearsal is discarded, and the member does not have to be stopped.
     type: path
   src:
     description:
-      - An existing backup on the controller, which may be a gzip, zip or tar file. Requires O(rehearse_with).
-      - The module copies it to the host and rehearses it. No backup is taken, removed or copied off-site.
+      - Path to an existing backup on the controller, which may be a gzip, zip or tar file. Requires O(rehearse_with).
+      - The module copies it to the host and rehearses a restore. No backup is taken, removed or copied off-site.
+      - O(max_size) and O(skip_hash_check) apply to this file.
     type: path
-  max_size:
-    description:
-      - The size limit for a snapshot that is unpacked from O(src), such as V(32GiB). The default is 16 GiB.
-    type: bytes
-  skip_hash_check:
-    description:
-      - Accepts a database without a checksum as O(src), such as a copy of C(member/snap/db).
-    type: bool
-    default: false
   offsite_command:
     description:
-      - A program and its arguments, run on the controller without a shell after the backup was verified.
-      - In each argument, V({path}), V({directory}) and V({name}) stand for the backup's path, directory and file name.
-      - If the command fails, the task fails. The backup is kept.
+      - A command and its arguments to run on the controller after the backup has been verified. No shell is used.
+      - In each argument, V({path}), V({directory}) and V({name}) are replaced with the backup's path, directory and
+        file name.
+      - If the command fails, the task fails, but the backup is kept.
     type: list
     elements: str
   offsite_timeout:
     description:
-      - Seconds after which O(offsite_command) is killed. V(0) allows 600 seconds, plus one for each MiB of the backup.
+      - Timeout in seconds after which O(offsite_command) is killed. V(0) means 600 seconds plus one second per MiB of
+        backup size.
     type: float
     default: 0
   data_dir:
     description:
-      - The data directory of a stopped member on this host. The backup is then taken of its data, as
-        M(quorum.etcd.etcd_data_dir_snapshot) does, and no etcd is asked.
-    type: path
-  wal_dir:
-    description:
-      - The directory of its write-ahead log, if it is not in O(data_dir).
+      - Path to the data directory of a stopped member on this host. If set, the backup is created from this directory
+        as by M(quorum.etcd.etcd_data_dir_snapshot), and the cluster is not contacted.
     type: path
   program:
     description:
-      - The program of etcd that it ran. Needed with O(data_dir).
+      - Path to the etcd binary that the member ran. Required with O(data_dir).
     type: path
   database_only:
     description:
-      - Backs up the database in O(data_dir) without its write-ahead log. Use it if the log is damaged. Writes that were
-        only in the log are lost.
+      - Whether to back up the database in O(data_dir) without its WAL. Use this if the WAL is damaged. Writes that
+        exist only in the WAL are lost.
     type: bool
     default: false
   wait_timeout:
     description:
-      - Seconds that etcd may take to bring its log into its database. Only used with O(data_dir).
+      - Timeout in seconds for etcd to replay the WAL into the database. Only used with O(data_dir).
     type: float
     default: 600
-  stall_timeout:
-    description:
-      - Seconds after which the module gives up on a member that sends nothing. The backup as a whole has no time limit.
-    type: float
-    default: 60
   staging:
     description:
-      - Where the snapshot is on the host until it was fetched. The module chooses that itself.
+      - The temporary path of the snapshot on the host. Set by the action plugin; do not specify it.
     type: path
   staging_size:
     description:
-      - The disk space that O(src) needs on the host, in bytes. The module sets this itself.
+      - The disk space that O(src) needs on the host, in bytes. Set by the action plugin; do not specify it.
     type: int
 notes:
   - The results of rehearsals and off-site copies are recorded in C(last_run.json) in O(dest).
-  - Give one task for the whole cluster, not one for each host (C(run_once)).
-  - If authentication is on, the user needs the role V(root).
 seealso:
   - module: quorum.etcd.etcd_snapshot
 """
@@ -138,8 +125,8 @@ EXAMPLES = r"""
 
 RETURN = r"""
 snapshot:
-  description: What the backup holds, in the form that M(quorum.etcd.etcd_snapshot) returns, with its path on the
-    controller. Null in check mode.
+  description: The backup's metadata, including its path on the controller. V(null) in check mode. See
+    RV(quorum.etcd.etcd_snapshot#module:snapshot) for the structure.
   type: dict
   returned: success
   sample:
@@ -161,7 +148,7 @@ snapshot:
     authentication: false
     taken_at: "2026-12-18T02:00:00Z"
 offsite_error:
-  description: Why O(offsite_command) failed. The backup in RV(snapshot) is complete.
+  description: The error from O(offsite_command). The backup in RV(snapshot) is still complete.
   type: str
   returned: when the command failed
   sample: rclone exited with code 1.
@@ -183,12 +170,12 @@ removed:
   returned: success
   sample: [/srv/inventory/etcd-backups/orders/2026-12-11T02-00-00Z.db]
 seconds:
-  description: How long the member took to give the snapshot to the host. Null in check mode.
+  description: The duration of the transfer from the member to the host, in seconds. V(null) in check mode.
   type: float
   returned: success
   sample: 0.412
 bytes_per_second:
-  description: The rate of this transfer to the host. Null in check mode.
+  description: The transfer rate from the member to the host. V(null) in check mode.
   type: int
   returned: success
   sample: 49708815
@@ -198,18 +185,18 @@ diff:
   returned: success
   sample: {before: "", after: "a backup of the cluster: /srv/inventory/etcd-backups/orders/2026-12-18T02-00-00Z.db\n"}
 refusal:
-  description: Why there is no backup, in the form that M(quorum.etcd.etcd_member) returns.
+  description: The reason for the refusal. See RV(quorum.etcd.etcd_member#module:refusal) for the structure.
   type: dict
-  returned: when the module refused
+  returned: when the operation is refused
   sample:
     code: too_little_room
     message: the snapshot needs 2147483680 bytes in /srv/inventory/etcd-backups/orders, and 1073741824 are free
     arithmetic: {before: null, after: null}
     next_step: Free some room there, or give another directory.
 error:
-  description: What went wrong between the module and etcd, in the form that M(quorum.etcd.etcd_member) returns.
+  description: Details of a connection or server error. See RV(quorum.etcd.etcd_member#module:error) for the structure.
   type: dict
-  returned: when the module failed for another reason than a refusal
+  returned: on failures other than a refusal
   sample:
     code: permission_denied
     message: "taking a snapshot at http://10.0.0.1:2379: etcdserver: permission denied"
@@ -228,7 +215,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module.results import
 
 
 def main() -> None:
-    """The action plugin of the same name fetches what this takes."""
+    """Stage the snapshot on the host. The action plugin fetches it."""
     module = EtcdModule(
         argument_spec={
             "dest": {"type": "path", "required": True},

@@ -20,6 +20,7 @@ requirements:
   - cryptography
 extends_documentation_fragment:
   - quorum.etcd._attributes
+  - quorum.etcd._building_block
 attributes:
   check_mode:
     support: full
@@ -30,12 +31,13 @@ attributes:
 options:
   path:
     description:
-      - The CA certificate, which is replaced atomically. Its key is the file beside it with the suffix C(.key).
+      - Path to the CA certificate, which is replaced atomically. The private key is read from the same path with the
+        extension C(.key).
     type: path
     required: true
   days:
     description:
-      - How many days from now the extended certificate is valid.
+      - The validity period of the extended certificate, in days from now.
     type: int
     default: 3650
   expires_within_days:
@@ -45,11 +47,12 @@ options:
     default: 30
   passphrase:
     description:
-      - The passphrase of the key, if it is encrypted with one.
+      - The passphrase for the private key.
     type: str
   key_content:
     description:
-      - The key in PEM form, instead of the key file. Use it for a key that is encrypted with ansible-vault.
+      - The private key in PEM format, to use instead of the key file. Use this for a key that is encrypted with Ansible
+        Vault.
     type: str
 seealso:
   - module: quorum.etcd.etcd_ca_info
@@ -67,7 +70,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 not_after:
-  description: When the certificate expires after this task, in UTC.
+  description: The certificate's expiry time after the task, in UTC.
   type: str
   returned: success
   sample: "2036-01-31T12:00:00Z"

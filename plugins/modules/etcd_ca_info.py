@@ -7,63 +7,65 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_ca_info
-short_description: Read the certificates of a cluster's CAs
+short_description: Retrieve information on the CAs of an etcd cluster
 version_added: 0.1.0
 description:
-  - Reads which CAs the members of a cluster must trust, which CAs sign, and which stage a rotation of the CAs is in.
-  - With O(path) it also tries whether the keys of the CAs can sign, and returns why not. It returns no keys.
-  - It warns if the directory is inside an installed collection, if git does not ignore keys that are not encrypted, and
-    if every user of the host may read the keys.
-  - A bundle that etcd cannot read as it is, for example with a byte order mark or a CRL, is returned normalized.
-  - A cluster has two CAs, V(ca) for servers and clients, and V(peer-ca) for the connections between members.
+  - Returns the CAs that members must trust, the signing CAs, and the current stage of a CA rotation.
+  - A cluster has two CAs, V(ca) for server and client certificates and V(peer-ca) for peer certificates.
+  - With O(path), the module also tests whether the CA keys can be used for signing. Private keys are never returned.
+  - It warns if the directory is inside an installed collection, if unencrypted keys are not ignored by Git, or if keys
+    are world-readable.
+  - Bundles that etcd cannot parse, for example because of a byte order mark or a CRL, are returned in normalized form.
+  - Exactly one of O(path), O(files) and O(bundles) is required.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._attributes.info_module
+  - quorum.etcd._building_block
 options:
   path:
     description:
-      - The directory of the private CAs. It may be missing.
-      - The certificates in it are C(ca.crt) and C(peer-ca.crt). During a rotation the certificates of the new CAs are
-        in C(new-trusted/) or C(new-signing/).
-      - The keys are beside them, as C(ca.key) and C(peer-ca.key). They may be encrypted with a passphrase, or with
-        ansible-vault.
+      - Path to the private CA directory. It does not have to exist.
+      - The certificates are C(ca.crt) and C(peer-ca.crt). During a rotation, the new CAs are in C(new-trusted/) or
+        C(new-signing/).
+      - The keys are stored next to the certificates as C(ca.key) and C(peer-ca.key). They may be encrypted with a
+        passphrase or with Ansible Vault.
     type: path
   former_paths:
     description:
-      - Directories in which CAs of this cluster may be as well, such as a former O(path).
+      - Additional directories to search for this cluster's CAs, such as a previous O(path).
     type: list
     elements: path
     default: []
   passphrase:
     description:
-      - The passphrase of the keys, if they are encrypted with one.
+      - The passphrase for the private keys.
     type: str
   decrypted_keys:
     description:
-      - Contents of the keys that are encrypted with ansible-vault, by their paths in RV(keys). A module cannot decrypt
-        them; the controller can, as the example shows.
+      - The decrypted content of keys that are encrypted with Ansible Vault, indexed by their paths in RV(keys). Only
+        the controller can decrypt them; see the examples.
     type: dict
     default: {}
   files:
     description:
-      - The certificates of the CAs, if they are not in such a directory.
+      - Paths to the bundles of external CAs.
     type: dict
     suboptions:
       ca:
         description:
-          - The CA bundle for servers and clients, in PEM form.
+          - The CA bundle for servers and clients, in PEM format.
         type: path
         required: true
       peer_ca:
         description:
-          - The CA bundle for the connections between members, in PEM form. It may be the same file.
+          - The CA bundle for peer connections, in PEM format. It can be the same file as O(files.ca).
         type: path
         required: true
   bundles:
     description:
-      - Like O(files), but the text of the bundles, for example from the P(quorum.etcd.pem#lookup) lookup.
+      - The content of the bundles of external CAs, for example from the P(quorum.etcd.pem#lookup) lookup.
     type: dict
     suboptions:
       ca:
@@ -73,7 +75,7 @@ options:
         required: true
       peer_ca:
         description:
-          - The CA bundle for the connections between members.
+          - The CA bundle for peer connections.
         type: str
         required: true
 seealso:
@@ -88,7 +90,7 @@ EXAMPLES = r"""
   run_once: true
   register: ca
 
-- name: Try keys that are encrypted with ansible-vault
+- name: Test CA keys that are encrypted with Ansible Vault
   quorum.etcd.etcd_ca_info:
     path: /home/ops/etcd-ca/orders
     decrypted_keys:
@@ -97,7 +99,7 @@ EXAMPLES = r"""
   delegate_to: localhost
   run_once: true
 
-- name: Read the certificates of a company's CA
+- name: Read the certificates of an external CA
   quorum.etcd.etcd_ca_info:
     files:
       ca: files/company-ca.crt
@@ -114,15 +116,16 @@ exists:
   sample: true
 stage:
   description:
-    - The stage of a rotation of the CAs.
-    - V(settled) if there are no new CAs beside the present CAs. V(new_ca_trusted) while members must trust both CAs and
-      the old CAs sign. V(new_ca_signs) while members must trust both CAs and the new CAs sign. V(new_ca_takes_over)
-      while the new CAs replace the old CAs in O(path).
+    - The CA rotation stage.
+    - V(settled) means that no rotation is in progress.
+    - V(new_ca_trusted) means that members must trust the old and new CAs, and the old CAs sign.
+    - V(new_ca_signs) means that members must trust the old and new CAs, and the new CAs sign.
+    - V(new_ca_takes_over) means that the new CAs are replacing the old CAs in O(path).
   type: str
   returned: success
   sample: settled
 bundles:
-  description: The CA bundles that members must trust, in PEM form, by CA. A bundle is empty if its CA does not exist.
+  description: The CA bundles that members must trust, in PEM format, by CA. A bundle is empty if its CA does not exist.
   type: dict
   returned: success
   sample:
@@ -133,13 +136,13 @@ bundles:
       -----BEGIN CERTIFICATE-----
       …
 signers:
-  description: The path of the certificate that signs, by CA. The path is below O(path), without a suffix. Empty with
-    O(files).
+  description: The path to each CA's signing certificate, relative to O(path) and without extension. Empty unless
+    O(path) is set.
   type: dict
   returned: success
   sample: {ca: ca, peer-ca: peer-ca}
 signing:
-  description: The certificate that signs, in PEM form, by CA. Empty with O(files).
+  description: Each CA's signing certificate in PEM format. Empty unless O(path) is set.
   type: dict
   returned: success
   sample:
@@ -150,13 +153,13 @@ signing:
       -----BEGIN CERTIFICATE-----
       …
 trust_mark:
-  description: A text that changes whenever members must be restarted to trust RV(bundles). Empty without CAs.
+  description: A digest that changes whenever members must be restarted to trust RV(bundles). Empty if there are no CAs.
   type: str
   returned: success
   sample: 3f1c0a5b77d2e9aa
 certificates:
   description:
-    - The certificates that exist, in PEM form, by their paths without a suffix. Pass them to
+    - The existing certificates in PEM format, indexed by path without extension. Pass this to
       M(quorum.etcd.etcd_certificate_plan).
   type: dict
   returned: success
@@ -166,33 +169,33 @@ certificates:
       …
 keys:
   description:
-    - How the keys that exist are protected, by their paths below O(path) without a suffix. V(plain) if they are not
-      encrypted, V(passphrase) or V(vault) if they are, V(unreadable) for the user of this task. Empty with O(files).
+    - The protection of each existing key, indexed by its path relative to O(path) without extension. Empty unless
+      O(path) is set.
+    - One of V(plain) (unencrypted), V(passphrase), V(vault) or V(unreadable) (not readable by the current user).
   type: dict
   returned: success
   sample: {ca: plain, peer-ca: plain}
 problems:
-  description: Why no certificate can be issued here now, and what to do about it. Empty if one can, and with O(files).
+  description: Problems that prevent issuing certificates, each with a recommended action. Empty unless O(path) is set.
   type: list
   elements: str
   returned: success
   sample: ["/home/ops/etcd-ca/orders/ca.key is encrypted. Set etcd_cluster_ca_passphrase to its passphrase."]
 exposed:
-  description: The directories and keys that every user of the host may open, and that belong to the user of this task.
-    Empty with O(files).
+  description: World-accessible directories and keys that are owned by the current user. Empty unless O(path) is set.
   type: list
   elements: str
   returned: success
   sample: [/home/ops/etcd-ca/orders]
 access:
   description:
-    - The permissions for directories and keys of new CAs in O(path). They are for the owner alone, unless the group of
-      the directory may read it. Empty with O(files).
+    - The permissions to use for new CA directories and keys. Access is limited to the owner, unless O(path) is
+      group-readable. Empty unless O(path) is set.
   type: dict
   returned: success
   sample: {directory: "0700", group: null, key: "0600"}
 elsewhere:
-  description: The certificates of CAs in O(former_paths), in PEM form, by directory.
+  description: The CA certificates found in O(former_paths), in PEM format and indexed by directory.
   type: dict
   returned: success
   sample: {}

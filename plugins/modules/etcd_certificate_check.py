@@ -10,19 +10,22 @@ module: etcd_certificate_check
 short_description: Check keys and certificates before etcd uses them
 version_added: 0.1.0
 description:
-  - Refuses certificates with which etcd could not serve or would not be accepted. The refusal names every problem, with
-    the file, what was found and what is needed. It changes nothing.
-  - It checks that a certificate is valid now, names the hosts that it is for, belongs to its key, may be used for what
-    etcd uses it for, and was signed by a CA in the CA bundle; and that the bundle holds only CAs.
-  - It checks the files as they are, and names what etcd cannot read, such as a byte order mark, a CRL in the bundle or
-    an RSA-PSS key. M(quorum.etcd.given_certificate_check) normalizes the files first, as the role does.
-  - If all that is right, it makes a TLS handshake with every certificate in memory, which also verifies the signatures.
-    It opens no connection. The signature of a client certificate with the subject of its CA is left to etcd.
+  - Verifies that etcd can use the given certificates. A refusal lists every problem with the file, the actual value and
+    the expected value.
+  - Each certificate must be currently valid, cover the required host names, match its private key, allow the required
+    key usages, and be signed by a CA in the bundle. The bundle must contain only CA certificates.
+  - Files are checked unmodified, and content that etcd cannot parse is reported, such as a byte order mark, a CRL in
+    the bundle or an RSA-PSS key. Use M(quorum.etcd.given_certificate_check) to normalize the files first, as the role
+    does.
+  - If these checks pass, the module performs an in-memory TLS handshake with each certificate, which also verifies the
+    signatures. It opens no network connection. The signature of a client certificate that has the same subject as its
+    CA is only verified later, by etcd.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._attributes.info_module
+  - quorum.etcd._building_block
 options:
   certificates:
     description:
@@ -33,36 +36,36 @@ options:
     suboptions:
       certificate:
         description:
-          - The certificate, in PEM form.
+          - Path to the certificate in PEM format.
         type: path
         required: true
       key:
         description:
-          - The key of O(certificates[].certificate), without a passphrase.
+          - Path to the unencrypted private key for O(certificates[].certificate).
         type: path
         required: true
       ca_cert:
         description:
-          - The CA bundle that must trust O(certificates[].certificate).
+          - Path to the CA bundle to verify O(certificates[].certificate) against.
         type: path
         required: true
       names:
         description:
-          - Host names and addresses that the certificate must name.
+          - Host names and IP addresses that the certificate must be valid for.
         type: list
         elements: str
         default: []
       usages:
         description:
-          - What etcd uses the certificate for. It presents the certificates of a member as a server and as a client.
+          - The required extended key usages. etcd uses a member's certificates both as a server and as a client.
         type: list
         elements: str
         choices: [serverAuth, clientAuth]
         default: [serverAuth, clientAuth]
       anonymous:
         description:
-          - Whether the certificate must have no common name. While authentication is on, etcd takes the common name of
-            a client certificate for the name of a user.
+          - Whether the certificate must not have a common name. If authentication is enabled, etcd treats a client
+            certificate's common name as the user name.
         type: bool
         default: false
   wanted:
@@ -79,14 +82,14 @@ options:
         required: true
       files:
         description:
-          - The contents of V(server.crt), V(client.crt), V(peer.crt), V(ca.crt) and V(peer-ca.crt), in PEM form.
-          - Unchanged files can be left out. For a certificate that is not issued yet, give that of its CA.
+          - The contents of V(server.crt), V(client.crt), V(peer.crt), V(ca.crt) and V(peer-ca.crt), in PEM format.
+          - Unchanged files can be omitted. For a certificate that is not issued yet, specify its CA certificate.
         type: dict
         required: true
   hosts:
     description:
       - Deprecated, together with O(wanted).
-      - The current certificates and CA bundles of the hosts of the cluster.
+      - The current certificates and CA bundles of all cluster hosts.
     type: list
     elements: dict
     default: []
@@ -98,13 +101,13 @@ options:
         required: true
       files:
         description:
-          - The contents of V(server.crt), V(client.crt), V(peer.crt), V(ca.crt) and V(peer-ca.crt), in PEM form.
-          - A missing file is left out, or null.
+          - The contents of V(server.crt), V(client.crt), V(peer.crt), V(ca.crt) and V(peer-ca.crt), in PEM format.
+          - A missing file is left out, or V(null).
         type: dict
         required: true
       current:
         description:
-          - Whether the member was started with these CA bundles, or does not run.
+          - Whether the member was started with these CA bundles or is stopped.
         type: bool
         default: true
 seealso:
@@ -113,7 +116,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Check the certificates of a host before they are copied there
+- name: Check a host's certificates before installing them
   quorum.etcd.etcd_certificate_check:
     certificates:
       - certificate: files/n1.crt
@@ -130,7 +133,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 refusal:
-  description: Everything that is wrong, in the form that M(quorum.etcd.etcd_member) returns.
+  description: All problems found. See RV(quorum.etcd.etcd_member#module:refusal) for the structure.
   type: dict
   returned: when a certificate cannot be used
   sample:
@@ -139,9 +142,10 @@ refusal:
     arithmetic: {before: null, after: null}
     next_step: Nothing uses these files yet. Correct them first.
 error:
-  description: Which file cannot be read, in the form that M(quorum.etcd.etcd_member) returns.
+  description: Details of the file that could not be parsed. See RV(quorum.etcd.etcd_member#module:error) for the
+    structure.
   type: dict
-  returned: when a file in O(wanted) or O(hosts) holds no certificate
+  returned: when a file in O(wanted) or O(hosts) contains no certificate
   sample:
     code: tls_error
     message: "server.crt of n1: it holds no certificate in PEM form"

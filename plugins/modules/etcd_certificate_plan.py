@@ -7,45 +7,46 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_certificate_plan
-short_description: Plan new certificates for the hosts of a cluster, and refuse certificates that would cut members off
+short_description: Plan a certificate renewal or CA rotation for an etcd cluster
 version_added: 0.1.0
 description:
-  - Says which hosts need a new CA bundle, which hosts need new keys and certificates, and which stage a rotation of the
-    CAs is in. It changes nothing.
-  - A running member reads its own certificates again for every connection, but reads its CA bundle only when it starts.
-    A new certificate must come from a CA that every running member trusts already. A new CA bundle must contain the CAs
-    of all certificates that are in use. Otherwise the module refuses.
-  - It compares the names and key identifiers in the certificates. It needs no key, and verifies no signature.
-  - A private CA that was extended with the same key and subject counts as the same CA. If a private CA that signs has
-    expired, O(renew=due) is refused with V(unusable_certificate), and the other values plan the recovery.
+  - Determines which hosts need a new CA bundle or new keys and certificates, and the current stage of a CA rotation.
+  - A running member reloads its certificates for every connection, but only loads its CA bundle at startup. The module
+    therefore refuses a new certificate unless every running member already trusts its CA, and refuses a new bundle
+    unless it contains the CAs of all certificates in use.
+  - Certificates are compared by name and key identifier. No private keys are needed, and signatures are not verified.
+  - A private CA that was extended with the same key and subject counts as the same CA. If a private signing CA has
+    expired, O(renew=due) is refused with V(unusable_certificate), and the other values of O(renew) plan the recovery.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._attributes.info_module
+  - quorum.etcd._building_block
 options:
   ca_certificates:
     description:
-      - The certificates of the CAs, as M(quorum.etcd.etcd_ca_info) returns them in C(certificates).
+      - The CA certificates from RV(quorum.etcd.etcd_ca_info#module:certificates).
     type: dict
     required: true
   hosts:
     description:
-      - The results of M(quorum.etcd.etcd_host_info) for all hosts of the cluster. Its options C(files) and C(read) must
-        name the certificates and CA bundles, and C(files) the keys as well.
+      - The results of M(quorum.etcd.etcd_host_info) for all cluster hosts. Its C(files) and C(read) options must list
+        the certificates and CA bundles, and C(files) must also list the keys.
     type: list
     elements: dict
     required: true
   private:
     description:
-      - Whether private CAs sign the certificates of the hosts. Otherwise you provide the certificates.
+      - Whether the host certificates are signed by the private CAs. Set this to V(false) if you provide the
+        certificates.
     type: bool
     default: true
   renew:
     description:
-      - V(due) renews certificates that are missing, expire, or were signed by a CA that does not sign any more.
+      - V(due) renews certificates that are missing, expire soon, or were not issued by the current signing CA.
       - V(all) renews the keys and certificates of every host.
-      - V(ca) replaces the CAs as well, in stages.
+      - V(ca) also replaces the CAs, in stages.
     type: str
     choices: [due, all, ca]
     default: due
@@ -56,8 +57,8 @@ options:
     default: false
   elsewhere:
     description:
-      - The certificates of CAs in other directories, as M(quorum.etcd.etcd_ca_info) returns them. A refusal says in
-        which of them a lost CA is.
+      - The CA certificates from RV(quorum.etcd.etcd_ca_info#module:elsewhere). If a missing CA is among them, the
+        refusal reports its directory.
     type: dict
     default: {}
 seealso:
@@ -74,7 +75,7 @@ EXAMPLES = r"""
   run_once: true
   delegate_to: localhost
 
-- name: Gather what the hosts have
+- name: Read the installed certificates
   quorum.etcd.etcd_host_info:
     name: "{{ inventory_hostname }}"
     peer_urls: ["https://{{ ansible_host }}:2380"]
@@ -93,7 +94,7 @@ EXAMPLES = r"""
       - /etc/etcd/pki/client.key
       - /etc/etcd/pki/client.crt
 
-- name: Plan what to renew
+- name: Plan the renewal
   quorum.etcd.etcd_certificate_plan:
     ca_certificates: "{{ ca.certificates }}"
     hosts:
@@ -106,7 +107,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 stage:
-  description: The stage of a rotation of the CAs, as M(quorum.etcd.etcd_ca_info) returns it.
+  description: The CA rotation stage. See RV(quorum.etcd.etcd_ca_info#module:stage) for the values.
   type: str
   returned: success
   sample: settled
@@ -123,46 +124,44 @@ hosts:
       returned: always
       sample: n1
     installs_ca:
-      description: Whether it gets a new CA bundle. Its member must be restarted for that.
+      description: Whether the host needs a new CA bundle, which requires a restart.
       type: bool
       returned: always
       sample: false
     renews:
-      description: Whether it gets new keys and certificates.
+      description: Whether the host needs new keys and certificates.
       type: bool
       returned: always
       sample: true
     due:
-      description: Whether it gets a new CA bundle, or new keys and certificates.
+      description: Whether the host needs a new CA bundle or new keys and certificates.
       type: bool
       returned: always
       sample: true
     has_arrived:
-      description: >-
-        Whether it has the present CA bundle and certificates of the present CAs, and its member was started with this
-        bundle.
+      description: Whether the host has the current CA bundle and certificates from the current CAs, and its member was
+        started with this bundle.
       type: bool
       returned: always
       sample: false
 renews:
-  description: Names of the members whose hosts get new keys and certificates.
+  description: Names of the members that need new keys and certificates.
   type: list
   elements: str
   returned: success
   sample: [n1]
 rolling:
-  description: >-
-    Of RV(renews), the members that run and serve TLS. Replace their certificates one host at a time, and prove each
-    with M(quorum.etcd.etcd_served_certificate) before the next.
+  description: The members in RV(renews) that are running with TLS. Replace their certificates one host at a time, and
+    verify each host with M(quorum.etcd.etcd_served_certificate) before continuing.
   type: list
   elements: str
   returned: success
   sample: [n1]
 unusable:
-  description: >-
-    Of RV(renews), the members that run with certificates that nobody accepts, for example because they have expired.
-    Replace these certificates first, on all hosts at once. Before that, the cluster may not answer. It also
-    includes RV(restart_together).
+  description:
+    - The members in RV(renews) that are running with unusable certificates, such as expired ones, and the members in
+      RV(restart_together).
+    - Replace these certificates first, on all hosts at once. The cluster may not respond until then.
   type: list
   elements: str
   returned: success
@@ -176,9 +175,9 @@ expired_cas:
   returned: success
   sample: [ca, peer-ca]
 restart_together:
-  description: >-
-    The members to restart or start at the same time with their new files, because a private CA on the hosts has
-    expired. Their own clocks decide that, so O(quorum.etcd.etcd_host_info#module:expiry_files) must name the bundles.
+  description: The members to start or restart simultaneously with their new files, because an installed private CA has
+    expired. Expiry is determined by each host's clock, so O(quorum.etcd.etcd_host_info#module:expiry_files) must list
+    the bundles.
   type: list
   elements: str
   returned: success
@@ -189,15 +188,13 @@ ca_problem:
   returned: success
   sample: ""
 cut_off:
-  description: >-
-    Which certificates have to be replaced before anybody can query the cluster, in a form to be shown. Empty while the
-    members that others accept are a quorum, unless an expired CA has to be recovered.
+  description: A message that lists the certificates to replace before the cluster can be queried. Empty if the members
+    with usable certificates form a quorum, unless an expired CA has to be recovered.
   type: str
   returned: success
   sample: ""
 due:
-  description: >-
-    Which files are renewed, and why. Empty for hosts that have no keys and certificates yet.
+  description: The files to renew, with reasons. Hosts that have no keys and certificates yet are omitted.
   type: list
   elements: dict
   returned: success
@@ -214,23 +211,22 @@ due:
       returned: always
       sample: server.crt
     reason:
-      description: Why it is renewed.
+      description: The reason for the renewal.
       type: str
       returned: always
       sample: it expires in 12 days
 has_arrived:
-  description: Whether RV(hosts[].has_arrived) is true for every host. Then the next stage of a rotation may begin.
+  description: Whether RV(hosts[].has_arrived) is true for every host, which allows the next rotation stage to begin.
   type: bool
   returned: success
   sample: false
 text:
-  description: What a renewal would do, in a sentence. Empty if there is nothing to do.
+  description: A human-readable summary of the plan. Empty if no change is needed.
   type: str
   returned: success
   sample: The keys and certificates of n1 would be renewed, one host at a time, without a restart.
 planned_hosts:
-  description: >-
-    The hosts in the form that M(quorum.etcd.etcd_cluster_plan) takes. With them it plans exactly the restarts of the
+  description: A value for O(quorum.etcd.etcd_cluster_plan#module:hosts) that plans only the restarts required by this
     renewal.
   type: list
   elements: dict
@@ -244,7 +240,8 @@ planned_hosts:
       outdated: []
       first_start: null
 refusal:
-  description: Which member would be cut off, or which CA is lost, in the form that M(quorum.etcd.etcd_member) returns.
+  description: Details of the member that would be disconnected or the CA that is missing. See
+    RV(quorum.etcd.etcd_member#module:refusal) for the structure.
   type: dict
   returned: when the plan is refused
   sample:
@@ -253,9 +250,10 @@ refusal:
     arithmetic: {before: null, after: null}
     next_step: Put that CA into the file as well, until every host has a certificate of another one.
 error:
-  description: Which file cannot be read, in the form that M(quorum.etcd.etcd_member) returns.
+  description: Details of the file that could not be parsed. See RV(quorum.etcd.etcd_member#module:error) for the
+    structure.
   type: dict
-  returned: when a file holds no certificate
+  returned: when a file contains no certificate
   sample:
     code: tls_error
     message: "server.crt of n1: it holds no certificate in PEM form"

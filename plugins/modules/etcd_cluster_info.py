@@ -7,15 +7,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_cluster_info
-short_description: Query an etcd cluster, its members and its quorum
+short_description: Retrieve the members, health and quorum of an etcd cluster
 version_added: 0.1.0
 description:
-  - Reads the member list, which a quorum confirms if there is one, and asks all members for their status in parallel.
-  - It also works without a quorum, and then says that there is no quorum. All members that do not answer take one
-    O(request_timeout) together.
-  - With authentication on and no quorum nobody can log in, and without a login etcd does not tell who its members are.
-    The module then fails with the refusal V(no_quorum), and RV(endpoints) has what each endpoint tells anyone.
-  - With O(desired_members) it also returns a safe plan from the present membership to that membership.
+  - Reads the member list, through a quorum if possible, and queries the status of all members in parallel. Any number
+    of unresponsive members delays the query by one O(request_timeout).
+  - The module also works if the cluster has lost quorum, and reports this in RV(has_quorum).
+  - If authentication is enabled, the member list requires a login, which is impossible without a quorum. In this case,
+    the module refuses with V(no_quorum) and returns the unauthenticated status of each endpoint in RV(endpoints).
+  - With O(desired_members), it also returns a safe plan from the current to the desired membership.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
@@ -26,20 +26,20 @@ extends_documentation_fragment:
 options:
   hash:
     description:
-      - Whether to compare the hashes of all voters' keyspaces at one revision. Every voter reads its whole database for
-        that.
-      - With authentication on, the user needs the role V(root). The JSON gateway of etcd 3.4 does not support hashes.
+      - Whether to compare the keyspace hashes of all voting members at the same revision. This makes each of them read
+        its entire database.
+      - Requires the V(root) role if authentication is enabled. Not supported by the JSON gateway of etcd 3.4.
     type: bool
     default: false
   expires_within_days:
     description:
-      - RV(concerns) names the certificates that expire within this number of days. These are the ones in O(ca_cert) and
-        O(client_cert), and those that the members serve at their client URLs. V(0) turns this off.
+      - Report certificates that expire within this number of days in RV(concerns). V(0) disables the check.
+      - The check covers O(ca_cert), O(client_cert) and the certificates served at the members' client URLs.
     type: float
     default: 30
   desired_members:
     description:
-      - The membership to plan for. RV(plan) then has the moves that lead there, in a safe order.
+      - The desired membership. The steps to reach it are returned in RV(plan), in a safe order.
     type: list
     elements: dict
     suboptions:
@@ -65,11 +65,11 @@ EXAMPLES = r"""
       - http://10.0.0.1:2379
   register: cluster
 
-- name: Stop if a member is unhealthy
+- name: Fail if the cluster is unhealthy
   ansible.builtin.assert:
     that: cluster.healthy
 
-- name: Plan the moves to three members
+- name: Plan the change to three members
   quorum.etcd.etcd_cluster_info:
     endpoints:
       - http://10.0.0.1:2379
@@ -95,65 +95,65 @@ has_quorum:
   sample: true
 cluster_version:
   description:
-    - The release that the cluster behaves as, which is the oldest minor release of its members. Null when it is not
-      known.
+    - The cluster version, which is the lowest minor version among the members. V(null) if unknown.
   type: str
   returned: success
   sample: 3.6.0
 versions:
-  description: The etcd releases of the members that answered, each with the number of members.
+  description: The number of responding members per etcd version.
   type: dict
   returned: success
   sample: {3.6.16: 1, 3.7.3: 2}
 downgrade:
-  description: Whether a downgrade of the cluster is on. No member can join while it is.
+  description: The downgrade status. Members cannot join while a downgrade is in progress.
   type: dict
   returned: success
   sample: {enabled: true, target_version: 3.6.0}
   contains:
     enabled:
-      description: Whether it is on.
+      description: Whether a downgrade is in progress.
       type: bool
       returned: always
       sample: true
     target_version:
-      description: The release that the cluster goes down to. Null while no downgrade is on.
+      description: The target version. V(null) if no downgrade is in progress.
       type: str
       returned: always
       sample: 3.6.0
 cluster_id:
-  description: Id of the cluster in hexadecimal.
+  description: The cluster ID in hexadecimal.
   type: str
   returned: success
   sample: 8a8f1b6a3b2a5d1c
 quorum:
-  description: The arithmetic of the quorum.
+  description: The quorum size and fault tolerance of the cluster.
   type: dict
   returned: success
   sample: &quorum {voters: 3, size: 2, healthy: 3, fault_tolerance: 1}
   contains:
     voters:
-      description: Number of voters.
+      description: Number of voting members.
       type: int
       returned: always
       sample: 3
     size:
-      description: The quorum, which is the number of voters that must agree.
+      description: Number of voting members required for a quorum.
       type: int
       returned: always
       sample: 2
     healthy:
-      description: Number of healthy voters.
+      description: Number of healthy voting members.
       type: int
       returned: always
       sample: 3
     fault_tolerance:
-      description: How many more voters may fail before nothing can be written.
+      description: Number of additional voting members that can fail without the cluster losing quorum.
       type: int
       returned: always
       sample: 1
 leader:
-  description: The leader, with the first nine keys of RV(members). Null while there is no leader.
+  description: The current leader, or V(null) if there is none. See RV(quorum.etcd.etcd_member#module:leader) for the
+    structure.
   type: dict
   returned: success
   sample:
@@ -167,7 +167,7 @@ leader:
     healthy: true
     reason: ""
 members:
-  description: All members with their status, voters first.
+  description: All members with their status, voting members first.
   type: list
   elements: dict
   returned: success
@@ -200,132 +200,132 @@ members:
       alarms: []
   contains:
     id:
-      description: Member id in hexadecimal.
+      description: The member ID in hexadecimal.
       type: str
       returned: always
       sample: 8211f1d0f64f3269
     name:
-      description: Name of the member. Empty if it has never started.
+      description: The member name. Empty if the member has never started.
       type: str
       returned: always
       sample: n1
     peer_urls:
-      description: Peer URLs, as etcd has stored them.
+      description: The peer URLs as stored in etcd.
       type: list
       elements: str
       returned: always
       sample: [http://10.0.0.1:2380]
     client_urls:
-      description: Client URLs that the member advertises. Empty if it has never started.
+      description: The advertised client URLs. Empty if the member has never started.
       type: list
       elements: str
       returned: always
       sample: [http://10.0.0.1:2379]
     is_learner:
-      description: Whether it is a learner, which has no vote.
+      description: Whether the member is a learner (a non-voting member).
       type: bool
       returned: always
       sample: false
     role:
-      description: One of V(leader), V(voter) and V(learner).
+      description: One of V(leader), V(voter) or V(learner).
       type: str
       returned: always
       sample: leader
     started:
-      description: Whether the member has ever started. It is also true for a member that is stopped now.
+      description: Whether the member has started at least once, even if it is currently stopped.
       type: bool
       returned: always
       sample: true
     healthy:
-      description: >-
-        Whether the member has started, answers, follows the leader and is heard by it, is not far behind, and raised no
-        alarm.
+      description: Whether the member is healthy. A healthy member has started, responds to requests, is connected to
+        the leader in both directions, does not lag far behind, and has no active alarm.
       type: bool
       returned: always
       sample: true
     reason:
-      description: Why it is not healthy. Empty for a healthy member.
+      description: The reason why the member is unhealthy. Empty for a healthy member.
       type: str
       returned: always
       sample: ""
     reachable:
-      description: Whether the member answered.
+      description: Whether the member responded.
       type: bool
       returned: always
       sample: true
     error:
-      description: Why the member did not answer, as a code and a message. Null when it answered.
+      description: The C(code) and C(message) of the failed status request. V(null) if the member responded.
       type: dict
       returned: always
       sample: {code: connection_refused, message: "does not answer: asking the status of http://10.0.0.3:2379:
         Connection refused"}
     version:
-      description: The member's etcd release. Null when it did not answer.
+      description: The member's etcd version. V(null) if the member did not respond.
       type: str
       returned: always
       sample: 3.7.3
     storage_version:
-      description: The release that the member's data on disk fit. Null when it did not answer, and before 3.6.
+      description: The storage version of the member's data. V(null) if the member did not respond, and before etcd 3.6.
       type: str
       returned: always
       sample: 3.7.0
     leader:
-      description: Id of the leader that the member follows. Null when it has no leader or did not answer.
+      description: ID of the leader that the member follows. V(null) if it has no leader or did not respond.
       type: str
       returned: always
       sample: 8211f1d0f64f3269
     raft_term:
-      description: The member's raft term. Null when it did not answer.
+      description: The member's Raft term. V(null) if the member did not respond.
       type: int
       returned: always
       sample: 4
     raft_index:
-      description: The newest raft entry that the member knows to be committed. Null when it did not answer.
+      description: The member's Raft commit index. V(null) if the member did not respond.
       type: int
       returned: always
       sample: 48211
     raft_applied_index:
-      description: The newest raft entry that the member has applied. Null when it did not answer.
+      description: The index of the last applied Raft entry. V(null) if the member did not respond.
       type: int
       returned: always
       sample: 48211
     raft_lag:
-      description: How many raft entries the member is behind the leader. Null when it did not answer.
+      description: The number of Raft entries by which the member lags behind the leader. V(null) if the member did not
+        respond.
       type: int
       returned: always
       sample: 0
     progress:
-      description: How far a learner has caught up, in per cent. Null for voters and for learners that did not answer.
+      description: A learner's catch-up progress in percent. V(null) for voting members and unresponsive learners.
       type: int
       returned: always
       sample: 97
     revision:
-      description: The member's newest revision of the keyspace. Null when it did not answer.
+      description: The member's current keyspace revision. V(null) if the member did not respond.
       type: int
       returned: always
       sample: 40312
     db_size:
-      description: Size of the member's database in bytes. Null when it did not answer.
+      description: Size of the member's database in bytes. V(null) if the member did not respond.
       type: int
       returned: always
       sample: 25190400
     db_size_in_use:
-      description: Bytes of the database that are in use. Null when the member did not answer.
+      description: Bytes of the database that are in use. V(null) if the member did not respond.
       type: int
       returned: always
       sample: 20180992
     db_size_quota:
-      description: Quota of the database in bytes. Null when it is not known.
+      description: The database quota in bytes. V(null) if unknown.
       type: int
       returned: always
       sample: 2147483648
     db_quota_used:
-      description: How much of the quota the database takes, in per cent. Null when the quota is not known.
+      description: The database size as a percentage of the quota. V(null) if the quota is unknown.
       type: int
       returned: always
       sample: 1
     feature_gates:
-      description: The feature gates that are on. Null when they are not known, and before 3.6.
+      description: The enabled feature gates. V(null) if unknown, and before etcd 3.6.
       type: list
       elements: str
       returned: always
@@ -337,7 +337,7 @@ members:
       returned: always
       sample: [NOSPACE]
 concerns:
-  description: Problems that an operator should know, the most serious first. The same texts are shown as warnings.
+  description: Problems found in the cluster, the most severe first. They are also shown as warnings.
   type: list
   elements: dict
   returned: success
@@ -355,12 +355,12 @@ concerns:
       returned: always
       sample: even_size
     message:
-      description: The problem in a sentence.
+      description: A description of the problem.
       type: str
       returned: always
       sample: 4 voters tolerate no more failures than 3 would.
 initial_cluster:
-  description: The members, in the form of C(ETCD_INITIAL_CLUSTER).
+  description: The member list in the format of C(ETCD_INITIAL_CLUSTER).
   type: str
   returned: success
   sample: n1=http://10.0.0.1:2380,n2=http://10.0.0.2:2380
@@ -370,7 +370,7 @@ initial_cluster_state:
   returned: success
   sample: existing
 hash:
-  description: The comparison of the keyspaces.
+  description: The result of the keyspace comparison.
   type: dict
   returned: when O(hash=true)
   sample:
@@ -385,22 +385,22 @@ hash:
       returned: always
       sample: 40312
     consistent:
-      description: Whether all hashes are equal. Null when fewer than two members could be compared.
+      description: Whether all hashes are equal. V(null) if fewer than two members could be compared.
       type: bool
       returned: always
       sample: true
     hashes:
-      description: The hash of each member, by id.
+      description: The hash of each member, by ID.
       type: dict
       returned: always
       sample: {8211f1d0f64f3269: 3189302198}
     errors:
-      description: The reason why a member has no hash, by id.
+      description: The error for each member that returned no hash, by member ID.
       type: dict
       returned: always
       sample: {}
 plan:
-  description: The moves to O(desired_members), as far as they can be planned. Empty if there is nothing to do.
+  description: The steps towards O(desired_members), as far as they can be planned. Empty if no change is needed.
   type: list
   elements: dict
   returned: when O(desired_members) is given
@@ -416,21 +416,21 @@ plan:
       returned: always
       sample: add_learner
     member:
-      description: Id, name and peer URLs of the member of this move, as far as they are known.
+      description: The ID, name and peer URLs of the affected member, where known.
       type: dict
       returned: always
       sample: {id: null, name: n3, peer_urls: [http://10.0.0.3:2380]}
 refusal:
-  description: Why RV(plan) does not reach O(desired_members), in the form that M(quorum.etcd.etcd_member) returns. Null
-    when it does. Also why the module failed when nobody can log in.
+  description: The reason why RV(plan) does not reach O(desired_members), or why a login is impossible. V(null) if the
+    plan is complete. See RV(quorum.etcd.etcd_member#module:refusal) for the structure.
   type: dict
-  returned: when O(desired_members) is given, or when nobody can log in
+  returned: when O(desired_members) is set, or when the cluster cannot process logins
   sample: null
 endpoints:
-  description: What each endpoint tells without a login.
+  description: The status of each endpoint, as far as it is available without authentication.
   type: list
   elements: dict
-  returned: when authentication is on and no member gives out a token
+  returned: when authentication is enabled and no member issues a token
   sample:
     - endpoint: https://10.0.0.2:2379
       answers: true
@@ -441,43 +441,43 @@ endpoints:
       failed_checks: []
   contains:
     endpoint:
-      description: The endpoint.
+      description: The endpoint URL.
       type: str
       returned: always
       sample: https://10.0.0.2:2379
     answers:
-      description: Whether it answered.
+      description: Whether the endpoint responded.
       type: bool
       returned: always
       sample: true
     version:
-      description: The member's etcd release. Null when it is not known.
+      description: The member's etcd version. V(null) if unknown.
       type: str
       returned: always
       sample: 3.7.3
     cluster_version:
-      description: The release that the cluster behaves as. Null when it is not known.
+      description: The cluster version. V(null) if unknown.
       type: str
       returned: always
       sample: 3.7.0
     storage_version:
-      description: The release that the member's data on disk fit. Null when it is not known, and before 3.6.
+      description: The storage version of the member's data. V(null) if unknown, and before etcd 3.6.
       type: str
       returned: always
       sample: 3.7.0
     reason:
-      description: Why it is not healthy, in etcd's words, or why it did not answer. Empty for a healthy member.
+      description: The health error reported by etcd, or the connection error. Empty for a healthy member.
       type: str
       returned: always
       sample: RAFT NO LEADER
     failed_checks:
-      description: The checks of C(/readyz) that failed.
+      description: The failed C(/readyz) checks.
       type: list
       elements: str
       returned: always
       sample: [non_learner]
 error:
-  description: What went wrong between the module and etcd, in the form that M(quorum.etcd.etcd_member) returns.
+  description: Details of a connection or server error. See RV(quorum.etcd.etcd_member#module:error) for the structure.
   type: dict
   returned: failure
   sample:

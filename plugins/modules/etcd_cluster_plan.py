@@ -7,15 +7,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_cluster_plan
-short_description: Plan how the hosts of a group become the members of one etcd cluster
+short_description: Plan the deployment of an etcd cluster on a group of hosts
 version_added: 0.1.0
 description:
-  - Compares the results of M(quorum.etcd.etcd_host_info) on every host with the cluster that answers at O(endpoints).
-    It returns the moves that make exactly these hosts the members of the cluster, in a safe order. If there is no safe
-    plan, it refuses.
-  - It plans a new cluster only if no host has data of a cluster and every endpoint refuses the connection.
-  - If hosts have data and no member answers, it plans to start these hosts' members. Then plan again.
-  - It never changes anything. C(changed) says whether there is anything to do, and the diff shows the plan.
+  - Compares each host's M(quorum.etcd.etcd_host_info) result with the cluster at O(endpoints), and returns the steps
+    that make these hosts the cluster's members, in a safe order. The module refuses if there is no safe plan.
+  - A new cluster is only planned if no host has cluster data and every endpoint refuses the connection.
+  - If hosts have data but no member responds, the plan only starts their members. Run the module again afterwards.
+  - The module makes no changes. It reports C(changed) if there is work to do.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
@@ -23,6 +22,7 @@ extends_documentation_fragment:
   - quorum.etcd._attributes.actiongroup_etcd
   - quorum.etcd._accept
   - quorum.etcd._connection
+  - quorum.etcd._building_block
 attributes:
   check_mode:
     support: full
@@ -39,7 +39,7 @@ attributes:
 options:
   hosts:
     description:
-      - The hosts that should be the members, each in the form of RV(quorum.etcd.etcd_host_info#module:host).
+      - The hosts that should be members. See RV(quorum.etcd.etcd_host_info#module:host) for the structure.
     type: list
     elements: dict
     required: true
@@ -63,7 +63,7 @@ options:
         default: []
       data_dir:
         description:
-          - The content of the host's data directory.
+          - Information on the host's data directory.
         type: dict
         required: true
         suboptions:
@@ -73,7 +73,7 @@ options:
             type: str
           wal_dir:
             description:
-              - The directory of the write-ahead log, below the data directory or apart from it.
+              - The WAL directory, inside or outside the data directory.
             type: str
           state:
             description:
@@ -89,19 +89,19 @@ options:
             required: true
           member_id:
             description:
-              - Id of the member to which the data belongs.
+              - ID of the member to which the data belongs.
             type: str
           cluster_id:
             description:
-              - Id of the cluster to which the data belongs.
+              - ID of the cluster to which the data belongs.
             type: str
           storage_version:
             description:
-              - The storage version in the database. A host is not started with a program that is older.
+              - The storage version in the database. The member is not started with an older binary.
             type: str
           cluster_version:
             description:
-              - The cluster version in the database. A host is not started with a program that is older.
+              - The cluster version in the database. The member is not started with an older binary.
             type: str
           reason:
             description:
@@ -109,19 +109,19 @@ options:
             type: str
       running:
         description:
-          - Whether the host's etcd service has a process.
+          - Whether the host's etcd service is running.
         type: bool
         required: true
       outdated:
         description:
-          - Names of the settings that a restart would change for the process. Members with such settings are restarted,
-            one at a time, the leader last.
+          - Names of the settings that require a restart to take effect. Affected members are restarted one at a time,
+            the leader last.
         type: list
         elements: str
         default: []
       first_start:
         description:
-          - The settings of the member's first start, until the member has been ready.
+          - The member's bootstrap settings. Only present until the member first becomes ready.
         type: dict
         suboptions:
           initial_cluster:
@@ -136,40 +136,40 @@ options:
             required: true
       past:
         description:
-          - What shows that the host was configured as a member before. If its data directory is empty or incomplete
-            now, or if its data directory or write-ahead log would be elsewhere, the module refuses.
+          - The host's previous member configuration. The module refuses if a previously configured host has an empty or
+            incomplete data directory, or if its data or WAL directory would change.
         type: dict
         suboptions:
           files:
             description:
-              - Files of a member that exist on the host.
+              - The member's files that exist on the host.
             type: list
             elements: str
             default: []
           data_dir:
             description:
-              - The data directory that the host's settings name.
+              - The data directory in the host's settings.
             type: str
           process_data_dir:
             description:
-              - The data directory with which the running process was started.
+              - The data directory of the running process.
             type: str
           holds_data:
             description:
-              - Whether there is anything in the data directory that the settings name.
+              - Whether the configured data directory is non-empty.
             type: bool
             default: false
           wal_dir:
             description:
-              - The directory of the write-ahead log by the host's settings.
+              - The WAL directory according to the host's settings.
             type: str
           process_wal_dir:
             description:
-              - The directory of the write-ahead log with which the running process was started.
+              - The WAL directory of the running process.
             type: str
           holds_log:
             description:
-              - Whether there is a write-ahead log in the directory that the settings stand for.
+              - Whether the configured WAL directory contains a WAL.
             type: bool
             default: false
           unfinished:
@@ -179,12 +179,12 @@ options:
             default: false
       release:
         description:
-          - The etcd release of the program on the host, such as V(3.6.16). A host whose program does not fit the
-            cluster is not added, and a member is not restarted if that would be an upgrade to another minor release.
+          - The version of the host's etcd binary, for example V(3.6.16). A host with an incompatible version is not
+            added, and a member is not restarted if this would upgrade it to another minor version.
         type: str
       raft_files:
         description:
-          - What the snapshots and the write-ahead log of the host hold. The plan of an upgrade needs it.
+          - A summary of the host's Raft snapshots and WAL. Required to plan an upgrade.
         type: dict
         suboptions:
           snapshot_index:
@@ -199,45 +199,44 @@ options:
             default: 0
           last_v2_read_index:
             description:
-              - Index of the last entry after that snapshot with a read of etcd's version 2, at which etcd 3.6 panics,
-                V(0) when there is none.
+              - Index of the last v2 API read after that snapshot, or V(0) if there is none. etcd 3.6 panics on such
+                entries.
             type: int
             default: 0
           v2_keys:
             description:
-              - The first keys of etcd's version 2 with which etcd 3.6 does not start.
+              - The first v2 store keys that prevent etcd 3.6 from starting.
             type: list
             elements: str
             default: []
           last_index:
             description:
-              - Index of the last entry of the log.
+              - Index of the last WAL entry.
             type: int
             default: 0
           last_change_index:
             description:
-              - Index of the last change of members after that snapshot, V(0) when there is none.
+              - Index of the last membership change after that snapshot, or V(0) if there is none.
             type: int
             default: 0
           stored_index:
             description:
-              - Index of the last entry that is in the database, V(0) when that is not known.
+              - Index of the last entry applied to the database, or V(0) if unknown.
             type: int
             default: 0
           removed:
             description:
-              - Ids of the members that were removed, by the database.
+              - IDs of the members that the database records as removed.
             type: list
             elements: str
             default: []
           reason:
             description:
-              - Why the files cannot be read.
+              - The error, if the files cannot be read.
             type: str
   certificates:
     description:
-      - Certificates to renew, as M(quorum.etcd.etcd_certificate_plan) returns them in C(due). The text of the plan
-        names them.
+      - The certificates to renew, from RV(quorum.etcd.etcd_certificate_plan#module:due). They are listed in RV(text).
     type: list
     elements: dict
     default: []
@@ -254,90 +253,89 @@ options:
         required: true
       reason:
         description:
-          - Why it is renewed.
+          - The reason for the renewal.
         type: str
         required: true
   cluster_name:
     description:
-      - Name of the cluster, as O(forget) has to give it.
+      - The cluster name, which O(forget) must match.
     type: str
   ca_dir:
     description:
-      - The directory of the cluster's private CAs, if they exist already. They show that the cluster has run before,
-        also where its hosts were installed anew.
+      - The private CA directory, if the CAs already exist. Existing CAs indicate that the cluster has run before, even
+        if its hosts were reinstalled.
     type: str
   forget:
     description:
-      - The O(cluster_name) again, if the cluster is gone for good and a new and empty one should begin on hosts that
-        were its members. Otherwise the module refuses to bootstrap on hosts that have lost their data, and where
-        O(ca_dir) shows that they had some.
+      - Set this to O(cluster_name) to confirm that the cluster is permanently lost, and that a new, empty cluster may
+        be created on its hosts.
+      - Without it, the module refuses to bootstrap if the hosts or O(ca_dir) indicate that data was lost.
     type: str
   remove_unlisted:
     description:
-      - Whether to remove members that have no host in O(hosts). Otherwise these members stay, and a warning names them.
+      - Whether to remove members that are not in O(hosts). If set to V(false), they are kept and reported in a warning.
     type: bool
     default: false
   wipe_stale_data:
     description:
-      - Whether data that does not belong to a member of the cluster may be wiped. While no member answers, nothing is
-        wiped.
+      - Whether data that does not belong to a current member may be wiped. Nothing is wiped unless a member responds.
     type: bool
     default: false
   rebuild:
     description:
-      - Name of a host in O(hosts). Its member is removed, healthy or not, its data is wiped, and the host joins again.
+      - The name of a host in O(hosts) to rebuild. Its member is removed regardless of its health, its data is wiped,
+        and it joins again.
     type: str
   upgrade_to:
     description:
-      - The new release of every member, such as V(3.5.30). The plan then only upgrades the members that do not run this
-        release, one at a time, the leader last.
-      - RV(checks) tells what was checked of each host.
-      - The module refuses if etcd cannot be upgraded to that release from the present release, if a member is not
-        healthy, or if O(hosts) are not exactly the members.
+      - The etcd version to upgrade to, for example V(3.5.30). The plan then only upgrades the members that run another
+        version, one at a time and the leader last.
+      - The results of the pre-upgrade checks are returned in RV(checks).
+      - The module refuses if the upgrade path is unsupported, a member is unhealthy, or O(hosts) does not match the
+        member list.
     type: str
   take_snapshots:
     description:
-      - Whether members may be restarted before an upgrade to etcd 3.6 or 3.7, so that they take a snapshot. etcd 3.6
-        panics at reads of version 2 in the log, etcd 3.7 at entries of the form of 3.5. Neither reads the entries
-        before the newest snapshot.
-      - With V(false), the module refuses if a member has such entries.
+      - Whether members may be restarted to force a Raft snapshot before an upgrade to etcd 3.6 or 3.7. etcd 3.6 panics
+        on v2 API reads in the WAL, and etcd 3.7 on v2 requests written by etcd 3.5. Neither replays entries from before
+        the latest snapshot.
+      - If set to V(false), the module refuses if a member has such entries.
     type: bool
     default: false
   serve_both:
     description:
-      - Whether the members are to serve http and https at the same addresses, as while a cluster is migrated to TLS.
-        Members before etcd 3.5.8 may then refuse every client that does not use TLS, so the module refuses these
-        releases (C(version_bug)).
+      - Whether the members will serve HTTP and HTTPS on the same addresses, as during a TLS migration. etcd before
+        3.5.8 may then reject all non-TLS clients, so these versions are refused with V(version_bug).
     type: bool
     default: false
   downgrade_to:
     description:
-      - The older release of every member, such as V(3.6.16). The plan then enables the downgrade, if it goes to the
-        minor release before, and downgrades the members that do not run this release, one at a time, the leader last.
-      - The module refuses if etcd cannot be downgraded to that release from the present release, if there is a learner,
-        if a member is not healthy, or if O(hosts) are not exactly the members.
+      - The etcd version to downgrade to, for example V(3.6.16). If this is the previous minor version, the plan first
+        enables the downgrade. It then downgrades the members that run another version, one at a time and the leader
+        last.
+      - The module refuses if the downgrade path is unsupported, the cluster has a learner, a member is unhealthy, or
+        O(hosts) does not match the member list.
     type: str
   restore_from:
     description:
-      - The snapshot with which a new cluster of O(hosts) should begin, in the form of
-        RV(quorum.etcd.etcd_snapshot#module:snapshot). The plan then restores the members, unless they were made from
-        this snapshot already.
-      - The module refuses if a cluster answers, or if hosts have data of a cluster, unless O(forget) names it.
+      - The snapshot from which to create a new cluster on O(hosts). Members that were already restored from it are not
+        restored again. See RV(quorum.etcd.etcd_snapshot#module:snapshot) for the structure.
+      - The module refuses if a cluster responds or hosts have cluster data, unless this is confirmed with O(forget).
     type: dict
   restore_token:
     description:
-      - A text that tells the new cluster from others. It is the
-        O(quorum.etcd.etcd_snapshot_restore#module:initial_cluster_token) of the restore.
+      - The token that distinguishes the restored cluster from others. It must match
+        O(quorum.etcd.etcd_snapshot_restore#module:initial_cluster_token).
     type: str
   assume_stopped:
     description:
-      - Plans the restore from O(restore_from) without contacting any member, as if all were stopped. Use it after
-        M(quorum.etcd.etcd_recovery_plan) has found that the quorum is lost.
+      - Whether to plan the restore from O(restore_from) without contacting any member, as if all were stopped. Use this
+        after M(quorum.etcd.etcd_recovery_plan) has confirmed the loss of quorum.
     type: bool
     default: false
   wait_timeout:
     description:
-      - Seconds to wait for temporary conditions to end, such as an election.
+      - Maximum time in seconds to wait for temporary conditions to clear, such as a leader election.
     type: float
     default: 30
 seealso:
@@ -346,7 +344,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Plan the cluster of this group
+- name: Plan the deployment
   quorum.etcd.etcd_cluster_plan:
     endpoints:
       - http://10.0.0.1:2379
@@ -365,7 +363,7 @@ EXAMPLES = r"""
   diff: true
   register: planned
 
-- name: Plan an upgrade of this cluster
+- name: Plan an upgrade
   quorum.etcd.etcd_cluster_plan:
     endpoints:
       - http://10.0.0.1:2379
@@ -384,7 +382,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 plan:
-  description: The moves, in order. Empty if there is nothing to do.
+  description: The planned steps, in order. Empty if no change is needed.
   type: list
   elements: dict
   returned: success
@@ -394,22 +392,21 @@ plan:
   contains:
     action:
       description:
-        - One of V(bootstrap), V(wipe), V(add_learner), V(start), V(promote), V(update_peer_urls), V(move_leader),
-          V(remove), V(restart), V(take_snapshot), V(upgrade), V(enable_downgrade) and V(downgrade).
+        - One of V(bootstrap), V(restore), V(wipe), V(add_learner), V(start), V(promote), V(update_peer_urls),
+          V(move_leader), V(remove), V(restart), V(take_snapshot), V(upgrade), V(enable_downgrade) or V(downgrade).
       type: str
       returned: always
       sample: add_learner
     member:
-      description: Id, name and peer URLs of the member of this move, as far as they are known.
+      description: The ID, name and peer URLs of the affected member, where known.
       type: dict
       returned: always
       sample: {id: null, name: n4, peer_urls: [https://10.0.0.4:2380]}
 sequence:
   description:
-    - The moves of RV(plan) that are made one after the other, once the hosts in RV(bootstrap) or RV(start) were
-      started.
-    - Moves that M(quorum.etcd.etcd_member) makes as part of another move are left out. It adds a member before the
-      member's first start, and moves the leadership before a removal.
+    - The steps in RV(plan) to run sequentially after the hosts in RV(bootstrap) or RV(start) have been started.
+    - Steps that are part of another step are omitted, namely adding a member before its first start and transferring
+      leadership before a removal.
   type: list
   elements: dict
   returned: success
@@ -417,7 +414,7 @@ sequence:
     - action: promote
       member: {id: 8211f1d0f64f3269, name: n4, peer_urls: [https://10.0.0.4:2380]}
 complete:
-  description: Whether RV(plan) has all moves. Otherwise start the members in RV(start) first, and plan again.
+  description: Whether RV(plan) is complete. If not, start the members in RV(start) and run the module again.
   type: bool
   returned: success
   sample: true
@@ -464,17 +461,17 @@ snapshots:
       returned: always
       sample: n1
     entry:
-      description: Index of the last entry that the snapshot has to hold.
+      description: Index of the last entry that the snapshot must include.
       type: int
       returned: always
       sample: 8
     snapshot_count:
-      description: The C(snapshot-count) with which one start of the member takes a snapshot.
+      description: The C(snapshot-count) value that makes the member take a snapshot on its next start.
       type: int
       returned: always
       sample: 1
 checks:
-  description: What was checked of each host before an upgrade, or before it joins.
+  description: The results of the checks before an upgrade or a join.
   type: list
   elements: dict
   returned: success, and if an upgrade or a join is refused
@@ -482,22 +479,23 @@ checks:
     - {host: n1, check: 3.7 can read its log, outcome: passes, code: null}
   contains:
     host:
-      description: Name of the member. Null for a check of the whole cluster.
+      description: Name of the member. V(null) for a check of the whole cluster.
       type: str
       returned: always
       sample: n1
     check:
-      description: What was checked.
+      description: The name of the check.
       type: str
       returned: always
       sample: 3.7 can read its log
     outcome:
-      description: One of V(passes), V(would be put right) and V(stands in the way).
+      description: V(passes) if the check passed, V(would be put right) if the plan fixes the problem, or
+        V(stands in the way) if the problem blocks the operation.
       type: str
       returned: always
       sample: passes
     code:
-      description: Code of the refusal. Null if the check passes.
+      description: The refusal code. V(null) if the check passed.
       type: str
       returned: always
       sample: null
@@ -514,8 +512,8 @@ restore:
   returned: success
   sample: []
 unlisted:
-  description: Members that have no host in O(hosts) and stay, in the form of RV(quorum.etcd.etcd_member#module:members)
-    of M(quorum.etcd.etcd_member).
+  description: The members that are not in O(hosts) and are kept. See RV(quorum.etcd.etcd_member#module:members) for the
+    structure.
   type: list
   elements: dict
   returned: success
@@ -526,35 +524,35 @@ initial_cluster:
   returned: success
   sample: n1=https://10.0.0.1:2380,n2=https://10.0.0.2:2380
 healthy:
-  description: Whether a cluster answers, has its quorum, and has only healthy members.
+  description: Whether the cluster responds, has quorum, and has only healthy members.
   type: bool
   returned: success
   sample: true
 connected:
-  description: Names of the members that are healthy, or only have no space left (the alarm NOSPACE).
+  description: Names of the members that are healthy, ignoring the V(NOSPACE) alarm.
   type: list
   elements: str
   returned: success
   sample: [n1, n2, n3]
 cluster_id:
-  description: Id of the cluster in hexadecimal. Null when no cluster answers.
+  description: The cluster ID in hexadecimal. V(null) if no cluster responds.
   type: str
   returned: success
   sample: 8a8f1b6a3b2a5d1c
 leader:
-  description: The leader, in the form of RV(members). Null while there is no leader.
+  description: The current leader, or V(null) if there is none. See RV(quorum.etcd.etcd_member#module:leader) for the
+    structure.
   type: dict
   returned: success
   sample: null
 members:
-  description: All members, in the form of RV(quorum.etcd.etcd_member#module:members) of M(quorum.etcd.etcd_member).
+  description: All members. See RV(quorum.etcd.etcd_member#module:members) for the structure.
   type: list
   elements: dict
   returned: success
   sample: []
 quorum:
-  description: The arithmetic of the quorum, in the form of RV(quorum.etcd.etcd_member#module:quorum) of
-    M(quorum.etcd.etcd_member).
+  description: The quorum size and fault tolerance. See RV(quorum.etcd.etcd_member#module:quorum) for the structure.
   type: dict
   returned: success
   sample: {voters: 3, size: 2, healthy: 3, fault_tolerance: 1}
@@ -583,7 +581,7 @@ diff:
   returned: success
   sample: {prepared: "There is nothing to do."}
 refusal:
-  description: Why there is no plan, in the form that M(quorum.etcd.etcd_member) returns.
+  description: The reason for the refusal. See RV(quorum.etcd.etcd_member#module:refusal) for the structure.
   type: dict
   returned: when there is no safe plan
   sample:
@@ -593,9 +591,9 @@ refusal:
     next_step: Take the hosts of the other clusters out of the group, or delete their data directories if nobody needs
       them.
 error:
-  description: What went wrong between the module and etcd, in the form that M(quorum.etcd.etcd_member) returns.
+  description: Details of a connection or server error. See RV(quorum.etcd.etcd_member#module:error) for the structure.
   type: dict
-  returned: when the module failed for another reason than a refusal
+  returned: on failures other than a refusal
   sample:
     code: timeout
     message: "asking the status of http://10.0.0.1:2379: no answer in time"

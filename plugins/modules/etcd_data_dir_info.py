@@ -7,35 +7,32 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_data_dir_info
-short_description: Read the data directory of a stopped member
+short_description: Inspect the data directory of a stopped etcd member
 version_added: 0.1.0
 description:
-  - Reads on a host what the data directory of a member holds. These are the members that it knows, the index up to
-    which its log goes, the revision of its keys, and more. It needs no etcd and changes nothing.
-  - It reads etcd's own files, of every release from 3.4 to 3.7. What it cannot read, it returns as null, and says why
-    in RV(directory.damaged).
-  - While an etcd runs, the answer is true of a moment. RV(directory.in_use) says so.
-  - It verifies every record of the write-ahead log, which can take a few seconds per segment.
-  - It returns no values of keys, and no hashes of passwords.
+  - Reads the member list, Raft state, revision and other metadata directly from a data directory. No etcd binary or
+    running cluster is required.
+  - Supports etcd 3.4 to 3.7. Values that cannot be read are V(null), and the reasons are listed in
+    RV(directory.damaged).
+  - If etcd is running, as reported in RV(directory.in_use), the result may be out of date immediately.
+  - Every WAL record is verified, so the run time grows with the WAL size.
+  - Key values and password hashes are never returned.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._attributes.info_module
+  - quorum.etcd._wal_dir
 options:
   data_dir:
     description:
-      - The data directory. The user of this task must be able to read it.
+      - Path to the data directory. It must be readable by the user that runs the module.
     type: path
     required: true
-  wal_dir:
-    description:
-      - The directory of the write-ahead log, if it is not in the data directory.
-    type: path
   count_keys:
     description:
-      - Also counts the keys and the pages of the database. This takes some seconds for each gigabyte. It does nothing
-        while an etcd runs.
+      - Whether to also count the keys and pages in the database, which is slow for large databases. Ignored while etcd
+        is running.
     type: bool
     default: false
 seealso:
@@ -43,17 +40,17 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Read what the member on each host has
+- name: Inspect the data directory
   quorum.etcd.etcd_data_dir_info:
     data_dir: /var/lib/etcd
   become: true
   register: stopped
 
-- name: Show how far each member came
+- name: Show the last and committed Raft indexes
   ansible.builtin.debug:
     msg: "{{ stopped.directory.last_index }} entries, of which {{ stopped.directory.known_commit }} are committed"
 
-- name: Count the keys of a member whose log is on its own disk
+- name: Count the keys of a member with a separate WAL directory
   quorum.etcd.etcd_data_dir_info:
     data_dir: /var/lib/etcd
     wal_dir: /var/lib/etcd-wal
@@ -63,7 +60,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 directory:
-  description: What the data directory holds. Whatever is not known is null.
+  description: Information on the data directory. Unknown values are V(null).
   type: dict
   returned: success
   sample:
@@ -106,76 +103,75 @@ directory:
     database_readable: true
   contains:
     in_use:
-      description: Whether an etcd has the database open.
+      description: Whether an etcd process has the database open.
       type: bool
       returned: always
       sample: false
     cluster_id:
-      description: Id of the cluster, in hexadecimal.
+      description: The cluster ID in hexadecimal.
       type: str
       returned: always
       sample: 8a8f1b6a3b2a5d1c
     member_id:
-      description: Id of the member, in hexadecimal.
+      description: The member ID in hexadecimal.
       type: str
       returned: always
       sample: 8211f1d0f64f3269
     term:
-      description: The last term of raft that the member knows.
+      description: The latest Raft term known to the member.
       type: int
       returned: always
       sample: 4
     vote:
-      description: Id of the member for which it voted in this term, in hexadecimal. Null if it did not vote.
+      description: The hexadecimal ID of the candidate that the member voted for in this term. V(null) if it did not
+        vote.
       type: str
       returned: always
       sample: 8211f1d0f64f3269
     commit_index:
-      description: The index up to which the log says that its entries are committed.
+      description: The commit index recorded in the WAL.
       type: int
       returned: always
       sample: 1204
     known_commit:
       description:
-        - The highest index that the member knows to be committed. It is RV(directory.commit_index) or
-          RV(directory.consistent_index), as etcd often writes down later that an entry is committed.
+        - The highest index known to be committed. This is the greater of RV(directory.commit_index) and
+          RV(directory.consistent_index), because etcd often records the commit index with a delay.
       type: int
       returned: always
       sample: 1205
     last_index:
       description:
-        - Index of the last entry of the log. Entries after RV(directory.known_commit) may be committed by the cluster
-          all the same.
+        - Index of the last WAL entry. The cluster may have committed entries beyond RV(directory.known_commit).
       type: int
       returned: always
       sample: 1206
     last_term:
-      description: Term of the last entry of the log.
+      description: Term of the last WAL entry.
       type: int
       returned: always
       sample: 4
     snapshot_index:
-      description: Index of the newest snapshot of the log. V(0) if there is none.
+      description: Index of the latest Raft snapshot, or V(0) if there is none.
       type: int
       returned: always
       sample: 1000
     torn:
-      description: Why the last record of the log does not count. Etcd was stopped while it wrote this record, and cuts
-        it off at its next start. Null if the log ends with a whole record.
+      description: A description of a torn write at the end of the WAL. This occurs if etcd stops while writing a
+        record, and etcd truncates the record on its next start. V(null) if the last record is complete.
       type: str
       returned: always
       sample: null
     members:
       description:
-        - The members of the cluster, as this member knows them. They are those of its newest snapshot, with the changes
-          up to RV(directory.known_commit).
+        - The member list from the latest Raft snapshot, with all changes up to RV(directory.known_commit) applied.
       type: list
       elements: dict
       returned: always
       sample: *members
       contains: &member
         id:
-          description: Id of the member, in hexadecimal.
+          description: The member ID in hexadecimal.
           type: str
           returned: always
           sample: 8211f1d0f64f3269
@@ -197,18 +193,18 @@ directory:
           returned: always
           sample: [https://10.0.0.1:2379]
         is_learner:
-          description: Whether it is a learner.
+          description: Whether the member is a learner.
           type: bool
           returned: always
           sample: false
     removed:
-      description: Ids of the members that were removed, as this member knows them, in hexadecimal.
+      description: The hexadecimal IDs of the removed members known to this member.
       type: list
       elements: str
       returned: always
       sample: []
     members_at_last_index:
-      description: The members that the cluster has if every entry of the log is committed.
+      description: The member list that results if every WAL entry is committed.
       type: list
       elements: dict
       returned: always
@@ -216,41 +212,41 @@ directory:
       contains: *member
     stored_members:
       description:
-        - The members in the database. Etcd before 3.6 writes them and does not read them. Some of its releases leave
-          out changes.
+        - The member list in the database. etcd before 3.6 writes this list but does not use it, and some versions fail
+          to keep it up to date.
       type: list
       elements: dict
       returned: always
       sample: *members
       contains: *member
     stored_removed:
-      description: Ids of the removed members in the database, in hexadecimal.
+      description: IDs of the removed members in the database, in hexadecimal.
       type: list
       elements: str
       returned: always
       sample: []
     consistent_index:
-      description: Index of the last entry that is in the database.
+      description: Index of the last entry applied to the database.
       type: int
       returned: always
       sample: 1205
     database_term:
-      description: Term of the last entry that is in the database. Null for etcd before 3.5.
+      description: Term of the last entry applied to the database. V(null) before etcd 3.5.
       type: int
       returned: always
       sample: 4
     revision:
-      description: The revision of the keys in the database.
+      description: The keyspace revision in the database.
       type: int
       returned: always
       sample: 980
     compacted_revision:
-      description: The revision up to which the keys are compacted. V(0) if they never were.
+      description: The revision of the last compaction, or V(0) if there was none.
       type: int
       returned: always
       sample: 500
     storage_version:
-      description: The storage version. Null for etcd before 3.6.
+      description: The storage version. V(null) for etcd before 3.6.
       type: str
       returned: always
       sample: 3.6.0
@@ -260,12 +256,12 @@ directory:
       returned: always
       sample: 3.6.0
     downgrade_target:
-      description: The release to which a downgrade has been allowed. Null if none has.
+      description: The target version of an enabled downgrade. V(null) if no downgrade is enabled.
       type: str
       returned: always
       sample: null
     auth_enabled:
-      description: Whether authentication is on.
+      description: Whether authentication is enabled.
       type: bool
       returned: always
       sample: false
@@ -293,28 +289,29 @@ directory:
       returned: always
       sample: 20480000
     database_in_use:
-      description: How much of the size is in use. Null unless O(count_keys=true).
+      description: The number of database bytes in use. V(null) unless O(count_keys=true).
       type: int
       returned: always
       sample: null
     database_keys:
       description:
-        - How many keys the database has, with all revisions that are not compacted, and with etcd's own keys. The
-          command C(etcdutl snapshot status) of etcd 3.5 counts the same. That of etcd 3.6 counts a key with many
-          revisions once. Null unless O(count_keys=true).
+        - The number of keys, including all uncompacted revisions and etcd's internal keys. V(null) unless
+          O(count_keys=true).
+        - This matches C(etcdutl snapshot status) in etcd 3.5. In etcd 3.6, that command counts each key once,
+          regardless of its revisions.
       type: int
       returned: always
       sample: null
     database_readable:
-      description: Whether nothing in RV(directory.damaged) concerns the database. Not all its pages are read.
+      description: Whether RV(directory.damaged) reports no database errors. Not all database pages are checked.
       type: bool
       returned: always
       sample: true
     damaged:
       description:
-        - What cannot be read, and why. This includes a corrupt record or missing segment of the write-ahead log, and a
-          log that ends before RV(directory.known_commit).
-        - An incomplete last write is not damage. It is reported in RV(directory.torn).
+        - The errors found while reading, such as a corrupt WAL record, a missing WAL segment, or a WAL that ends before
+          RV(directory.known_commit).
+        - An incomplete last write is reported in RV(directory.torn) instead.
       type: list
       elements: str
       returned: always

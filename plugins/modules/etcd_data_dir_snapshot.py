@@ -7,22 +7,22 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_data_dir_snapshot
-short_description: Make a snapshot from the data of a stopped member
+short_description: Create a snapshot from the data directory of a stopped etcd member
 version_added: 0.1.0
 description:
-  - Makes a snapshot of all that a stopped member has, also if its cluster has lost its quorum for good. A new cluster
-    can be made from it with M(quorum.etcd.etcd_snapshot_restore). The playbook C(quorum.etcd.recover) does all
-    of this.
-  - The snapshot holds every write that the member has in its log. The last of them can be acknowledged although the
-    member does not yet know that. C(etcd --force-new-cluster) drops them.
-  - The module never changes the data of the member. It works on a copy in O(data_dir), C(snapshot.work), which needs
-    room for the database and the write-ahead log, and is deleted in the end. On this copy it runs the etcd of the host
-    for a moment, which listens on no port and reaches no other member.
-  - It also works with the data of a learner.
+  - Creates a snapshot from the data of a stopped voting member or learner, even if its cluster has permanently lost
+    quorum. Use M(quorum.etcd.etcd_snapshot_restore) to create a new cluster from it. The C(quorum.etcd.recover)
+    playbook performs the whole procedure.
+  - The snapshot includes every write in the member's WAL, even those that are not marked as committed, because the
+    cluster may have acknowledged them. C(etcd --force-new-cluster) discards these writes.
+  - The member's data is not modified. The module works on a temporary copy in C(snapshot.work) inside O(data_dir),
+    which needs disk space for the database and the WAL. It briefly runs etcd on this copy, without opening a network
+    port or contacting other members.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
   - quorum.etcd._attributes
+  - quorum.etcd._wal_dir
 attributes:
   check_mode:
     support: full
@@ -31,39 +31,36 @@ attributes:
   idempotent:
     support: partial
     details:
-      - With O(force=true) every run makes a new snapshot.
+      - With O(force=true), every run creates a new snapshot.
 options:
   data_dir:
     description:
-      - The data directory. No etcd may run with it, unless O(rehearse_with) is set.
+      - Path to the data directory. The member must be stopped unless O(rehearse_with) is set.
     type: path
     required: true
-  wal_dir:
-    description:
-      - The directory of the write-ahead log, if it is not in the data directory.
-    type: path
   program:
     description:
-      - The program of etcd that the member ran, or one of the same minor release.
+      - Path to an etcd binary of the same minor version that the member ran.
     type: path
     default: /usr/bin/etcd
   dest:
     description:
-      - Path of the snapshot on the host. Its directory must exist, and needs as much room as the copy.
-      - If there is a snapshot already, the module checks it and changes nothing.
+      - Path to the snapshot file on the host. The parent directory must exist and have as much free disk space as the
+        temporary copy needs.
+      - An existing snapshot is verified and left unchanged.
     type: path
     required: true
   force:
     description:
-      - Makes a new snapshot also if O(dest) exists, and replaces it once the new one is whole.
+      - Whether to create a new snapshot even if O(dest) exists. The file is only replaced when the new snapshot is
+        complete.
     type: bool
     default: false
   database_only:
     description:
-      - Makes the snapshot from the database alone, and ignores the write-ahead log. Use it if the log is damaged or
-        missing.
-      - Writes that only the log held are lost, even if they were acknowledged.
-      - Without a readable log, C(cluster_id) and C(member) of RV(snapshot) can be null.
+      - Whether to create the snapshot from the database only. Use this if the WAL is damaged or missing.
+      - Writes that exist only in the WAL are lost, even if they were acknowledged.
+      - Without a readable WAL, C(cluster_id) and C(member) in RV(snapshot) can be V(null).
     type: bool
     default: false
   rehearse_with:
@@ -75,7 +72,7 @@ options:
     type: path
   wait_timeout:
     description:
-      - Seconds that etcd may take to bring its log into its database.
+      - Timeout in seconds for etcd to replay the WAL into the database.
     type: float
     default: 600
 seealso:
@@ -84,7 +81,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Make a snapshot of what this member has
+- name: Create a snapshot from a surviving member's data
   quorum.etcd.etcd_data_dir_snapshot:
     data_dir: /var/lib/etcd
     dest: /var/backups/etcd/survivor.db
@@ -94,8 +91,8 @@ EXAMPLES = r"""
 RETURN = r"""
 snapshot:
   description:
-    - What the snapshot holds, in the form that M(quorum.etcd.etcd_snapshot) returns. RV(ignore:members) are those of
-      the lost cluster. Null if check mode made no snapshot.
+    - The snapshot metadata, with the members of the original cluster. V(null) in check mode if a snapshot would be
+      created. See RV(quorum.etcd.etcd_snapshot#module:snapshot) for the structure.
   type: dict
   returned: success
   sample:
@@ -122,9 +119,9 @@ diff:
   returned: success
   sample: {before: "", after: "/var/backups/etcd/survivor.db\n"}
 refusal:
-  description: Why there is no snapshot, in the form that M(quorum.etcd.etcd_member) returns.
+  description: The reason for the refusal. See RV(quorum.etcd.etcd_member#module:refusal) for the structure.
   type: dict
-  returned: when the module refused
+  returned: when the operation is refused
   sample:
     code: data_in_use
     message: an etcd runs with the data in /var/lib/etcd
@@ -132,9 +129,9 @@ refusal:
     next_step: Stop it first.
 error:
   description:
-    - What went wrong with the etcd that worked on the copy, in the form that M(quorum.etcd.etcd_member) returns.
+    - The error from the temporary etcd process. See RV(quorum.etcd.etcd_member#module:error) for the structure.
   type: dict
-  returned: when the module failed for another reason than a refusal
+  returned: on failures other than a refusal
   sample:
     code: server_error
     message: "/usr/bin/etcd cannot be started: No such file or directory"

@@ -10,16 +10,15 @@ module: etcd_defrag
 short_description: Defragment the members of an etcd cluster, one at a time
 version_added: 0.1.0
 description:
-  - The file of a member's database never gets smaller by itself. A compaction only makes room in it that can be used
-    again. A defragmentation rewrites the file without that room.
-  - A member applies nothing while it is defragmented, and whoever asked it for something waits. So the module does this
-    to one member at a time, the leader last, and moves leadership away from it first. Before each member it waits until
-    every other one is healthy and has caught up.
-  - Members below the threshold are left alone. If there is no other, the module does nothing.
-  - The module refuses (C(member_unhealthy)) if a member is not healthy, or is still catching up, learners included. An
-    alarm NOSPACE is no obstacle.
-  - Learners are skipped, since etcd does not defragment them.
-  - A run that was interrupted is finished by the next one.
+  - Defragments member databases to return free space to the file system. Compaction alone makes space reusable, but
+    does not shrink the database file.
+  - A member blocks requests while it is being defragmented. The module therefore processes one member at a time, and
+    first waits until all others are healthy and have caught up. The leader is processed last, after a leadership
+    transfer.
+  - Members below O(threshold) or O(min_size) are skipped. So are learners, which etcd does not defragment.
+  - The module refuses with V(member_unhealthy) if any member, including a learner, is unhealthy or still catching up. A
+    V(NOSPACE) alarm does not prevent defragmentation.
+  - An interrupted run is completed by the next run.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
@@ -28,6 +27,7 @@ extends_documentation_fragment:
   - quorum.etcd._attributes.actiongroup_etcd
   - quorum.etcd._connection
   - quorum.etcd._lease
+  - quorum.etcd._wait
 attributes:
   check_mode:
     support: full
@@ -38,46 +38,41 @@ attributes:
 options:
   threshold:
     description:
-      - A member is defragmented if more than so many per cent of its database are free.
+      - Only defragment a member if more than this percentage of its database is free.
     type: float
     default: 50
   min_size:
     description:
-      - A member whose database has fewer bytes is not defragmented, whatever share of it is free.
-      - A size with a unit, such as V(100MiB), is also accepted.
-      - The two defaults are those from which on M(quorum.etcd.etcd_cluster_info) warns that a database is fragmented.
+      - Only defragment a member if its database has at least this size, in bytes or with a unit such as V(100MiB).
+      - The defaults of this option and O(threshold) match the fragmentation warning of
+        M(quorum.etcd.etcd_cluster_info).
     type: int
     default: 104857600
   members:
     description:
-      - Names of the members to choose from. All by default.
+      - Names of the members to consider. By default, all members are considered.
     type: list
     elements: str
-  wait_timeout:
-    description:
-      - Seconds to wait for what passes by itself, such as a member that is catching up. The time that a defragmentation
-        takes does not count.
-    type: float
-    default: 120
 notes:
-  - With a single voter nothing can be read or written meanwhile. The module refuses that (C(would_stop_writes)) unless
-    you accept it.
-  - Give one task for the whole cluster, not one for each host (C(run_once)).
-  - The request to defragment has a time-out of its own, 30 seconds and 0.1 seconds for each MiB of the database.
+  - A cluster with a single voting member is unavailable during defragmentation. In this case, the module refuses unless
+    O(accept) contains V(would_stop_writes).
+  - Run this module once per cluster, for example with C(run_once).
+  - Each defragmentation request has its own timeout of 30 seconds plus 0.1 seconds per MiB of database size. Its
+    duration does not count towards O(wait_timeout).
 seealso:
   - module: quorum.etcd.etcd_alarm
   - module: quorum.etcd.etcd_cluster_info
 """
 
 EXAMPLES = r"""
-- name: Defragment what is worth it
+- name: Defragment all members above the default thresholds
   quorum.etcd.etcd_defrag:
     endpoints:
       - http://10.0.0.1:2379
       - http://10.0.0.2:2379
   run_once: true
 
-- name: Defragment n2 if a fifth of its database is free, whatever its size
+- name: Defragment n2 if more than 20 percent of its database is free
   quorum.etcd.etcd_defrag:
     endpoints:
       - http://10.0.0.1:2379
@@ -89,117 +84,119 @@ EXAMPLES = r"""
 
 RETURN = r"""
 defragmented:
-  description: What was freed, one entry for each member that was defragmented, in their order.
+  description: The defragmented members, in the order of defragmentation.
   type: list
   elements: dict
-  returned: success, and when something was freed before the module failed
+  returned: on success, and on failure if a member was already defragmented
   sample: []
   contains:
     id:
-      description: Id of the member in hexadecimal.
+      description: The member ID in hexadecimal.
       type: str
       sample: 8e9e05c52164694d
     name:
-      description: Its name.
+      description: The member name.
       type: str
       sample: n2
     before:
-      description: Size of its database before, in bytes.
+      description: The database size before defragmentation, in bytes.
       type: int
       sample: 209715200
     after:
-      description: Size of its database after, in bytes.
+      description: The database size after defragmentation, in bytes.
       type: int
       sample: 52428800
     freed:
-      description: The difference, in bytes.
+      description: The disk space freed, in bytes.
       type: int
       sample: 157286400
     seconds:
-      description: How long it took. The member applied nothing for so long.
+      description: The duration in seconds. The member applied no entries during this time.
       type: float
       sample: 1.204
 left_alone:
-  description: The members that were left alone, and why.
+  description: The skipped members.
   type: list
   elements: dict
   returned: success
   sample: []
   contains:
     id:
-      description: Id of the member in hexadecimal.
+      description: The member ID in hexadecimal.
       type: str
       sample: 8e9e05c52164694d
     name:
-      description: Its name.
+      description: The member name.
       type: str
       sample: n4
     reason:
-      description: Why it was left alone.
+      description: The reason why the member was skipped.
       type: str
       sample: is a learner, and etcd defragments only voters
 cluster_id:
-  description: Id of the cluster in hexadecimal.
+  description: The cluster ID in hexadecimal.
   type: str
-  returned: when the cluster was observed
+  returned: when the cluster state could be read
   sample: 8a8f1b6a3b2a5d1c
 leader:
-  description: The leader, in the form that M(quorum.etcd.etcd_member) returns. Null while there is no leader.
+  description: The current leader, or V(null) if there is none. See RV(quorum.etcd.etcd_member#module:leader) for the
+    structure.
   type: dict
-  returned: when the cluster was observed
+  returned: when the cluster state could be read
   sample: null
 quorum:
-  description: The arithmetic of the quorum, in the form that M(quorum.etcd.etcd_member) returns.
+  description: The quorum size and fault tolerance. See RV(quorum.etcd.etcd_member#module:quorum) for the structure.
   type: dict
-  returned: when the cluster was observed
+  returned: when the cluster state could be read
   sample: {voters: 3, size: 2, healthy: 3, fault_tolerance: 1}
 members:
-  description: All members, in the form that M(quorum.etcd.etcd_member) returns.
+  description: All members. See RV(quorum.etcd.etcd_member#module:members) for the structure.
   type: list
   elements: dict
-  returned: when the cluster was observed
+  returned: when the cluster state could be read
   sample: []
 plan:
-  description: The steps that were needed, in their order, in the form that M(quorum.etcd.etcd_member) returns. Empty if
-    there was nothing to do.
+  description: The required steps, in order. Empty if no change is needed. See RV(quorum.etcd.etcd_member#module:plan)
+    for the structure.
   type: list
   elements: dict
   returned: success
   sample:
     - {action: defragment, member: {id: 8e9e05c52164694d, name: n2, peer_urls: [http://10.0.0.2:2380]}}
 done:
-  description: The steps that were made, also when the module failed afterwards.
+  description: The completed steps, including those completed before a failure.
   type: list
   elements: dict
   returned: always
   sample: []
 waits:
-  description: What the module waited for, and how long, in the form that M(quorum.etcd.etcd_member) returns.
+  description: The temporary conditions that the module waited for. See RV(quorum.etcd.etcd_member#module:waits) for the
+    structure.
   type: list
   elements: dict
-  returned: when the cluster was observed
+  returned: when the cluster state could be read
   sample:
     - code: member_unhealthy
       message: "cannot defragment while a member is missing: ..."
       seconds: 1.5
 diff:
-  description: Sizes of the databases and the leader before and after. In check mode the steps that would be made.
+  description: The database sizes and the leader before and after the task. In check mode, the planned steps.
   type: dict
   returned: success
   sample: {before: "", after: ""}
 refusal:
-  description: Why nothing more was done, in the form that M(quorum.etcd.etcd_member) returns.
+  description: The reason for the refusal. See RV(quorum.etcd.etcd_member#module:refusal) for the structure.
   type: dict
-  returned: when the module refused
+  returned: when the operation is refused
   sample:
     code: member_unhealthy
     message: "cannot defragment while a member is missing: ..."
     arithmetic: {before: null, after: null}
     next_step: "Bring it back, or remove it (quorum.etcd.etcd_member with state: absent), then run this again."
 error:
-  description: What went wrong between the module and etcd, in the form that M(quorum.etcd.etcd_member) returns.
+  description: Details of a connection or server error. See RV(quorum.etcd.etcd_member#module:error) for the structure.
   type: dict
-  returned: when the module failed for another reason than a refusal
+  returned: on failures other than a refusal
   sample:
     code: permission_denied
     message: "defragmenting http://10.0.0.1:2379: etcdserver: permission denied"

@@ -7,22 +7,23 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_downgrade
-short_description: Prepare an etcd cluster for an older minor release
+short_description: Validate, enable or cancel the downgrade of an etcd cluster
 version_added: 0.1.0
 description:
-  - An etcd of the minor release before can only start on the data of a member after the downgrade was enabled, and
-    after every member has lowered its storage version. This module enables the downgrade, and waits for that. Then
-    replace the programs and restart the members, one at a time, the leader last. The playbook C(quorum.etcd.downgrade)
-    does all of it.
-  - etcd ends the downgrade itself once every member runs the older release. It cannot while a member is down, or while
-    a learner is. So the module refuses then, before it changes anything.
-  - While a downgrade is on, no host can join the cluster.
+  - Enables a downgrade and waits until every member has lowered its storage version. Only then can the previous minor
+    version of etcd start on a member's data.
+  - Afterwards, replace the binaries and restart the members one at a time, the leader last. The
+    C(quorum.etcd.downgrade) playbook performs the whole procedure.
+  - etcd finishes the downgrade automatically once every member, including learners, runs the target version. The module
+    refuses to enable a downgrade if a member is down or the cluster has a learner.
+  - Members cannot join while a downgrade is in progress.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._attributes.actiongroup_etcd
   - quorum.etcd._connection
+  - quorum.etcd._wait
 attributes:
   check_mode:
     support: full
@@ -33,12 +34,13 @@ attributes:
 options:
   state:
     description:
-      - V(validated) checks whether the downgrade could be enabled, and changes nothing.
-      - V(enabled) enables the downgrade, and waits until every member has lowered its storage version. If every member
-        runs O(release) already, it does nothing.
-      - V(cancelled) cancels the downgrade, and waits until no member says any more that one is on. Members that run the
-        older release by then keep running. Upgrade them again.
-      - V(finished) waits until every member runs O(release), and etcd has ended the downgrade. It changes nothing.
+      - V(validated) checks whether the downgrade can be enabled, without making changes.
+      - V(enabled) enables the downgrade and waits until every member has lowered its storage version. No change is made
+        if all members already run O(release).
+      - V(cancelled) cancels the downgrade and waits until no member reports it as enabled. Members that were already
+        downgraded keep running the older version until you upgrade them.
+      - V(finished) waits until every member runs O(release) and etcd has finished the downgrade, without making
+        changes.
     type: str
     choices:
       - validated
@@ -48,35 +50,30 @@ options:
     default: enabled
   release:
     description:
-      - The older release, such as V(3.6) or V(3.6.16). Only the minor release matters to etcd, and it must be the one
-        before that of the cluster.
+      - The target version, for example V(3.6) or V(3.6.16). It must be one minor version below the cluster version.
+        etcd ignores the patch version.
       - Required unless O(state=cancelled).
     type: str
-  wait_timeout:
-    description:
-      - Seconds to wait for what passes by itself, such as a storage version that has yet to be lowered.
-    type: float
-    default: 120
 seealso:
   - module: quorum.etcd.etcd_cluster_info
 """
 
 EXAMPLES = r"""
-- name: Enable the downgrade to 3.6, and wait until every member is ready for it
+- name: Enable the downgrade to 3.6
   quorum.etcd.etcd_downgrade:
     endpoints:
       - http://10.0.0.1:2379
       - http://10.0.0.2:2379
     release: 3.6.16
 
-- name: Wait for the end, after every member was restarted with the program of 3.6
+- name: Wait for the downgrade to finish after restarting all members with etcd 3.6
   quorum.etcd.etcd_downgrade:
     endpoints:
       - http://10.0.0.1:2379
     release: 3.6.16
     state: finished
 
-- name: Stay with the newer release
+- name: Cancel the downgrade
   quorum.etcd.etcd_downgrade:
     endpoints:
       - http://10.0.0.1:2379
@@ -85,57 +82,59 @@ EXAMPLES = r"""
 
 RETURN = r"""
 target:
-  description: The release that the cluster goes down to. Null while no downgrade is on. Members before 3.6 do not tell.
+  description: The target version. V(null) if no downgrade is in progress. etcd before 3.6 does not report it.
   type: str
   returned: success
   sample: 3.6.0
 members:
-  description: All members, in the form that M(quorum.etcd.etcd_cluster_info) returns.
+  description: All members. See RV(quorum.etcd.etcd_cluster_info#module:members) for the structure.
   type: list
   elements: dict
-  returned: when the cluster was observed
+  returned: when the cluster state could be read
   sample: []
 cluster_id:
-  description: Id of the cluster in hexadecimal.
+  description: The cluster ID in hexadecimal.
   type: str
-  returned: when the cluster was observed
+  returned: when the cluster state could be read
   sample: 8a8f1b6a3b2a5d1c
 leader:
-  description: The leader, in the form that M(quorum.etcd.etcd_member) returns. Null while there is no leader.
+  description: The current leader, or V(null) if there is none. See RV(quorum.etcd.etcd_member#module:leader) for the
+    structure.
   type: dict
-  returned: when the cluster was observed
+  returned: when the cluster state could be read
   sample: null
 quorum:
-  description: The arithmetic of the quorum, in the form that M(quorum.etcd.etcd_member) returns.
+  description: The quorum size and fault tolerance. See RV(quorum.etcd.etcd_member#module:quorum) for the structure.
   type: dict
-  returned: when the cluster was observed
+  returned: when the cluster state could be read
   sample: {voters: 3, size: 2, healthy: 3, fault_tolerance: 1}
 plan:
-  description: The step that is needed, V(enable_downgrade) or V(cancel_downgrade), in the form that
-    M(quorum.etcd.etcd_member) returns. Empty if there is nothing to change.
+  description: The required step, either V(enable_downgrade) or V(cancel_downgrade). Empty if no change is needed. See
+    RV(quorum.etcd.etcd_member#module:plan) for the structure.
   type: list
   elements: dict
   returned: success
   sample:
     - {action: enable_downgrade, member: {id: null, name: null, peer_urls: []}}
 done:
-  description: The steps that were made.
+  description: The completed steps.
   type: list
   elements: dict
   returned: always
   sample: []
 waits:
-  description: What the module waited for, and how long, in the form that M(quorum.etcd.etcd_member) returns.
+  description: The temporary conditions that the module waited for. See RV(quorum.etcd.etcd_member#module:waits) for the
+    structure.
   type: list
   elements: dict
-  returned: when the cluster was observed
+  returned: when the cluster state could be read
   sample:
     - code: cluster_unsettled
       message: "the downgrade to 3.6 is enabled, and not every member is ready for it: n1 runs 3.7.3 with storage ..."
       seconds: 2.0
 text:
-  description: Releases, storage versions and the downgrade, for people. If members run two minor releases, also what to
-    do next.
+  description: A human-readable summary of etcd versions, storage versions and downgrade status. Includes the next step
+    if members run different minor versions.
   type: str
   returned: success
   sample: |
@@ -143,23 +142,23 @@ text:
     n2: etcd 3.6.16, storage version 3.6.0
     downgrade: off
 diff:
-  description: Releases, storage versions and the downgrade before and after.
+  description: The etcd versions, storage versions and downgrade status before and after the task.
   type: dict
   returned: success
   sample: {before: "", after: ""}
 refusal:
-  description: Why the cluster does not go down, in the form that M(quorum.etcd.etcd_member) returns.
+  description: The reason for the refusal. See RV(quorum.etcd.etcd_member#module:refusal) for the structure.
   type: dict
-  returned: when the module refused
+  returned: when the operation is refused
   sample:
     code: another_learner
     message: "cannot downgrade to 3.6: n4 is a learner, and etcd ends a downgrade only when every member runs ..."
     arithmetic: {before: null, after: null}
     next_step: "Promote it (state: promoted) or remove it (state: absent) first."
 error:
-  description: What went wrong between the module and etcd, in the form that M(quorum.etcd.etcd_member) returns.
+  description: Details of a connection or server error. See RV(quorum.etcd.etcd_member#module:error) for the structure.
   type: dict
-  returned: when the module failed for another reason than a refusal
+  returned: on failures other than a refusal
   sample:
     code: permission_denied
     message: "validating the downgrade at http://10.0.0.1:2379: etcdserver: permission denied"

@@ -7,13 +7,11 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_gate
-short_description: Wait until a rolling change of an etcd cluster may take its next step
+short_description: Wait until it is safe to continue a rolling change of an etcd cluster
 version_added: 0.1.0
 description:
-  - Use this module instead of a fixed pause between the steps of a rolling change, such as a restart of one member at a
-    time.
-  - It checks the whole cluster, and waits until the step is safe. After O(wait_timeout) it refuses, and says what it
-    last saw.
+  - Checks the whole cluster and waits until a member can be stopped safely or has become healthy.
+  - Use this module instead of a fixed pause between the steps of a rolling restart or upgrade.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
@@ -22,6 +20,7 @@ extends_documentation_fragment:
   - quorum.etcd._accept
   - quorum.etcd._connection
   - quorum.etcd._wait
+  - quorum.etcd._wait.learner
 attributes:
   check_mode:
     support: full
@@ -32,12 +31,10 @@ attributes:
 options:
   state:
     description:
-      - V(stoppable) waits until the other members keep the quorum without O(name). If O(name) is the leader, the module
-        moves the leadership. The only member of a cluster may always be stopped.
-      - V(running) waits until O(name) is a healthy voter. Without O(name) it waits until all members are healthy
-        voters.
-      - V(started) is like V(running), but learners count as well. Use it after the start of a member that may be a
-        learner.
+      - V(stoppable) waits until the cluster can keep quorum without the member O(name). If this member is the leader,
+        leadership is transferred. The only member of a cluster can always be stopped.
+      - V(running) waits until O(name) is a healthy voting member. If O(name) is omitted, this applies to all members.
+      - V(started) is like V(running), but also accepts learners. Use it after starting a member that may be a learner.
     type: str
     choices:
       - stoppable
@@ -60,12 +57,12 @@ EXAMPLES = r"""
     state: stoppable
     name: n1
 
-- name: Restart it
+- name: Restart etcd
   ansible.builtin.systemd_service:
     name: etcd
     state: restarted
 
-- name: Wait until it is back
+- name: Wait until n1 is healthy
   quorum.etcd.etcd_gate:
     endpoints:
       - http://10.0.0.2:2379
@@ -75,74 +72,76 @@ EXAMPLES = r"""
 
 RETURN = r"""
 member:
-  description: The member, in the form that M(quorum.etcd.etcd_member) returns. Null without O(name).
+  description: The member, or V(null) if O(name) is omitted. See RV(quorum.etcd.etcd_member#module:member) for the
+    structure.
   type: dict
   returned: success
   sample: null
 version:
   description:
-    - Release that the member ran when the module last asked it, at the end of the wait. Null without O(name), and for a
-      member that did not answer.
+    - The member's etcd version at the end of the wait. V(null) if O(name) is omitted or the member did not respond.
   type: str
   returned: success
   sample: 3.7.3
 members:
-  description: All members, in the form that M(quorum.etcd.etcd_member) returns.
+  description: All members. See RV(quorum.etcd.etcd_member#module:members) for the structure.
   type: list
   elements: dict
-  returned: when the cluster was observed
+  returned: when the cluster state could be read
   sample: []
 cluster_id:
-  description: Id of the cluster in hexadecimal.
+  description: The cluster ID in hexadecimal.
   type: str
-  returned: when the cluster was observed
+  returned: when the cluster state could be read
   sample: 8a8f1b6a3b2a5d1c
 leader:
-  description: The leader. Null while there is no leader.
+  description: The current leader, or V(null) if there is none.
   type: dict
-  returned: when the cluster was observed
+  returned: when the cluster state could be read
   sample: null
 quorum:
-  description: The arithmetic of the quorum, in the form that M(quorum.etcd.etcd_member) returns.
+  description: The quorum size and fault tolerance. See RV(quorum.etcd.etcd_member#module:quorum) for the structure.
   type: dict
-  returned: when the cluster was observed
+  returned: when the cluster state could be read
   sample: {voters: 3, size: 2, healthy: 3, fault_tolerance: 1}
 plan:
-  description: The move of the leadership if the module needs one, in the form that M(quorum.etcd.etcd_member) returns.
+  description: The leadership transfer, if one is required. See RV(quorum.etcd.etcd_member#module:plan) for the
+    structure.
   type: list
   elements: dict
   returned: success
   sample: []
 done:
-  description: The steps that were made.
+  description: The completed steps.
   type: list
   elements: dict
   returned: always
   sample: []
 waits:
-  description: What the module waited for, and how long, in the form that M(quorum.etcd.etcd_member) returns.
+  description: The temporary conditions that the module waited for. See RV(quorum.etcd.etcd_member#module:waits) for the
+    structure.
   type: list
   elements: dict
-  returned: when the cluster was observed
+  returned: when the cluster state could be read
   sample: []
 diff:
-  description: Membership and quorum before and after.
+  description: The membership and quorum before and after the task.
   type: dict
   returned: success
   sample: {before: "", after: ""}
 refusal:
-  description: Why the next step is not safe, in the form that M(quorum.etcd.etcd_member) returns.
+  description: The reason for the refusal. See RV(quorum.etcd.etcd_member#module:refusal) for the structure.
   type: dict
-  returned: when the module refused
+  returned: when the operation is refused
   sample:
     code: would_lose_quorum
     message: "cannot stop n1: 1 of 3 voters would be healthy and 2 are needed (n3 does not answer)"
     arithmetic: {before: null, after: null}
     next_step: Bring the other members back first.
 error:
-  description: What went wrong between the module and etcd, in the form that M(quorum.etcd.etcd_member) returns.
+  description: Details of a connection or server error. See RV(quorum.etcd.etcd_member#module:error) for the structure.
   type: dict
-  returned: when the module failed for another reason than a refusal
+  returned: on failures other than a refusal
   sample:
     code: connection_refused
     message: "status http://10.0.0.1:2379: connection refused"

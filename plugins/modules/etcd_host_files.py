@@ -7,26 +7,27 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_host_files
-short_description: Write directories, settings, keys and certificates on a host in one step
+short_description: Manage the directories and files of an etcd host in a single task
 version_added: 0.1.0
 description:
-  - Creates directories and files with their content, owner, group and permissions.
-  - It compares everything before it changes anything. It writes new files beside the old files, and then renames them
-    in the order of O(files). So no process ever reads half of a file. List a key right before its certificate. Both are
-    then replaced almost at the same time.
-  - If a run is interrupted, the next run completes it.
-  - Until a new file has its owner, only the user that runs the module can read it.
+  - Creates directories and files with the given content, ownership and permissions.
+  - All files are compared before any is changed. New content is written to temporary files, which are then renamed
+    atomically in the order of O(files). List a key immediately before its certificate to minimize the time during which
+    they do not match.
+  - An interrupted run is completed by the next run.
+  - Until its ownership is set, a new file is only readable by the user that runs the module.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._files
+  - quorum.etcd._building_block
 attributes:
   check_mode:
     support: full
     details:
-      - In check mode a missing user, group or directory is no error, because an earlier task may create it in a real
-        run.
+      - A missing user, group or directory is not an error in check mode, because an earlier task may create it in a
+        normal run.
   diff_mode:
     support: full
     details:
@@ -38,7 +39,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Write the key and the certificate of a member
+- name: Install a member's peer key and certificate
   quorum.etcd.etcd_host_files:
     directories:
       - path: /etc/etcd/pki
@@ -55,14 +56,13 @@ EXAMPLES = r"""
 
 RETURN = r"""
 changed_paths:
-  description: The directories and files that were changed. In check mode, the directories and files that would be
-    changed.
+  description: The directories and files that were changed, or would be changed in check mode.
   type: list
   elements: str
   returned: success
   sample: [/etc/etcd/pki/peer.key, /etc/etcd/pki/peer.crt]
 diff:
-  description: Each difference, with the path in its headers. It never has the content of a secret.
+  description: The differences, each with its path in the headers. Secret content is never included.
   type: list
   elements: dict
   returned: success

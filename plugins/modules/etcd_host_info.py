@@ -7,19 +7,22 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_host_info
-short_description: Gather the etcd state of a host, which is its data directory, service and program
+short_description: Retrieve information on the etcd data directory, service and binary of a host
 version_added: 0.1.0
 description:
-  - Says to which member the data in a data directory belongs. It reads the beginning of the write-ahead log. It works
-    whether etcd runs or not, and needs no etcd program.
-  - On request, says what the snapshots and the write-ahead log hold that another release of etcd does not start with.
-  - Says whether the service runs, and which settings a restart would change for its process.
+  - Identifies the member and cluster that a data directory belongs to by reading the start of the WAL. This works
+    whether or not etcd is running, and requires no etcd binary.
+  - Reports whether the service is running and which settings require a restart to take effect.
+  - With O(raft_files=true), also reports snapshot and WAL content that would prevent another etcd version from
+    starting.
   - Pass RV(host) to M(quorum.etcd.etcd_cluster_plan) in O(quorum.etcd.etcd_cluster_plan#module:hosts).
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._attributes.info_module
+  - quorum.etcd._wal_dir
+  - quorum.etcd._building_block
 options:
   name:
     description:
@@ -43,10 +46,6 @@ options:
       - The data directory (C(--data-dir)).
     type: path
     required: true
-  wal_dir:
-    description:
-      - The directory of the write-ahead log (C(--wal-dir)), if it is not below the data directory.
-    type: path
   service:
     description:
       - Name of the systemd unit that runs etcd.
@@ -54,21 +53,21 @@ options:
     default: etcd
   program:
     description:
-      - The etcd program, as a path, or as a name to find in the usual directories.
+      - Path to the etcd binary, or a name to search for in the standard directories.
     type: str
     default: etcd
   system_user:
     description:
-      - The user that etcd runs as. RV(system.user) says whether it exists.
+      - The user that etcd runs as. RV(system.user) reports whether it exists.
     type: str
   system_group:
     description:
-      - The group that etcd runs as. RV(system.group) says whether it exists.
+      - The group that etcd runs as. RV(system.group) reports whether it exists.
     type: str
   packages:
     description:
-      - Packages of the distribution, as M(ansible.builtin.apt) takes them. RV(system.not_held) says which of them the
-        package manager may upgrade by itself.
+      - Distribution packages, in the format of M(ansible.builtin.apt). RV(system.not_held) lists those that the package
+        manager may upgrade automatically.
     type: list
     elements: str
     default: []
@@ -79,52 +78,55 @@ options:
     type: path
   settings_file:
     description:
-      - The file with the variables of the service. RV(host.past.data_dir) is the data directory that it names.
+      - Path to the service's environment file. The data directory configured in it is returned in
+        RV(host.past.data_dir).
     type: path
   member_files:
     description:
-      - Files that only a host has that was configured as a member, such as its settings, its unit and its certificates.
+      - Files whose presence indicates that the host was configured as a member, such as its settings, unit file and
+        certificates.
     type: list
     elements: path
     default: []
   unfinished_file:
     description:
-      - A file that exists while the host is being configured, until its member is ready.
+      - Path to a marker file that exists from the start of the host's configuration until its member is ready.
     type: path
   environment:
     description:
-      - The variables with which the service should run. RV(host.outdated) compares them with the variables of the
-        running process.
+      - The desired environment variables of the service. Differences from the running process are returned in
+        RV(host.outdated).
     type: dict
     default: {}
   settings:
     description:
-      - Further settings with which the service should run, by the names of etcd's flags. They are compared as the
-        variables that O(program) reads, see P(quorum.etcd.settings_as_environment#filter).
+      - Additional desired settings, indexed by etcd flag name. For the comparison, they are converted to the
+        environment variables that O(program) reads. See P(quorum.etcd.settings_as_environment#filter).
     type: dict
     default: {}
   files:
     description:
-      - Files whose checksums to return.
+      - Files to return checksums for.
     type: list
     elements: path
     default: []
   read:
     description:
-      - Files whose contents to return, such as certificates. The contents are shown, so do not use this for keys.
+      - Files to return the content of, such as certificates. The content appears in the task result, so do not list
+        private keys.
     type: list
     elements: path
     default: []
   certificates:
     description:
-      - Certificates to check. The result says which of them must be renewed.
+      - Certificates to check for renewal. The results are returned in RV(certificates).
     type: list
     elements: dict
     default: []
     suboptions:
       path:
         description:
-          - The certificate, in PEM form.
+          - Path to the certificate in PEM format.
         type: path
         required: true
       names:
@@ -135,16 +137,16 @@ options:
         default: []
       renew_before_days:
         description:
-          - A certificate that expires within this number of days is due.
+          - Renewal is due if the certificate expires within this number of days.
         type: float
         default: 30
       key:
         description:
-          - The file of the certificate's key. A certificate that does not belong to this key is due.
+          - Path to the private key. Renewal is due if the certificate does not match it.
         type: path
       ca:
         description:
-          - The certificate of a CA, in PEM form. A certificate that another CA has signed is due.
+          - A CA certificate in PEM format. Renewal is due if the certificate was issued by a different CA.
         type: str
       authority:
         description:
@@ -152,37 +154,39 @@ options:
         type: str
       given:
         description:
-          - The certificate that you provide for this host, in PEM form. Any other certificate is due. Of the options
-            above, only O(certificates[].key) is then used.
+          - The user-provided certificate for this host, in PEM format. Renewal is due if the installed certificate
+            differs.
+          - If set, O(certificates[].names), O(certificates[].renew_before_days) and O(certificates[].ca) are ignored.
         type: str
       given_key:
         description:
-          - The SHA-256 checksum of the key of O(certificates[].given). A certificate with any other key is due.
+          - The SHA-256 checksum of the private key for O(certificates[].given). Renewal is due if the installed key
+            differs.
         type: str
   raft_files:
     description:
-      - Whether to read the snapshots and the write-ahead log for RV(host.raft_files). A full segment of the log, which
-        is 64 MB, takes about a second, or up to three seconds when its entries are very small.
+      - Whether to read the Raft snapshots and the WAL for RV(host.raft_files). The run time grows with the number of
+        WAL entries.
     type: bool
     default: false
   expiry_files:
     description:
-      - Files of certificates and CA bundles. RV(expiring) names the certificates in them that expire.
+      - Certificate and CA bundle files to check for expiry. The results are returned in RV(expiring).
     type: list
     elements: path
     default: []
   expires_within_days:
     description:
-      - The number of days for RV(expiring).
+      - Report certificates that expire within this number of days in RV(expiring).
     type: float
     default: 30
   backup_timer:
     description:
-      - The unit file of the timer with which the host takes backups by itself. RV(backups) tells of them.
+      - Path to the timer unit file for scheduled backups. Their status is returned in RV(backups).
     type: path
   backup_dir:
     description:
-      - The directory of these backups.
+      - The directory that contains the scheduled backups.
     type: path
     default: /var/backups/etcd
 seealso:
@@ -198,14 +202,14 @@ EXAMPLES = r"""
     data_dir: /var/lib/etcd/default
   register: found
 
-- name: Stop if this is not a new host
+- name: Fail if the host already has etcd data
   ansible.builtin.assert:
     that: found.host.data_dir.state in ['absent', 'empty']
 """
 
 RETURN = r"""
 host:
-  description: The host, in the form that M(quorum.etcd.etcd_cluster_plan) takes.
+  description: The host state, for use in O(quorum.etcd.etcd_cluster_plan#module:hosts).
   type: dict
   returned: success
   sample:
@@ -228,24 +232,24 @@ host:
     release: 3.6.16
   contains:
     name:
-      description: The option O(name).
+      description: The value of O(name).
       type: str
       returned: always
       sample: n1
     peer_urls:
-      description: The option O(peer_urls).
+      description: The value of O(peer_urls).
       type: list
       elements: str
       returned: always
       sample: [https://10.0.0.1:2380]
     client_urls:
-      description: The option O(client_urls).
+      description: The value of O(client_urls).
       type: list
       elements: str
       returned: always
       sample: [https://10.0.0.1:2379]
     data_dir:
-      description: The content of the data directory.
+      description: Information on the data directory.
       type: dict
       returned: always
       sample:
@@ -257,13 +261,12 @@ host:
         reason: null
       contains:
         path:
-          description: The option O(data_dir).
+          description: The value of O(data_dir).
           type: str
           returned: always
           sample: /var/lib/etcd
         wal_dir:
-          description: The directory of the write-ahead log. It is the option O(wal_dir), or C(member/wal) in the data
-            directory.
+          description: The WAL directory, which is O(wal_dir) or else C(member/wal) in the data directory.
           type: str
           returned: always
           sample: /var/lib/etcd/member/wal
@@ -272,57 +275,57 @@ host:
             - One of V(absent), V(empty), V(data), V(incomplete), V(staged) and V(unreadable).
             - V(staged) means that an interrupted restore has written new data, and no complete data is in place.
             - A failed first start leaves an empty data directory.
-            - A database without its write-ahead log is incomplete, and so is a log in O(wal_dir) without its database.
+            - A database without its WAL is incomplete, and so is a log in O(wal_dir) without its database.
           type: str
           returned: always
           sample: data
         member_id:
-          description: Id of the member to which the data belongs, in hexadecimal. Null when there is no data.
+          description: ID of the member to which the data belongs, in hexadecimal. V(null) if there is no data.
           type: str
           returned: always
           sample: 8211f1d0f64f3269
         cluster_id:
-          description: Id of the cluster to which the data belongs, in hexadecimal. Null when there is no data.
+          description: ID of the cluster to which the data belongs, in hexadecimal. V(null) if there is no data.
           type: str
           returned: always
           sample: 8a8f1b6a3b2a5d1c
         storage_version:
-          description: The storage version in the database. Null while etcd runs, and for etcd before 3.6.
+          description: The storage version in the database. V(null) while etcd runs, and for etcd before 3.6.
           type: str
           returned: always
           sample: null
         cluster_version:
-          description: The cluster version in the database. Null while etcd runs.
+          description: The cluster version in the database. V(null) while etcd runs.
           type: str
           returned: always
           sample: null
         reason:
-          description: Why the data directory is incomplete, staged or unreadable. Otherwise null.
+          description: Why the data directory is incomplete, staged or unreadable. Otherwise V(null).
           type: str
           returned: always
           sample: null
     running:
-      description: Whether the service has a process.
+      description: Whether the service is running.
       type: bool
       returned: always
       sample: true
     outdated:
       description:
-        - Names of the variables that a restart would change for the process. V(etcd) means that the program was
-          replaced after the start of the process.
-        - The variables of the first start are never in this list.
+        - Names of the environment variables that require a restart to take effect. The entry V(etcd) means that the
+          binary was replaced after the process started.
+        - Bootstrap variables are never listed.
       type: list
       elements: str
       returned: always
       sample: []
     release:
-      description: The etcd release of O(program). Null if there is no such program.
+      description: The etcd version of O(program). V(null) if the binary does not exist.
       type: str
       returned: always
       sample: 3.6.16
     first_start:
-      description: The settings of the member's first start. Null after the member has been ready, and before these
-        settings exist.
+      description: The member's bootstrap settings. V(null) before they are written and after the member first becomes
+        ready.
       type: dict
       returned: always
       sample: null
@@ -338,7 +341,7 @@ host:
           returned: always
           sample: new
     past:
-      description: What shows that the host was configured as a member before.
+      description: The host's previous member configuration.
       type: dict
       returned: always
       sample:
@@ -358,34 +361,33 @@ host:
           returned: always
           sample: [/etc/etcd/etcd.env]
         data_dir:
-          description: The data directory that O(settings_file) names. Null when it names none.
+          description: The data directory configured in O(settings_file), or V(null) if there is none.
           type: str
           returned: always
           sample: /var/lib/etcd
         process_data_dir:
-          description: The data directory with which the running process was started. Null when that is not known.
+          description: The data directory of the running process. V(null) if unknown.
           type: str
           returned: always
           sample: /var/lib/etcd
         holds_data:
-          description: Whether there is anything in RV(host.past.data_dir).
+          description: Whether RV(host.past.data_dir) is non-empty.
           type: bool
           returned: always
           sample: true
         wal_dir:
-          description: The directory of the write-ahead log by the variables in O(settings_file), which is C(member/wal)
-            in the data directory if they name none. Null when that is not known.
+          description: The WAL directory configured in O(settings_file), by default C(member/wal) in the data directory.
+            V(null) if unknown.
           type: str
           returned: always
           sample: /var/lib/etcd/member/wal
         process_wal_dir:
-          description: The directory of the write-ahead log with which the running process was started. Null when that
-            is not known.
+          description: The WAL directory of the running process. V(null) if unknown.
           type: str
           returned: always
           sample: /var/lib/etcd/member/wal
         holds_log:
-          description: Whether there is a write-ahead log in RV(host.past.wal_dir).
+          description: Whether there is a WAL in RV(host.past.wal_dir).
           type: bool
           returned: always
           sample: true
@@ -395,7 +397,7 @@ host:
           returned: always
           sample: false
     raft_files:
-      description: What the snapshots and the write-ahead log hold. Null unless O(raft_files=true).
+      description: A summary of the Raft snapshots and the WAL. V(null) unless O(raft_files=true).
       type: dict
       returned: always
       sample:
@@ -417,51 +419,51 @@ host:
         last_v2_request_index:
           description:
             - Index of the last entry after that snapshot that etcd 3.7 cannot read. V(0) when there is none.
-            - Etcd up to 3.5 writes such entries at every start of a member. Etcd 3.6 reads them, and etcd 3.7 panics.
+            - etcd up to 3.5 writes such entries at every start of a member. etcd 3.6 reads them, and etcd 3.7 panics.
           type: int
           returned: always
           sample: 4
         last_v2_read_index:
           description:
-            - Index of the last entry after that snapshot with a read of etcd's version 2. V(0) when there is none.
-            - Etcd 3.4 writes one for each answer at C(/health), etcd 3.5 only with C(enable-v2). Etcd 3.6 panics at it.
+            - Index of the last v2 API read after that snapshot, or V(0) if there is none.
+            - etcd 3.4 writes such an entry for every C(/health) request, and etcd 3.5 does so only with C(enable-v2).
+              etcd 3.6 panics on these entries.
           type: int
           returned: always
           sample: 0
         v2_keys:
           description:
-            - The first five keys of etcd's version 2, in the snapshot or in the log, with which etcd 3.6 does not
-              start.
-            - For a request without a key it is the method of the request.
+            - The first five v2 store keys in the snapshot or WAL that prevent etcd 3.6 from starting.
+            - For a request without a key, the request method is listed instead.
           type: list
           elements: str
           returned: always
           sample: []
         last_index:
-          description: Index of the last entry of the log.
+          description: Index of the last WAL entry.
           type: int
           returned: always
           sample: 9
         last_change_index:
-          description: Index of the last change of members after that snapshot. V(0) when there is none.
+          description: Index of the last membership change after that snapshot, or V(0) if there is none.
           type: int
           returned: always
           sample: 3
         stored_index:
           description:
-            - Index of the last entry that is in the database. V(0) when that is not known.
-            - Etcd 3.4 stores it with the next write of a key only.
+            - Index of the last entry applied to the database, or V(0) if unknown.
+            - etcd 3.4 only updates this index when a key is written.
           type: int
           returned: always
           sample: 9
         removed:
-          description: Ids of the members that were removed, by the database. Etcd 3.6 and newer let none of them in.
+          description: IDs of the members that the database records as removed. etcd 3.6 and later reject these members.
           type: list
           elements: str
           returned: always
           sample: []
         reason:
-          description: Why the files cannot be read. Null when they can.
+          description: The error if the files cannot be read, otherwise V(null).
           type: str
           returned: always
           sample: null
@@ -478,7 +480,7 @@ service:
     marks: {}
   contains:
     known:
-      description: Whether systemd has loaded such a unit.
+      description: Whether systemd has loaded the unit.
       type: bool
       returned: always
       sample: true
@@ -488,24 +490,23 @@ service:
       returned: always
       sample: true
     state:
-      description: The unit's state in systemd's words.
+      description: The unit state as reported by systemd.
       type: str
       returned: always
       sample: active
     need_daemon_reload:
-      description: Whether the files of the unit have changed since systemd read them.
+      description: Whether the unit files have changed since systemd loaded them.
       type: bool
       returned: always
       sample: false
     sandboxing:
-      description: Whether systemd can filter the system calls of a service. It cannot in a container without
-        privileges.
+      description: Whether systemd can filter a service's system calls. This is not possible in unprivileged containers.
       type: bool
       returned: always
       sample: true
     marks:
-      description: The variables of the process whose names begin with C(QUORUM_ETCD_). They tell the role with which
-        unit and which CA bundles the process was started.
+      description: The C(QUORUM_ETCD_*) environment variables of the process. They identify the unit and CA bundles that
+        it was started with.
       type: dict
       returned: always
       sample: {}
@@ -526,29 +527,29 @@ system:
       returned: always
       sample: true
     not_held:
-      description: Those of O(packages) that are installed with C(dpkg) and are not on hold. Always empty on hosts
-        without C(dpkg).
+      description: The O(packages) that are installed with C(dpkg) and not on hold. Always empty on hosts without
+        C(dpkg).
       type: list
       elements: str
       returned: always
       sample: [etcd-server]
     python:
-      description: The Python that runs the module.
+      description: Path to the Python interpreter that runs the module.
       type: str
       returned: always
       sample: /usr/bin/python3
 version:
-  description: Release of the etcd program. Null when there is no program.
+  description: The version of the etcd binary. V(null) if the binary does not exist.
   type: str
   returned: success
   sample: 3.5.16
 files:
-  description: The SHA-256 checksums of O(files), by path. Null for a file that does not exist.
+  description: The SHA-256 checksums of O(files), by path. V(null) for a file that does not exist.
   type: dict
   returned: success
   sample: {/etc/etcd/pki/ca.crt: null}
 contents:
-  description: The contents of the files in O(read), by path. Null for a file that does not exist.
+  description: The contents of the files in O(read), by path. V(null) for a file that does not exist.
   type: dict
   returned: success
   sample: {/etc/etcd/pki/ca.crt: null}
@@ -564,27 +565,27 @@ certificates:
       usable: true
   contains:
     path:
-      description: The certificate.
+      description: Path to the certificate.
       type: str
       returned: always
       sample: /etc/etcd/pki/server.crt
     due:
-      description: Why the certificate must be renewed. Null when it is not due.
+      description: The reason why renewal is due, or V(null) if it is not.
       type: str
       returned: always
       sample: it expires in 12 days
     given:
-      description: The option O(certificates[].given).
+      description: The value of O(certificates[].given).
       type: str
       returned: always
       sample: null
     usable:
-      description: Whether the certificate exists, can be read, has not expired and belongs to its key.
+      description: Whether the certificate exists, is readable, has not expired and matches its key.
       type: bool
       returned: always
       sample: true
 backups:
-  description: The backups that the host takes by itself. Null if O(backup_timer) does not exist.
+  description: The status of scheduled backups. V(null) if O(backup_timer) does not exist.
   type: dict
   returned: success
   sample:
@@ -595,12 +596,12 @@ backups:
     newest: &newest {path: /var/backups/etcd/2026-12-18T03-02-11Z.db, size: 20480032, taken_at: "2026-12-18T03:02:11Z"}
   contains:
     active:
-      description: Whether the timer is enabled and runs, with its present unit file.
+      description: Whether the timer is enabled and active with its current unit file.
       type: bool
       returned: always
       sample: true
     late:
-      description: Whether a backup was started and has left no result within its time limit.
+      description: Whether a backup started but recorded no result within its timeout.
       type: bool
       returned: always
       sample: false
@@ -610,12 +611,13 @@ backups:
       returned: always
       sample: true
     error:
-      description: Why the last backup failed, or why C(last_run.json) cannot be read. Null otherwise.
+      description: Why the last backup failed, or why C(last_run.json) cannot be read. V(null) otherwise.
       type: str
       returned: always
       sample: null
     newest:
-      description: The newest one, in the form that M(quorum.etcd.etcd_snapshot) returns. Null if there is none.
+      description: The latest backup, or V(null) if there is none. See RV(quorum.etcd.etcd_snapshot#module:snapshot) for
+        the structure.
       type: dict
       returned: always
       sample: *newest
@@ -625,12 +627,12 @@ backups:
       returned: if a rehearsal has succeeded
       sample: {at: "2026-12-18T03:02:14Z", path: /var/backups/etcd/2026-12-18T03-02-11Z.db}
     rehearsal_error:
-      description: Why the last rehearsal failed.
+      description: The error from the last rehearsal.
       type: str
       returned: if it failed
       sample: "/var/backups/etcd/2026-12-18T03-02-11Z.db: ..."
     offsite_error:
-      description: Why the last off-site command failed.
+      description: The error from the last off-site command.
       type: str
       returned: if it failed
       sample: rclone exited with code 1.
@@ -648,12 +650,12 @@ expiring:
   sample: [{path: /etc/etcd/pki/ca.crt, ca: true, common_name: orders ca, days: 12}]
   contains:
     path:
-      description: The file.
+      description: Path to the file.
       type: str
       returned: always
       sample: /etc/etcd/pki/ca.crt
     ca:
-      description: Whether the certificate is that of a CA.
+      description: Whether it is a CA certificate.
       type: bool
       returned: always
       sample: true

@@ -7,69 +7,73 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_host_lease
-short_description: Let one run at a time change the etcd cluster of a host
+short_description: Prevent concurrent Ansible runs from changing an etcd cluster
 version_added: 0.1.0
 description:
-  - Records on the host which run of Ansible changes its etcd cluster, and refuses any other run meanwhile, by name.
-  - The record is a file in memory. It needs no etcd, so it also holds while a cluster is bootstrapped, has no quorum,
-    or changes its certificates.
-  - The lease ends when the run releases it. If the run dies first, another run on the same controller takes the lease
-    over at once, because it sees that the process is dead. On another controller, the lease ends by itself after
-    O(ttl), which the clock of the host measures from the last renewal.
-  - Take the lease on one host of a group before the others. Of two runs at once, one then gets all of them.
+  - Acquires a lease on the host for the current Ansible run. While the lease is held, other runs are refused with a
+    message that identifies the holder.
+  - The lease is a file on an in-memory file system. It does not depend on etcd, so it also works during bootstrap, loss
+    of quorum and certificate changes.
+  - If a run dies without releasing its lease, another run on the same controller detects this and takes over
+    immediately. Runs on other controllers must wait until the lease expires, O(ttl) seconds after its last renewal
+    according to the host's clock.
+  - Always acquire the lease on the same host first, and then on the rest of the group. This ensures that one of two
+    concurrent runs obtains all leases.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
   - quorum.etcd._attributes
+  - quorum.etcd._building_block
 attributes:
   check_mode:
     support: full
     details:
-      - In check mode the module takes nothing. If another run has the lease, it warns and does not fail.
+      - No lease is acquired in check mode. If another run holds the lease, the module warns instead of failing.
   diff_mode:
     support: none
   idempotent:
     support: full
     details:
-      - A lease is no state of the host that lasts, so the module never reports a change.
+      - A lease is not persistent state, so the module never reports a change.
 options:
   name:
     description:
-      - Name of the systemd unit of etcd. There is one lease for each.
+      - The name of the etcd systemd unit. Each unit has its own lease.
     type: str
     required: true
   state:
     description:
-      - V(present) takes the lease, or renews it if this run has it.
-      - V(renewed) renews it before the next change. It fails if another run has taken it since.
-      - V(absent) releases it, if this run has it.
+      - V(present) acquires the lease, or renews it if this run holds it.
+      - V(renewed) renews the lease, and fails if another run has acquired it in the meantime. Use this before each
+        change.
+      - V(absent) releases the lease if this run holds it.
     type: str
     choices: [present, renewed, absent]
     default: present
   ttl:
     description:
-      - Seconds after which the lease ends by itself if it is not renewed. Make it longer than the longest time between
-        two renewals.
+      - Time in seconds after which the lease expires unless it is renewed. It must exceed the longest interval between
+        renewals.
     type: float
     default: 420.0
   wait_timeout:
     description:
-      - Seconds to wait for another run to end.
+      - Maximum time in seconds to wait for a lease that another run holds.
     type: float
     default: 0.0
   directory:
     description:
-      - Directory of the record. Its parent directory must exist, and it must be lost when the host restarts.
+      - The directory for the lease file. It must not persist across reboots. Its parent directory must exist.
     type: path
     default: /run/quorum-etcd
   holder:
     description:
-      - The run that asks. The action plugin of this module sets it. Leave it out.
+      - The run that requests the lease. Set by the action plugin; do not specify it.
     type: dict
     suboptions:
       run_id:
         description:
-          - Identifies the run.
+          - The unique ID of the run.
         type: str
         required: true
       host:
@@ -79,54 +83,53 @@ options:
         required: true
       user:
         description:
-          - The user that runs it.
+          - The user who started the run.
         type: str
         required: true
       playbook:
         description:
-          - The playbook.
+          - The playbook name.
         type: str
         required: true
       play:
         description:
-          - The play.
+          - The play name.
         type: str
         required: true
       since:
         description:
-          - When it began.
+          - The start time of the run.
         type: str
         required: true
       process:
         description:
-          - Its process on the controller.
+          - The process ID on the controller.
         type: int
         required: true
       process_start:
         description:
-          - When the process began, in ticks of the controller.
+          - The start time of the process, in clock ticks.
         type: str
         required: true
       boot_id:
         description:
-          - The boot of the controller.
+          - The controller's boot ID.
         type: str
         required: true
       pid_namespace:
         description:
-          - The namespace of the process.
+          - The PID namespace of the process.
         type: str
         required: true
   last:
     description:
-      - What this module returned last. If it took or renewed the lease of this same host less than a twelfth of O(ttl)
-        ago, the host is not asked again.
+      - The previous result of this module. If it shows that this host's lease was acquired or renewed less than one
+        twelfth of O(ttl) ago, the host is not contacted.
     type: dict
     default: {}
   dead_run:
     description:
-      - A run that the controller has found dead, and whose lease this run takes over. The action plugin of this module
-        sets it. Leave it out.
+      - The ID of a terminated run whose lease is taken over. Set by the action plugin; do not specify it.
     type: str
     default: ''
 seealso:
@@ -134,17 +137,17 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Take the lease, and wait for another run for at most ten minutes
+- name: Acquire the lease, waiting up to ten minutes for another run
   quorum.etcd.etcd_host_lease:
     name: etcd
     wait_timeout: 600
 
-- name: Stop before the next change if another run has taken the lease
+- name: Verify that this run still holds the lease
   quorum.etcd.etcd_host_lease:
     name: etcd
     state: renewed
 
-- name: Renew it, unless that was done only just before
+- name: Renew the lease unless it was renewed recently
   quorum.etcd.etcd_host_lease:
     name: etcd
     state: renewed
@@ -159,9 +162,9 @@ EXAMPLES = r"""
 
 RETURN = r"""
 holder:
-  description: The run that has the lease, or would have it if this were no check mode. It is null after a release.
+  description: The run that holds the lease or, in check mode, would hold it. V(null) after the lease is released.
   type: dict
-  returned: success, or if another run has the lease
+  returned: on success, or if another run holds the lease
   sample:
     run_id: 5d1c8b7f3a20e946
     host: ci-7
@@ -174,20 +177,20 @@ holder:
     boot_id: 591e255e-951d-407a-a90a-1b80662c1140
     pid_namespace: pid:[4026531836]
 directory:
-  description: The directory of the lease on the host.
+  description: The lease directory on the host.
   type: str
   returned: when this run holds the lease
   sample: /run/quorum-etcd
   version_added: 0.2.0
 renewed:
-  description: Of which host the lease was asked for last, and when by the clock of the controller, for O(last).
+  description: The host name and the controller's time at the last renewal. Used by O(last).
   type: dict
-  returned: success, if the controller has a clock that counts while it sleeps
+  returned: on success, if the controller has a clock that advances during suspend
   sample: {host: n1, at: 3716.2}
 refusal:
-  description: Why this run may not change the cluster, in the form that M(quorum.etcd.etcd_member) returns.
+  description: The reason for the refusal. See RV(quorum.etcd.etcd_member#module:refusal) for the structure.
   type: dict
-  returned: when another run has the lease, or the lease file is unreadable or has a newer format
+  returned: when another run holds the lease, or the lease file is unreadable or has a newer format
   sample:
     code: run_in_progress
     message: "another run is changing this cluster: quorum.etcd.restart (play \"Restart the etcd members of the group

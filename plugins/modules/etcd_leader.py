@@ -7,21 +7,22 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_leader
-short_description: Move the leadership of an etcd cluster
+short_description: Transfer the leadership of an etcd cluster
 version_added: 0.1.0
 description:
-  - Moves leadership to a member, or away from one, for example before its host is worked on. If leadership is there
-    already, the module does nothing.
-  - etcd itself asks only whether the new leader is a voter to which it has a connection. If that member does not answer
-    any more, the call never returns. So the module moves leadership only to a voter that answers, follows the leader
-    and is at most 1000 raft entries behind, and looks afterwards whether it leads.
-  - Writes wait for about a tenth of a second meanwhile. One that is under way at that moment may have to be repeated.
+  - Transfers leadership to or away from a member, for example before host maintenance. Exactly one of O(member) and
+    O(away_from) is required.
+  - etcd only checks that the target is a connected voting member, and the request hangs if the target has stopped
+    responding. The module therefore requires a voting member that responds, follows the leader and lags by at most 1000
+    Raft entries. It verifies the new leader afterwards.
+  - Writes pause briefly during the transfer, and clients may have to retry writes that are in flight.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._attributes.actiongroup_etcd
   - quorum.etcd._connection
+  - quorum.etcd._wait
 attributes:
   check_mode:
     support: full
@@ -32,31 +33,27 @@ attributes:
 options:
   member:
     description:
-      - The name or the id of the member that is to lead. What is a name of a member is taken for the name.
+      - The name or ID of the member that should be the leader. Names take precedence over IDs.
     type: str
   away_from:
     description:
-      - The name or the id of the member that is not to lead. The healthy voter that has applied most takes over.
+      - The name or ID of a member that should not be the leader. If it is, the healthy voting member with the highest
+        applied index takes over.
     type: str
-  wait_timeout:
-    description:
-      - Seconds to wait for what passes by itself, such as a voter that is catching up.
-    type: float
-    default: 120
 seealso:
   - module: quorum.etcd.etcd_member
   - module: quorum.etcd.etcd_cluster_info
 """
 
 EXAMPLES = r"""
-- name: Let n1 lead
+- name: Make n1 the leader
   quorum.etcd.etcd_leader:
     endpoints:
       - http://10.0.0.1:2379
       - http://10.0.0.2:2379
     member: n1
 
-- name: Let anyone else lead, before the host of n1 is worked on
+- name: Transfer leadership away from n1 before maintenance
   quorum.etcd.etcd_leader:
     endpoints:
       - http://10.0.0.1:2379
@@ -66,72 +63,75 @@ EXAMPLES = r"""
 
 RETURN = r"""
 member:
-  description: The member that the task is about, in the form that M(quorum.etcd.etcd_member) returns.
+  description: The member specified in O(member) or O(away_from). See RV(quorum.etcd.etcd_member#module:member) for the
+    structure.
   type: dict
   returned: success
   sample: null
 cluster_id:
-  description: Id of the cluster in hexadecimal.
+  description: The cluster ID in hexadecimal.
   type: str
-  returned: when the cluster was observed
+  returned: when the cluster state could be read
   sample: 8a8f1b6a3b2a5d1c
 leader:
-  description: The leader, in the form that M(quorum.etcd.etcd_member) returns. Null while there is no leader.
+  description: The current leader, or V(null) if there is none. See RV(quorum.etcd.etcd_member#module:leader) for the
+    structure.
   type: dict
-  returned: when the cluster was observed
+  returned: when the cluster state could be read
   sample: null
 quorum:
-  description: The arithmetic of the quorum, in the form that M(quorum.etcd.etcd_member) returns.
+  description: The quorum size and fault tolerance. See RV(quorum.etcd.etcd_member#module:quorum) for the structure.
   type: dict
-  returned: when the cluster was observed
+  returned: when the cluster state could be read
   sample: {voters: 3, size: 2, healthy: 3, fault_tolerance: 1}
 members:
-  description: All members, in the form that M(quorum.etcd.etcd_member) returns.
+  description: All members. See RV(quorum.etcd.etcd_member#module:members) for the structure.
   type: list
   elements: dict
-  returned: when the cluster was observed
+  returned: when the cluster state could be read
   sample: []
 plan:
-  description: The steps that were needed, in their order, in the form that M(quorum.etcd.etcd_member) returns. Empty if
-    there was nothing to do.
+  description: The required steps, in order. Empty if no change is needed. See RV(quorum.etcd.etcd_member#module:plan)
+    for the structure.
   type: list
   elements: dict
   returned: success
   sample:
     - {action: move_leader, member: {id: 8e9e05c52164694d, name: n2, peer_urls: [http://10.0.0.2:2380]}}
 done:
-  description: The steps that were made, also when the module failed afterwards.
+  description: The completed steps, including those completed before a failure.
   type: list
   elements: dict
   returned: always
   sample: []
 waits:
-  description: What the module waited for, and how long, in the form that M(quorum.etcd.etcd_member) returns.
+  description: The temporary conditions that the module waited for. See RV(quorum.etcd.etcd_member#module:waits) for the
+    structure.
   type: list
   elements: dict
-  returned: when the cluster was observed
+  returned: when the cluster state could be read
   sample:
     - code: member_unhealthy
       message: "cannot move leadership to n2: ..."
       seconds: 1.5
 diff:
-  description: Membership and quorum before and after. The leader is named there.
+  description: The membership, leader and quorum before and after the task.
   type: dict
   returned: success
   sample: {before: "", after: ""}
 refusal:
-  description: Why nothing more was done, in the form that M(quorum.etcd.etcd_member) returns.
+  description: The reason for the refusal. See RV(quorum.etcd.etcd_member#module:refusal) for the structure.
   type: dict
-  returned: when the module refused
+  returned: when the operation is refused
   sample:
     code: member_unhealthy
     message: "cannot move leadership to n2: ..."
     arithmetic: {before: null, after: null}
     next_step: Bring n2 back first, or name a voter that is healthy.
 error:
-  description: What went wrong between the module and etcd, in the form that M(quorum.etcd.etcd_member) returns.
+  description: Details of a connection or server error. See RV(quorum.etcd.etcd_member#module:error) for the structure.
   type: dict
-  returned: when the module failed for another reason than a refusal
+  returned: on failures other than a refusal
   sample:
     code: permission_denied
     message: "moving the leadership at http://10.0.0.1:2379: etcdserver: permission denied"

@@ -10,14 +10,16 @@ module: etcd_member
 short_description: Add, promote, update and remove members of an etcd cluster
 version_added: 0.1.0
 description:
-  - Changes the membership of a running etcd cluster. The changes never cost the cluster the quorum or an acknowledged
-    write.
-  - Before the module changes anything, it reads the member list, which a quorum confirms, asks every member for its
-    status, and computes the quorum after the change. It refuses a change that is not safe, with a stable code, the
-    arithmetic, and the next step.
-  - Members are added as learners and promoted after they have caught up, so that writes go on while the cluster grows.
-    Leadership is moved to another member before the leader is removed.
-  - Concurrent runs take turns, even from several hosts or controllers. If a run was killed, run it again to finish.
+  - Manages the membership of a running etcd cluster. The module does not install, start or stop etcd.
+  - Before each change, the module reads the member list through a quorum, queries the status of every member, and
+    calculates the quorum after the change. It refuses an unsafe change, and returns a stable code, the quorum
+    calculation and the next step in RV(refusal). Some checks can be overridden with O(accept).
+  - To add a member, register it with O(state=present), start etcd on its host with RV(environment), and then use
+    O(state=promoted). By default, the member joins as a learner, so it does not affect the quorum while it catches up.
+  - At least one of O(name), O(peer_urls) and O(member_id) is required. If they identify different members, the module
+    refuses with V(ambiguous_identity).
+  - A lock in etcd serializes concurrent changes by this collection, even from different controllers. To complete an
+    interrupted task, run it again.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
@@ -26,12 +28,13 @@ extends_documentation_fragment:
   - quorum.etcd._accept
   - quorum.etcd._connection
   - quorum.etcd._wait
+  - quorum.etcd._wait.learner
 attributes:
   check_mode:
     support: full
     details:
-      - Reads and decides as a real run does, up to the first request that would change the cluster.
-      - It waits as a real run does, because the decision depends on that.
+      - Performs the same queries and checks as a normal run, up to the first request that would change the cluster.
+      - Also waits for temporary conditions to clear, because the outcome depends on them.
   diff_mode:
     support: full
   idempotent:
@@ -39,12 +42,12 @@ attributes:
 options:
   state:
     description:
-      - V(present) makes sure that the member is registered with exactly these peer URLs. It adds a new member, and
-        updates the peer URLs of an existing member. After that, start etcd on the host with RV(environment).
-      - V(promoted) makes sure that the member is a started voter. It waits for a learner to catch up, proves that it is
-        live, and promotes it.
-      - V(absent) makes sure that it is not a member. It also works if the member is down, and from the endpoint of any
-        other member.
+      - V(present) ensures that the member is registered with exactly the URLs in O(peer_urls). A missing member is
+        added, and the peer URLs of an existing member are updated.
+      - V(promoted) ensures that the member has started and is a voting member. The module waits for a learner to catch
+        up, verifies that it is live, and promotes it.
+      - V(absent) ensures that the member is removed. The member may be down, and does not have to be listed in
+        O(endpoints).
     type: str
     choices:
       - present
@@ -53,43 +56,49 @@ options:
     default: present
   name:
     description:
-      - Name of the member. It identifies a member only while no other member has the same name. etcd does not keep
-        names unique.
-      - A member that has never started has no name yet. Give O(peer_urls) as well to identify it.
+      - The member name.
+      - etcd does not enforce unique names, and a member has no name until its first start. Also specify O(peer_urls) or
+        O(member_id) to identify a member whose name is duplicated or not yet set.
     type: str
   peer_urls:
     description:
-      - Peer URLs of the member, each V(http) or V(https) with host and port.
-      - They are compared as a set. Order, the case of scheme and host, a trailing slash and the form of an IPv6 address
-        make no difference.
-      - The module never sends a malformed URL to etcd, because an update with a malformed URL destroys the cluster.
+      - The member's peer URLs. Each consists of the scheme V(http) or V(https), a host and a port. Required to add a
+        member.
+      - The URLs are compared as a set. Their order, the case of scheme and host, a trailing slash and the notation of
+        IPv6 addresses are ignored.
+      - Malformed URLs are rejected before they reach etcd, because a member update with a malformed URL destroys the
+        cluster.
     type: list
     elements: str
   member_id:
     description:
-      - Id of the member, in hexadecimal (as C(etcdctl) prints it) or in decimal.
+      - The member ID, in hexadecimal (as printed by C(etcdctl member list)) or in decimal.
     type: str
   learner:
     description:
-      - How O(state=present) adds a member. V(true) adds a learner, which has no vote until O(state=promoted).
-      - V(false) adds a voter at once. It counts as down until it has started.
+      - Whether O(state=present) adds a new member as a learner, which does not vote until it is promoted with
+        O(state=promoted).
+      - If set to V(false), it is added as a voting member, and counts as down in the quorum calculation until it has
+        started.
     type: bool
     default: true
   move_leader:
     description:
-      - Whether to move leadership to the most caught-up healthy voter before the leader is removed.
-      - With V(false) nothing can be written until the other members have elected a new leader.
+      - Whether to transfer leadership to the most up-to-date healthy voting member before removing the leader.
+      - If set to V(false), writes are unavailable until the remaining members have elected a new leader.
     type: bool
     default: true
   release:
     description:
-      - The etcd release that the new member will run, such as V(3.6.16). If it does not fit the cluster, the module
-        refuses before it adds the member. etcd itself finds that out only when the member starts, and its record stays.
-      - Used with O(state=present).
+      - The etcd version that the new member will run, for example V(3.6.16).
+      - If this version is incompatible with the cluster, the module refuses to add the member. etcd itself only detects
+        this when the member starts, and leaves it in the member list.
+      - Only used with O(state=present).
     type: str
   min_fault_tolerance:
     description:
-      - Refuse to remove a healthy voter if the fault tolerance would be lower than this afterwards.
+      - The number of member failures that the cluster must still tolerate after a healthy voting member is removed. If
+        it would tolerate fewer, the module refuses with V(below_min_fault_tolerance).
     type: int
     default: 0
 seealso:
@@ -97,7 +106,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Register the new member with the cluster
+- name: Add a new member as a learner
   quorum.etcd.etcd_member:
     endpoints:
       - https://10.0.0.1:2379
@@ -127,7 +136,7 @@ EXAMPLES = r"""
       - https://10.0.0.4:2380
     state: promoted
 
-- name: Remove a member, but keep a fault tolerance of at least one
+- name: Remove a member only if the cluster still tolerates one failure afterwards
   quorum.etcd.etcd_member:
     endpoints:
       - http://10.0.0.1:2379
@@ -135,7 +144,7 @@ EXAMPLES = r"""
     state: absent
     min_fault_tolerance: 1
 
-- name: Remove a member that never started, which has no name
+- name: Remove an unstarted member by its peer URL
   quorum.etcd.etcd_member:
     endpoints:
       - http://10.0.0.1:2379
@@ -143,7 +152,7 @@ EXAMPLES = r"""
       - http://10.0.0.9:2380
     state: absent
 
-- name: Move a member's peer URL to TLS, once it listens on the new address as well
+- name: Switch the peer URL to TLS (the member must already listen on the new URL)
   quorum.etcd.etcd_member:
     endpoints:
       - http://10.0.0.1:2379
@@ -154,7 +163,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 member:
-  description: The member of the task, as it is after the task. Null when it is not a member.
+  description: The state of the member after the task. V(null) if it is not in the cluster.
   type: dict
   returned: success
   sample: &member
@@ -169,100 +178,99 @@ member:
     reason: ""
   contains: &member_keys
     id:
-      description: Member id in hexadecimal. Null for a member that check mode would add.
+      description: The member ID in hexadecimal. V(null) for a member that check mode would add.
       type: str
       returned: always
       sample: 8211f1d0f64f3269
     name:
-      description: Name of the member. Empty if it has never started.
+      description: The member name. Empty if the member has never started.
       type: str
       returned: always
       sample: n4
     peer_urls:
-      description: Peer URLs, as etcd has stored them.
+      description: The peer URLs as stored in etcd.
       type: list
       elements: str
       returned: always
       sample: [https://10.0.0.4:2380]
     client_urls:
-      description: Client URLs that the member advertises. Empty if it has never started.
+      description: The advertised client URLs. Empty if the member has never started.
       type: list
       elements: str
       returned: always
       sample: [https://10.0.0.4:2379]
     is_learner:
-      description: Whether it is a learner, which has no vote.
+      description: Whether the member is a learner (a non-voting member).
       type: bool
       returned: always
       sample: false
     role:
-      description: One of V(leader), V(voter) and V(learner).
+      description: One of V(leader), V(voter) or V(learner).
       type: str
       returned: always
       sample: voter
     started:
-      description: Whether the member has ever started. It is also true for a member that is stopped now.
+      description: Whether the member has started at least once, even if it is currently stopped.
       type: bool
       returned: always
       sample: true
     healthy:
-      description: >-
-        Whether the member has started, answers, follows the leader and is heard by it, is not far behind, and raised no
-        alarm.
+      description: Whether the member is healthy. A healthy member has started, responds to requests, is connected to
+        the leader in both directions, does not lag far behind, and has no active alarm.
       type: bool
       returned: always
       sample: true
     reason:
-      description: Why it is not healthy. Empty for a healthy member.
+      description: The reason why the member is unhealthy. Empty for a healthy member.
       type: str
       returned: always
       sample: ""
 members:
-  description: All members after the task, voters first.
+  description: All members after the task, voting members first.
   type: list
   elements: dict
-  returned: when the cluster was observed
+  returned: when the cluster state could be read
   sample: [*member]
   contains: *member_keys
 cluster_id:
-  description: Id of the cluster in hexadecimal.
+  description: The cluster ID in hexadecimal.
   type: str
-  returned: when the cluster was observed
+  returned: when the cluster state could be read
   sample: 8a8f1b6a3b2a5d1c
 leader:
-  description: The leader. Null while there is no leader.
+  description: The current leader, or V(null) if there is none.
   type: dict
-  returned: when the cluster was observed
+  returned: when the cluster state could be read
   sample: *member
   contains: *member_keys
 quorum:
-  description: The arithmetic of the quorum.
+  description: The quorum size and fault tolerance of the cluster.
   type: dict
-  returned: when the cluster was observed
+  returned: when the cluster state could be read
   sample: &quorum {voters: 3, size: 2, healthy: 3, fault_tolerance: 1}
   contains: &quorum_keys
     voters:
-      description: Number of voters.
+      description: Number of voting members.
       type: int
       returned: always
       sample: 3
     size:
-      description: The quorum, which is the number of voters that must agree.
+      description: Number of voting members required for a quorum.
       type: int
       returned: always
       sample: 2
     healthy:
-      description: Number of healthy voters.
+      description: Number of healthy voting members.
       type: int
       returned: always
       sample: 3
     fault_tolerance:
-      description: How many more voters may fail before nothing can be written.
+      description: Number of additional voting members that can fail without the cluster losing quorum.
       type: int
       returned: always
       sample: 1
 plan:
-  description: The steps from the observed cluster to the requested state. Empty if there is nothing to do.
+  description: The steps required to reach the requested state. Empty if no change is needed.
   type: list
   elements: dict
   returned: success
@@ -271,27 +279,27 @@ plan:
       member: {id: null, name: n4, peer_urls: [https://10.0.0.4:2380]}
   contains: &step_keys
     action:
-      description: One of V(add_learner), V(add_voter), V(update_peer_urls), V(promote), V(move_leader) and V(remove).
+      description: One of V(add_learner), V(add_voter), V(update_peer_urls), V(promote), V(move_leader) or V(remove).
       type: str
       returned: always
       sample: add_learner
     member:
-      description: Id, name and peer URLs of the member of this step, as far as they are known.
+      description: The ID, name and peer URLs of the affected member, where known.
       type: dict
       returned: always
       sample: {id: null, name: n4, peer_urls: [https://10.0.0.4:2380]}
 done:
-  description: The steps that were made. Empty in check mode.
+  description: The completed steps. Empty in check mode.
   type: list
   elements: dict
   returned: always
   sample: *steps
   contains: *step_keys
 waits:
-  description: What the module waited for, and how long.
+  description: The temporary conditions that the module waited for.
   type: list
   elements: dict
-  returned: when the cluster was observed
+  returned: when the cluster state could be read
   sample:
     - code: cluster_unsettled
       message: "cannot remove n2: etcd answers 'etcdserver: unhealthy cluster', since not all of its voters have been
@@ -299,28 +307,27 @@ waits:
       seconds: 3.2
   contains:
     code:
-      description: The refusal code of the condition. If the condition had not ended, the module would have refused with
-        this code.
+      description: The refusal code that the module returns if this condition does not clear in time.
       type: str
       returned: always
       sample: cluster_unsettled
     message:
-      description: What the module last saw.
+      description: The last observed state of the condition.
       type: str
       returned: always
       sample: "cannot add n5 as a learner: n4 is a learner that has not been promoted yet"
     seconds:
-      description: How long the module waited.
+      description: The time spent waiting, in seconds.
       type: float
       returned: always
       sample: 3.2
 initial_cluster:
-  description: The value of C(ETCD_INITIAL_CLUSTER) for a member that starts now, computed from the present member list.
+  description: The value of C(ETCD_INITIAL_CLUSTER) for a joining member, based on the current member list.
   type: str
   returned: success
   sample: n1=https://10.0.0.1:2380,n4=https://10.0.0.4:2380
 initial_cluster_state:
-  description: The value of C(ETCD_INITIAL_CLUSTER_STATE). It is never V(new), because a cluster answered.
+  description: The value of C(ETCD_INITIAL_CLUSTER_STATE). Always V(existing), because the cluster is already running.
   type: str
   returned: success
   sample: existing
@@ -334,7 +341,7 @@ environment:
     ETCD_INITIAL_CLUSTER: n1=https://10.0.0.1:2380,n4=https://10.0.0.4:2380
     ETCD_INITIAL_CLUSTER_STATE: existing
 diff:
-  description: Membership and quorum before and after.
+  description: The membership and quorum before and after the task.
   type: dict
   returned: success
   sample:
@@ -346,9 +353,10 @@ diff:
       (no name): learner, not started, https://10.0.0.4:2380
       quorum: 1 of 1 voters healthy, quorum 1, tolerates 0
 refusal:
-  description: Why the task was refused. Nothing is wrong with the connection.
+  description: Details of the safety check that prevented the change. Connection and server errors are returned in
+    RV(error) instead.
   type: dict
-  returned: when the task was refused
+  returned: when the operation is refused
   sample:
     code: would_lose_quorum
     message: "cannot add n4 as a learner: 2 of 4 voters would be healthy and 3 are needed; the new member counts as down
@@ -359,32 +367,33 @@ refusal:
     next_step: Remove n3 first, or start it again.
   contains:
     code:
-      description: The stable code of the refusal.
+      description: A stable code for use in conditions. See C(docs/reference/refusals.md) in the collection for all
+        codes.
       type: str
       returned: always
       sample: would_lose_quorum
     message:
-      description: What was attempted, on which member, and why it is refused.
+      description: The attempted change, the affected member and the reason for the refusal.
       type: str
       returned: always
       sample: "cannot add n4 as a learner: 2 of 4 voters would be healthy and 3 are needed"
     arithmetic:
-      description: The quorum before and after the change, in the form of RV(quorum). Null when the refusal is not about
-        the quorum.
+      description: The quorum C(before) and C(after) the change, each with the structure of RV(quorum), or V(null) if it
+        does not apply.
       type: dict
       returned: always
       sample:
         before: *quorum
         after: {voters: 4, size: 3, healthy: 2, fault_tolerance: 0}
     next_step:
-      description: What makes the change possible.
+      description: The recommended action.
       type: str
       returned: always
       sample: Remove n3 first, or start it again.
 error:
-  description: What went wrong between the module and etcd.
+  description: Details of a connection or server error.
   type: dict
-  returned: when the task failed for another reason than a refusal
+  returned: on failures other than a refusal
   sample:
     code: connection_refused
     message: "status http://10.0.0.1:2379: connection refused"
@@ -393,17 +402,17 @@ error:
     code:
       description:
         - One of V(connection_refused), V(timeout), V(tls_error), V(auth_required), V(auth_failed),
-          V(permission_denied), V(not_etcd), V(transport_unavailable) and V(server_error).
+          V(permission_denied), V(not_etcd), V(transport_unavailable) or V(server_error).
       type: str
       returned: always
       sample: connection_refused
     message:
-      description: What was attempted, at which endpoint, and why it failed, with etcd's own message.
+      description: The failed request, its endpoint and the cause, including any message from etcd.
       type: str
       returned: always
       sample: "status http://10.0.0.1:2379: connection refused"
     next_step:
-      description: What to do next.
+      description: The recommended action.
       type: str
       returned: always
       sample: Check that etcd runs there and that the endpoints are its client URLs.

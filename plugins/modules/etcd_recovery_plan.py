@@ -7,14 +7,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_recovery_plan
-short_description: Plan how a cluster that has lost its quorum is recovered
+short_description: Plan the recovery of an etcd cluster that has lost quorum
 version_added: 0.1.0
 description:
-  - Compares what M(quorum.etcd.etcd_data_dir_info) found on the hosts. It picks the host whose log goes furthest, as an
-    election does, and says whether acknowledged writes can be missing there.
-  - It refuses if a quorum is alive, or can come back by starting members.
-  - Without O(survivor) it always refuses. The refusal says which host to name.
-  - It never changes anything. The playbook C(quorum.etcd.recover) carries out what it plans.
+  - Compares the hosts' M(quorum.etcd.etcd_data_dir_info) results, selects the host with the most up-to-date log by the
+    rules of a Raft election, and reports whether it may lack acknowledged writes.
+  - The module refuses a recovery if the cluster has quorum or can regain it by starting members.
+  - A recovery must be confirmed with O(survivor). Without it, the module refuses and recommends a host.
+  - The module makes no changes. The C(quorum.etcd.recover) playbook applies the plan.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
@@ -22,6 +22,7 @@ extends_documentation_fragment:
   - quorum.etcd._attributes.actiongroup_etcd
   - quorum.etcd._accept
   - quorum.etcd._connection
+  - quorum.etcd._building_block
 attributes:
   check_mode:
     support: full
@@ -30,7 +31,7 @@ attributes:
   diff_mode:
     support: full
     details:
-      - The diff shows what is left on each host.
+      - The diff shows the surviving data on each host.
   idempotent:
     support: full
     details:
@@ -38,7 +39,7 @@ attributes:
 options:
   hosts:
     description:
-      - The hosts of the cluster that can be reached.
+      - The reachable cluster hosts.
     type: list
     elements: dict
     required: true
@@ -50,35 +51,35 @@ options:
         required: true
       running:
         description:
-          - Whether its etcd runs.
+          - Whether etcd is running on the host.
         type: bool
         required: true
       state:
         description:
-          - What the data directory is, as C(host.data_dir.state) of M(quorum.etcd.etcd_host_info) says.
+          - The value of RV(quorum.etcd.etcd_host_info#module:host.data_dir.state).
         type: str
         choices: [absent, empty, data, incomplete, staged, unreadable]
         required: true
       directory:
         description:
-          - What it holds, in the form of C(directory) of M(quorum.etcd.etcd_data_dir_info).
+          - The value of RV(quorum.etcd.etcd_data_dir_info#module:directory).
         type: dict
         required: true
   unreachable:
     description:
-      - Names of the hosts that cannot be reached. They are only shown.
+      - Names of the unreachable hosts. Only used for display.
     type: list
     elements: str
     default: []
   survivor:
     description:
-      - Name of the member from whose data a new cluster is to be made. This is your consent to it.
+      - The name of the member whose data is used to create the new cluster. Setting this option confirms the recovery.
     type: str
   database_only:
     description:
-      - Consent to use the database of O(survivor) alone if its write-ahead log is damaged or missing. Writes that only
-        the log held are lost. Without it, the module refuses such a survivor with C(data_damaged).
-      - Has no effect if the log is intact.
+      - Whether to use only the database of O(survivor) if its WAL is damaged or missing. Writes that exist only in the
+        WAL are lost. If set to V(false), such a survivor is refused with V(data_damaged).
+      - Has no effect if the WAL is intact.
     type: bool
     default: false
 seealso:
@@ -115,26 +116,27 @@ EXAMPLES = r"""
 RETURN = r"""
 action:
   description:
-    - V(recover) if a new cluster is to be made from the data of RV(survivor). V(start) if only members are to be
-      started that a recovery has left stopped. V(nothing) if all hosts have healthy members.
+    - V(recover) means that a new cluster must be created from the data of RV(survivor).
+    - V(start) means that an earlier recovery left members stopped, which only need to be started.
+    - V(nothing) means that all hosts have healthy members.
   type: str
   returned: success
   sample: recover
 survivor:
-  description: Name of the member whose data are used. Null if none are needed.
+  description: The name of the member whose data is used. V(null) if no data is needed.
   type: str
   returned: success
   sample: n1
 database_only:
-  description: Whether the survivor's database must be used without its log. Pass it to
+  description: Whether the survivor's database must be used without its WAL. Pass this to
     M(quorum.etcd.etcd_data_dir_snapshot).
   type: bool
   returned: success
   sample: false
 text:
-  description: What is left on each host, and what may be lost, for people.
+  description: A human-readable summary of the surviving data on each host and the possible data loss.
   type: str
-  returned: success, and if the module refused for another reason than that a quorum is alive
+  returned: on success, and on refusal unless the cluster still has quorum
   sample: |
     HOST  ETCD         ROLE   TERM  LAST ENTRY  COMMITTED  REVISION
     n1    stopped      voter  4     1206        1205       980
@@ -153,14 +155,14 @@ done:
   returned: failure
   sample: []
 diff:
-  description: What is left on each host.
+  description: The surviving data on each host.
   type: dict
   returned: success
   sample: {prepared: ""}
 refusal:
-  description: Why the cluster is not recovered, in the form that M(quorum.etcd.etcd_member) returns.
+  description: The reason for the refusal. See RV(quorum.etcd.etcd_member#module:refusal) for the structure.
   type: dict
-  returned: when the module refused
+  returned: when the operation is refused
   sample:
     code: recovery_unconfirmed
     message: there is no quorum without n2, n3, whose data cannot be read; n1 has the most of what is left
@@ -169,9 +171,9 @@ refusal:
       after: null
     next_step: "Only if n2, n3 will never come back, make a new cluster: -e etcd_cluster_recover_from=n1"
 error:
-  description: What went wrong between the module and etcd, in the form that M(quorum.etcd.etcd_member) returns.
+  description: Details of a connection or server error. See RV(quorum.etcd.etcd_member#module:error) for the structure.
   type: dict
-  returned: when the module failed for another reason than a refusal
+  returned: on failures other than a refusal
   sample:
     code: tls_error
     message: "asking the status of https://10.0.0.1:2379: the certificate has expired"

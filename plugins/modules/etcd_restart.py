@@ -7,14 +7,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_restart
-short_description: Restart the etcd member of a host while the other members keep the quorum
+short_description: Restart an etcd member without losing quorum
 version_added: 0.1.0
 description:
-  - Run this module on the host of the member. Use it with C(serial=1) to restart the members of a cluster one after the
-    other.
-  - It waits until the other members keep the quorum without the member. If the member is the leader, it moves the
-    leadership. Then it has systemd restart the member, and waits until the member is a healthy voter again.
-  - That is what M(quorum.etcd.etcd_gate) does before and after a restart, in one task.
+  - Waits until the cluster can keep quorum without the member, transfers leadership if necessary, restarts the systemd
+    service, and waits until the member is a healthy voting member again.
+  - Run this module on the member's host. Use C(serial=1) for a rolling restart.
+  - It combines a restart and the checks of M(quorum.etcd.etcd_gate) in a single task. A single-member cluster is
+    unavailable during the restart.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
@@ -23,11 +23,12 @@ extends_documentation_fragment:
   - quorum.etcd._accept
   - quorum.etcd._connection
   - quorum.etcd._wait
+  - quorum.etcd._wait.learner
 attributes:
   check_mode:
     support: full
     details:
-      - In check mode the module waits as well until the member can be stopped, or refuses.
+      - Also waits until the member can be stopped safely, and refuses if it cannot.
   diff_mode:
     support: full
   idempotent:
@@ -37,34 +38,34 @@ attributes:
 options:
   name:
     description:
-      - Name of the member. It must run on this host. If the service runs another member, the module refuses
-        (C(ambiguous_identity)) and changes nothing.
+      - The name of the member on this host. If the service runs a different member, the module refuses with
+        V(ambiguous_identity).
     type: str
     required: true
   service:
     description:
-      - Name of its systemd unit.
+      - The name of the member's systemd unit.
     type: str
     default: etcd
   wait_for_return:
     description:
-      - Whether to wait until the member is a healthy voter again. Set it to V(false) if the member listens at other
-        peer URLs after the restart, and wait after their update.
+      - Whether to wait until the member is a healthy voting member again. If the restart changes its peer URLs, set
+        this to V(false) and wait after updating the member list.
     type: bool
     default: true
   run_id:
     description:
-      - The run that has the lease of the host, as M(quorum.etcd.etcd_host_lease) returns it in C(holder.run_id). If
-        another run has taken the lease by the time that the member can be stopped, the module does not restart it.
+      - The C(holder.run_id) returned by M(quorum.etcd.etcd_host_lease). The module checks it immediately before the
+        restart, and refuses if another run has acquired the host lease.
     type: str
   change_record:
     description:
-      - The record of a change that M(quorum.etcd.member_change) has staged. Its files become live right before the
-        restart.
-      - If the member does not return healthy, the module restores the previous files, restarts and verifies the member,
-        and fails with the code V(rolled_back), V(rollback_failed) or V(rollback_unsafe). A member that is still
-        starting is not rolled back.
-      - With O(wait_for_return=false), the change stays open until it is committed.
+      - Path to the record of a change staged by M(quorum.etcd.member_change). The staged files are activated
+        immediately before the restart.
+      - If the member does not become healthy, the module restores the previous files, restarts and verifies the member,
+        and fails with V(rolled_back), V(rollback_failed) or V(rollback_unsafe). A member that is still starting is not
+        rolled back.
+      - With O(wait_for_return=false), the change remains pending until it is committed.
     type: path
 seealso:
   - module: quorum.etcd.etcd_gate
@@ -88,79 +89,82 @@ EXAMPLES = r"""
 
 RETURN = r"""
 version:
-  description: Release that the member runs now. Null if the module did not wait for its return.
+  description: The member's etcd version after the restart. V(null) if the module did not wait for the member.
   type: str
   returned: success
   sample: 3.7.3
 seconds:
-  description: How long systemd took to restart the member. Null in check mode.
+  description: The duration of the service restart in seconds. V(null) in check mode.
   type: float
   returned: success
   sample: 0.42
 member:
-  description: The member, in the form that M(quorum.etcd.etcd_member) returns.
+  description: The restarted member. See RV(quorum.etcd.etcd_member#module:member) for the structure.
   type: dict
   returned: success
   sample: null
 members:
-  description: All members, in the form that M(quorum.etcd.etcd_member) returns.
+  description: All members. See RV(quorum.etcd.etcd_member#module:members) for the structure.
   type: list
   elements: dict
-  returned: when the cluster was observed
+  returned: when the cluster state could be read
   sample: []
 cluster_id:
-  description: Id of the cluster in hexadecimal.
+  description: The cluster ID in hexadecimal.
   type: str
-  returned: when the cluster was observed
+  returned: when the cluster state could be read
   sample: 8a8f1b6a3b2a5d1c
 leader:
-  description: The leader. Null while there is no leader.
+  description: The current leader, or V(null) if there is none.
   type: dict
-  returned: when the cluster was observed
+  returned: when the cluster state could be read
   sample: null
 quorum:
-  description: The arithmetic of the quorum, in the form that M(quorum.etcd.etcd_member) returns.
+  description: The quorum size and fault tolerance. See RV(quorum.etcd.etcd_member#module:quorum) for the structure.
   type: dict
-  returned: when the cluster was observed
+  returned: when the cluster state could be read
   sample: {voters: 3, size: 2, healthy: 3, fault_tolerance: 1}
 plan:
-  description: The restart, and before it the move of the leadership if the module needs one, in the form that
-    M(quorum.etcd.etcd_member) returns.
+  description: The restart, preceded by a leadership transfer if one is required. See
+    RV(quorum.etcd.etcd_member#module:plan) for the structure.
   type: list
   elements: dict
   returned: success
   sample: []
 done:
-  description: The steps that were made.
+  description: The completed steps.
   type: list
   elements: dict
   returned: always
   sample: []
 waits:
-  description: What the module waited for, and how long, in the form that M(quorum.etcd.etcd_member) returns.
+  description: The temporary conditions that the module waited for. See RV(quorum.etcd.etcd_member#module:waits) for the
+    structure.
   type: list
   elements: dict
-  returned: when the cluster was observed
+  returned: when the cluster state could be read
   sample: []
 diff:
-  description: Membership and quorum before and after.
+  description: The membership and quorum before and after the task.
   type: dict
   returned: success
   sample: {before: "", after: ""}
 refusal:
-  description: Why the member cannot be restarted safely, in the form that M(quorum.etcd.etcd_member) returns.
+  description: The reason for the refusal. See RV(quorum.etcd.etcd_member#module:refusal) for the structure.
   type: dict
-  returned: when the module refused
+  returned: when the operation is refused
   sample:
     code: would_lose_quorum
     message: "cannot stop n1: 1 of 3 voters would be healthy and 2 are needed (n3 does not answer)"
     arithmetic: {before: null, after: null}
     next_step: Bring the other members back first.
 error:
-  description: What went wrong, in the form that M(quorum.etcd.etcd_member) returns. The code V(restart_failed) means
-    that systemd could not restart the member, or that etcd was not ready in time.
+  description:
+    - Details of the failure. See RV(quorum.etcd.etcd_member#module:error) for the structure.
+    - The code V(restart_failed) means that systemd could not restart the service or that etcd did not become ready in
+      time.
   type: dict
-  returned: when the module failed for another reason than a refusal
+  returned: on failures other than a refusal
   sample:
     code: restart_failed
     message: "restart etcd: it is not ready after 120 s"

@@ -7,43 +7,44 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_served_certificate
-short_description: Prove that etcd serves a certificate, and that members accept it
+short_description: Verify that etcd members serve and accept a certificate
 version_added: 0.1.0
 description:
-  - Makes TLS handshakes with client or peer URLs of running members, and checks which certificates they serve.
-  - etcd reads its own certificates again for every connection, so it serves a new certificate as soon as the files are
-    replaced. This module proves that.
-  - It fails if an address in O(certificates[].served_at) does not serve the certificate, or if any address does not
-    accept it. It changes nothing.
-  - etcd checks the source address of a peer connection against the certificate. A local address that the certificate
-    names is contacted from that address. For all others the kernel chooses the source address, as it does for etcd.
+  - Performs TLS handshakes with the client or peer URLs of running members, and checks the certificates that they
+    serve.
+  - etcd reloads its certificates for every connection. Use this module to verify that replaced files have taken effect.
+  - The module fails if a URL in O(certificates[].served_at) does not serve the certificate, or if any URL rejects it.
+  - etcd checks the source address of a peer connection against the certificate. Connections to a local address that is
+    listed in the certificate therefore use it as their source address. For other connections, the kernel selects the
+    source address, as it does for etcd.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._attributes.info_module
+  - quorum.etcd._building_block
 options:
   certificates:
     description:
-      - The certificates to prove.
+      - The certificates to verify.
       - Required, unless the deprecated options for a single certificate are used instead.
     type: list
     elements: dict
     suboptions:
       certificate:
         description:
-          - The certificate, in PEM form. It is also used as the client certificate.
+          - Path to the certificate in PEM format. It is also used as the client certificate.
         type: path
         required: true
       key:
         description:
-          - The key of O(certificates[].certificate).
+          - Path to the private key for O(certificates[].certificate).
         type: path
         required: true
       ca_cert:
         description:
-          - A CA bundle. If it is set, every address must serve a certificate that this bundle trusts, and that names
-            the host in the address.
+          - Path to a CA bundle. If set, the certificate served at each URL must be trusted by this bundle and valid for
+            the URL's host.
         type: path
       served_at:
         description:
@@ -86,12 +87,13 @@ options:
     default: []
   request_timeout:
     description:
-      - Seconds that one handshake may take.
+      - Timeout in seconds for a single TLS handshake.
     type: float
     default: 5
   wait_timeout:
     description:
-      - Seconds to wait for all addresses. A handshake can fail while files are replaced, and is tried again.
+      - Maximum time in seconds to wait for all URLs. Handshakes are retried, because they can fail while files are
+        being replaced.
     type: float
     default: 10
 seealso:
@@ -99,7 +101,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Prove that the member serves its new certificate, and that the others accept it
+- name: Verify that the member serves its new certificate and its peers accept it
   quorum.etcd.etcd_served_certificate:
     certificates:
       - certificate: /etc/etcd/pki/peer.crt
@@ -114,7 +116,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 served:
-  description: What every address serves, in the order of the handshakes.
+  description: The certificate served at each URL, in the order of the handshakes.
   type: list
   elements: dict
   returned: success
@@ -123,20 +125,20 @@ served:
       fingerprint: 5d2b7c37d1f7a3ba2d31a5fdf0bbd6d0c5f3ba8c4d5e1f0a9b8c7d6e5f4a3b2c
   contains:
     url:
-      description: The address.
+      description: The client or peer URL.
       type: str
       returned: always
       sample: https://10.0.0.1:2380
     fingerprint:
-      description: The SHA-256 fingerprint of the certificate that the address serves.
+      description: The SHA-256 fingerprint of the served certificate.
       type: str
       returned: always
       sample: 5d2b7c37d1f7a3ba2d31a5fdf0bbd6d0c5f3ba8c4d5e1f0a9b8c7d6e5f4a3b2c
 error:
-  description: Which address does not serve or accept the certificate, and why, in the form that
-    M(quorum.etcd.etcd_member) returns.
+  description: The URL that failed verification, and the cause. See RV(quorum.etcd.etcd_member#module:error) for the
+    structure.
   type: dict
-  returned: when an address does not serve or accept it
+  returned: when a URL does not serve or accept the certificate
   sample:
     code: tls_error
     message: "https://10.0.0.2:2380 does not accept /etc/etcd/pki/peer.crt: [SSL: TLSV1_ALERT_UNKNOWN_CA] tlsv1 alert

@@ -7,24 +7,25 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_snapshot
-short_description: Take a snapshot of an etcd cluster, or check one
+short_description: Take or verify a snapshot of an etcd cluster
 version_added: 0.1.0
 description:
-  - A snapshot is a file with all keys of a cluster, its users and its members. A whole cluster can be made from it.
-  - The snapshot holds every write that etcd acknowledged before the task began.
-  - It comes from the healthy follower that has caught up most, because it is work for the member that gives it. The
-    leader gives it only if no follower can. If the cluster has lost its quorum, a member that still answers gives it,
-    and a warning says what may be missing.
-  - The file appears at O(dest) when it is whole, checked and written to the disk. Until then it grows at O(dest) with
-    the suffix C(.partial), and its size there shows how far it has come. If the task fails, nothing is left behind.
-  - What RV(snapshot) returns is also kept in a file beside the snapshot, with the suffix C(.json).
-  - Both files can be read by their owner only. They hold all that is in etcd.
+  - Saves the keys, users and members of a cluster to a snapshot file, from which the cluster can be restored.
+  - If the cluster has quorum, the snapshot includes every write acknowledged before the task started. Otherwise, it is
+    taken from a member that still responds, and the module warns that writes may be missing.
+  - To keep load off the leader, the snapshot is taken from the most up-to-date healthy follower. The leader is only
+    used if no follower can provide it.
+  - The snapshot is written to O(dest) with the suffix C(.partial), and renamed once it is complete, verified and synced
+    to disk. If the task fails, the partial file is removed.
+  - The metadata in RV(snapshot) is saved next to the snapshot in a file with the suffix C(.json).
+  - Both files are only readable by their owner, because a snapshot contains all data in etcd.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._attributes.actiongroup_etcd
   - quorum.etcd._connection
+  - quorum.etcd._snapshot
 attributes:
   check_mode:
     support: full
@@ -37,17 +38,18 @@ attributes:
 options:
   dest:
     description:
-      - Path of the snapshot, on the host that runs the module. Its directory must exist.
-      - If there is a snapshot already, the module checks it and changes nothing. So a task that is to take a new one
-        each time needs a new path each time, such as one with the date, or O(force=true).
-      - If there is a file that is no whole snapshot, the module fails.
+      - Path to the snapshot file on the host that runs the module. The parent directory must exist.
+      - An existing snapshot is verified and left unchanged. To take a new snapshot on every run, use a unique path, for
+        example with a timestamp, or set O(force=true).
+      - The module fails if the existing file is not a complete snapshot.
     type: path
     required: true
   state:
     description:
-      - V(present) takes a snapshot if there is none.
-      - V(verified) checks the snapshot that is there. It reads every byte of it, and needs no etcd. A gzip, zip or
-        tar file is unpacked to a temporary directory, and RV(snapshot) describes the snapshot in it.
+      - V(present) takes a snapshot if O(dest) does not exist.
+      - V(verified) reads and verifies an existing snapshot in full, without contacting etcd. A gzip, zip or tar file is
+        unpacked to a temporary directory, and RV(snapshot) describes the snapshot in it. O(max_size) and
+        O(skip_hash_check) only apply to this state.
     type: str
     choices:
       - present
@@ -55,57 +57,40 @@ options:
     default: present
   force:
     description:
-      - Takes a new snapshot also if O(dest) exists, and replaces whatever is there once the new one is whole.
+      - Whether to take a new snapshot even if O(dest) exists. The file is only replaced when the new snapshot is
+        complete.
     type: bool
     default: false
   keep:
     description:
-      - How many snapshots of this cluster stay in the directory of O(dest), this one included. Older ones are removed.
-        The newest always stays, also if O(dest) is an older one.
-      - If the cluster was rebuilt empty with the same ID, all snapshots of the old cluster stay until you delete them,
-        and so do the first two of the new cluster.
-      - Only snapshots with a file C(.json) of this module beside them count, and only they are removed. With O(keep) or
-        O(keep_days), the module also removes what killed runs have left behind (C(.partial)).
+      - The number of snapshots of this cluster to keep in the directory of O(dest), including O(dest). Older snapshots
+        are removed. The latest one is always kept, even if O(dest) is older.
+      - If the cluster was rebuilt empty with the same ID, all snapshots of the old cluster and the first two of the new
+        cluster are kept until you delete them.
+      - Only snapshots with a C(.json) metadata file from this module are counted and removed.
+      - With O(keep) or O(keep_days), C(.partial) files from interrupted runs are also removed.
     type: int
   keep_days:
     description:
-      - Snapshots of this cluster in the directory of O(dest) that are older than so many days are removed, except this
-        one.
+      - The maximum age in days of this cluster's snapshots in the directory of O(dest). Older snapshots are removed,
+        except for O(dest) itself.
     type: float
   rehearse_with:
     description:
-      - Path of an etcd binary. The module restores the new or existing snapshot to a temporary directory, starts this
-        binary on it without a network port, and reads from it. Check mode skips this.
+      - Path to an etcd binary for a restore rehearsal. The module restores the new or existing snapshot to a temporary
+        directory, starts this binary on it without opening a network port, and performs a read. Skipped in check mode.
       - If the rehearsal fails, the task fails, and no snapshot is added, replaced or removed.
     type: path
-  max_size:
-    description:
-      - With O(state=verified), the size limit for a snapshot that is unpacked from an archive. The default is 16 GiB.
-      - A number of bytes, or a size such as V(32GiB).
-    type: bytes
-  skip_hash_check:
-    description:
-      - With O(state=verified), accepts a database without a checksum, such as a copy of C(member/snap/db).
-    type: bool
-    default: false
-  stall_timeout:
-    description:
-      - Seconds after which the module gives up on a member that sends nothing. A snapshot as a whole has no time limit.
-    type: float
-    default: 60
 notes:
-  - Give one task for the whole cluster, not one for each host (C(run_once)).
-  - If authentication is on, the user needs the role V(root).
-  - Ansible shows nothing of a module while it runs. To follow a large snapshot, look at the size of the file that
-    grows, for example with C(watch ls -l).
-  - The snapshot comes over gRPC, for which the module needs no package. With O(transport=gateway), or through a proxy
-    that does not pass gRPC on, it comes over the JSON gateway, and takes four times as long.
+  - Ansible shows no progress while a module runs. To monitor a large snapshot, watch the size of the C(.partial) file.
+  - The snapshot is transferred over gRPC, which requires no additional package in this module. With
+    O(transport=gateway), or through a proxy that does not support gRPC, the slower JSON gateway is used.
 seealso:
   - module: quorum.etcd.etcd_cluster_info
 """
 
 EXAMPLES = r"""
-- name: Take a snapshot, and keep those of the last seven times
+- name: Take a snapshot and keep the last seven
   quorum.etcd.etcd_snapshot:
     endpoints:
       - http://10.0.0.1:2379
@@ -114,12 +99,12 @@ EXAMPLES = r"""
     keep: 7
   run_once: true
 
-- name: Check a snapshot, without an etcd
+- name: Verify a snapshot offline
   quorum.etcd.etcd_snapshot:
     dest: /var/backups/etcd/2026-12-18T020000Z.db
     state: verified
 
-- name: Test that a snapshot restores
+- name: Test that a snapshot can be restored
   quorum.etcd.etcd_snapshot:
     dest: /var/backups/etcd/2026-12-18T020000Z.db
     state: verified
@@ -128,7 +113,8 @@ EXAMPLES = r"""
 
 RETURN = r"""
 snapshot:
-  description: What the snapshot holds. What cannot be had is null. Null as a whole if check mode took no snapshot.
+  description: The snapshot metadata, in which unknown values are V(null). In check mode, the whole value is V(null) if
+    a snapshot would be taken.
   type: dict
   returned: success
   sample:
@@ -152,44 +138,44 @@ snapshot:
     taken_at: "2026-12-18T02:00:00Z"
   contains:
     path:
-      description: Its path.
+      description: Path to the snapshot file.
       type: str
       returned: always
       sample: /var/backups/etcd/2026-12-18T020000Z.db
     size:
-      description: Its size in bytes.
+      description: The file size in bytes.
       type: int
       returned: always
       sample: 20480032
     sha256:
-      description: The SHA-256 of the file, as C(sha256sum) prints it.
+      description: The SHA-256 checksum of the file, as printed by C(sha256sum).
       type: str
       returned: always
       sample: 5f70bf18a086007016e948b04aed3b82103a36bea41755b6cddfaf10ace3c6ef
     revision:
-      description: The revision of the keys.
+      description: The keyspace revision.
       type: int
       returned: always
       sample: 980
     compacted_revision:
-      description: The revision up to which the keys are compacted. V(0) if they never were.
+      description: The revision of the last compaction, or V(0) if there was none.
       type: int
       returned: always
       sample: 500
     keys:
-      description: How many keys it has, with all revisions that are not compacted, and with etcd's own keys.
+      description: The number of keys, including all uncompacted revisions and etcd's internal keys.
       type: int
       returned: always
       sample: 812
     hash:
       description:
-        - etcd's own hash of the keys at this revision (HashKV). Null if the member could not give it. Null also above
-          256 MiB, since a member applies nothing while it makes the hash.
+        - etcd's keyspace hash (HashKV) at this revision. V(null) if the member did not return it, and for databases
+          above 256 MiB, because a member applies no entries while it calculates the hash.
       type: int
       returned: always
       sample: 2938743234
     cluster_id:
-      description: Id of the cluster, in hexadecimal. Null if the file C(.json) beside the snapshot is missing.
+      description: The cluster ID in hexadecimal. V(null) if the metadata file is missing.
       type: str
       returned: always
       sample: 8a8f1b6a3b2a5d1c
@@ -199,24 +185,24 @@ snapshot:
       returned: always
       sample: 3.6.0
     storage_version:
-      description: The storage version. Null for etcd before 3.6.
+      description: The storage version. V(null) for etcd before 3.6.
       type: str
       returned: always
       sample: 3.6.0
     member:
-      description: Name of the member that gave it. Null if the file C(.json) beside the snapshot is missing.
+      description: The name of the member that provided the snapshot. V(null) if the metadata file is missing.
       type: str
       returned: always
       sample: n2
     members:
-      description: The members of the cluster, as the snapshot has them.
+      description: The member list stored in the snapshot.
       type: list
       elements: dict
       returned: always
       sample: *members
       contains:
         id:
-          description: Id of the member, in hexadecimal.
+          description: The member ID in hexadecimal.
           type: str
           returned: always
           sample: 8211f1d0f64f3269
@@ -232,17 +218,17 @@ snapshot:
           returned: always
           sample: [https://10.0.0.1:2380]
         is_learner:
-          description: Whether it is a learner.
+          description: Whether the member is a learner.
           type: bool
           returned: always
           sample: false
     authentication:
-      description: Whether authentication is on in the snapshot, and so in a cluster that is made from it.
+      description: Whether authentication is enabled in the snapshot, and therefore in a cluster restored from it.
       type: bool
       returned: always
       sample: false
     taken_at:
-      description: When it was taken, in UTC. Null if the file C(.json) beside the snapshot is missing.
+      description: The time at which the snapshot was taken, in UTC. V(null) if the metadata file is missing.
       type: str
       returned: always
       sample: "2026-12-18T02:00:00Z"
@@ -264,33 +250,34 @@ removed:
   returned: success
   sample: [/var/backups/etcd/2026-12-11T020000Z.db]
 seconds:
-  description: How long the transfer took, until all of it was on the disk. Null if no snapshot was taken.
+  description: The duration of the transfer in seconds, including the sync to disk. V(null) if no snapshot was taken.
   type: float
   returned: success
   sample: 0.412
 bytes_per_second:
-  description: The rate of the transfer. Null if no snapshot was taken.
+  description: The transfer rate. V(null) if no snapshot was taken.
   type: int
   returned: success
   sample: 49708815
 diff:
-  description: The snapshot and those that are removed, before and after.
+  description: The added and removed snapshots.
   type: dict
   returned: success
   sample: {before: "", after: "/var/backups/etcd/2026-12-18T020000Z.db\n"}
 refusal:
-  description: Why no snapshot was taken, or why the file is none, in the form that M(quorum.etcd.etcd_member) returns.
+  description: The reason why no snapshot was taken or the file is invalid. See
+    RV(quorum.etcd.etcd_member#module:refusal) for the structure.
   type: dict
-  returned: when the module refused
+  returned: when the operation is refused
   sample:
     code: snapshot_damaged
     message: "the snapshot /var/backups/etcd/2026-12-18T020000Z.db is damaged: ..."
     arithmetic: {before: null, after: null}
     next_step: "Use another snapshot, or take this one again (force: true)."
 error:
-  description: What went wrong between the module and etcd, in the form that M(quorum.etcd.etcd_member) returns.
+  description: Details of a connection or server error. See RV(quorum.etcd.etcd_member#module:error) for the structure.
   type: dict
-  returned: when the module failed for another reason than a refusal
+  returned: on failures other than a refusal
   sample:
     code: permission_denied
     message: "taking a snapshot at http://10.0.0.1:2379: etcdserver: permission denied"

@@ -7,21 +7,19 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_snapshot_restore
-short_description: Make the data directory of a member of a new cluster from a snapshot
+short_description: Restore the data directory of an etcd member from a snapshot
 version_added: 0.1.0
 description:
-  - Makes the data directory with which a member of a new cluster starts, from a snapshot on this host. Run it on the
-    host of every member, with the same snapshot, O(initial_cluster) and O(initial_cluster_token), while no etcd runs.
-    Then start all members.
-  - It needs no program of etcd, and works for every release from 3.4 to 3.7. A newer storage version is refused.
-  - Nothing of the old cluster's members stays in the data, with any release. C(etcdctl snapshot restore) of etcd 3.4
-    leaves them in the database.
-  - The revision goes up by O(bump_revision), and all revisions before it are compacted. So watchers and caches notice
-    that they have to read everything again, and never go back in time unnoticed. C(etcdctl) and C(etcdutl) can do this
-    since 3.4.27 and 3.5.10.
-  - It writes the new data beside their place before it touches what is there. Data that are already there are renamed,
-    never deleted. If a run is interrupted, the next run completes it.
-  - The playbook C(quorum.etcd.restore) does all that belongs to a restore.
+  - Creates the data directory for a member of a new cluster from a snapshot on the host. Stop etcd, run the module on
+    every host with the same snapshot, O(initial_cluster) and O(initial_cluster_token), and then start all members. The
+    C(quorum.etcd.restore) playbook performs the whole procedure.
+  - Supports etcd 3.4 to 3.7 and requires no etcd binary. Newer storage versions are refused.
+  - The old cluster's members are always removed from the data, whereas C(etcdctl snapshot restore) in etcd 3.4 leaves
+    them in the database.
+  - The revision is increased by O(bump_revision), and all earlier revisions are marked as compacted. This forces
+    watchers and caches to resynchronize. C(etcdctl) and C(etcdutl) support this since 3.4.27 and 3.5.10.
+  - The new data is staged before existing data is touched. Existing data is renamed, never deleted. An interrupted run
+    is completed by the next run.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
@@ -32,46 +30,46 @@ attributes:
   diff_mode:
     support: full
     details:
-      - The diff shows whose data the directory holds.
+      - The diff shows the member and cluster that the data directory belongs to.
   idempotent:
     support: full
     details:
-      - A member that was made from the same snapshot stays as it is, with all that was written since.
+      - A member that was already restored from the same snapshot is left unchanged, including any later writes.
 options:
   state:
     description:
-      - With V(restored), the data are in O(data_dir). No etcd may run with the data that are there.
-      - With V(staged), the new data are beside their place, and everything that can fail has been done. Etcd may run
-        meanwhile. A task with V(restored) then only renames directories.
+      - V(restored) puts the restored data in place in O(data_dir). etcd must not be running on the existing data.
+      - V(staged) prepares and verifies the new data next to its final location, while etcd can keep running. A later
+        task with V(restored) then only renames directories.
     type: str
     choices: [restored, staged]
     default: restored
   snapshot:
     description:
-      - The snapshot, a file on this host. Its checksum and every page and record are verified first.
+      - Path to the snapshot on the host. Its checksum and every page and record are verified first.
       - It may be compressed with gzip, or be the only database in a zip, tar or gzip-compressed tar archive. The format
         is detected from the content. It is unpacked to a temporary file on the disk of O(data_dir).
     type: path
     required: true
   max_size:
     description:
-      - The largest size to which an archive or a copied database is unpacked, in bytes or with a unit such as V(32GiB).
-      - If it is not set, the limit is 16 GiB.
+      - The size limit for an unpacked archive or a copied database, in bytes or with a unit such as V(32GiB).
+      - If not specified, the limit is 16 GiB.
     type: bytes
     version_added: 0.2.0
   skip_hash_check:
     description:
       - Accept a database without a checksum, such as a copy of C(member/snap/db). Such a copy lacks the writes that
-        were only in the write-ahead log, and changed values in it cannot be detected.
+        were only in the WAL, and changed values in it cannot be detected.
       - A snapshot with a wrong checksum is always refused.
     type: bool
     default: false
     version_added: 0.2.0
   rehearse_with:
     description:
-      - An etcd binary. Before the data is staged, a throwaway process of this binary must start on a restored copy and
-        serve a read. It listens only on private Unix sockets.
-      - No rehearsal runs in check mode, or if the data is already staged or in place.
+      - Path to an etcd binary for a restore rehearsal. Before the data is staged, this binary must start on a restored
+        copy and serve a read. It only listens on private Unix sockets.
+      - Skipped in check mode, and if the data is already staged or in place.
     type: str
     version_added: 0.2.0
   data_dir:
@@ -83,9 +81,9 @@ options:
     required: true
   wal_dir:
     description:
-      - The directory of the write-ahead log, as in etcd's flag C(--wal-dir), if it is not in O(data_dir).
-      - It cannot be in C(member) of O(data_dir), unless it is etcd's default, C(member/wal).
-      - It is renamed, so it cannot be a mount point. Use a subdirectory of the mount point.
+      - Path to the WAL directory (C(--wal-dir)), if it is not in the default location.
+      - It must not be inside the C(member) subdirectory of O(data_dir), except for the default C(member/wal).
+      - The directory is renamed, so it cannot be a mount point. Use a subdirectory of the mount point instead.
     type: path
   name:
     description:
@@ -94,31 +92,32 @@ options:
     required: true
   initial_cluster:
     description:
-      - The peer URLs of each member of the new cluster, as a list, by the name of the member.
+      - Maps the name of each member of the new cluster to a list of its peer URLs.
       - The format of etcd's C(--initial-cluster) flag, C(n1=URL,n2=URL), is also accepted.
     type: dict
     required: true
   initial_cluster_token:
     description:
-      - A text that tells the new cluster from others, such as its name. The same text, snapshot and members make the
-        same cluster. To restore a snapshot again into a cluster that was made from it, give another text.
+      - A token that distinguishes the new cluster from others, such as its name. The same token, snapshot and members
+        always produce the same cluster ID. To restore the same snapshot again, use a different token.
     type: str
     default: etcd-cluster
   release:
     description:
-      - Release of the etcd that will start with the data, such as V(3.6.16). If it is given, a snapshot of a newer
-        minor release is refused.
+      - The etcd version that will run on the restored data, for example V(3.6.16). If set, snapshots from a newer minor
+        version are refused.
     type: str
   bump_revision:
     description:
-      - How far the revision goes up. It has to be more than the number of revisions since the snapshot was taken. With
-        V(0) the revision stays that of the snapshot, and watchers may miss changes. The sum may not exceed 2^62.
+      - The amount to add to the revision. It must exceed the number of revisions created since the snapshot was taken,
+        and the result must not exceed 2^62.
+      - V(0) keeps the snapshot's revision, so watchers may miss changes.
     type: int
     default: 1000000000
   replace:
     description:
-      - Whether data that are in O(data_dir) and O(wal_dir) may be renamed. Their new names say why and when, such as
-        C(member-before-restore-20261218T020000Z). Otherwise the module refuses.
+      - Whether existing data in O(data_dir) and O(wal_dir) may be moved aside, to a name such as
+        C(member-before-restore-20261218T020000Z). If set to V(false), the module refuses to replace existing data.
     type: bool
     default: false
 seealso:
@@ -143,12 +142,12 @@ EXAMPLES = r"""
 
 RETURN = r"""
 cluster_id:
-  description: Id of the new cluster, in hexadecimal. It is the same on all hosts.
+  description: ID of the new cluster, in hexadecimal. It is the same on all hosts.
   type: str
   returned: success
   sample: 8a8f1b6a3b2a5d1c
 member:
-  description: The member of this host.
+  description: The restored member.
   type: dict
   returned: success
   sample: &member
@@ -157,7 +156,7 @@ member:
     peer_urls: [https://10.0.0.1:2380]
   contains: &member_keys
     id:
-      description: Id of the member, in hexadecimal.
+      description: The member ID in hexadecimal.
       type: str
       returned: always
       sample: 8211f1d0f64f3269
@@ -180,7 +179,7 @@ members:
   sample: [*member]
   contains: *member_keys
 revision:
-  description: The revision with which the new cluster begins.
+  description: The initial revision of the new cluster.
   type: int
   returned: success
   sample: 1000000980
@@ -190,8 +189,8 @@ snapshot_revision:
   returned: success
   sample: 980
 authentication:
-  description: Whether authentication is on in the snapshot. It is then on in the new cluster, with the same users and
-    passwords.
+  description: Whether authentication is enabled in the snapshot. The new cluster inherits this setting, and all users
+    and passwords.
   type: bool
   returned: success
   sample: false
@@ -202,27 +201,27 @@ rehearsed:
   sample: true
   version_added: 0.2.0
 was_in_place:
-  description: Whether the data directory held this member already. Nothing has to be done then.
+  description: Whether the data directory already contained the restored member, so that no change was needed.
   type: bool
   returned: success
   sample: false
 kept:
-  description: The new names of the data that were there before.
+  description: The paths to which the previous data was moved.
   type: list
   elements: str
   returned: success
   sample: [/var/lib/etcd/data/member-before-restore-20261218T020000Z]
 diff:
-  description: Whose data the directory holds, before and after.
+  description: The member and cluster that the data directory belongs to, before and after the task.
   type: dict
   returned: success
   sample:
     before: "no data\n"
     after: "member n1 of the cluster 8a8f1b6a3b2a5d1c\n"
 refusal:
-  description: Why the member is not restored.
+  description: The reason for the refusal. See RV(quorum.etcd.etcd_member#module:refusal) for the structure.
   type: dict
-  returned: when it was refused
+  returned: when the operation is refused
   sample:
     code: snapshot_damaged
     message: "the snapshot /var/tmp/orders.db is damaged: it was cut off"

@@ -7,35 +7,35 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: evaluate
-short_description: Evaluate variables once, and stop if something is wrong with them
+short_description: Evaluate and validate templated variables once
 version_added: 0.1.0
 description:
-  - Evaluates variables that are made of other variables. Ansible evaluates a variable anew each time that a task names
-    it, and everything that it is made of; later tasks can read the values in the result instead.
+  - Evaluates variables and returns their values. Ansible templates a variable and all its dependencies on every use,
+    which later tasks can avoid by reading the registered result.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._attributes.info_module
+  - quorum.etcd._building_block
 options:
   variables:
     description:
-      - Names of the variables to evaluate, in their order. Where one is made of another that stands before it, its
-        value is taken.
-      - One that cannot be evaluated is left out of the result.
+      - Names of the variables to evaluate, in order. Later variables reuse the values of earlier ones.
+      - Variables that cannot be evaluated are omitted from the result.
     type: list
     elements: str
     required: true
   problems:
     description:
-      - The name of a variable that is a list of sentences, each a problem. It is evaluated last.
-      - The task fails with these sentences if there are any.
+      - The name of a variable that contains a list of error messages. It is evaluated last.
+      - If the list is not empty, the task fails with these messages.
     type: str
     required: true
 """
 
 EXAMPLES = r"""
-- name: Evaluate the addresses, and stop if there is no port
+- name: Evaluate the addresses and fail if the port is undefined
   quorum.etcd.evaluate:
     variables: [host, url]
     problems: problems
@@ -52,7 +52,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 evaluated:
-  description: The values by the names of the variables.
+  description: The values, indexed by variable name.
   type: dict
   returned: success
   sample: {host: n1.example.org, url: "https://n1.example.org:2379"}
@@ -62,7 +62,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 
 def main() -> None:
-    """The action plugin of the same name does it on the controller; here the arguments are only checked."""
+    """Only validate the arguments. The action plugin does the work on the controller."""
     spec = {
         "variables": {"type": "list", "elements": "str", "required": True},
         "problems": {"type": "str", "required": True},

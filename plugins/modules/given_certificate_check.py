@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: given_certificate_check
-short_description: Check certificates on the controller as the role would install them
+short_description: Check user-provided certificates on the controller
 version_added: 0.1.0
 description:
   - Reads files on the controller with the P(quorum.etcd.pem#lookup) lookup, which decrypts and normalizes them, and
@@ -18,6 +18,7 @@ author:
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._attributes.info_module
+  - quorum.etcd._building_block
 options:
   certificates:
     description:
@@ -41,7 +42,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 refusal:
-  description: Everything that is wrong, in the form that M(quorum.etcd.etcd_member) returns.
+  description: All problems found. See RV(quorum.etcd.etcd_member#module:refusal) for the structure.
   type: dict
   returned: when a certificate cannot be used
   sample:
@@ -58,7 +59,7 @@ def main() -> None:
     module = AnsibleModule(
         argument_spec={"certificates": {"type": "list", "elements": "dict", "required": True}}, supports_check_mode=True
     )
-    module.fail_json(msg="given_certificate_check needs its action plugin: call it as a task.")
+    module.fail_json(msg="given_certificate_check requires its action plugin. Run it as a task.")
 
 
 if __name__ == "__main__":

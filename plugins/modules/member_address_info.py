@@ -7,26 +7,28 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: member_address_info
-short_description: Find the address with which the etcd member of a host was configured
+short_description: Retrieve the configured address of a host's etcd member
 version_added: 0.1.0
 description:
-  - Reads the address from the settings of the member, whether it runs or not, and checks that the host still has it.
-  - The role of this collection uses it for the default of C(etcd_cluster_address).
+  - Reads the address from the member's settings and verifies that it is still assigned to the host. The member does not
+    have to be running.
+  - The role uses the result as the default for C(etcd_cluster_address).
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._attributes.info_module
+  - quorum.etcd._building_block
 options:
   settings_file:
     description:
-      - The file with the environment variables of the etcd service.
+      - Path to the environment file of the etcd service.
     type: path
     required: true
   urls:
     description:
-      - Lists of URLs by the names of etcd's flags, with V(address.invalid) in place of the member's address.
-      - The flags that contain this placeholder are looked up in O(settings_file), in this order.
+      - Maps etcd flag names to lists of URLs, with V(address.invalid) as a placeholder for the member's address.
+      - The flags that contain the placeholder are looked up in O(settings_file), in order.
     type: dict
     required: true
   certificate:
@@ -48,7 +50,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 address:
-  description: The IP address. Null if no member is configured, if the host no longer has the address, or if it is a
+  description: The IP address. V(null) if no member is configured, if the host no longer has the address, or if it is a
     loopback or IPv6 link-local address.
   type: str
   returned: success

@@ -10,16 +10,16 @@ module: member_change
 short_description: Stage, activate and roll back the files of an etcd member
 version_added: 0.1.0
 description:
-  - Stages settings, a unit, certificates and binaries beside the live files, and keeps the previous files from their
-    activation until the member is known to work.
-  - To activate a change on a running member, use O(quorum.etcd.etcd_restart#module:change_record), which protects the
-    quorum. This module does not query the cluster.
-  - The role of this collection uses it for every change to a member's files.
+  - Stages settings, a unit file, certificates and binaries next to the live files. After activation, the previous files
+    are kept until the member has been verified.
+  - This module does not query the cluster. To activate a change on a running member, use
+    O(quorum.etcd.etcd_restart#module:change_record), which checks the quorum first.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._files
+  - quorum.etcd._building_block
 attributes:
   check_mode:
     support: partial
@@ -41,16 +41,16 @@ options:
     required: true
   state:
     description:
-      - V(staged) stages those O(files), O(renames) and O(directories) that differ from the live ones, in place of
-        anything staged before. Missing directories are created at once.
-      - V(activated) makes staged files live without a restart.
-      - V(started) makes all staged files live, enables and starts the service, and waits until etcd listens. It rolls
-        back if etcd exits.
-      - V(committed) waits until a started member is ready, makes the remaining files live, and deletes the previous
+      - V(staged) stages the O(files), O(renames) and O(directories) that differ from the live ones, replacing any
+        previously staged change. Missing directories are created immediately.
+      - V(activated) activates staged files without a restart.
+      - V(started) activates all staged files, enables and starts the service, and waits until etcd is listening. The
+        change is rolled back if etcd exits.
+      - V(committed) waits until a started member is ready, activates the remaining files, and deletes the previous
         files.
-      - V(rolled_back) restarts the member with its previous files, and fails with O(cause).
-      - V(absent) ends a failed or interrupted change. It deletes staged files, and rolls back uncommitted ones unless
-        the member has started with them or is still starting. A failed start is reported as a warning.
+      - V(rolled_back) restarts the member with its previous files and fails with O(cause).
+      - V(absent) cleans up a failed or interrupted change. It deletes staged files, and rolls back uncommitted files
+        unless the member has started with them or is still starting. A failed start is reported as a warning.
     type: str
     required: true
     choices: [staged, activated, started, committed, rolled_back, absent]
@@ -73,8 +73,8 @@ options:
     type: path
   obsolete:
     description:
-      - Files and empty directories that O(state=staged) removes at once, in this order. A rollback does not restore
-        them. Symbolic links, and the files directly below one, are left alone.
+      - Files and empty directories that O(state=staged) removes immediately, in order. A rollback does not restore
+        them. Symbolic links and files directly inside a linked directory are skipped.
     type: list
     elements: path
     default: []
@@ -85,16 +85,18 @@ options:
     elements: path
   restart:
     description:
-      - When O(state=started) restarts a service that has a process.
-      - V(if_changed) restarts it if files were activated. V(unless_ready) does the same, but leaves a ready etcd alone
-        and discards its staged files.
+      - Determines whether O(state=started) restarts a running service.
+      - V(always) restarts it unconditionally.
+      - V(if_changed) restarts it if files were activated.
+      - V(unless_ready) is like V(if_changed), but if etcd is ready, it keeps running and its staged files are
+        discarded.
     type: str
     default: unless_ready
     choices: [always, if_changed, unless_ready]
   peer_urls:
     description:
-      - The member's peer URLs in the member list, for O(state=started). Changed peer URLs are rolled back only if the
-        previous settings have these.
+      - The peer URLs registered in the member list, for O(state=started). A change of peer URLs is only rolled back if
+        the previous settings match these URLs.
     type: list
     elements: str
     default: []
@@ -109,7 +111,8 @@ options:
     type: str
   run_id:
     description:
-      - The run that holds the host's lease. If another run has taken it, the module refuses with V(lease_lost).
+      - The ID of the run that holds the host lease. If another run has acquired the lease, the module refuses with
+        V(lease_lost).
     type: str
   wait_timeout:
     description:
@@ -133,7 +136,7 @@ EXAMPLES = r"""
       - path: /etc/etcd/etcd.env
         content: "{{ lookup('ansible.builtin.template', 'etcd.env.j2') }}"
 
-- name: Discard them
+- name: Discard the staged settings
   quorum.etcd.member_change:
     record: /etc/etcd/change.json
     state: absent
@@ -146,12 +149,12 @@ pending:
   returned: success
   sample: true
 staged:
-  description: The staged files, by the live files that they replace.
+  description: Maps live paths to the staged files that will replace them.
   type: dict
   returned: success
   sample: {/etc/etcd/etcd.env: /etc/etcd/.etcd.env.staged}
 record:
-  description: The record of the change.
+  description: Path to the change record.
   type: str
   returned: success
   sample: /etc/etcd/change.json

@@ -7,17 +7,18 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: member_preflight
-short_description: Try a new configuration of an etcd member before it goes live
+short_description: Test a new etcd member configuration before activating it
 version_added: 0.1.0
 description:
-  - Asks etcd, systemd and the kernel whether they accept a candidate configuration. A failure reports their own error
-    and the variable of the role C(quorum.etcd.etcd_cluster) to correct.
-  - Each check runs when its options are given. Run the module as root on the member's host.
+  - Tests whether etcd, systemd and the kernel accept a candidate configuration. On failure, the module reports the
+    original error and the role variable to correct.
+  - Each check only runs if its options are set. Run the module as root on the member's host.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._attributes.info_module
+  - quorum.etcd._building_block
 options:
   program:
     description:
@@ -77,21 +78,23 @@ options:
     type: str
   wait_timeout:
     description:
-      - Seconds to wait for the temporary etcd to become ready. Each request to it may take another 10 seconds.
-      - If an error names no setting, the remaining time is used to find it by repeating the trial with fewer settings.
+      - Maximum time in seconds to wait for the temporary etcd to become ready. Each request to it has an additional
+        timeout of 10 seconds.
+      - If an error does not identify a setting, the remaining time is used to isolate it by repeating the test with
+        fewer settings.
     type: float
     default: 60
 notes:
-  - The temporary etcd needs 192 MiB in C(/tmp), C(/var/tmp) or C(/run), or 448 MiB if that is the member's file system.
-    Without that space, or without C(systemd-analyze), the module skips the affected check with a warning.
-  - The temporary etcd runs outside the unit, so resource limits and the sandbox are not tried. Neither are the member's
-    data, the permissions of log files, the host names in certificates and C(host-whitelist).
+  - The temporary etcd needs 192 MiB of disk space in C(/tmp), C(/var/tmp) or C(/run), or 448 MiB if the member uses the
+    same file system. If this space or C(systemd-analyze) is unavailable, the affected check is skipped with a warning.
+  - The temporary etcd runs outside the unit, so resource limits and sandboxing are not tested. Neither are the member's
+    data, log file permissions, host names in certificates and C(host-whitelist).
 seealso:
   - module: quorum.etcd.etcd_certificate_check
 """
 
 EXAMPLES = r"""
-- name: Try a staged binary with staged settings
+- name: Test a staged binary with staged settings
   quorum.etcd.member_preflight:
     program: /usr/bin/etcd
     user: etcd
@@ -108,7 +111,8 @@ EXAMPLES = r"""
 
 RETURN = r"""
 error:
-  description: The failed check, in the form that M(quorum.etcd.etcd_member) returns, with the code V(preflight_failed).
+  description: The failed check, with the code V(preflight_failed). See RV(quorum.etcd.etcd_member#module:error) for the
+    structure.
   type: dict
   returned: when a check failed
   sample:

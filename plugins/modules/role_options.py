@@ -7,27 +7,29 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: role_options
-short_description: Parse and check the variables of the role etcd_cluster
+short_description: Parse and validate the variables of the etcd_cluster role
 version_added: 0.2.0
 description:
-  - Converts the variables of the role P(quorum.etcd.etcd_cluster#role) to typed values, and fails with all their
-    problems at once. Each entry point of the role runs it. It needs the role's variables.
-  - The result has each variable under its name without C(etcd_cluster_). Secrets are checked but not returned.
-  - It connects to the host only if C(etcd_cluster_address) is not set, to find the address.
+  - Converts the variables of the P(quorum.etcd.etcd_cluster#role) role to typed values, and reports all validation
+    errors at once. Every entry point runs this module, which requires the role's variables to be in scope.
+  - Each variable is returned under its name without the C(etcd_cluster_) prefix. Secrets are validated but not
+    returned.
+  - The module only connects to the host to detect its address if C(etcd_cluster_address) is not set.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._attributes.info_module
+  - quorum.etcd._building_block
 options:
   entry_point:
     description:
-      - The entry point of the role. One that works with unreachable hosts checks only the variables that it reads.
+      - The role entry point. Entry points that tolerate unreachable hosts only validate the variables that they use.
     type: str
     required: true
   overrides:
     description:
-      - Values that replace variables, including extra variables, by name without C(etcd_cluster_).
+      - Values that override role variables, even extra variables, indexed by name without the C(etcd_cluster_) prefix.
     type: dict
     default: {}
   unreachable:
@@ -45,7 +47,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Check the options
+- name: Validate the role variables
   quorum.etcd.role_options:
     entry_point: status
   register: etcd_cluster__options

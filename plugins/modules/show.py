@@ -7,20 +7,20 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: show
-short_description: Show text on the terminal as it is
+short_description: Print preformatted text
 version_added: 0.1.0
 description:
-  - Prints text that is already laid out, such as a table, line by line and without quotes. The playbooks of this
-    collection use it.
+  - Prints preformatted text, such as a table, line by line and without quoting.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._attributes.info_module
+  - quorum.etcd._building_block
 options:
   text:
     description:
-      - The text.
+      - The text to print.
     type: str
     required: true
 """
@@ -32,7 +32,7 @@ EXAMPLES = r"""
       - http://10.0.0.1:2379
   register: cluster
 
-- name: Show it as a table
+- name: Show the cluster status as a table
   quorum.etcd.show:
     text: "{{ cluster | quorum.etcd.status_table }}"
 """
@@ -44,7 +44,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 
 def main() -> None:
-    """The action plugin of the same name does it on the controller; here the arguments are only checked."""
+    """Only validate the arguments. The action plugin does the work on the controller."""
     module = AnsibleModule(argument_spec={"text": {"type": "str", "required": True}}, supports_check_mode=True)
     module.exit_json(changed=False)
 

@@ -1,9 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What no linter looks at: examples that work, results that are documented, groups and fragments that agree, every code
-explained.
-"""
+"""Documentation checks that linters lack: examples, return values, action groups, fragments and refusal codes."""
 
 from __future__ import annotations
 
@@ -31,26 +29,7 @@ from tests.documentation import (
 ROOT = Path(__file__).resolve().parents[2]
 MODULES = [path.stem for path in module_files()]
 GROUP = "group/quorum.etcd.etcd"
-# Modules that ask no etcd anything.
-WITHOUT_CONNECTION = {
-    "etcd_ca_info",
-    "etcd_certificate_check",
-    "etcd_certificate_plan",
-    "etcd_data_dir_info",
-    "etcd_data_dir_snapshot",
-    "etcd_host_files",
-    "etcd_host_info",
-    "etcd_host_lease",
-    "etcd_served_certificate",
-    "evaluate",
-    "given_certificate_check",
-    "member_address_info",
-    "member_change",
-    "member_preflight",
-    "role_options",
-    "show",
-}
-# Errors that users meet by these codes (the others of `errors` are turned into refusals or `server_error`).
+# Public error codes (the others of `errors` are turned into refusals or `server_error`).
 ERROR_CODES = (
     *(errors.CONNECTION_REFUSED, errors.TIMEOUT, errors.TLS_ERROR, errors.AUTH_REQUIRED, errors.AUTH_FAILED),
     *(errors.PERMISSION_DENIED, errors.NOT_ETCD, errors.TRANSPORT_UNAVAILABLE, errors.SERVER_ERROR),
@@ -74,18 +53,18 @@ def test_the_action_group_holds_every_module_that_connects_in_alphabetical_order
     assert runtime()["action_groups"]["etcd"] == sorted(connecting)
 
 
-def test_modules_that_connect_say_that_they_are_in_the_action_group(documented):
+def test_connecting_modules_document_the_action_group(documented):
     fragments = set(documented.fragments)
     assert "quorum.etcd._attributes" in fragments
     assert ("quorum.etcd._connection" in fragments) == ("quorum.etcd._attributes.actiongroup_etcd" in fragments)
 
 
-def test_every_module_says_how_it_behaves(documented):
+def test_every_module_documents_its_attributes(documented):
     attributes = documented.documentation["attributes"]
     assert {name for name in ("check_mode", "diff_mode", "idempotent") if "support" not in attributes[name]} == set()
 
 
-def test_every_module_and_option_says_since_when(documented):
+def test_every_module_has_version_added(documented):
     assert documented.documentation["version_added"]
 
 
@@ -93,7 +72,7 @@ def test_examples_exist_and_show_the_module(documented):
     assert f"quorum.etcd.{documented.name}" in {action_of(task) for task in examples_of(documented)}
 
 
-def test_examples_name_modules_in_full(documented):
+def test_examples_use_fully_qualified_names(documented):
     short = {
         action for task in examples_of(documented) if not re.fullmatch(r"\w+\.\w+\.\w+", action := action_of(task))
     }
@@ -124,7 +103,7 @@ def test_every_option_is_documented_and_the_reverse(documented):
 
 
 def test_environment_variables_are_documented(documented):
-    """Every variable that stands in for an option is named in its description."""
+    """Every fallback environment variable is named in its option's description."""
     fallbacks = {
         option: rule["fallback"][1]
         for option, rule in argument_spec(documented.name)["argument_spec"].items()
@@ -136,16 +115,18 @@ def test_environment_variables_are_documented(documented):
     ] == []
 
 
-def test_what_the_documentation_calls_by_name_exists(documented):
+def test_referenced_options_and_return_values_exist(documented):
     """Options and return values that descriptions name by O() and RV()."""
     text = str(documented.documentation) + str(documented.returns)
     options = {name.split("=")[0] for name in re.findall(r"\bO\((\w+(?:=[^)]*)?)\)", text)}
-    values = set(re.findall(r"\bRV\((\w+)(?=[.\[=)])", text))
+    values = set(re.findall(r"\bRV\((?!quorum\.etcd\.)(\w+)(?=[.\[=)])", text))
     assert options - set(documented.documentation["options"]) == set()
     assert values - set(documented.returns) == set()
+    for module, value in re.findall(r"\bRV\(quorum\.etcd\.(\w+)#module:(\w+)", text):
+        assert value in read(module).returns
 
 
-def test_every_code_that_users_meet_has_one_section_and_no_section_is_about_another():
+def test_refusals_page_has_exactly_one_section_per_public_code():
     headings = re.findall(r"^#+ .*?`(\w+)`", (ROOT / "docs/reference/refusals.md").read_text(), re.MULTILINE)
     assert sorted(headings) == sorted([*refusal.CODES, *ERROR_CODES])
 

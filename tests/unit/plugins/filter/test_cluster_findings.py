@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the playbook `check` makes of the results of the modules."""
+"""The cluster_findings filter, which the `check` playbook uses."""
 
 from __future__ import annotations
 
@@ -12,11 +12,11 @@ from ansible_collections.quorum.etcd.plugins.filter.cluster_findings import clus
 HEALTHY: dict[str, list[str]] = {"concerns": [], "plan": []}
 
 
-def test_without_a_finding_all_is_well():
+def test_healthy_cluster_has_no_findings():
     assert cluster_findings(HEALTHY) == {"failures": [], "warnings": [], "text": "All is well."}
 
 
-def test_everything_is_listed_the_failures_first():
+def test_failures_are_listed_before_warnings():
     learner = {"code": "learner_waiting", "message": "m4 is a learner."}
     alarm = {"code": "alarm", "message": "The alarm NOSPACE is on."}
     new = {"action": "add_learner", "member": {"id": None, "name": "n4", "peer_urls": ["http://10.0.0.4:2380"]}}
@@ -39,8 +39,8 @@ def test_everything_is_listed_the_failures_first():
     assert (len(found["failures"]), len(found["warnings"])) == (4, 2)
 
 
-def test_a_group_that_the_cluster_cannot_agree_with_is_a_failure():
-    """Such as two hosts with one peer URL: there is no plan then, and no concern."""
+def test_refused_plan_is_a_failure():
+    """For example, two hosts with the same peer URL produce neither a plan nor a concern."""
     blocked = {**HEALTHY, "plan": [], "refusal": {"code": "ambiguous_identity", "message": "two members share a name"}}
     assert cluster_findings(blocked)["failures"] == ["The cluster and its group differ: two members share a name."]
 
@@ -51,6 +51,6 @@ def test_a_cluster_that_cannot_be_queried_is_a_failure():
 
 
 @pytest.mark.parametrize("wrong", [{"concerns": [{}]}, {"stdout": ""}, "text"])
-def test_what_is_no_result_of_a_module_is_told(wrong):
-    with pytest.raises(AnsibleFilterError, match="cluster_findings needs what the modules"):
+def test_invalid_input_is_rejected(wrong):
+    with pytest.raises(AnsibleFilterError, match="cluster_findings received invalid input"):
         cluster_findings(wrong)

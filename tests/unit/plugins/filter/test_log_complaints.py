@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a log of an etcd that ended is reduced to."""
+"""Extraction of errors and warnings from an etcd log."""
 
 from __future__ import annotations
 
@@ -41,23 +41,23 @@ INFO_3_4 = "2026-11-20 18:14:38.637118 I | embed: listening for peers on 10.0.0.
         ([], []),
     ],
 )
-def test_its_complaints_are_told_once_and_nothing_that_every_etcd_says(log: list[str], words: list[str]):
+def test_duplicates_and_routine_warnings_are_omitted(log: list[str], words: list[str]):
     assert log_complaints(log) == words
 
 
-def test_the_last_four_are_told_unless_asked_otherwise():
+def test_last_four_messages_are_returned_by_default():
     log = [json.dumps({"level": "error", "msg": f"number {number}"}) for number in range(6)]
     assert log_complaints(log) == [f"number {number}" for number in (2, 3, 4, 5)]
     assert log_complaints(log, most=1) == ["number 5"]
 
 
 @pytest.mark.parametrize("line", ["{", "[]", "3", "{}", '{"level": "fatal"}'])
-def test_what_is_no_entry_of_a_log_is_left_out(line: str):
+def test_unrecognized_lines_are_ignored(line: str):
     assert log_complaints([line]) == []
 
 
-def test_a_text_is_not_taken_for_lines():
-    with pytest.raises(AnsibleFilterError, match="lines of a log"):
+def test_string_input_is_rejected():
+    with pytest.raises(AnsibleFilterError, match="list of log lines"):
         log_complaints(SYSTEMD)
 
 

@@ -17,7 +17,7 @@ CLIENT = ["https://10.0.0.1:2379"]
         ([], CLIENT, "10.0.0.1", "https://10.0.0.1:2379"),
         (["http://0.0.0.0:2381"], CLIENT, "10.0.0.1", "http://10.0.0.1:2381"),
         (["http://[::]:2381/"], CLIENT, "[fd00::1]", "http://[fd00::1]:2381"),
-        # What only the host itself can reach is no target, unless there is nothing else.
+        # A loopback URL is only used as a last resort.
         (["http://127.0.0.1:2381"], CLIENT, "10.0.0.1", "https://10.0.0.1:2379"),
         (["http://127.0.0.1:2381", "http://10.1.0.1:2381"], CLIENT, "10.0.0.1", "http://10.1.0.1:2381"),
         (["http://[::1]:2381"], ["http://localhost:2379"], "localhost", "http://[::1]:2381"),
@@ -33,6 +33,6 @@ def test_a_member_is_scraped_where_prometheus_reaches_it(metrics_urls, client_ur
 
 
 @pytest.mark.parametrize("members", [["n1"], [{"name": "n1", "address": "10.0.0.1"}], 3])
-def test_what_is_no_member_is_told(members):
+def test_invalid_members_are_rejected(members):
     with pytest.raises(AnsibleFilterError, match="needs members with name, address and client_urls"):
         prometheus_targets(members, "orders")

@@ -30,7 +30,7 @@ def test_a_flag_becomes_its_variable(settings, variables):
     assert settings_as_environment(settings) == variables
 
 
-def test_a_variable_is_the_one_that_the_release_reads():
+def test_variables_are_translated_for_the_etcd_version():
     settings = {"experimental-initial-corrupt-check": True, "snapshot-catchup-entries": 5000}
     assert settings_as_environment(settings, "3.7.3") == {
         "ETCD_FEATURE_GATES": "InitialCorruptCheck=true",
@@ -52,6 +52,6 @@ def test_a_variable_is_the_one_that_the_release_reads():
         {"log-level": "info\nETCD_FORCE_NEW_CLUSTER=true"},
     ],
 )
-def test_what_cannot_be_a_setting_is_refused(settings):
+def test_invalid_settings_are_rejected(settings):
     with pytest.raises(AnsibleFilterError):
         settings_as_environment(settings)

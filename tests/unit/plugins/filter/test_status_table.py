@@ -38,7 +38,7 @@ SILENT = {
 
 
 def with_member(**facts):
-    """The healthy cluster, with a third member of which these facts are true."""
+    """The healthy cluster, with these values overridden for its third member."""
     cluster = copy.deepcopy(HEALTHY)
     cluster["members"][2].update(facts)
     return cluster
@@ -70,7 +70,7 @@ def test_a_healthy_cluster():
         ({"role": "learner", "progress": 42}, "42 % caught up"),
     ],
 )
-def test_the_state_of_a_member_is_told(facts, end):
+def test_member_state_is_shown(facts, end):
     assert row(with_member(**facts), facts.get("name", "n3") or MEMBER["id"]).endswith(end)
 
 
@@ -102,7 +102,7 @@ def test_sizes_are_short(size, text):
         ),
     ],
 )
-def test_the_head_tells_the_worst(facts, head):
+def test_header_shows_the_most_severe_state(facts, head):
     assert head in status_table({**HEALTHY, **facts}).splitlines()
 
 
@@ -134,7 +134,7 @@ def test_versions_quota_and_feature_gates_are_shown():
     assert status_table(known) == (
         "etcd cluster 8a8f1b6a3b2a5d1c: healthy\n"
         "3 of 3 voters healthy, quorum 2, tolerates 1 more failure\n"
-        "cluster version 3.6, a downgrade to 3.6 is on\n"
+        "cluster version 3.6, a downgrade to 3.6 is in progress\n"
         "\n"
         "MEMBER  ROLE    VERSION  STORAGE  DB SIZE   IN USE  QUOTA  LAG  STATE\n"
         "n1      leader  3.7.3    3.6      20.5 kB  16.4 kB   12 %    0  healthy\n"
@@ -146,7 +146,7 @@ def test_versions_quota_and_feature_gates_are_shown():
     )
 
 
-def test_where_nobody_can_log_in_the_endpoints_are_shown():
+def test_endpoints_are_shown_when_login_is_unavailable():
     down = {"endpoint": "https://10.0.0.1:2379", "answers": False, "version": None, "storage_version": None}
     up = {"endpoint": "https://10.0.0.2:2379", "answers": True, "version": "3.7.3", "storage_version": "3.7.0"}
     failed = {
@@ -160,7 +160,7 @@ def test_where_nobody_can_log_in_the_endpoints_are_shown():
     }
     assert status_table(failed) == (
         "etcd cluster: WITHOUT QUORUM\n"
-        "nobody can log in, so only what etcd tells anyone is known\n"
+        "login is unavailable, so only the unauthenticated status is shown\n"
         "\n"
         "ENDPOINT               VERSION  STORAGE  STATE\n"
         "https://10.0.0.1:2379  -        -        DOWN\n"
@@ -172,12 +172,12 @@ def test_where_nobody_can_log_in_the_endpoints_are_shown():
 
 
 @pytest.mark.parametrize("cluster", [None, "text", {}, {"quorum": None}])
-def test_what_is_no_result_is_refused(cluster):
+def test_invalid_input_is_rejected(cluster):
     with pytest.raises(AnsibleFilterError, match="etcd_cluster_info"):
         status_table(cluster)
 
 
-def test_what_expires_stands_below_the_table():
+def test_expiring_certificates_are_listed_below_the_table():
     expiring = {"path": "/etc/etcd/pki/ca.crt", "ca": True, "common_name": "orders ca", "days": 12}
     hosts = [{"host": {"name": name}, "expiring": [expiring]} for name in ("n1", "n2")]
     assert status_table(HEALTHY, hosts).endswith("\n\n! The CA orders ca in ca.crt on n1, n2 expires in 12 days.\n")

@@ -1,9 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The inventory plugin where it touches Ansible: which files are its own, what its documentation promises, which values
-may be run.
-"""
+"""The inventory plugin's Ansible integration: file recognition, documentation and template safety."""
 
 from __future__ import annotations
 
@@ -42,7 +40,7 @@ NAME = "quorum.etcd.etcd_members"
 
 @functools.cache
 def documented() -> dict:
-    """What ansible-doc says, fragments merged in."""
+    """The output of ansible-doc, with fragments merged."""
     command = [str(Path(sys.executable).with_name("ansible-doc")), "--type", "inventory", "--json", NAME]
     environment = {
         **os.environ,
@@ -67,19 +65,19 @@ def options() -> dict:
         ("x.yml", False),
     ],
 )
-def test_a_file_is_ours_by_the_end_of_its_name(name, is_ours, tmp_path):
+def test_source_file_is_recognized_by_suffix(name, is_ours, tmp_path):
     (tmp_path / name).touch()
     plugin = etcd_members.InventoryModule()
     assert plugin.verify_file(str(tmp_path / name)) is is_ours
 
 
-def test_a_file_that_is_not_there_is_not_ours(tmp_path):
+def test_missing_file_is_not_recognized(tmp_path):
     assert etcd_members.InventoryModule().verify_file(str(tmp_path / "x.etcd_members.yml")) is False
 
 
 @pytest.mark.parametrize("name", CONNECTION)
-def test_a_connection_option_is_the_one_of_the_modules(name):
-    """Type, default and choices as the modules have them, and the same variables of the environment."""
+def test_connection_options_match_the_modules(name):
+    """Types, defaults, choices and environment variables must match."""
     rule, option = CONNECTION[name], options()[name]
     assert [option.get(key) for key in ("type", "elements", "default", "choices")] == [
         rule.get(key) for key in ("type", "elements", "default", "choices")
@@ -89,12 +87,12 @@ def test_a_connection_option_is_the_one_of_the_modules(name):
 
 
 @pytest.mark.parametrize("name", CONNECTION)
-def test_a_connection_option_can_be_set_in_ansible_cfg_but_for_the_password(name):
+def test_connection_options_except_password_can_be_set_in_ansible_cfg(name):
     keys = [(entry["section"], entry["key"]) for entry in options()[name].get("ini", [])]
     assert keys == ([] if name == "password" else [("quorum_etcd", name)])
 
 
-def test_what_users_expect_of_an_inventory_plugin_is_there():
+def test_standard_inventory_options_exist():
     constructed = {"compose", "groups", "keyed_groups", "strict", "use_extra_vars", "leading_separator"}
     caching = {"cache", "cache_plugin", "cache_timeout", "cache_connection", "cache_prefix"}
     assert constructed | caching <= set(options())
@@ -142,7 +140,7 @@ def test_the_guide_names_every_variable_of_a_host():
 @pytest.mark.parametrize(
     "text", ["{{ lookup('pipe', 'id') }}", "{% if 1 %}x{% endif %}", "lookup('pipe', 'id')", "'id' | shell"]
 )
-def test_what_could_be_run_is_never_run(text):
+def test_template_syntax_is_never_evaluated(text):
     value = etcd_members._harmless({"key": [text]})
     assert not is_trusted_as_template(value["key"][0])
     assert Templar(loader=None).template(value) == {"key": [text]}

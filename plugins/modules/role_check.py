@@ -1,0 +1,53 @@
+#!/usr/bin/python
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: role_check
+short_description: Run a check of the etcd_cluster role
+version_added: 0.2.0
+description:
+  - Applies a rule to the options and registered results of the role P(quorum.etcd.etcd_cluster#role), and fails with
+    the problems that it finds. It runs on the controller and works only inside that role.
+author:
+  - The quorum.etcd founders (@quorum-etcd)
+extends_documentation_fragment:
+  - quorum.etcd._attributes
+  - quorum.etcd._attributes.info_module
+  - quorum.etcd.building_block
+options:
+  name:
+    description:
+      - The name of the check. The names are private and can change in any release.
+    type: str
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Check that a host is reachable
+  quorum.etcd.role_check:
+    name: reachable_hosts
+"""
+
+RETURN = r"""
+msg:
+  description: The problems, one per line.
+  type: str
+  returned: failure
+  sample: No host in the group etcd is reachable. Check the network and Ansible's login.
+"""
+
+from ansible.module_utils.basic import AnsibleModule
+
+
+def main() -> None:
+    """The action plugin of the same name does the work on the controller. This only validates the arguments."""
+    spec = {"name": {"type": "str", "required": True}}
+    AnsibleModule(argument_spec=spec, supports_check_mode=True).exit_json(changed=False)
+
+
+if __name__ == "__main__":
+    main()
