@@ -1,6 +1,6 @@
 ---
-# Makes the hosts that --limit names members of the etcd cluster, one after the other.
-# On hosts of your own only the second task differs: the README shows it with systemd.
+# Adds the hosts selected with --limit to the etcd cluster, one at a time. The inventory provides endpoints, peer_url,
+# data_dir and start_etcd. On real hosts, replace the second task with tasks that configure and start the etcd service.
 - name: Join the etcd cluster
   hosts: etcd
   serial: 1
@@ -21,7 +21,7 @@
         creates: "{{ data_dir }}/member"
       environment: "{{ joining.environment }}"
 
-    - name: Promote it once it has caught up
+    - name: Promote the learner once it has caught up
       quorum.etcd.etcd_member:
         name: "{{ inventory_hostname }}"
         peer_urls: "{{ peer_url }}"

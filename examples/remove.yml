@@ -1,6 +1,6 @@
 ---
-# Takes members out of the etcd cluster: ansible-playbook remove.yml -e member=etcd2
-# It runs on this machine, so the member's own host may be gone for good.
+# Removes a member from the etcd cluster: ansible-playbook remove.yml -e member=etcd2
+# It runs on the controller, so the member's host does not have to be reachable.
 - name: Remove a member of the etcd cluster
   hosts: localhost
   gather_facts: false

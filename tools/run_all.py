@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """`python -m tools.run_all TIER [PART]...`: runs the steps of a tier in order, and reports their times and results.
 
-A step that fails does not keep the later ones from running, so that one run shows all there is to mend.
+Later steps still run after a failure, so that one run reports every problem.
 """
 
 from __future__ import annotations
@@ -17,21 +17,21 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from tools.benchmarks import suite
-from tools.benchmarks.suite import Part, ProcessorTime, StepRecord
+from tools.benchmarks.suite import CpuTime, Part, StepRecord
 from tools.tiers import TIERS, Step
 
 ROOT = Path(__file__).resolve().parents[1]
 
-# A test, a gate, a scenario and what it took, as pytest and our own programs say it.
-DURATION_OF_A_TEST = re.compile(r"([\d.]+)s (?:call|setup|teardown) +(\S.*)")
-DURATION_OF_A_PART = re.compile(r"(?:ok|FAILED) +(\S+) +([\d.]+) s\b.*")
+# Duration and failure lines, as printed by pytest and by the runners in tools/.
+TEST_DURATION = re.compile(r"([\d.]+)s (?:call|setup|teardown) +(\S.*)")
+PART_DURATION = re.compile(r"(?:ok|FAILED) +(\S+) +([\d.]+) s\b.*")
 FAILURE = re.compile(r"(?:FAILED|ERROR) \S+.*|failed: .*")
-HEAD_OF_DURATIONS = re.compile(r"=+ slowest \d+ durations =+")
+DURATIONS_HEADER = re.compile(r"=+ slowest \d+ durations =+")
 
 
 @dataclass(frozen=True)
 class Tally:
-    """How many tests ended how; errors of fixtures and collection count as failed."""
+    """Test counts by outcome. Fixture and collection errors count as failures."""
 
     passed: int = 0
     failed: int = 0
@@ -51,7 +51,7 @@ class Tally:
 
 @dataclass(frozen=True)
 class Outcome:
-    """How one step ended: its exit code is what counts, the tally is what it said of itself."""
+    """The result of one step. The counts are parsed from its output; a non-zero exit code overrides them."""
 
     step: Step
     exit_code: int
@@ -60,7 +60,7 @@ class Outcome:
     busy: float = 0.0
     parts: tuple[Part, ...] = ()
     failures: tuple[str, ...] = ()
-    """Its lines that tell what failed."""
+    """The output lines that name a failure."""
 
     @property
     def record(self) -> StepRecord:
@@ -77,10 +77,8 @@ class Outcome:
         )
 
 
-def tally_of(line: str) -> Tally | None:
-    """The figures of a runner's closing line (pytest's, or our own `N passed, N failed`), None where the line is
-    none.
-    """
+def parse_summary(line: str) -> Tally | None:
+    """Parses a summary line (pytest's, or `N passed, N failed`). Returns None for other lines."""
     closing = re.fullmatch(r"[=\s]*((?:\d+ \w+(?:, )?)+)(?: in [\d.]+s.*)?[=\s]*", line.strip())
     figures = (
         {word.rstrip("s"): int(number) for number, word in re.findall(r"(\d+) (\w+)", closing[1])} if closing else {}
@@ -94,22 +92,19 @@ def tally_of(line: str) -> Tally | None:
     )
 
 
-def part_of(line: str) -> Part | None:
-    """The part of a step whose duration a line of its output tells, None where it tells none."""
-    if test := DURATION_OF_A_TEST.fullmatch(line.strip()):
+def parse_duration(line: str) -> Part | None:
+    """Parses a duration line. Returns None for other lines."""
+    if test := TEST_DURATION.fullmatch(line.strip()):
         return Part(test[2], float(test[1]))
-    if part := DURATION_OF_A_PART.fullmatch(line.strip()):
+    if part := PART_DURATION.fullmatch(line.strip()):
         return Part(part[1], float(part[2]))
     return None
 
 
-def take(step: Step) -> Outcome:
-    """Runs one command of the Makefile, passing its output on as it comes.
-
-    Its runners may be several, each with a closing line.
-    """
+def run_step(step: Step) -> Outcome:
+    """Runs a make target, streams its output, and adds up its summary lines."""
     print(f"\n=== {step.name}", flush=True)
-    started, processors = time.monotonic(), ProcessorTime.now()
+    started, processors = time.monotonic(), CpuTime.now()
     tally = Tally()
     parts = []
     failures = []
@@ -128,33 +123,33 @@ def take(step: Step) -> Outcome:
         text=True,
     ) as process:
         for line in process.stdout or ():
-            if part := part_of(line):
+            if part := parse_duration(line):
                 parts.append(part)
             if FAILURE.fullmatch(line.strip()):
                 failures.append(line.strip())
-            # The slowest tests are told once, at the end of everything.
-            if not DURATION_OF_A_TEST.fullmatch(line.strip()) and not HEAD_OF_DURATIONS.fullmatch(line.strip()):
+            # The slowest tests are reported once, in the final summary.
+            if not TEST_DURATION.fullmatch(line.strip()) and not DURATIONS_HEADER.fullmatch(line.strip()):
                 print(line, end="", flush=True)
-            tally += tally_of(line) or Tally()
+            tally += parse_summary(line) or Tally()
     return Outcome(
         step,
         process.returncode,
         tally,
         time.monotonic() - started,
-        ProcessorTime.now().busy_since(processors),
+        CpuTime.now().busy_since(processors),
         tuple(parts),
         tuple(failures),
     )
 
 
 def verdict(outcome: Outcome) -> str:
-    """One line on a step. A step that tested nothing has not passed."""
+    """The summary line of a step. A step that ran no tests does not pass."""
     if outcome.exit_code:
         state = "FAILED"
     elif outcome.tally.passed:
         state = "ok"
     else:
-        state = "left out" if outcome.step.optional else "FAILED"
+        state = "skipped" if outcome.step.optional else "FAILED"
     return f"{state:8} {outcome.step.name:12} {outcome.seconds:6.1f} s   {outcome.tally}"
 
 
@@ -163,21 +158,21 @@ def main(run: str = "test", *parts: str) -> int:
     if unknown := [part for part in parts if part not in steps]:
         print(f"error: make {run} has no part {', '.join(unknown)}; use one of: {', '.join(steps)}", file=sys.stderr)
         return 2
-    outcomes = [take(steps[name]) for name in parts or steps]
+    outcomes = [run_step(steps[name]) for name in parts or steps]
     records = [outcome.record for outcome in outcomes]
     suite.save(run, records)
-    print(f"\n=== make {run}: what it took")
+    print(f"\n=== make {run}: summary")
     for line in suite.table(records):
         print(line)
     print()
     for outcome in outcomes:
         print(verdict(outcome))
-        # Those who keep the end of a long log have to find it there.
+        # Repeat the failures, because CI may keep only the end of the log.
         for failure in outcome.failures if outcome.exit_code else ():
             print(f"         {failure}")
     total = sum((outcome.tally for outcome in outcomes), Tally())
     broken = [outcome for outcome in outcomes if verdict(outcome).startswith("FAILED")]
-    # A step can fail without a failed test (a crash, nothing collected); the closing line must not look green then.
+    # A step can fail without a failed test (a crash, nothing collected). Count it in the last line.
     unseen = sum(1 for outcome in broken if not outcome.tally.failed)
     print(total + Tally(failed=unseen))
     return 1 if broken else 0

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """`make integration`: runs pytest on real clusters, in parallel. Arguments are passed to pytest.
 
-With `--one-release`, only the tests of this machine's default etcd release run.
+With `--one-release`, only the tests for the default etcd version run.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ ONE_RELEASE = "--one-release"
 
 def main(arguments: Sequence[str]) -> int:
     command = [*PYTEST, *arguments]
-    with ansible_startup.kept_by_ansible(), tempfile.TemporaryDirectory(prefix="quorum-etcd-cache-") as empty:
+    with ansible_startup.shared_cache(), tempfile.TemporaryDirectory(prefix="quorum-etcd-cache-") as empty:
         environment = dict(os.environ)
         if ONE_RELEASE in command:
             command.remove(ONE_RELEASE)

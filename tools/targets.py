@@ -1,11 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`python -m tools.targets [TARGET]...`: runs `ansible-test integration --venv` on the targets of
-`tests/integration/targets`, one for each module.
+"""`python -m tools.targets [TARGET]...`: runs `ansible-test integration --venv` on `tests/integration/targets`.
 
-ansible-test runs one target at a time. So some of them run beside the others, in copies of the collection. A copy has
-what users install, the targets, and the test bed that starts their clusters.
+ansible-test runs one target at a time, so the targets are spread over parallel copies of the collection. Each copy
+contains the shipped files, the targets and the test bed.
 """
 
 from __future__ import annotations
@@ -27,7 +26,7 @@ from etcd_testbed import cache
 from tests.ansible_playbook import end_workers
 
 from .lint import sanity
-from .lint.gate import ROOT, GateFailed, end_all, run
+from .lint.gate import ROOT, GateFailed, kill_all, run
 
 TARGETS = ROOT / "tests" / "integration" / "targets"
 NOT_INSTALLED = (
@@ -36,17 +35,17 @@ NOT_INSTALLED = (
     "tests/integration/requirements.txt",
     "tests/testbed",
 )
-"""What the targets need beside what users install."""
+"""The files that the targets need in addition to the artifact."""
 PYTHON = f"{sys.version_info.major}.{sys.version_info.minor}"
 SECONDS = 1200
 COPIES = min(os.cpu_count() or 1, 4)
-"""Each begins with a virtual environment of its own, which takes as long as some targets."""
-BEGINNING = re.compile(r"^Running (\S+) integration test role$", re.MULTILINE)
+"""Limited, because creating each copy's virtual environment takes as long as several targets."""
+TARGET_START = re.compile(r"^Running (\S+) integration test role$", re.MULTILINE)
 
 
 @dataclass(frozen=True)
-class Ended:
-    """How a target ended: `report` is empty when it passed."""
+class TargetResult:
+    """The result of a target. `report` is empty if it passed."""
 
     target: str
     seconds: int
@@ -54,25 +53,25 @@ class Ended:
 
 
 def all_targets() -> list[str]:
-    """Those that ansible-test runs when it is asked for none: the `setup_` ones are parts of others."""
-    return sorted(folder.name for folder in TARGETS.iterdir() if not folder.name.startswith("setup_"))
+    """All targets except the `setup_` dependencies."""
+    return sorted(directory.name for directory in TARGETS.iterdir() if not directory.name.startswith("setup_"))
 
 
-def ends_of(targets: Sequence[str], passed: Mapping[str, int], output: str) -> list[Ended]:
-    """How each target ended, by the seconds of those that passed. One that has not run has failed, whatever
-    ansible-test says of the whole.
-    """
-    _start, *parts = BEGINNING.split(output)
-    said = dict(zip(parts[::2], parts[1::2], strict=True))
+def parse_results(targets: Sequence[str], passed: Mapping[str, int], output: str) -> list[TargetResult]:
+    """`passed` holds the duration of each passed target. Any other target failed, even if ansible-test succeeded."""
+    _start, *parts = TARGET_START.split(output)
+    outputs = dict(zip(parts[::2], parts[1::2], strict=True))
     return [
-        Ended(target, passed[target]) if target in passed else Ended(target, 0, said.get(target, output).strip())
+        TargetResult(target, passed[target])
+        if target in passed
+        else TargetResult(target, 0, outputs.get(target, output).strip())
         for target in targets
     ]
 
 
-def lay_out(folder: Path) -> Path:
-    """The collection as ansible-test wants it."""
-    collection = sanity.unpack(folder)
+def copy_collection(directory: Path) -> Path:
+    """Creates a copy of the collection in the layout that ansible-test requires."""
+    collection = sanity.unpack(directory)
     for name in NOT_INSTALLED:
         copy = shutil.copytree if (ROOT / name).is_dir() else shutil.copy
         (collection / name).parent.mkdir(parents=True, exist_ok=True)
@@ -80,47 +79,49 @@ def lay_out(folder: Path) -> Path:
     return collection
 
 
-def prepare_home(folder: Path, settings_of_pip: Path) -> Path:
-    """A home folder for one run of ansible-test, which puts keys there. The test bed finds etcd's releases in it."""
-    home = folder / "home"
+def prepare_home(directory: Path, pip_home: Path) -> Path:
+    """Creates a home directory for one ansible-test run, which stores keys there, and links the etcd cache."""
+    home = directory / "home"
     home.mkdir()
     for name in (".config", ".pip"):
-        (home / name).symlink_to(settings_of_pip / name)
+        (home / name).symlink_to(pip_home / name)
     (home / ".cache").mkdir()
     (home / ".cache" / "quorum-etcd").symlink_to(cache.folder())
-    sanity.place_pip_stand_ins(home)
+    sanity.write_get_pip_stubs(home)
     return home
 
 
-def run_targets(targets: Sequence[str], folder: Path, settings_of_pip: Path) -> list[Ended]:
-    """Runs the targets one after the other in a copy of the collection of their own."""
-    collection, home = lay_out(folder), prepare_home(folder, settings_of_pip)
+def run_targets(targets: Sequence[str], directory: Path, pip_home: Path) -> list[TargetResult]:
+    """Runs the targets in order, in a new copy of the collection."""
+    collection, home = copy_collection(directory), prepare_home(directory, pip_home)
     options = ["--venv", "--python", PYTHON, "--color", "no", "--continue-on-error"]
     try:
         output = run(["ansible-test", "integration", *options, *targets], collection, {"HOME": str(home)}, SECONDS)
     except GateFailed as failure:
         output = str(failure)
     finally:
-        # A run that was broken off has not taken its cluster down.
+        # An interrupted run leaves its cluster running.
         end_workers(os.fsencode(f"HOME={home}\0"))
     results = [json.loads(path.read_text()) for path in (collection / "tests/output/data").glob("integration-*.json")]
     passed = {name: target["run_time_seconds"] for result in results for name, target in result["targets"].items()}
-    return ends_of(targets, passed, output)
+    return parse_results(targets, passed, output)
 
 
-def run_in_copies(targets: Sequence[str]) -> list[Ended]:
-    """Runs the targets, each copy its share of them."""
+def run_in_copies(targets: Sequence[str]) -> list[TargetResult]:
+    """Distributes the targets over parallel copies."""
     with cache.locked("ansible-test", sanity.SECONDS):
         home = sanity.home()
-    with tempfile.TemporaryDirectory(prefix="quorum-etcd-targets-") as folder, ThreadPoolExecutor() as workers:
+    with tempfile.TemporaryDirectory(prefix="quorum-etcd-targets-") as directory, ThreadPoolExecutor() as workers:
         running = [
-            workers.submit(run_targets, targets[number::COPIES], Path(folder, str(number)), home)
+            workers.submit(run_targets, targets[number::COPIES], Path(directory, str(number)), home)
             for number in range(min(COPIES, len(targets)))
         ]
         try:
-            return sorted((end for share in running for end in share.result()), key=lambda end: end.target)
+            return sorted(
+                (outcome for share in running for outcome in share.result()), key=lambda outcome: outcome.target
+            )
         except KeyboardInterrupt:
-            end_all()
+            kill_all()
             raise
 
 
@@ -128,18 +129,20 @@ def main(chosen: Sequence[str]) -> int:
     targets = chosen or all_targets()
     print(f"ansible-test integration --venv --python {PYTHON}: {len(targets)} targets ...", flush=True)
     started = time.monotonic()
-    ended = run_in_copies(targets)
-    failed = [end for end in ended if end.report]
-    for end in ended:
-        print(f"{'FAILED' if end.report else 'ok':6} {end.target:24} {end.seconds:3} s")
-    for report in dict.fromkeys(end.report for end in failed):
+    outcomes = run_in_copies(targets)
+    failed = [outcome for outcome in outcomes if outcome.report]
+    for outcome in outcomes:
+        print(f"{'FAILED' if outcome.report else 'ok':6} {outcome.target:24} {outcome.seconds:3} s")
+    for report in dict.fromkeys(outcome.report for outcome in failed):
         print(f"\n{report}")
-    print(f"\nIt took {time.monotonic() - started:.0f} s.\n{len(ended) - len(failed)} passed, {len(failed)} failed")
+    print(
+        f"\nFinished in {time.monotonic() - started:.0f} s.\n{len(outcomes) - len(failed)} passed, {len(failed)} failed"
+    )
     return 1 if failed else 0
 
 
 if __name__ == "__main__":
-    # SIGTERM like Ctrl-C: what was started ends, and the copies go.
+    # Handle SIGTERM like Ctrl-C, so that child processes and the copies are cleaned up.
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:
         sys.exit(main(sys.argv[1:]))

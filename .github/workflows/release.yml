@@ -1,8 +1,8 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-# A tag such as 1.2.0 publishes what `make release` has built and tried out: the collection on Galaxy, and beside it the
-# test bed's wheel on the page of the release.
+# A tag such as 1.2.0 publishes the collection to Galaxy, and attaches the artifact and the
+# test bed's wheel to the GitHub release.
 ---
 name: release
 "on":

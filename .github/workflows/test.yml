@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Each job is a command of the checkout: what fails here fails the same way on any machine.
+# Each job runs a make target, so failures can be reproduced locally.
 ---
 name: test
 "on":

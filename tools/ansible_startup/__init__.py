@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How Ansible starts in tests that run it often: with what it has done before (sitecustomize.py)."""
+"""Speeds up repeated Ansible runs in tests with a shared cache (see sitecustomize.py)."""
 
 from __future__ import annotations
 
@@ -12,23 +12,24 @@ from contextlib import contextmanager
 from pathlib import Path
 from unittest import mock
 
-KEPT = "QUORUM_ETCD_KEPT_BY_ANSIBLE"
-PARTS = ("archives", "modules", "templates")
-FOLDERS = (Path(__file__).parent, Path(__file__).parents[2] / "tests/testbed/etcd_testbed/images/python")
+CACHE_VARIABLE = "QUORUM_ETCD_KEPT_BY_ANSIBLE"
+SUBDIRECTORIES = ("archives", "modules", "templates")
+PYTHON_PATH = (Path(__file__).parent, Path(__file__).parents[2] / "tests/testbed/etcd_testbed/images/python")
 
 
 @contextmanager
-def kept_by_ansible() -> Iterator[None]:
-    """What starts in here with this `environment` shares what it keeps. It is kept no longer: nobody notices later that
-    the sources are others.
+def shared_cache() -> Iterator[None]:
+    """Shares one cache between all processes started in this block with `environment()`.
+
+    The cache is deleted afterwards, because it does not detect source changes.
     """
-    with tempfile.TemporaryDirectory(prefix="quorum-etcd-ansible-") as folder:
-        for part in PARTS:
-            Path(folder, part).mkdir()
-        with mock.patch.dict(os.environ, {KEPT: folder}):
+    with tempfile.TemporaryDirectory(prefix="quorum-etcd-ansible-") as directory:
+        for part in SUBDIRECTORIES:
+            Path(directory, part).mkdir()
+        with mock.patch.dict(os.environ, {CACHE_VARIABLE: directory}):
             yield
 
 
 def environment() -> dict[str, str]:
-    """What Ansible has to start with."""
-    return {"PYTHONPATH": os.pathsep.join(filter(None, (*map(str, FOLDERS), os.environ.get("PYTHONPATH"))))}
+    """The environment variables that load sitecustomize.py into Ansible."""
+    return {"PYTHONPATH": os.pathsep.join(filter(None, (*map(str, PYTHON_PATH), os.environ.get("PYTHONPATH"))))}

@@ -1,8 +1,8 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The commands of the checkout on a machine that has git, make and Python, and nothing else.
+"""Runs the make targets on a machine that has only git, make and Python.
 
-Such a machine is a bootstrapped Debian in namespaces of its own. It is unpacked into memory that only those namespaces
-know: however a run ends, nothing of it is left.
+The machine is a bootstrapped Debian in its own namespaces. It lives in a private tmpfs, so nothing remains after a run,
+however it ends.
 """

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the commands are run on: the last commit, or a commit of the work tree where that has changed since."""
+"""Provides the commit to test: HEAD, plus any uncommitted changes."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from pathlib import Path
 
 from tools.environment import ROOT
 
-WHO = {
+GIT_IDENTITY = {
     f"GIT_{who}_{what}": value
     for who in ("AUTHOR", "COMMITTER")
     for what, value in (("NAME", "work tree"), ("EMAIL", "work-tree@localhost"))
@@ -20,29 +20,26 @@ WHO = {
 
 
 def store(repository: Path) -> None:
-    """Makes a repository of its own from the checkout.
-
-    New objects go there too: the checkout's repository is only read.
-    """
-    # Who runs this as root often does not own the checkout, and git would not read it.
+    """Copies the checkout into a new bare repository, without writing to the original."""
+    # Git refuses to read a checkout that another user owns, which is common under sudo.
     original = ["git", "-c", f"safe.directory={ROOT}", "-C", str(ROOT)]
-    head = _said(original, "rev-parse", "HEAD")
-    objects = (ROOT / _said(original, "rev-parse", "--git-path", "objects")).resolve()
+    head = _git_output(original, "rev-parse", "HEAD")
+    objects = (ROOT / _git_output(original, "rev-parse", "--git-path", "objects")).resolve()
     subprocess.run(["git", "init", "--quiet", "--bare", "--initial-branch=main", str(repository)], check=True)
     (repository / "objects" / "info" / "alternates").write_text(f"{objects}\n")
     copy = ["git", f"--git-dir={repository}", f"--work-tree={ROOT}"]
-    _said(copy, "read-tree", head)
-    _said(copy, "add", "--all", str(ROOT))
-    tree = _said(copy, "write-tree")
-    if tree != _said(copy, "rev-parse", f"{head}^{{tree}}"):
-        head = _said(copy, "commit-tree", tree, "-p", head, "-m", "Work tree", environment=WHO)
-    _said(copy, "update-ref", "refs/heads/main", head)
-    # Without it the repository would lean on folders that the bare machine does not see.
-    _said(copy, "repack", "-a", "-d", "--quiet")
+    _git_output(copy, "read-tree", head)
+    _git_output(copy, "add", "--all", str(ROOT))
+    tree = _git_output(copy, "write-tree")
+    if tree != _git_output(copy, "rev-parse", f"{head}^{{tree}}"):
+        head = _git_output(copy, "commit-tree", tree, "-p", head, "-m", "Work tree", environment=GIT_IDENTITY)
+    _git_output(copy, "update-ref", "refs/heads/main", head)
+    # Copy the objects, because the bare machine cannot see the original repository.
+    _git_output(copy, "repack", "-a", "-d", "--quiet")
     (repository / "objects" / "info" / "alternates").unlink()
 
 
-def _said(git: list[str], *arguments: str, environment: Mapping[str, str] | None = None) -> str:
+def _git_output(git: list[str], *arguments: str, environment: Mapping[str, str] | None = None) -> str:
     clean = {name: value for name, value in os.environ.items() if not name.startswith("GIT_")}
     done = subprocess.run(
         [*git, *arguments],

@@ -1,10 +1,9 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`python -m tools.bare_machine.loopback COMMAND...`: runs a command in a new network namespace, once its loopback
-device is up.
+"""`python -m tools.bare_machine.loopback COMMAND...`: brings up the loopback device, then runs the command.
 
-A new namespace has that device and no other, and it is down; `ip` is no part of a bare machine, nor always of its host.
+The device is down in a new network namespace, and `ip` may not be installed.
 """
 
 from __future__ import annotations

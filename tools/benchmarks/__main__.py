@@ -1,9 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`python -m tools.benchmarks [tasks|imports|testbed|availability|snapshot|role|suite]`: runs the benchmarks; none
-named means all of them.
-"""
+"""Runs the named benchmarks, or all of them."""
 
 from __future__ import annotations
 
@@ -53,16 +51,16 @@ def main() -> int:
 
 def _availability(rounds: int, versions: list[str], file: Path) -> list[Target]:
     samples, targets = availability.measure(rounds, [releases.find(version).version for version in versions])
-    # matplotlib takes its time to load, and the other benchmarks do without.
+    # matplotlib is slow to import, and only this benchmark needs it.
     from .plot import draw
 
     draw(samples, file)
-    print(f"\nThe picture: {file}")
+    print(f"\nPlot: {file}")
     return targets
 
 
 def _role(rounds: int, growth: bool) -> list[Target]:
-    # Only this one needs containers, and the library for them.
+    # Only this benchmark needs the Docker library.
     from . import role
 
     return role.measure(rounds, growth)
@@ -78,17 +76,17 @@ def _arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="python -m tools.benchmarks", description=__doc__)
     parser.add_argument("benchmark", nargs="*", choices=[[], *BENCHMARKS], metavar="|".join(BENCHMARKS))
     parser.add_argument(
-        "--rounds", type=int, help="how often each thing is measured (tasks, imports and testbed 20, the others 5)"
+        "--rounds", type=int, help="number of repetitions (default: 20 for tasks, imports and testbed, otherwise 5)"
     )
     parser.add_argument(
         "--release",
         action="append",
-        help=f"etcd release of the availability benchmark, may be repeated ({', '.join(RELEASES)})",
+        help=f"availability: etcd version, may be repeated ({', '.join(RELEASES)})",
     )
     parser.add_argument(
         "--growth",
         action="store_true",
-        help="role: also with 7 and 9 hosts, and with 10 clusters in the inventory, which takes long",
+        help="role: also measure 7 and 9 hosts, and an inventory of 10 clusters (slow)",
     )
     parser.add_argument(
         "--size",
@@ -97,7 +95,7 @@ def _arguments() -> argparse.Namespace:
         metavar="MIB",
         help=f"snapshot: database size in MiB, may be repeated {snapshot.SIZES}",
     )
-    parser.add_argument("--plot", type=Path, default=PLOT, help="where the picture of the availability benchmark goes")
+    parser.add_argument("--plot", type=Path, default=PLOT, help="availability: output file for the plot")
     return parser.parse_args()
 
 

@@ -1,11 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a change of the membership costs those who write: done by our module, and done by etcdctl as etcd's guide has
-it.
+"""Write availability during membership changes: etcd_member compared with the etcdctl steps in etcd's guide.
 
-Every change is made on a cluster of its own with etcd's default timings, while the test bed's writer puts 100 keys a
-second to all its endpoints. Releases, changes and operators take turns, so that a busy moment of the machine meets all.
+Each change uses a new cluster with etcd's default timeouts, while a writer puts 100 keys per second through all
+endpoints. Versions, changes and operators are interleaved, so that machine load affects them equally.
 """
 
 from __future__ import annotations
@@ -19,32 +18,30 @@ from typing import Any
 from etcd_testbed import Cluster
 from etcd_testbed.writer import Report, Writer
 
-from .figures import Target, tell_targets
-from .operators import OPERATORS, Nobody, Operator, OurModule
+from .figures import Target, print_targets
+from .operators import OPERATORS, Baseline, MemberModule, Operator
 
 WRITES_PER_SECOND = 100
-SECONDS_OF_CALM = 1.0
-SECONDS_OF_NOTHING = 3.0
+SETTLE_SECONDS = 1.0
+BASELINE_SECONDS = 3.0
 MEDIAN_GAP_SECONDS = 0.15
 ELECTION_SECONDS = 1.0
 
 
 @dataclass(frozen=True)
 class Change:
-    """A change of the membership: the cluster that it begins with, the number of hosts that join, what is done, and by
-    whom.
-    """
+    """A membership change: the initial cluster, the number of joining hosts, the procedure and its operators."""
 
     name: str
     start: dict[str, Any]
-    newcomers: int
-    carry_out: Callable[[Cluster, Operator], None]
+    new_hosts: int
+    apply: Callable[[Cluster, Operator], None]
     operators: tuple[type[Operator], ...] = OPERATORS
 
 
 @dataclass(frozen=True)
 class Sample:
-    """One change, once."""
+    """One measurement of one change."""
 
     release: str
     change: str
@@ -53,7 +50,7 @@ class Sample:
 
 
 def _change_nothing(_cluster: Cluster, _operator: Operator) -> None:
-    time.sleep(SECONDS_OF_NOTHING)
+    time.sleep(BASELINE_SECONDS)
 
 
 def _grow(cluster: Cluster, operator: Operator) -> None:
@@ -75,8 +72,8 @@ def _replace_dead(cluster: Cluster, operator: Operator) -> None:
 
 
 CHANGES = (
-    # What the machine itself costs: no figure below is better than this one.
-    Change("nothing", {"size": 3}, 0, _change_nothing, (Nobody,)),
+    # The baseline: gaps caused by the machine alone.
+    Change("nothing", {"size": 3}, 0, _change_nothing, (Baseline,)),
     Change("grow 1 to 2 to 3", {"size": 1}, 2, _grow),
     Change("remove a follower", {"size": 3}, 0, _remove_follower),
     Change("remove the leader", {"size": 3}, 0, _remove_leader),
@@ -85,7 +82,7 @@ CHANGES = (
 
 
 def measure(rounds: int, releases: Sequence[str]) -> tuple[list[Sample], list[Target]]:
-    """Prints each sample as it comes, and a table at the end."""
+    """Prints each sample, then a summary table."""
     samples = []
     total = rounds * len(releases) * sum(len(change.operators) for change in CHANGES)
     print(
@@ -96,12 +93,12 @@ def measure(rounds: int, releases: Sequence[str]) -> tuple[list[Sample], list[Ta
         samples.append(sample)
         print(
             f"{len(samples):3}/{total} etcd {sample.release:7} {sample.change:22} {sample.operator:12} "
-            f"{_in_words(sample.report)}",
+            f"{_summary(sample.report)}",
             flush=True,
         )
-    _tell(samples)
+    _print_table(samples)
     targets = _targets(samples)
-    tell_targets(targets)
+    print_targets(targets)
     return samples, targets
 
 
@@ -115,22 +112,22 @@ def _samples(rounds: int, releases: Sequence[str]) -> Iterator[Sample]:
 
 def _once(release: str, change: Change, make_operator: Callable[[Cluster], Operator]) -> Report:
     with Cluster(version=release, timing="default", **change.start) as cluster:
-        for _ in range(change.newcomers):
+        for _ in range(change.new_hosts):
             cluster.spare()
         endpoints = [member.client_url for member in cluster.members]
         cluster.wait_settled()
         with make_operator(cluster) as operator, Writer(cluster, rate=WRITES_PER_SECOND, endpoints=endpoints) as writer:
-            time.sleep(SECONDS_OF_CALM)
-            change.carry_out(cluster, operator)
-            time.sleep(SECONDS_OF_CALM)
+            time.sleep(SETTLE_SECONDS)
+            change.apply(cluster, operator)
+            time.sleep(SETTLE_SECONDS)
             return writer.stop()
 
 
-def _in_words(report: Report) -> str:
+def _summary(report: Report) -> str:
     return f"{report.failed:4} failed, {report.lost} lost, gap {report.longest_gap * 1000:5.0f} ms"
 
 
-def of(samples: Sequence[Sample], release: str, change: str, operator: str) -> list[Report]:
+def reports_for(samples: Sequence[Sample], release: str, change: str, operator: str) -> list[Report]:
     """The reports of one combination."""
     return [
         sample.report
@@ -139,13 +136,14 @@ def of(samples: Sequence[Sample], release: str, change: str, operator: str) -> l
     ]
 
 
-def _tell(samples: Sequence[Sample]) -> None:
+def _print_table(samples: Sequence[Sample]) -> None:
     print(f"\n{'longest time without an acknowledged write, ms':50}{'median':>8}{'min':>7}{'max':>7}{'failed':>8}")
     for release in dict.fromkeys(sample.release for sample in samples):
         print(f"\netcd {release}")
         for change in CHANGES:
             for operator in change.operators:
-                print(f"  {change.name:30}{operator.name:16}  {_row(of(samples, release, change.name, operator.name))}")
+                reports = reports_for(samples, release, change.name, operator.name)
+                print(f"  {change.name:30}{operator.name:16}  {_row(reports)}")
 
 
 def _row(reports: Sequence[Report]) -> str:
@@ -155,14 +153,14 @@ def _row(reports: Sequence[Report]) -> str:
 
 
 def _targets(samples: Sequence[Sample]) -> list[Target]:
-    ours = [sample for sample in samples if sample.operator == OurModule.name]
+    ours = [sample for sample in samples if sample.operator == MemberModule.name]
     medians = [
-        statistics.median(report.longest_gap for report in of(ours, release, change, OurModule.name))
+        statistics.median(report.longest_gap for report in reports_for(ours, release, change, MemberModule.name))
         for release, change in dict.fromkeys((sample.release, sample.change) for sample in ours)
     ]
     return [
         Target(
-            "acknowledged writes lost, whoever made the change",
+            "acknowledged writes lost, all operators",
             0,
             sum(sample.report.lost for sample in samples),
             "writes",

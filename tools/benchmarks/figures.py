@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How benchmarks say what they found: tables of 80 columns, and whether a target was met."""
+"""Benchmark targets and output formatting (80 columns)."""
 
 from __future__ import annotations
 
@@ -12,9 +12,9 @@ from dataclasses import dataclass
 
 @dataclass(frozen=True)
 class Target:
-    """A figure that was promised, what was measured, and the unit of both."""
+    """An upper limit and the measured value."""
 
-    promise: str
+    name: str
     limit: float
     measured: float
     unit: str
@@ -25,7 +25,7 @@ class Target:
 
     def __str__(self) -> str:
         verdict = "met" if self.is_met else "MISSED"
-        return f"{verdict:7}{self.promise}: {self.measured:.3g} {self.unit} (at most {self.limit:g})"
+        return f"{verdict:7}{self.name}: {self.measured:.3g} {self.unit} (at most {self.limit:g})"
 
 
 def milliseconds(seconds: Sequence[float]) -> str:
@@ -33,7 +33,7 @@ def milliseconds(seconds: Sequence[float]) -> str:
     return f"{statistics.median(seconds) * 1000:7.0f}{min(seconds) * 1000:7.0f}{max(seconds) * 1000:7.0f}"
 
 
-def tell_targets(targets: Sequence[Target]) -> None:
+def print_targets(targets: Sequence[Target]) -> None:
     print()
     for target in targets:
         print(target)

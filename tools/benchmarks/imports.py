@@ -1,10 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What each import inside a function of the collection saves a task that does not come to it.
+"""Measures the time that each function-level import saves a task that never reaches it.
 
-Measured as a task imports: our code from an archive of sources, each module compiled at every run, the standard library
-from its compiled files. What the importing module has loaded already costs nothing and is not counted.
+As in a real task, the collection is compiled from a source archive on every run, and the standard library is loaded
+from bytecode. Modules that the importing module has already loaded are not counted.
 """
 
 from __future__ import annotations
@@ -26,9 +26,9 @@ from .figures import Target
 ROOT = Path(__file__).resolve().parents[2]
 PACKAGE = "ansible_collections.quorum.etcd"
 MODULE_UTILS = Path("plugins/module_utils")
-WHAT_A_TASK_LOADS = f"{PACKAGE}.plugins.module_utils._module.etcd_member"
-LEAST_MILLISECONDS = 0.5
-"""What an import inside a function has to save to be worth its place."""
+ENTRY_MODULE = f"{PACKAGE}.plugins.module_utils._module.etcd_member"
+MIN_SAVING_MS = 0.5
+"""The saving that justifies a function-level import."""
 CHILD = """
 import importlib, sys, time
 import ansible.module_utils.basic
@@ -44,7 +44,7 @@ print(time.perf_counter() - began)
 
 @dataclass(frozen=True)
 class LateImport:
-    """One function's imports: where it stands, and what it loads."""
+    """The imports inside one function."""
 
     file: Path
     function: str
@@ -83,22 +83,22 @@ def _names(node: ast.AST, package: str) -> list[str]:
 
 
 def measure(rounds: int) -> list[Target]:
-    """Prints the milliseconds that each saves, beside those of all that `etcd_member` loads before it asks etcd."""
+    """Prints each saving in milliseconds, and relative to the import time of `etcd_member`."""
     late = late_imports()
-    with tempfile.TemporaryDirectory() as folder:
-        archive = _archive(Path(folder))
-        always = _median(archive, rounds, "sys", (WHAT_A_TASK_LOADS,))
-        print(f"\nimports inside functions, median of {rounds}, milliseconds; etcd_member loads for {always:.1f}\n")
+    with tempfile.TemporaryDirectory() as directory:
+        archive = _archive(Path(directory))
+        always = _median(archive, rounds, "sys", (ENTRY_MODULE,))
+        print(f"\nimports inside functions, median of {rounds}, milliseconds; etcd_member loads in {always:.1f}\n")
         saved = [_median(archive, rounds, one.importer, one.names) for one in late]
     for one, milliseconds in sorted(zip(late, saved), key=lambda pair: -pair[1]):
         place = str(one.file.relative_to(MODULE_UTILS))
         loaded = " ".join(name.rpartition(".")[2] for name in one.names)
         print(f"{milliseconds:6.1f} {milliseconds / always:5.0%}  {place:42} {loaded}")
-    return [Target("imports that save less", 0, sum(ms < LEAST_MILLISECONDS for ms in saved), "of them")]
+    return [Target("imports with too small a saving", 0, sum(ms < MIN_SAVING_MS for ms in saved), "imports")]
 
 
-def _archive(folder: Path) -> Path:
-    archive = folder / "collection.zip"
+def _archive(directory: Path) -> Path:
+    archive = directory / "collection.zip"
     with zipfile.ZipFile(archive, "w", zipfile.ZIP_DEFLATED) as sources:
         for package in ("ansible_collections", "ansible_collections/quorum", "ansible_collections/quorum/etcd"):
             sources.writestr(f"{package}/__init__.py", "")

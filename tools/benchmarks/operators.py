@@ -1,9 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The two ways to change a cluster's membership that are compared: our module in playbooks, and etcdctl by etcd's
-guide.
-"""
+"""The two membership procedures under comparison: playbooks with etcd_member, and etcdctl."""
 
 from __future__ import annotations
 
@@ -24,12 +22,12 @@ from tools.demo.hosts import Hosts
 
 PLAYBOOKS = Path(__file__).parents[2] / "examples"
 UNHEALTHY = "etcdserver: unhealthy cluster"
-SECONDS_TO_INSIST = 30.0
+RETRY_TIMEOUT = 30.0
 SECONDS_BETWEEN_ATTEMPTS = 0.5
 
 
 class Operator(AbstractContextManager["Operator"]):
-    """Somebody who changes the membership of one cluster."""
+    """Changes the membership of one cluster."""
 
     name: ClassVar[str]
 
@@ -39,7 +37,7 @@ class Operator(AbstractContextManager["Operator"]):
     def __exit__(
         self, kind: type[BaseException] | None, problem: BaseException | None, trace: TracebackType | None
     ) -> None:
-        """Nothing is to be ended."""
+        """There is nothing to clean up by default."""
 
     @abstractmethod
     def join(self, host: Member) -> None: ...
@@ -48,10 +46,10 @@ class Operator(AbstractContextManager["Operator"]):
     def remove(self, member: Member) -> None: ...
 
 
-class Nobody(Operator):
+class Baseline(Operator):
     """Changes nothing."""
 
-    name = "nobody"
+    name = "baseline"
 
     def join(self, host: Member) -> None:
         raise AssertionError(host)
@@ -60,8 +58,8 @@ class Nobody(Operator):
         raise AssertionError(member)
 
 
-class OurModule(Operator):
-    """The playbooks of the demo, which users copy: three tasks to join, one to remove."""
+class MemberModule(Operator):
+    """Runs the playbooks in examples/."""
 
     name = "quorum.etcd"
 
@@ -70,7 +68,7 @@ class OurModule(Operator):
         self._directory = current().new_directory()
         self._hosts = Hosts(cluster.members, self._directory)
 
-    def __enter__(self) -> OurModule:
+    def __enter__(self) -> MemberModule:
         self._hosts.__enter__()
         return self
 
@@ -95,40 +93,36 @@ class OurModule(Operator):
 
 
 class Etcdctl(Operator):
-    """The steps of etcd's runtime reconfiguration guide (op-guide/runtime-configuration.md): `member add`, start,
-    `member remove`.
+    """Follows etcd's op-guide/runtime-configuration.md: `member add`, start, `member remove`.
 
-    The new member is started in the same moment that it was added, which nobody who types is able to do: what is
-    measured is the least that these steps cost.
+    The new member starts immediately after it is added, so the result is a lower bound for the manual procedure.
     """
 
     name = "etcdctl"
 
     def join(self, host: Member) -> None:
-        printed = self._insist("member", "add", host.name, f"--peer-urls={host.peer_url}")
+        printed = self._etcdctl("member", "add", host.name, f"--peer-urls={host.peer_url}")
         host.start(dict(re.findall(r'^(ETCD_\w+)="(.*)"$', printed, re.MULTILINE)))
 
     def remove(self, member: Member) -> None:
-        number = self._listed()[member.name]
+        number = self._member_ids()[member.name]
         try:
-            self._insist("member", "remove", f"{number:x}")
+            self._etcdctl("member", "remove", f"{number:x}")
         except EtcdctlFailed:
-            # Asked of the member itself, it is carried out and answered by "server stopped".
-            if member.name in self._listed():
+            # A member that removes itself applies the change and responds with "server stopped".
+            if member.name in self._member_ids():
                 raise
 
-    def _listed(self) -> dict[str, int]:
-        """The ids of the members by name."""
+    def _member_ids(self) -> dict[str, int]:
+        """Member IDs by name."""
         return {
             record["name"]: record["ID"]
-            for record in json.loads(self._insist("member", "list", "-w", "json"))["members"]
+            for record in json.loads(self._etcdctl("member", "list", "-w", "json"))["members"]
         }
 
-    def _insist(self, *arguments: str) -> str:
-        """Runs etcdctl again for as long as etcd finds the cluster unhealthy, as it does for five seconds after a
-        change.
-        """
-        end = time.monotonic() + SECONDS_TO_INSIST
+    def _etcdctl(self, *arguments: str) -> str:
+        """Retries while etcd reports an unhealthy cluster, as it does for five seconds after a change."""
+        end = time.monotonic() + RETRY_TIMEOUT
         while True:
             try:
                 return self._cluster.etcdctl(*arguments)
@@ -138,4 +132,4 @@ class Etcdctl(Operator):
             time.sleep(SECONDS_BETWEEN_ATTEMPTS)
 
 
-OPERATORS: tuple[type[Operator], ...] = (OurModule, Etcdctl)
+OPERATORS: tuple[type[Operator], ...] = (MemberModule, Etcdctl)

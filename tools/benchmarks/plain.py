@@ -1,10 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The plainest playbooks that do what the role does: unpack, write a unit, start it, and ask etcdctl for the health.
+"""Minimal baseline playbooks for the role benchmark: unpack, write a unit, start it, and check its health.
 
-Nothing is checked, and whatever goes wrong is left as it is. Their etcd has ports, directories and a unit of its own,
-so that it can run beside that of the role.
+They have no safety checks or error handling. They use separate ports, directories and a separate unit, so that their
+etcd can run next to the role's.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ import yaml
 HOME = "/opt/plain"
 CLIENT_PORT, PEER_PORT = 12379, 12380
 _HEALTH = {
-    "name": "Ask for the health",
+    "name": "Check endpoint health",
     "ansible.builtin.command": {
         "argv": [f"{HOME}/etcdctl", f"--endpoints=http://127.0.0.1:{CLIENT_PORT}", "endpoint", "health"]
     },
@@ -35,11 +35,11 @@ _RESTART = {
 }
 
 
-def playbooks(folder: Path, hosts: Sequence[str], archives: Mapping[str, Path]) -> dict[str, Path]:
-    """Files of playbooks, by what they do. The keys of `archives` are `deploy` and `upgrade`."""
+def playbooks(directory: Path, hosts: Sequence[str], archives: Mapping[str, Path]) -> dict[str, Path]:
+    """Writes the playbooks and returns their paths by operation. `archives` has the keys `deploy` and `upgrade`."""
     start = {"name": "plain", "state": "started", "enabled": True, "daemon_reload": True, "no_block": True}
     deploy = [
-        {"name": "Make directories", "ansible.builtin.file": {"path": "{{ item }}", "state": "directory"}}
+        {"name": "Create directories", "ansible.builtin.file": {"path": "{{ item }}", "state": "directory"}}
         | {"loop": [HOME, "/var/lib/plain"]},
         _unpack(archives["deploy"]),
         {
@@ -54,7 +54,7 @@ def playbooks(folder: Path, hosts: Sequence[str], archives: Mapping[str, Path]) 
         "restart": {"serial": 1, "tasks": [_RESTART, _HEALTH]},
         "upgrade": {"serial": 1, "tasks": [_unpack(archives["upgrade"]), _RESTART, _HEALTH]},
     }
-    files = {name: folder / f"plain_{name}.yml" for name in plays}
+    files = {name: directory / f"plain_{name}.yml" for name in plays}
     for name, play in plays.items():
         files[name].write_text(yaml.safe_dump([{"hosts": "etcd", "gather_facts": False, **play}], sort_keys=False))
     return files

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The picture of the availability benchmark: for each change, how long nothing was acknowledged, run by run."""
+"""Plots the availability benchmark: the longest write gap of each change and run."""
 
 from __future__ import annotations
 
@@ -12,17 +12,17 @@ from pathlib import Path
 import matplotlib
 
 matplotlib.use("agg")
-from matplotlib import pyplot as plt  # the backend is chosen before
+from matplotlib import pyplot as plt  # after selecting the backend
 
-from .availability import CHANGES, ELECTION_SECONDS, Sample, of
-from .operators import Etcdctl, Nobody, OurModule
+from .availability import CHANGES, ELECTION_SECONDS, Sample, reports_for
+from .operators import Baseline, Etcdctl, MemberModule
 
-COLOURS = {Nobody.name: "#6e7781", OurModule.name: "#1a7f37", Etcdctl.name: "#cf222e"}
-ABOVE = {Nobody.name: 0.0, OurModule.name: 0.16, Etcdctl.name: -0.16}
+COLOURS = {Baseline.name: "#6e7781", MemberModule.name: "#1a7f37", Etcdctl.name: "#cf222e"}
+ABOVE = {Baseline.name: 0.0, MemberModule.name: 0.16, Etcdctl.name: -0.16}
 
 
 def draw(samples: Sequence[Sample], file: Path) -> None:
-    """Writes the picture; a dot is one run, a bar the median."""
+    """Writes the plot. A dot is one run, a bar the median."""
     releases = list(dict.fromkeys(sample.release for sample in samples))
     figure, axes = plt.subplots(
         1,
@@ -41,7 +41,7 @@ def draw(samples: Sequence[Sample], file: Path) -> None:
         *axes[0][0].get_legend_handles_labels(), loc="outside lower center", ncols=4, frameon=False, fontsize=9
     )
     file.parent.mkdir(parents=True, exist_ok=True)
-    # No date: the same samples give the same file.
+    # Omit the date to keep the file reproducible.
     figure.savefig(file, metadata={"Date": None} if file.suffix == ".svg" else None, dpi=150)
     plt.close(figure)
 
@@ -49,7 +49,7 @@ def draw(samples: Sequence[Sample], file: Path) -> None:
 def _draw_release(axis: plt.Axes, samples: Sequence[Sample], release: str) -> None:
     for operator, colour in COLOURS.items():
         for row, change in enumerate(reversed(CHANGES)):
-            reports = of(samples, release, change.name, operator)
+            reports = reports_for(samples, release, change.name, operator)
             if not reports:
                 continue
             gaps = [report.longest_gap for report in reports]
@@ -74,7 +74,7 @@ def _draw_release(axis: plt.Axes, samples: Sequence[Sample], release: str) -> No
                     fontsize=8,
                     color=colour,
                 )
-    axis.axvline(ELECTION_SECONDS, color="#888888", linewidth=0.8, linestyle=":", label="one election time-out")
+    axis.axvline(ELECTION_SECONDS, color="#888888", linewidth=0.8, linestyle=":", label="one election timeout")
     axis.set_xscale("log")
     axis.set_xlim(0.01, 40)
     axis.set_xticks([0.01, 0.1, 1, 10], ["10 ms", "100 ms", "1 s", "10 s"])

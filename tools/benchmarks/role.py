@@ -1,11 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the role costs: deploy, the same again, restart, upgrade and renewal of certificates, beside the plainest
-playbook that does the same and checks nothing.
+"""Times the role (deploy, no-op deploy, restart, upgrade, certificate rotation) against minimal playbooks.
 
-The hosts are containers with systemd. Each run is timed from its first task to its end, in a process of its own.
-split.py says what the columns are.
+The hosts are systemd containers. Each run is a separate process, timed from its first task. split.py defines the
+columns.
 """
 
 from __future__ import annotations
@@ -24,7 +23,7 @@ from etcd_testbed.docker import lab
 from etcd_testbed.session import current
 from tests.ansible_playbook import ROOT, PlaybookRun, TaskEnded
 
-from .figures import Target, tell_targets
+from .figures import Target, print_targets
 from .plain import playbooks
 from .split import Split, TaskTime, split
 
@@ -35,37 +34,37 @@ OLD, NEW = "3.4", "3.5"
 PINGS = 10
 VARIABLES = ROOT / "molecule" / "shared" / "role_vars" / "all.yml"
 DEPLOY, AGAIN, RESTART, UPGRADE, ROTATE = "deploy", "deploy again", "restart", "upgrade", "rotate certificates"
-SECONDS_FOR_THREE = {AGAIN: 4.0, RESTART: 7.5, UPGRADE: 18.0}
-"""What was promised for three hosts; a restart is 2.5 s a member."""
+THREE_MEMBER_TARGET = {AGAIN: 4.0, RESTART: 7.5, UPGRADE: 18.0}
+"""The targets for three hosts. A restart may take 2.5 s per member."""
 
 
 def measure(rounds: int, growth: bool = False) -> list[Target]:
-    """Prints the tables; returns the targets, which are those of three hosts."""
+    """Prints the tables and returns the targets for three hosts."""
     targets: list[Target] = []
     for size in GROWTH if growth else SIZES:
         figures = Hosts(size).figures(rounds)
-        _tell(size, figures)
+        _print_table(size, figures)
         if size == min(SIZES):
             targets = [
                 Target(f"{name}, {size} hosts", limit, figures[name][0].seconds, "s")
-                for name, limit in SECONDS_FOR_THREE.items()
+                for name, limit in THREE_MEMBER_TARGET.items()
             ]
     if growth:
-        _tell_clusters(rounds)
-    tell_targets(targets)
+        _print_inventory_scaling(rounds)
+    print_targets(targets)
     return targets
 
 
-def _tell(size: int, figures: Mapping[str, tuple[Split, float | None]]) -> None:
+def _print_table(size: int, figures: Mapping[str, tuple[Split, float | None]]) -> None:
     print(f"\n{f'{size} hosts, seconds':22}{'all':>7}{'etcd':>7}{'rule':>7}{'conn':>7}{'ours':>7}{'plain':>8}{'x':>7}")
     for name, (parts, plain) in figures.items():
         columns = (parts.seconds, parts.etcd, parts.rule, parts.connection, parts.ours)
-        beside = f"{plain:8.1f}{parts.seconds / plain:7.1f}" if plain else ""
-        print(f"{name:22}{''.join(f'{seconds:7.1f}' for seconds in columns)}{beside}", flush=True)
+        baseline = f"{plain:8.1f}{parts.seconds / plain:7.1f}" if plain else ""
+        print(f"{name:22}{''.join(f'{seconds:7.1f}' for seconds in columns)}{baseline}", flush=True)
 
 
 class Hosts:
-    """A lab of so many hosts, and the runs on it."""
+    """Runs the benchmark on a lab of `size` hosts."""
 
     def __init__(self, size: int) -> None:
         self.names = tuple(f"etcd{number}" for number in range(1, size + 1))
@@ -73,25 +72,25 @@ class Hosts:
         self.old, self.new = (releases.find(minor).version for minor in (OLD, NEW))
 
     def figures(self, rounds: int) -> dict[str, tuple[Split, float | None]]:
-        """By what was done: the split of the role's seconds, and what the plain playbook took."""
+        """The role's time breakdown and the baseline playbook's time, by operation."""
         packed = {name: archives.pack(self.directory, version) for name, version in self._releases.items()}
         with self._lab():
             plain = playbooks(self.directory, self.names, packed)
             ping = self._ping()
             found: dict[str, tuple[Split, float | None]] = {}
 
-            def run(name: str, playbook: str, times: int, *arguments: str, beside: str = "") -> None:
+            def run(name: str, playbook: str, times: int, *arguments: str, baseline: str = "") -> None:
                 ours, theirs = [], []
                 for _ in range(times):
                     ours.append(split(self._run(f"quorum.etcd.{playbook}", *arguments), ping))
-                    theirs += [_seconds(self._run(str(plain[beside])))] if beside else []
+                    theirs += [_seconds(self._run(str(plain[baseline])))] if baseline else []
                 median = sorted(ours, key=lambda one: one.seconds)[len(ours) // 2]
                 found[name] = (median, statistics.median(theirs) if theirs else None)
 
-            run(DEPLOY, "deploy", 1, beside="deploy")
-            run(AGAIN, "deploy", rounds, beside="deploy")
-            run(RESTART, "restart", max(1, rounds // 2), beside="restart")
-            # Members of a cluster without any write have to take a snapshot before they leave 3.4.
+            run(DEPLOY, "deploy", 1, baseline="deploy")
+            run(AGAIN, "deploy", rounds, baseline="deploy")
+            run(RESTART, "restart", max(1, rounds // 2), baseline="restart")
+            # Without any write, the members would have to take a snapshot before upgrading from 3.4.
             self._run(str(self._write()))
             run(
                 UPGRADE,
@@ -99,19 +98,19 @@ class Hosts:
                 1,
                 f"--extra-vars=etcd_cluster_upgrade_to={self.new}",
                 f"--extra-vars=archived={self.new}",
-                beside="upgrade",
+                baseline="upgrade",
             )
         with self._lab(etcd_cluster_tls=True, etcd_cluster_ca_dir=str(self.directory / "ca"), archived=self.new):
             self._run("quorum.etcd.deploy")
             run(ROTATE, "rotate_certificates", 1)
         return found
 
-    def again(self, clusters: int, rounds: int) -> tuple[float, int]:
-        """Seconds of a deploy with nothing to do on one cluster, in an inventory of so many; and its hosts."""
+    def time_noop_deploy(self, clusters: int, rounds: int) -> tuple[float, int]:
+        """Times a no-op deploy of one cluster in an inventory of `clusters`. Also returns the number of hosts."""
         archives.pack(self.directory, self.old)
         with self._lab():
             for number in range(1, clusters):
-                self._strangers(number)
+                self._add_other_cluster(number)
             self._run("quorum.etcd.deploy")
             return statistics.median(_seconds(self._run("quorum.etcd.deploy")) for _ in range(rounds)), clusters * len(
                 self.names
@@ -148,14 +147,14 @@ class Hosts:
         file.write_text(yaml.safe_dump({"all": {"children": dict(children)}}))
         return file
 
-    def _strangers(self, number: int) -> None:
-        """Another cluster of the inventory, whose hosts take no part."""
+    def _add_other_cluster(self, number: int) -> None:
+        """Adds a cluster to the inventory that the play does not target."""
         names = [f"other{number}-{name}" for name in self.names]
         hosts = {name: {"ansible_host": f"192.0.2.{place}"} for place, name in enumerate(names, 1)}
         self._inventories.append(self._inventory(f"other{number}", {f"other{number}": {"hosts": hosts}}))
 
     def _ping(self) -> float:
-        """Seconds of one task that does nothing."""
+        """The median duration of a ping task, in seconds."""
         tasks = [{"name": f"Ping {number}", "ansible.builtin.ping": {}} for number in range(PINGS)]
         return statistics.median(task.seconds for task in self._run(str(self._playbook("pings", tasks)))[1:])
 
@@ -174,10 +173,10 @@ class Hosts:
 
 
 def _task_times(run: PlaybookRun) -> Iterator[TaskTime]:
-    """The tasks of a run in their order. Raises RuntimeError if it failed.
+    """Yields the tasks of a run in order. Raises RuntimeError if the run failed.
 
-    Of plays that name their strategy in full, the callback does not tell when a task starts: one ends when its last
-    host does, and the next one starts then.
+    The callback reports no task starts for plays with a fully qualified strategy name. A task is therefore timed from
+    the previous task's last result to its own.
     """
     ended: list[TaskEnded] = []
     began = latest = None
@@ -202,8 +201,8 @@ def _seconds(tasks: Sequence[TaskTime]) -> float:
     return sum(task.seconds for task in tasks)
 
 
-def _tell_clusters(rounds: int) -> None:
+def _print_inventory_scaling(rounds: int) -> None:
     print("\ndeploy again, 3 hosts, seconds, by clusters in the inventory\n")
     for clusters in (1, CLUSTERS):
-        seconds, hosts = Hosts(min(SIZES)).again(clusters, rounds)
+        seconds, hosts = Hosts(min(SIZES)).time_noop_deploy(clusters, rounds)
         print(f"{clusters:3} clusters, {hosts:3} hosts{seconds:9.1f}", flush=True)

@@ -22,7 +22,7 @@ import ansible.modules.ping
 from etcd_testbed import Cluster, releases
 from tests.peak_memory import ROOT, run_measured
 
-from .figures import Target, milliseconds, tell_targets
+from .figures import Target, milliseconds, print_targets
 
 MIB = 1024 * 1024
 PIECE = 32 * MIB
@@ -32,13 +32,13 @@ KEYS_PER_TRANSACTION = 4096
 MAX_BACKUP_RATIO, MAX_RESTORE_RATIO = 1.1, 1.5
 # Time per MiB at the largest size, divided by that at the smallest. Linear growth gives 1; the rest allows for noise.
 MAX_GROWTH = 1.25
-MOST_MEBIBYTES_ABOVE_PING = 64
+MAX_MIB_ABOVE_PING = 64
 MODULE = ROOT / "plugins" / "modules" / "etcd_snapshot.py"
 RESTORE_MODULE = MODULE.with_name("etcd_snapshot_restore.py")
 
 
 def fill(cluster: Cluster, pieces: int, size: int = PIECE) -> None:
-    """So many values of a size; the cluster has to take such requests, by its `flags`."""
+    """Writes `pieces` values of `size` bytes. The cluster must have been started with `flags()`."""
     for number in range(pieces):
         value = base64.b64encode(os.urandom(size)).decode()
         key = base64.b64encode(b"large%d" % number).decode()
@@ -46,7 +46,7 @@ def fill(cluster: Cluster, pieces: int, size: int = PIECE) -> None:
 
 
 def flags(pieces: int) -> dict[str, object]:
-    """Settings for a cluster that takes them."""
+    """The request size limit and quota that `fill()` needs."""
     return {"max_request_bytes": 2 * PIECE, "quota_backend_bytes": 2 * (pieces + 1) * PIECE}
 
 
@@ -77,7 +77,7 @@ def measure(rounds: int, sizes: Sequence[int] = SIZES) -> list[Target]:
             targets += [
                 Target(f"{size} MiB: backup against save + status", MAX_BACKUP_RATIO, backup, "times"),
                 Target(f"{size} MiB: restore against etcdutl", MAX_RESTORE_RATIO, restore, "times"),
-                Target(f"{size} MiB: memory above ping", MOST_MEBIBYTES_ABOVE_PING, max(memory) - ping, "MiB"),
+                Target(f"{size} MiB: memory above ping", MAX_MIB_ABOVE_PING, max(memory) - ping, "MiB"),
             ]
             seconds_per_mib.append({name: median[name] / actual for name in ("backup", "restore")})
     if len(sizes) > 1:
@@ -85,7 +85,7 @@ def measure(rounds: int, sizes: Sequence[int] = SIZES) -> list[Target]:
             Target(f"{name}: growth of the time per MiB", MAX_GROWTH, seconds_per_mib[-1][name] / first, "times")
             for name, first in seconds_per_mib[0].items()
         ]
-    tell_targets(targets)
+    print_targets(targets)
     return targets
 
 
@@ -128,8 +128,8 @@ def _round(cluster: Cluster) -> tuple[dict[str, float], float]:
         seconds[name] = measured.seconds
         memory.append(measured.mebibytes)
 
-    with tempfile.TemporaryDirectory() as folder:
-        path, data_dir = f"{folder}/etcd.db", f"{folder}/data"
+    with tempfile.TemporaryDirectory() as directory:
+        path, data_dir = f"{directory}/etcd.db", f"{directory}/data"
         tool("etcdctl save", release.etcdctl, "--endpoints", cluster.endpoints[0], "snapshot", "save", path)
         tool("etcdutl status", etcdutl, "snapshot", "status", path)
         os.unlink(path)

@@ -1,11 +1,11 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where the seconds of a run of the role went, told of each task:
+"""Breaks the duration of a role run down into:
 
-- `etcd`: starting and restarting the program, and waiting for it to be ready;
-- `rule`: waiting that a rule of etcd or of the role asks for, as the modules report it;
-- `connection`: getting to the hosts and back, which is what `ping` takes, once for each task that ran on a host;
+- `etcd`: starting or restarting etcd, and waiting until it is ready;
+- `rule`: waits required by etcd or the role, as reported by the modules;
+- `connection`: the duration of `ping`, once for each task that ran on a host;
 - `ours`: the rest.
 """
 
@@ -17,12 +17,12 @@ from typing import Any
 
 from tests.ansible_playbook import TaskEnded
 
-WORDS_OF_ETCD = ("Start", "Restart", "Wait until etcd", "Wait until all", "Wait until they", "Wait for the return")
+ETCD_TASK_PREFIXES = ("Start", "Restart", "Wait until etcd", "Wait until all", "Wait until they", "Wait for the return")
 
 
 @dataclass(frozen=True)
 class Split:
-    """Where the seconds of a run went."""
+    """Seconds by category."""
 
     etcd: float
     rule: float
@@ -36,7 +36,7 @@ class Split:
 
 @dataclass(frozen=True)
 class TaskTime:
-    """A task of all hosts: what it came to on each, and the seconds from the end of the one before to its own."""
+    """A task's results on all hosts, and the seconds since the previous task finished."""
 
     name: str
     seconds: float
@@ -44,7 +44,7 @@ class TaskTime:
 
     @property
     def rounds(self) -> int:
-        """How often it went to a host, one after the other: once, or for each item of a loop."""
+        """The number of sequential module executions: one, or one per loop item."""
         return max((_executions(one.result) for one in self.ended if one.outcome == "ok"), default=0)
 
     @property
@@ -52,15 +52,13 @@ class TaskTime:
         waits = [wait for one in self.ended for wait in one.result.get("waits") or ()]
         return min(self.seconds, sum(float(wait["seconds"]) for wait in waits))
 
-    def of_etcd(self, rest: float) -> float:
-        """What of these seconds was etcd's own: as long as a restart took by its result, or all where a task does
-        nothing but start it or wait for it.
-        """
-        told = [float(one.result["seconds"]) for one in self.ended if one.result.get("seconds")]
-        if told:
-            return min(rest, sum(told))
-        does_that = self.rounds and self.name.rpartition(" : ")[2].startswith(WORDS_OF_ETCD)
-        return rest if does_that else 0.0
+    def etcd_seconds(self, rest: float) -> float:
+        """etcd's share of `rest`: the reported restart time, or all of it if the task only starts or awaits etcd."""
+        reported = [float(one.result["seconds"]) for one in self.ended if one.result.get("seconds")]
+        if reported:
+            return min(rest, sum(reported))
+        is_etcd_task = self.rounds and self.name.rpartition(" : ")[2].startswith(ETCD_TASK_PREFIXES)
+        return rest if is_etcd_task else 0.0
 
 
 def _executions(result: Mapping[str, Any]) -> int:
@@ -68,13 +66,13 @@ def _executions(result: Mapping[str, Any]) -> int:
 
 
 def split(tasks: Sequence[TaskTime], ping: float) -> Split:
-    """`ping` is what one takes, in seconds, on as many hosts."""
+    """`ping` is the duration of a ping task on the same hosts, in seconds."""
     etcd = rule = connection = ours = 0.0
     for task in tasks:
-        on_the_way = min(task.seconds - task.waited, task.rounds * ping)
-        rest = task.seconds - task.waited - on_the_way
+        transport = min(task.seconds - task.waited, task.rounds * ping)
+        rest = task.seconds - task.waited - transport
         rule += task.waited
-        connection += on_the_way
-        etcd += task.of_etcd(rest)
-        ours += rest - task.of_etcd(rest)
+        connection += transport
+        etcd += task.etcd_seconds(rest)
+        ours += rest - task.etcd_seconds(rest)
     return Split(etcd, rule, connection, ours)

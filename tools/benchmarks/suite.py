@@ -1,11 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the last run of `make test` or `make quick` took: seconds, tests and share of the processors per step, and the
-slowest parts.
-
-The run itself notes it, so that whoever adds to the suite sees its next hour coming.
-"""
+"""Records and reports the last test run: duration, test count and CPU usage per step, and the slowest tests."""
 
 from __future__ import annotations
 
@@ -18,16 +14,16 @@ from .figures import Target
 
 RECORD = Path("tests/output/suite.json")
 SLOWEST = 10
-MOST_SECONDS = {"test": 900.0, "test-all": 7200.0, "quick": 120.0}
-"""What the whole of a run may take on two ordinary cores."""
-PROCESSOR_TIMES = Path("/proc/stat")
+TIME_BUDGETS = {"test": 900.0, "test-all": 7200.0, "quick": 120.0}
+"""The time budget of each tier on two cores."""
+PROC_STAT = Path("/proc/stat")
 IDLE = (3, 4)
-"""Which columns of the kernel's counters are no work: idle, and waiting for a disk."""
+"""The idle and iowait columns of /proc/stat."""
 
 
 @dataclass(frozen=True)
 class Part:
-    """A test, a gate or a scenario, and the seconds that it took."""
+    """The duration of a test, lint gate or scenario."""
 
     name: str
     seconds: float
@@ -35,7 +31,7 @@ class Part:
 
 @dataclass(frozen=True)
 class StepRecord:
-    """What one step took. `busy` is the share of all processors that the machine used meanwhile, 0 to 1."""
+    """The measurements of one step. `busy` is the machine's CPU utilization, from 0 to 1."""
 
     step: str
     seconds: float
@@ -47,19 +43,19 @@ class StepRecord:
 
 
 @dataclass(frozen=True)
-class ProcessorTime:
-    """What the machine's processors have done since it started, in the kernel's ticks."""
+class CpuTime:
+    """The machine's CPU time since boot, in kernel ticks."""
 
     worked: int
-    in_all: int
+    total: int
 
     @classmethod
-    def now(cls) -> ProcessorTime:
-        ticks = [int(tick) for tick in PROCESSOR_TIMES.read_text().splitlines()[0].split()[1:9]]
+    def now(cls) -> CpuTime:
+        ticks = [int(tick) for tick in PROC_STAT.read_text().splitlines()[0].split()[1:9]]
         return cls(sum(ticks) - sum(ticks[column] for column in IDLE), sum(ticks))
 
-    def busy_since(self, earlier: ProcessorTime) -> float:
-        return (self.worked - earlier.worked) / max(1, self.in_all - earlier.in_all)
+    def busy_since(self, earlier: CpuTime) -> float:
+        return (self.worked - earlier.worked) / max(1, self.total - earlier.total)
 
 
 def save(run: str, steps: Sequence[StepRecord]) -> None:
@@ -69,15 +65,15 @@ def save(run: str, steps: Sequence[StepRecord]) -> None:
 
 def load() -> tuple[str, list[StepRecord]]:
     """The last run. Raises FileNotFoundError where there was none."""
-    noted = json.loads(RECORD.read_text())
-    return noted["run"], [
-        StepRecord(**{**step, "slowest": tuple(Part(**part) for part in step["slowest"])}) for step in noted["steps"]
+    record = json.loads(RECORD.read_text())
+    return record["run"], [
+        StepRecord(**{**step, "slowest": tuple(Part(**part) for part in step["slowest"])}) for step in record["steps"]
     ]
 
 
 def table(steps: Sequence[StepRecord]) -> list[str]:
     """The steps and their slowest parts, in 80 columns."""
-    lines = [f"{'step':14}{'seconds':>9}{'tests':>7}{'processors used':>17}"]
+    lines = [f"{'step':14}{'seconds':>9}{'tests':>7}{'CPU usage':>17}"]
     for step in steps:
         tests = step.passed + step.failed
         lines.append(f"{step.step:14}{step.seconds:9.0f}{tests:7}{step.busy:17.0%}")
@@ -96,19 +92,19 @@ def table(steps: Sequence[StepRecord]) -> list[str]:
 
 
 def _short(name: str) -> str:
-    """The end of a name, which tells tests of one file apart."""
+    """The test name without its file, truncated to fit."""
     name = name.rpartition("::")[2] or name
     return name if len(name) <= 56 else name[:53] + "..."
 
 
 def measure() -> list[Target]:
-    """Prints the last run. Its targets are not held here: another machine, another time."""
+    """Prints the last recorded run and returns its time budget as a target."""
     try:
         run, steps = load()
     except FileNotFoundError:
-        print("no run of make test or make quick was noted in this checkout yet")
+        print("no test run is recorded; run make test or make quick first")
         return []
-    print(f"\nmake {run}, as it ran last")
+    print(f"\nmake {run}, last run")
     for line in table(steps):
         print(line)
-    return [Target(f"make {run}", MOST_SECONDS[run], sum(step.seconds for step in steps), "s")]
+    return [Target(f"make {run}", TIME_BUDGETS[run], sum(step.seconds for step in steps), "s")]

@@ -1,11 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a task that has nothing to do costs: ours against `ping`, and against running etcdctl once and three times.
+"""Compares the duration of no-op tasks with `ping`, and with one and three etcdctl calls.
 
-All kinds run in one ``ansible-playbook`` process, one after the other in an order that changes from round to round;
-each is timed from its start to its end as the controller sees it. The first round fills Ansible's caches and is left
-out.
+All tasks run in one ``ansible-playbook`` process, shuffled in each round and timed on the controller. The first round
+warms Ansible's caches and is discarded.
 """
 
 from __future__ import annotations
@@ -22,32 +21,32 @@ from etcd_testbed import Cluster, releases
 from etcd_testbed.session import current
 from tests.ansible_playbook import run
 
-from .figures import Target, milliseconds, tell_targets
+from .figures import Target, milliseconds, print_targets
 
 PING = "ping"
 ETCDCTL = "command: etcdctl member list"
 THREE_CALLS = "shell: etcdctl, 3 calls"
-"""What a careful playbook asks before it decides that there is nothing to do: health, status, and the list."""
+"""The queries that a careful playbook needs to detect a no-op: health, status and member list."""
 PIPELINING = {"default": "0", "pipelining": "1"}
 
 
 def measure(rounds: int) -> list[Target]:
-    """Prints a table for each way that Ansible sends modules to a host; returns the targets of the default one."""
+    """Prints tables without and with pipelining, and returns the targets for the former."""
     release = releases.find()
     with Cluster(size=3, version=release.version) as cluster:
         kinds = _kinds(cluster, release)
         targets: list[Target] = []
         for name, pipelining in PIPELINING.items():
             seconds = _seconds(kinds, rounds, pipelining)
-            _tell(name, release.version, seconds)
+            _print_table(name, release.version, seconds)
             if pipelining == "0":
                 targets = _targets(seconds)
-    tell_targets(targets)
+    print_targets(targets)
     return targets
 
 
 def _kinds(cluster: Cluster, release: releases.Release) -> dict[str, dict[str, Any]]:
-    """Tasks by what the table calls them."""
+    """The tasks, by table label."""
     member = cluster.members[0]
     etcdctl = f"{release.etcdctl} --endpoints={','.join(cluster.endpoints)}"
     calls = " && ".join(f"{etcdctl} {call}" for call in ("endpoint health", "endpoint status", "member list"))
@@ -70,7 +69,7 @@ def _kinds(cluster: Cluster, release: releases.Release) -> dict[str, dict[str, A
 
 
 def _seconds(kinds: Mapping[str, Mapping[str, Any]], rounds: int, pipelining: str) -> dict[str, list[float]]:
-    """How long each task of each kind took."""
+    """The task durations, by table label."""
     directory = current().new_directory()
     ended = run(
         ["-i", "localhost,", "-c", "local", str(_playbook(kinds, rounds, directory))],
@@ -95,8 +94,8 @@ def _playbook(kinds: Mapping[str, Mapping[str, Any]], rounds: int, directory: Pa
     return playbook
 
 
-def _tell(name: str, version: str, seconds: Mapping[str, list[float]]) -> None:
-    print(f"\nA task with nothing to do: {name}, 3 members of etcd {version}, {len(seconds[PING])} of each, ms\n")
+def _print_table(name: str, version: str, seconds: Mapping[str, list[float]]) -> None:
+    print(f"\nNo-op task: {name}, 3 members of etcd {version}, {len(seconds[PING])} of each, ms\n")
     print(f"{'':34}{'median':>7}{'min':>7}{'max':>7}{'× ping':>9}{'× etcdctl':>11}")
     ping, etcdctl = (statistics.median(seconds[kind]) for kind in (PING, ETCDCTL))
     for kind, times in seconds.items():
@@ -107,7 +106,7 @@ def _tell(name: str, version: str, seconds: Mapping[str, list[float]]) -> None:
 def _targets(seconds: Mapping[str, list[float]]) -> list[Target]:
     calls = statistics.median(seconds[THREE_CALLS])
     return [
-        Target(f"{kind} with nothing to do", 1.0, statistics.median(times) / calls, "× three calls of etcdctl")
+        Target(f"no-op {kind}", 1.0, statistics.median(times) / calls, "× three calls of etcdctl")
         for kind, times in seconds.items()
         if kind == "etcd_member, gateway"
     ]

@@ -1,4 +1,4 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`make compatibility RELEASE=3.6.16`: everything that is about etcd on one release of it, and the page that tells."""
+"""`make compatibility`: tests etcd, ansible-core and Python versions, and generates the compatibility page."""

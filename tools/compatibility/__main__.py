@@ -1,10 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`python -m tools.compatibility 3.6.16 [integration] [molecule]`: both parts, unless some are named.
+"""`python -m tools.compatibility 3.6.16 [integration] [molecule]`: runs the named parts, or both.
 
-Without a release it is about ansible-core and Python. `page` instead of a release writes the page anew, as after a
-module or a playbook was added.
+Without an etcd version, tests the ansible-core and Python versions. The argument `page` only regenerates the page, for
+example after adding a module or playbook.
 """
 
 from __future__ import annotations
@@ -24,30 +24,30 @@ from tests.integration.differences import CHOICE
 from tools.scenarios import catalogue
 
 from . import pythons, results, subjects
-from .outcomes import NOTES
+from .outcomes import OUTPUT_VARIABLE
 from .results import PARTS, PartResult, Tally
 
 LAB_CHOICE = "ETCD_LAB_VERSION"
-NOT_ABOUT_ETCD = ("demo", "testbed", "testbed_docker")
-"""Folders of the integration tests that show and test the test bed."""
-END_OF_A_SCENARIO = re.compile(r"(ok|FAILED) +(\S+) +[\d.]+ s\b.*")
-LEFT_OUT = re.compile(r"molecule: left out: (.+)")
+EXCLUDED_DIRECTORIES = ("demo", "testbed", "testbed_docker")
+"""The integration test directories that cover the demo and the test bed."""
+SCENARIO_RESULT = re.compile(r"(ok|FAILED) +(\S+) +[\d.]+ s\b.*")
+SKIPPED = re.compile(r"molecule: skipped: (.+)")
 
-Ends = dict[str, str]
-"""How each test ended, by its name: passed, failed or left_out."""
+Outcomes = dict[str, str]
+"""The outcome by test name: passed, failed or left_out (skipped)."""
 
 
 def environment_for(release: str) -> dict[str, str]:
-    """With it, that release is the newest of this machine, and the one of every test of a behaviour."""
+    """An environment that makes this etcd version the default for all tests."""
     etcd = releases.find(release).etcd
     return {**os.environ, CHOICE: release, releases.OVERRIDE: str(etcd), LAB_CHOICE: release}
 
 
-def run_integration(environment: Mapping[str, str]) -> Ends:
-    with tempfile.TemporaryDirectory() as folder:
-        notes = Path(folder, "outcomes")
-        notes.touch()
-        ignored = [f"--ignore=tests/integration/{name}" for name in NOT_ABOUT_ETCD]
+def run_integration(environment: Mapping[str, str]) -> Outcomes:
+    with tempfile.TemporaryDirectory() as directory:
+        output_file = Path(directory, "outcomes")
+        output_file.touch()
+        ignored = [f"--ignore=tests/integration/{name}" for name in EXCLUDED_DIRECTORIES]
         command = [
             sys.executable,
             "-m",
@@ -57,48 +57,48 @@ def run_integration(environment: Mapping[str, str]) -> Ends:
             "tools.compatibility.outcomes",
             *ignored,
         ]
-        subprocess.run(command, env={**environment, NOTES: str(notes)}, check=False)
-        told = [json.loads(line) for line in notes.read_text().splitlines()]
-    return {line["test"]: line["outcome"] for line in told}
+        subprocess.run(command, env={**environment, OUTPUT_VARIABLE: str(output_file)}, check=False)
+        data = [json.loads(line) for line in output_file.read_text().splitlines()]
+    return {line["test"]: line["outcome"] for line in data}
 
 
 def scenarios_command() -> list[str]:
-    """Runs the scenarios of no release in particular: one that names its releases says nothing of this one."""
+    """The command that runs all scenarios that do not pin an etcd version."""
     names = [scenario.name for scenario in catalogue.load() if not scenario.releases]
     return [sys.executable, "-m", "tools.scenarios", *names]
 
 
-def run_molecule(environment: Mapping[str, str]) -> Ends:
-    ends: Ends = {}
+def run_molecule(environment: Mapping[str, str]) -> Outcomes:
+    statuses: Outcomes = {}
     with subprocess.Popen(
         scenarios_command(), env=dict(environment), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True
     ) as process:
         for line in process.stdout or ():
             print(line, end="", flush=True)
-            if told := END_OF_A_SCENARIO.fullmatch(line.strip()):
-                ends[told[2]] = "passed" if told[1] == "ok" else "failed"
-            elif left_out := LEFT_OUT.fullmatch(line.strip()):
-                ends.update(dict.fromkeys(left_out[1].split(", "), "left_out"))
-    return ends
+            if match := SCENARIO_RESULT.fullmatch(line.strip()):
+                statuses[match[2]] = "passed" if match[1] == "ok" else "failed"
+            elif left_out := SKIPPED.fullmatch(line.strip()):
+                statuses.update(dict.fromkeys(left_out[1].split(", "), "left_out"))
+    return statuses
 
 
-RUNNERS: Mapping[str, tuple[Callable[[Mapping[str, str]], Ends], Callable[[str], frozenset[str]]]] = {
+RUNNERS: Mapping[str, tuple[Callable[[Mapping[str, str]], Outcomes], Callable[[str], frozenset[str]]]] = {
     "integration": (run_integration, lambda test: subjects.of_file(test.partition("::")[0])),
     "molecule": (run_molecule, subjects.of_scenario),
 }
-"""How a part is run, and what its tests are about."""
+"""For each part: its runner, and a function that maps a test to its subjects."""
 
 
 def run_part(part: str, environment: Mapping[str, str]) -> PartResult:
     run, subjects_of = RUNNERS[part]
-    ends = run(environment)
-    of_all = results.tallied((outcome, ("all",)) for outcome in ends.values()).get("all", Tally())
-    of_each = results.tallied((outcome, subjects_of(test)) for test, outcome in ends.items())
+    statuses = run(environment)
+    of_all = results.count_by_subject((outcome, ("all",)) for outcome in statuses.values()).get("all", Tally())
+    of_each = results.count_by_subject((outcome, subjects_of(test)) for test, outcome in statuses.items())
     return PartResult(datetime.date.today().isoformat(), of_all, of_each)
 
 
 def summary(release: str, parts: Mapping[str, PartResult]) -> str:
-    table = results.page_of({release: parts}).partition("\n\n|")[2].partition("\n## ")[0]
+    table = results.render_page({release: parts}).partition("\n\n|")[2].partition("\n## ")[0]
     return table.replace("`", "").replace("*", "")
 
 
@@ -122,11 +122,11 @@ def main(arguments: Sequence[str]) -> int:
     ran = {part: run_part(part, environment) for part in named or PARTS}
     print(f"\n|{summary(release, ran)}")
     if any(result.all == Tally() for result in ran.values()):
-        print("compatibility: a part ran no test, and nothing is noted", file=sys.stderr)
+        print("compatibility: a part ran no tests, so no results were recorded", file=sys.stderr)
         return 1
     known = results.read()
     results.write({**known, release: {**known.get(release, {}), **ran}})
-    print(f"noted in {results.RECORD.relative_to(subjects.ROOT)} and {results.PAGE.relative_to(subjects.ROOT)}")
+    print(f"recorded in {results.RECORD.relative_to(subjects.ROOT)} and {results.PAGE.relative_to(subjects.ROOT)}")
     return 1 if any(result.all.failed for result in ran.values()) else 0
 
 

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the last run on each release came to, in a file, and the page of the documentation that is made of it."""
+"""Stores the latest results per etcd version, and renders the compatibility page."""
 
 from __future__ import annotations
 
@@ -21,20 +21,19 @@ PARTS = {"integration": "integration tests", "molecule": "Molecule scenarios"}
 NOT_RUN = "–"
 HEAD = """# Compatibility
 
-This page says which releases of etcd, ansible-core and Python the collection was tested with, and what the last run on
-each came to. It is generated.
+This generated page lists the tested versions of etcd, ansible-core and Python, with the latest results for each.
 
 ## etcd
 
-`make compatibility RELEASE=3.6.16` runs everything that is about etcd on that release, adds the result to
-`tools/compatibility/results.json`, and writes this page. Tests of other releases (an upgrade from 3.4, for example) are
-not in these figures.
+`make compatibility RELEASE=3.6.16` runs the integration tests and scenarios on that etcd version, adds the result to
+`tools/compatibility/results.json`, and regenerates this page. Tests that need other versions, such as an upgrade from
+3.4, are not counted.
 """
 
 
 @dataclass(frozen=True)
 class Tally:
-    """How many tests of a subject ended how. `left_out`: this machine lacked something that they need."""
+    """Test counts by outcome. `left_out` counts tests that were skipped for a missing prerequisite."""
 
     passed: int = 0
     failed: int = 0
@@ -44,13 +43,13 @@ class Tally:
         return Tally(self.passed + other.passed, self.failed + other.failed, self.left_out + other.left_out)
 
     def __str__(self) -> str:
-        told = ((self.passed, "passed"), (self.failed, "**failed**"), (self.left_out, "left out"))
-        return ", ".join(f"{number} {what}" for number, what in told if number) or NOT_RUN
+        data = ((self.passed, "passed"), (self.failed, "**failed**"), (self.left_out, "skipped"))
+        return ", ".join(f"{number} {what}" for number, what in data if number) or NOT_RUN
 
 
 @dataclass(frozen=True)
 class PartResult:
-    """What one part came to on one release: the day it ran, and the tally of all tests and of each subject."""
+    """The result of one part on one etcd version: its date, total counts and counts per subject."""
 
     date: str
     all: Tally
@@ -61,8 +60,8 @@ Results = Mapping[str, Mapping[str, PartResult]]
 """By release and part."""
 
 
-def tallied(outcomes: Iterable[tuple[str, Iterable[str]]]) -> dict[str, Tally]:
-    """The tally of each subject; an outcome comes with the subjects of its test."""
+def count_by_subject(outcomes: Iterable[tuple[str, Iterable[str]]]) -> dict[str, Tally]:
+    """Counts (outcome, subjects) pairs by subject."""
     counted: dict[str, Counter[str]] = {}
     for outcome, names in outcomes:
         for name in names:
@@ -71,7 +70,7 @@ def tallied(outcomes: Iterable[tuple[str, Iterable[str]]]) -> dict[str, Tally]:
 
 
 def read(record: Path = RECORD) -> dict[str, dict[str, PartResult]]:
-    told = json.loads(record.read_text()) if record.exists() else {}
+    data = json.loads(record.read_text()) if record.exists() else {}
     return {
         release: {
             part: PartResult(
@@ -81,17 +80,17 @@ def read(record: Path = RECORD) -> dict[str, dict[str, PartResult]]:
             )
             for part, result in parts.items()
         }
-        for release, parts in told.items()
+        for release, parts in data.items()
     }
 
 
 def write(results: Results, record: Path = RECORD, page: Path = PAGE) -> None:
-    told = {release: {part: asdict(result) for part, result in parts.items()} for release, parts in results.items()}
-    record.write_text(json.dumps(told, indent=1, sort_keys=True) + "\n")
-    page.write_text(page_of(results))
+    data = {release: {part: asdict(result) for part, result in parts.items()} for release, parts in results.items()}
+    record.write_text(json.dumps(data, indent=1, sort_keys=True) + "\n")
+    page.write_text(render_page(results))
 
 
-def page_of(results: Results) -> str:
+def render_page(results: Results) -> str:
     releases = sorted(results, key=numbers)
     rows = [["tested", *releases], ["---"] * (1 + len(releases))]
     rows += [[name, *(str(_of_subject(results[release], name)) for release in releases)] for name in subjects.order()]

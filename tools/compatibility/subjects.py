@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a test is about: the modules and playbooks that its file names."""
+"""Finds the subjects of a test: the modules and playbooks that its file refers to."""
 
 from __future__ import annotations
 
@@ -12,12 +12,12 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 CLIENT = "connection to etcd"
 INVENTORY = "inventory `etcd_members`"
-FOLDERS = {"tests/integration/client": CLIENT, "tests/integration/inventory_plugin": INVENTORY}
-"""What all tests of a folder are about."""
-WORDS = {"ensure": "etcd_member", "join": "etcd_member"}
-"""Functions of the tests' driver, and the module that they run."""
-ONLY_PLAYED = {"etcd_backup": {"backup", "recover"}}
-"""Modules that the tests run by these playbooks alone."""
+DIRECTORY_SUBJECTS = {"tests/integration/client": CLIENT, "tests/integration/inventory_plugin": INVENTORY}
+"""Directories whose tests all have the same subject."""
+DRIVER_FUNCTIONS = {"ensure": "etcd_member", "join": "etcd_member"}
+"""Test driver functions, and the module that each runs."""
+RUN_BY_PLAYBOOKS = {"etcd_backup": {"backup", "recover"}}
+"""Modules that the tests run only through these playbooks."""
 
 
 @functools.cache
@@ -37,23 +37,29 @@ def order() -> list[str]:
 
 @functools.cache
 def of_file(path: str) -> frozenset[str]:
-    """What the tests of a file are about; nothing where it names no part of the collection."""
-    if folder := next((subject for folder, subject in FOLDERS.items() if path.startswith(f"{folder}/")), None):
-        return frozenset((folder,))
+    """The subjects of a test file, if any."""
+    if directory := next(
+        (subject for directory, subject in DIRECTORY_SUBJECTS.items() if path.startswith(f"{directory}/")), None
+    ):
+        return frozenset((directory,))
     text = (ROOT / path).read_text()
-    called = {module for word, module in WORDS.items() if re.search(rf"\b{word}\(", text) and ".driver import" in text}
-    # A playbook that is only mentioned, in a message, say, is not run.
+    called = {
+        module
+        for word, module in DRIVER_FUNCTIONS.items()
+        if re.search(rf"\b{word}\(", text) and ".driver import" in text
+    }
+    # Ignore playbooks that are only mentioned, for example in a message.
     run = re.findall(r"(?:[\[(]\"quorum\.etcd\.|\"tasks_from\": \")([a-z_]+)\"", text)
-    called |= {module for module, callers in ONLY_PLAYED.items() if callers & set(run)}
+    called |= {module for module, callers in RUN_BY_PLAYBOOKS.items() if callers & set(run)}
     return _modules_in(text) | frozenset(map(_module, called)) | frozenset(map(_playbook, run))
 
 
 @functools.cache
 def of_scenario(name: str) -> frozenset[str]:
-    """What a Molecule scenario is about, by its own files and those that all scenarios share and it uses."""
-    folder = ROOT / "molecule"
-    text = "".join(path.read_text() for path in sorted((folder / name).rglob("*.yml")))
-    shared = [path for path in sorted((folder / "shared").glob("*.yml")) if f"shared/{path.name}" in text]
+    """The subjects of a Molecule scenario, from its own files and the shared files that it uses."""
+    directory = ROOT / "molecule"
+    text = "".join(path.read_text() for path in sorted((directory / name).rglob("*.yml")))
+    shared = [path for path in sorted((directory / "shared").glob("*.yml")) if f"shared/{path.name}" in text]
     text += "".join(path.read_text() for path in shared)
     run = set(re.findall(r"quorum\.etcd\.([a-z_]+)", text)) & set(playbooks())
     return _modules_in(text) | frozenset(map(_playbook, run))

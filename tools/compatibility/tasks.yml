@@ -1,5 +1,5 @@
 ---
-# What a host with this Python has to manage: each has a cluster of one member to itself.
+# Smoke test for a managed node's Python version. Each host has its own single-member cluster.
 - name: Change a cluster from each host
   hosts: all
   gather_facts: false
@@ -21,11 +21,11 @@
         learner: true
       register: joined
 
-    - name: Add it once more
+    - name: Add the member again
       quorum.etcd.etcd_member: *added
       register: repeated
 
-    - name: Remove it
+    - name: Remove the member
       quorum.etcd.etcd_member:
         name: n2
         peer_urls: ["{{ peer_url }}"]
@@ -39,7 +39,7 @@
       quorum.etcd.etcd_cluster_info:
       register: cluster
 
-    - name: Check what was reported
+    - name: Verify the results
       ansible.builtin.assert:
         that:
           - joined is changed

@@ -1,4 +1,4 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`make demo`: a real etcd cluster grows, loses a member, is repaired and shrinks, while a writer keeps writing."""
+"""`make demo`: grows, repairs and shrinks a real etcd cluster under continuous writes."""

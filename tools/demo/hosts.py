@@ -17,7 +17,7 @@ from .starter import Starter
 
 
 class Hosts:
-    """The inventory of these hosts; playbooks can start etcd on them while the ``with`` block lasts."""
+    """An inventory of hosts on which playbooks can start etcd inside the ``with`` block."""
 
     def __init__(self, hosts: Sequence[Member], directory: Path) -> None:
         self._hosts = {host.name: host for host in hosts}

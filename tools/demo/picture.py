@@ -1,9 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The members of a cluster as a picture of some lines, from what etcd itself says and nothing that the collection
-says.
-"""
+"""The cluster state that the demo displays, read directly from etcd and not through the collection."""
 
 from __future__ import annotations
 
@@ -17,8 +15,8 @@ LEARNER = "learner"
 
 
 @dataclass(frozen=True)
-class Seen:
-    """One member as etcd lists it, and whether it answers and knows a leader."""
+class MemberState:
+    """A member as listed by etcd. It is up if it responds and has a leader."""
 
     name: str
     role: str
@@ -27,10 +25,10 @@ class Seen:
 
 
 @dataclass(frozen=True)
-class Picture:
+class ClusterState:
     """All members at one moment."""
 
-    members: tuple[Seen, ...]
+    members: tuple[MemberState, ...]
 
     @property
     def voters(self) -> int:
@@ -54,7 +52,7 @@ class Picture:
 
     @property
     def leader(self) -> str:
-        """Its name; empty while there is none."""
+        """The leader's name, or an empty string."""
         return next((member.name for member in self.members if member.role == LEADER), "")
 
     @property
@@ -76,8 +74,8 @@ def _count(number: int, noun: str) -> str:
     return f"{number} {noun}" if number == 1 else f"{number} {noun}s"
 
 
-def look(cluster: Cluster) -> Picture:
-    """The cluster as its members see it now."""
+def read_state(cluster: Cluster) -> ClusterState:
+    """Queries the members for the current state."""
     records, statuses = cluster.member_list(), cluster.statuses()
     by_id = {status["member_id"]: status for status in statuses.values()}
     leaders = {status["leader"] for status in statuses.values()}
@@ -87,11 +85,11 @@ def look(cluster: Cluster) -> Picture:
         status = by_id.get(record["ID"])
         role = LEARNER if record["isLearner"] else LEADER if record["ID"] in leaders and status else VOTER
         seen.append(
-            Seen(
+            MemberState(
                 hosts[record["peerURLs"][0]],
                 role,
                 bool(status and status["leader"]),
                 status["version"] if status else "",
             )
         )
-    return Picture(tuple(sorted(seen, key=lambda member: member.name)))
+    return ClusterState(tuple(sorted(seen, key=lambda member: member.name)))

@@ -1,9 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`python -m tools.demo.record FILE.svg`: runs the demo in a terminal of 80 columns and keeps a part of it as the
-README's picture.
-"""
+"""`python -m tools.demo.record FILE.svg`: runs the demo in an 80-column terminal and saves an excerpt as SVG."""
 
 from __future__ import annotations
 
@@ -17,27 +15,27 @@ from rich.console import Console
 from rich.text import Text
 
 COLUMNS = 80
-FIRST, LAST = "dies", "The leader,"
-"""The headings at which the kept part begins, and before which it ends."""
+FIRST, LAST = "fails", "The leader,"
+"""The excerpt starts at the first heading and stops before the second."""
 ERASED = "\r\x1b[K"
-"""What the screen writes before it replaces a living line."""
+"""The escape sequence that erases a progress line."""
 
 
 def main() -> int:
     (file,) = sys.argv[1:]
-    told = io.BytesIO()
+    output = io.BytesIO()
     os.environ.update(COLUMNS=str(COLUMNS), TERM="xterm-256color")
-    status = pty.spawn([sys.executable, "-m", "tools.demo"], lambda terminal: _passed_on(terminal, told))
+    status = pty.spawn([sys.executable, "-m", "tools.demo"], lambda terminal: _tee(terminal, output))
     if os.waitstatus_to_exitcode(status):
         return 1
-    lines = [line.rsplit(ERASED, 1)[-1].rstrip("\r") for line in told.getvalue().decode().split("\n")]
+    lines = [line.rsplit(ERASED, 1)[-1].rstrip("\r") for line in output.getvalue().decode().split("\n")]
     Path(file).write_text(_picture(_part(lines)))
     return 0
 
 
-def _passed_on(terminal: int, told: io.BytesIO) -> bytes:
+def _tee(terminal: int, output: io.BytesIO) -> bytes:
     data = os.read(terminal, 1 << 14)
-    told.write(data)
+    output.write(data)
     return data
 
 

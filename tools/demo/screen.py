@@ -1,9 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the demo prints on: 80 columns, colours where a terminal shows them, and a line that lives while something is
-waited for.
-"""
+"""Terminal output for the demo: 80 columns, optional colours, and a progress line."""
 
 from __future__ import annotations
 
@@ -22,7 +20,7 @@ SECONDS_BETWEEN_TICKS = 1.0
 
 
 class Screen:
-    """Prints on a stream. Colours (https://no-color.org) and the living line are for terminals alone."""
+    """Prints to a stream. Colours (https://no-color.org) and progress updates are used only on terminals."""
 
     def __init__(self, stream: TextIO) -> None:
         self._stream = stream
@@ -41,8 +39,8 @@ class Screen:
         self.line()
         self.line(f"{self.paint(text, BOLD, CYAN)} {self.paint(rule * (WIDTH - len(text) - 1), DIM)}")
 
-    def say(self, text: str, *styles: str, first: str = INDENT, rest: str = INDENT) -> None:
-        """A paragraph, wrapped."""
+    def paragraph(self, text: str, *styles: str, first: str = INDENT, rest: str = INDENT) -> None:
+        """Prints a wrapped paragraph."""
         for number, line in enumerate(
             textwrap.wrap(text, WIDTH - len(rest), break_long_words=False, break_on_hyphens=False)
         ):
@@ -50,14 +48,12 @@ class Screen:
 
     @contextlib.contextmanager
     def waiting(self, what: str) -> Iterator[Callable[..., None]]:
-        """A line that says what is waited for, and with the seconds on a terminal; its end is what the yielded function
-        is given.
-        """
+        """Shows a progress line with the elapsed time. Yields a function that sets the final status."""
         ended = threading.Event()
         started = time.monotonic()
         outcome: tuple[str, tuple[str, ...]] = ("stopped", (RED,))
 
-        def end_with(text: str, *styles: str) -> None:
+        def set_status(text: str, *styles: str) -> None:
             nonlocal outcome
             outcome = (text, styles)
 
@@ -66,7 +62,7 @@ class Screen:
         if self._is_terminal:
             ticker.start()
         try:
-            yield end_with
+            yield set_status
         finally:
             ended.set()
             if self._is_terminal:
@@ -78,7 +74,7 @@ class Screen:
             self.line(f" {self.paint(text, *styles)}{self.paint(seconds, DIM)}")
 
     def undo_enter(self) -> None:
-        """Back to the line on which somebody has pressed Enter."""
+        """Moves the cursor back up after the user has pressed Enter."""
         if self._is_terminal:
             self._write("\x1b[A")
 

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the demo does, step by step, and what it expects to see after each."""
+"""The demo's steps, and the expected cluster state after each."""
 
 from __future__ import annotations
 
@@ -15,29 +15,29 @@ from etcd_testbed.gateway import GatewayError
 from etcd_testbed.writer import Report, Writer
 from tests.ansible_playbook import ROOT, PlaybookRun, TaskEnded, TaskStarted
 
-from .picture import LEADER, LEARNER, Picture, Seen, arithmetic, look
+from .picture import LEADER, LEARNER, ClusterState, MemberState, arithmetic, read_state
 from .screen import BOLD, CYAN, DIM, GREEN, RED, WIDTH, YELLOW, Screen
 
 FOLDER = Path(__file__).resolve().parents[2] / "examples"
 JOIN = "join.yml"
 REMOVE = "remove.yml"
 DONE = {
-    "add_learner": "added {} as a learner, without a vote",
-    "promote": "gave {} its vote",
+    "add_learner": "added {} as a learner (non-voting)",
+    "promote": "promoted {} to a voting member",
     "move_leader": "moved leadership to {}",
     "remove": "removed {}",
 }
 OUTCOMES = {"failed": RED, "unreachable": RED, "skipped": DIM}
-SECONDS_TO_SHOW = 10.0
-SECONDS_BETWEEN_LOOKS = 0.1
+STATE_TIMEOUT = 10.0
+POLL_INTERVAL = 0.1
 
 
 class Unexpected(Exception):
-    """Something did not come as it was announced; the text says what was expected and what came."""
+    """A demo step had an unexpected result."""
 
 
 class Script:
-    """The cluster, the hosts of the inventory, the writer, and the screen to tell it on."""
+    """Runs the demo steps on a cluster and prints their progress."""
 
     def __init__(self, cluster: Cluster, hosts: list[Member], inventory: Path, writer: Writer, screen: Screen) -> None:
         self._cluster = cluster
@@ -49,68 +49,69 @@ class Script:
         self._steps: list[tuple[float, str]] = []
 
     def play(self) -> None:
-        """All of it. Raises :class:`Unexpected`."""
+        """Runs all steps. Raises :class:`Unexpected`."""
         first, second, third, fourth = self._hosts
         self._begin(first)
         self._grow(
             second,
-            "Growing to two is dangerous: added as a voter, the new member would stop all writes until it runs. "
-            "So it joins as a learner, without a vote, and is promoted once it has caught up.",
+            "A second voting member would block all writes from when it is added until it starts. "
+            "So it joins as a learner (non-voting), and is promoted once it has caught up.",
         )
         self._grow(
             third,
-            "etcd takes no change before its members have been connected for five seconds. The module waits for that.",
+            "etcd rejects a new member until the others have been connected for five seconds. The module waits.",
         )
-        dead = self._lose_a_follower()
-        self._be_refused(fourth)
-        self._remove_the_dead(dead)
-        self._grow(fourth, f"The same playbook that was refused a moment ago, for {dead}'s replacement.")
+        dead = self._kill_follower()
+        self._attempt_unsafe_join(fourth)
+        self._remove_failed_member(dead)
+        self._grow(fourth, f"The playbook that was refused earlier now adds the replacement for {dead}.")
         leadership_moved = self._remove_the_leader()
         self._remove_one_more(a_follower=leadership_moved)
 
     def step_at(self, seconds: float) -> str:
-        """The heading of the step that went on so many seconds after the script began."""
+        """The heading of the step that was running `seconds` after the start."""
         return next((heading for began, heading in reversed(self._steps) if began <= seconds), "the start")
 
     # -- the steps -----------------------------------------------------------------------------------------------------
 
     def _begin(self, name: str) -> None:
         self._step("One member")
-        self._screen.say(
-            f"A new cluster of etcd {self._cluster.version} with default timings. From here on a writer puts 100 "
-            "keys a second."
+        self._screen.paragraph(
+            f"A new etcd {self._cluster.version} cluster with default timeouts. Throughout the demo, a client writes "
+            "100 keys per second."
         )
         self._expect_voters({name})
 
     def _grow(self, name: str, why: str) -> None:
-        before = self._picture().names
+        before = self._read_state().names
         self._step(f"{name} joins")
-        self._screen.say(why)
+        self._screen.paragraph(why)
         self._play(JOIN, "--limit", name)
         self._expect_voters(before | {name})
 
-    def _lose_a_follower(self) -> str:
-        leader = self._picture().leader
-        dead = next(name for name in sorted(self._picture().names, reverse=True) if name != leader)
-        self._step(f"{dead} dies")
-        self._screen.say(
-            f"kill -9 of its process. {leader} leads, so nobody notices, but there is nothing left to lose."
+    def _kill_follower(self) -> str:
+        leader = self._read_state().leader
+        dead = next(name for name in sorted(self._read_state().names, reverse=True) if name != leader)
+        self._step(f"{dead} fails")
+        self._screen.paragraph(
+            f"Its process is killed. {leader} is still the leader and writes continue, but one more failure would "
+            "lose quorum."
         )
         self._hosts[dead].kill()
-        picture = self._show(lambda picture: picture.healthy == 2)
+        current = self._show(lambda current: current.healthy == 2)
         self._expect(
-            (picture.voters, picture.healthy, picture.tolerance) == (3, 2, 0),
+            (current.voters, current.healthy, current.tolerance) == (3, 2, 0),
             "three voters, two of them healthy",
-            picture.arithmetic,
+            current.arithmetic,
         )
         return dead
 
-    def _be_refused(self, name: str) -> None:
-        before = self._picture().names
-        self._step(f"{name} must not join now")
-        self._screen.say(
-            "A fourth member to make up for the dead one: the natural mistake. Once it counts, three of four "
-            "have to agree, and only two run."
+    def _attempt_unsafe_join(self, name: str) -> None:
+        before = self._read_state().names
+        self._step(f"Adding {name} is refused")
+        self._screen.paragraph(
+            "A common mistake is to add the replacement before removing the failed member. With four voting "
+            "members the quorum is three, and only two are running."
         )
         failed = self._play(JOIN, "--limit", name, refused=True)
         refusal = failed.result.get("refusal") or {}
@@ -119,35 +120,35 @@ class Script:
             "the refusal would_lose_quorum",
             str(refusal or failed.result.get("msg")),
         )
-        self._tell_refusal(refusal)
+        self._print_refusal(refusal)
         self._expect(
-            self._picture().names == before, f"the members {sorted(before)}", str(sorted(self._picture().names))
+            self._read_state().names == before, f"the members {sorted(before)}", str(sorted(self._read_state().names))
         )
 
-    def _remove_the_dead(self, name: str) -> None:
-        before = self._picture().names
+    def _remove_failed_member(self, name: str) -> None:
+        before = self._read_state().names
         self._step(f"{name} is removed")
-        self._screen.say("What the refusal said to do. It works from any host, and without the dead member's help.")
+        self._screen.paragraph("This is the refusal's next step. It works from any host, without the failed member.")
         self._play(REMOVE, "-e", f"member={name}")
         self._expect_voters(before - {name})
 
     def _remove_the_leader(self) -> bool:
-        """Whether leadership had to move for that: on a busy machine an election may come before the playbook does."""
-        before = self._picture()
+        """Returns whether leadership was transferred. On a busy machine, an election may precede the playbook."""
+        before = self._read_state()
         self._step(f"The leader, {before.leader}, is removed")
-        self._screen.say(
-            "Removed just so, it would leave the others to elect a new leader, one or two seconds without a "
-            "write. So leadership moves first."
+        self._screen.paragraph(
+            "Removing the leader directly would block writes for one or two seconds during the election. "
+            "The module transfers leadership first."
         )
         removal = self._play(REMOVE, "-e", f"member={before.leader}")
         self._expect_voters(before.names - {before.leader})
         return "move_leader" in [step["action"] for step in removal.result["done"]]
 
     def _remove_one_more(self, *, a_follower: bool) -> None:
-        before = self._picture()
+        before = self._read_state()
         leaver = next(name for name in sorted(before.names) if (name != before.leader) is a_follower)
         self._step(f"{leaver} is removed")
-        self._screen.say("Back to one member, while the writer writes on.")
+        self._screen.paragraph("The cluster shrinks to one member while writes continue.")
         removal = self._play(REMOVE, "-e", f"member={leaver}")
         done = [step["action"] for step in removal.result["done"]]
         self._expect(
@@ -162,17 +163,14 @@ class Script:
     # -- playbooks -----------------------------------------------------------------------------------------------------
 
     def _play(self, playbook: str, *arguments: str, refused: bool = False) -> TaskEnded:
-        """Runs a playbook and tells of its tasks; returns how the last one ended.
-
-        ``refused`` is whether that has to be a failure.
-        """
+        """Runs a playbook, prints its tasks and returns the last result. With ``refused``, it must fail."""
         command = " ".join(["$ ansible-playbook -i hosts.yml", str((FOLDER / playbook).relative_to(ROOT)), *arguments])
         self._screen.line()
         self._screen.line(f"  {self._screen.paint(command, BOLD)}")
         run = PlaybookRun(["-i", str(self._inventory), str(FOLDER / playbook), *arguments], self._inventory.parent)
         last = self._follow(run)
         if last is None:
-            raise Unexpected(f"{playbook} ran no task at all: no host of {arguments} is in the inventory")
+            raise Unexpected(f"{playbook} ran no tasks: no host of {arguments} is in the inventory")
         expected = "a failure" if refused else "success"
         self._expect(
             (run.exit_code != 0) == refused,
@@ -186,74 +184,76 @@ class Script:
         events = iter(run)
         started = next((event for event in events if isinstance(event, TaskStarted)), None)
         while started is not None:
-            with self._screen.waiting(started.name) as end_with:
+            with self._screen.waiting(started.name) as set_status:
                 ended = next((event for event in events if isinstance(event, TaskEnded)), None)
                 if ended is not None:
                     last = ended
-                    end_with(*_outcome(ended))
+                    set_status(*_outcome(ended))
             if ended is not None:
-                self._tell_what_was_done(ended)
+                self._print_task_details(ended)
             started = next((event for event in events if isinstance(event, TaskStarted)), None)
         return last
 
-    def _tell_what_was_done(self, ended: TaskEnded) -> None:
+    def _print_task_details(self, ended: TaskEnded) -> None:
         for wait in ended.result.get("waits", ()):
             if wait["seconds"] >= 1:
-                self._screen.say(
+                self._screen.paragraph(
                     f"waited {wait['seconds']:.1f} s ({wait['code']}): {wait['message']}",
                     DIM,
                     first="    ",
                     rest="    ",
                 )
         for step in ended.result.get("done", ()):
-            self._screen.say(DONE[step["action"]].format(step["member"]["name"]), CYAN, first="    ", rest="    ")
+            self._screen.paragraph(DONE[step["action"]].format(step["member"]["name"]), CYAN, first="    ", rest="    ")
         for warning in ended.result.get("warnings", ()):
-            self._screen.say(warning, YELLOW, first="    ", rest="    ")
+            self._screen.paragraph(warning, YELLOW, first="    ", rest="    ")
 
-    def _tell_refusal(self, refusal: Mapping[str, Any]) -> None:
-        before, after = (_in_words(refusal["arithmetic"][when]) for when in ("before", "after"))
+    def _print_refusal(self, refusal: Mapping[str, Any]) -> None:
+        before, after = (_describe_quorum(refusal["arithmetic"][when]) for when in ("before", "after"))
         rows = (
             ("refusal", refusal["code"]),
             ("message", refusal["message"]),
-            ("now", before),
-            ("then", after),
+            ("before", before),
+            ("after", after),
             ("next step", refusal["next_step"]),
         )
         self._screen.line()
         for label, text in rows:
-            self._screen.say(text, RED if label == "refusal" else "", first=f"    {label:10} ", rest=" " * 15)
+            self._screen.paragraph(text, RED if label == "refusal" else "", first=f"    {label:10} ", rest=" " * 15)
 
-    # -- pictures ------------------------------------------------------------------------------------------------------
+    # -- cluster state -------------------------------------------------------------------------------------------------
 
-    def _picture(self, is_awaited: Callable[[Picture], bool] = lambda picture: bool(picture.leader)) -> Picture:
-        """What is to be seen, the awaited as soon as it is; the last that was seen where it does not come."""
-        end = time.monotonic() + SECONDS_TO_SHOW
+    def _read_state(
+        self, condition: Callable[[ClusterState], bool] = lambda current: bool(current.leader)
+    ) -> ClusterState:
+        """Polls until the cluster state satisfies the condition. On timeout, returns the last state."""
+        end = time.monotonic() + STATE_TIMEOUT
         while True:
             try:
-                picture = look(self._cluster)
-            except (OSError, GatewayError) as problem:  # an election, say; a busy machine has some
+                current = read_state(self._cluster)
+            except (OSError, GatewayError) as problem:  # for example, during an election
                 if time.monotonic() > end:
                     raise Unexpected(
-                        f"expected the cluster to answer within {SECONDS_TO_SHOW:g} s; came: {problem}"
+                        f"expected the cluster to respond within {STATE_TIMEOUT:g} s; got: {problem}"
                     ) from problem
             else:
-                if is_awaited(picture) or time.monotonic() > end:
-                    return picture
-            time.sleep(SECONDS_BETWEEN_LOOKS)
+                if condition(current) or time.monotonic() > end:
+                    return current
+            time.sleep(POLL_INTERVAL)
 
-    def _show(self, is_awaited: Callable[[Picture], bool]) -> Picture:
-        picture = self._picture(is_awaited)
+    def _show(self, condition: Callable[[ClusterState], bool]) -> ClusterState:
+        current = self._read_state(condition)
         self._screen.line()
-        for member in picture.members:
+        for member in current.members:
             self._screen.line(self._member(member))
         writes = f"{self._writer.acknowledged} writes so far"
         self._screen.line(
-            f"  {self._screen.paint(f'{picture.arithmetic:{WIDTH - 2 - len(writes)}}', BOLD)}"
+            f"  {self._screen.paint(f'{current.arithmetic:{WIDTH - 2 - len(writes)}}', BOLD)}"
             f"{self._screen.paint(writes, DIM)}"
         )
-        return picture
+        return current
 
-    def _member(self, member: Seen) -> str:
+    def _member(self, member: MemberState) -> str:
         marks = ("●", "○") if self._screen.has_unicode else ("*", "-")
         colour = RED if not member.is_up else YELLOW if member.role == LEARNER else GREEN
         state = f"up, etcd {member.version}" if member.is_up else "down"
@@ -264,15 +264,15 @@ class Script:
         )
 
     def _expect_voters(self, names: set[str]) -> None:
-        """All members are healthy voters, and these are they."""
-        picture = self._show(lambda picture: picture.names == names and picture.healthy == len(names))
-        self._expect(picture.names == names, f"the members {sorted(names)}", str(sorted(picture.names)))
-        self._expect(picture.healthy == len(names), f"{len(names)} healthy voters", picture.arithmetic)
+        """Verifies that the cluster consists of exactly these healthy voting members."""
+        current = self._show(lambda current: current.names == names and current.healthy == len(names))
+        self._expect(current.names == names, f"the members {sorted(names)}", str(sorted(current.names)))
+        self._expect(current.healthy == len(names), f"{len(names)} healthy voters", current.arithmetic)
 
     @staticmethod
-    def _expect(holds: bool, expected: str, came: str) -> None:
+    def _expect(holds: bool, expected: str, actual: str) -> None:
         if not holds:
-            raise Unexpected(f"expected {expected}; came: {came}")
+            raise Unexpected(f"expected {expected}; got: {actual}")
 
 
 def _outcome(ended: TaskEnded) -> tuple[str, str]:
@@ -281,12 +281,12 @@ def _outcome(ended: TaskEnded) -> tuple[str, str]:
     return ("changed", YELLOW) if ended.changed else ("ok", GREEN)
 
 
-def _in_words(quorum: Mapping[str, int] | None) -> str:
+def _describe_quorum(quorum: Mapping[str, int] | None) -> str:
     return arithmetic(quorum["voters"], quorum["size"], quorum["healthy"], quorum["fault_tolerance"]) if quorum else ""
 
 
 def check_writes(report: Report) -> None:
-    """What a change of the membership may cost the writer: nothing. Raises :class:`Unexpected`."""
+    """Raises :class:`Unexpected` if any write failed or was lost."""
     if report.lost:
         raise Unexpected(f"expected no acknowledged write to be lost; lost: {report.lost}")
     if report.failed:

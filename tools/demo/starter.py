@@ -1,10 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How a playbook starts etcd on a host that is only a folder and some ports of this machine.
+"""Lets a playbook start etcd on a simulated host, which is only a local directory and a few ports.
 
-Where a host of yours starts a service, such a host runs :attr:`Starter.command`, which hands its ``ETCD_*`` variables
-to this process; we start etcd with them, and end it when we end.
+Instead of starting a service, the host runs :meth:`Starter.command`, which sends its ``ETCD_*`` variables to this
+process. This process starts etcd, and stops it on exit.
 """
 
 from __future__ import annotations
@@ -20,17 +20,14 @@ START_ETCD = Path(__file__).with_name("start_etcd.py")
 
 
 class Starter:
-    """Calls ``start(host, variables)`` for every host that asks for it, while the ``with`` block lasts.
-
-    What it raises is what the task of that host fails with.
-    """
+    """Calls ``start(host, variables)`` on request inside the ``with`` block. An exception fails the host's task."""
 
     def __init__(self, start: Callable[[str, Mapping[str, str]], None], directory: Path) -> None:
         self._start = start
         self._socket = str(directory / "start-etcd")
 
     def command(self, host: str) -> str:
-        """What the host has to run."""
+        """The command that starts etcd on this host."""
         return f"{sys.executable} {START_ETCD} {self._socket} {host}"
 
     def __enter__(self) -> Starter:
@@ -47,15 +44,15 @@ class Starter:
         while True:
             try:
                 connection = self._listener.accept()
-            except OSError:  # closed: the block has ended
+            except OSError:  # the listener was closed
                 return
             with connection:
-                self._answer(connection)
+                self._handle(connection)
 
-    def _answer(self, connection: Connection) -> None:
+    def _handle(self, connection: Connection) -> None:
         try:
             self._start(*connection.recv())
-        except Exception as problem:  # noqa: BLE001  # whatever it is, the task that asked has to fail with it
+        except Exception as problem:  # noqa: BLE001  # any error must fail the requesting task
             connection.send(f"{type(problem).__name__}: {problem}")
         else:
             connection.send(None)

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What breaks in a drill: what the pager says of it, what mends it, and the hints on the way there."""
+"""The drill's failure cases, with their alerts, hints and repair commands."""
 
 from __future__ import annotations
 
@@ -10,61 +10,61 @@ from typing import NamedTuple
 
 from etcd_testbed.filling import fill
 
-from .stage import DATA, HOSTS, Stage
+from .stage import DATA, HOSTS, DrillLab
 
 
 class Case(NamedTuple):
-    """`hints` lead to the commands that mend it, which are the last hint."""
+    """A failure case. The repair commands are shown after the last hint."""
 
     name: str
     pager: str
-    breaks: Callable[[Stage], None]
+    inject: Callable[[DrillLab], None]
     hints: tuple[str, ...]
-    mends: tuple[str, ...]
+    fixes: tuple[str, ...]
 
 
-def _stop_two(stage: Stage) -> None:
+def _stop_two(stage: DrillLab) -> None:
     stage.on_hosts(HOSTS[1:], "systemctl kill --signal=KILL etcd; systemctl stop etcd")
 
 
-def _fill(stage: Stage) -> None:
+def _fill(stage: DrillLab) -> None:
     fill(stage.cluster.gateway_of(stage.endpoints[0]))
 
 
-def _lose_two(stage: Stage) -> None:
+def _lose_two(stage: DrillLab) -> None:
     stage.on_hosts(HOSTS[1:], f"systemctl kill --signal=KILL etcd; systemctl stop etcd; rm -rf {DATA}/*")
 
 
-LOOK = "Look first: ansible-playbook quorum.etcd.status. It works without a quorum."
+STATUS_HINT = "Start with ansible-playbook quorum.etcd.status. It works without a quorum."
 
 CASES = (
     Case(
         "stopped",
-        "Nothing can be written to etcd. Last night somebody patched etcd2 and etcd3.",
+        "etcd accepts no writes. The hosts etcd2 and etcd3 were patched last night.",
         _stop_two,
         (
-            LOOK,
-            "Two members are down, and their disks are as they were. A member that has its data only has to run again.",
+            STATUS_HINT,
+            "Two members are down, but their data is intact. They only need to be started.",
         ),
         ("ansible-playbook quorum.etcd.deploy",),
     ),
     Case(
         "full",
-        "etcd answers reads and refuses every write: mvcc: database space exceeded.",
+        "etcd serves reads but rejects every write: mvcc: database space exceeded.",
         _fill,
         (
-            LOOK,
-            "The alarm NOSPACE is on: the databases have used up their quota, here with the history of a few keys.",
+            STATUS_HINT,
+            "The NOSPACE alarm is active: the revision history of a few keys has filled the storage quota.",
         ),
         ("ansible-playbook quorum.etcd.maintain",),
     ),
     Case(
         "lost",
-        "The array that held the disks of etcd2 and etcd3 is gone. Both hosts have new, empty disks. No writes.",
+        "etcd accepts no writes. The disk array of etcd2 and etcd3 failed, and both hosts have new, empty disks.",
         _lose_two,
         (
-            LOOK,
-            "Two members have lost their data, so no quorum can come back. Ask what is left: quorum.etcd.recover.",
+            STATUS_HINT,
+            "Two members lost their data, so quorum cannot return. Run quorum.etcd.recover to list the surviving data.",
         ),
         ("ansible-playbook quorum.etcd.recover -e etcd_cluster_recover_from=etcd1",),
     ),

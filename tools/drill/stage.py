@@ -1,9 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The stage of a drill: three hosts with systemd in containers, an etcd cluster that `quorum.etcd.deploy` has made, and
-a file of settings with which an operator works on them from another terminal.
-"""
+"""The drill environment: three systemd containers, their inventory, and a shell settings file for the user."""
 
 from __future__ import annotations
 
@@ -33,26 +31,26 @@ VARIABLES = {
     "etcd_cluster_tls": False,
     "etcd_cluster_allow_plaintext": True,
     "etcd_cluster_data_dir": DATA,
-    # Small, so that it is full within seconds. All members share one disk here.
+    # A small quota fills within seconds. fsync is off because all members share one disk.
     "etcd_cluster_settings": {"quota-backend-bytes": 16 * MIB, "unsafe-no-fsync": True},
 }
 
 
 class CommandFailed(Exception):
-    """A command of the drill itself did not end well; the text is what it said."""
+    """A command run by the drill failed. The message contains its output."""
 
 
-class Stage:
-    """Made with `with`, and gone at its end; whatever a killed drill has left goes first."""
+class DrillLab:
+    """A context manager that creates and removes the hosts. Leftovers of a killed drill are removed first."""
 
-    def __init__(self, folder: Path = FOLDER) -> None:
-        self._folder = folder
-        self._inventory = folder / "hosts.yml"
-        self._lab = lab.Scenario("drill", folder, HOSTS, cluster={}, kind="systemd", version=None)
-        self.settings = folder / "env"
+    def __init__(self, directory: Path = FOLDER) -> None:
+        self._folder = directory
+        self._inventory = directory / "hosts.yml"
+        self._lab = lab.Scenario("drill", directory, HOSTS, cluster={}, kind="systemd", version=None)
+        self.settings = directory / "env"
         self.endpoints: list[str] = []
 
-    def __enter__(self) -> Stage:
+    def __enter__(self) -> DrillLab:
         lab.create(self._lab)
         try:
             made = yaml.safe_load(self._lab.inventory.read_text())["all"]["hosts"]
@@ -74,7 +72,7 @@ class Stage:
         return RemoteCluster({"endpoints": self.endpoints})
 
     def run(self, command: str) -> None:
-        """Runs a command as an operator would, in a shell with the settings. Raises CommandFailed."""
+        """Runs a command in a shell with the user's settings file. Raises CommandFailed."""
         done = subprocess.run(
             ["bash", "-c", f". {shlex.quote(str(self.settings))}; exec {command}"],
             cwd=ROOT,

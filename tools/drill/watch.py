@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether a broken cluster is healthy again, from what etcd and a writer say and nothing that the collection says."""
+"""Detects that a cluster has recovered, using etcd and a writer and not the collection."""
 
 from __future__ import annotations
 
@@ -10,8 +10,8 @@ from etcd_testbed.remote import RemoteCluster
 from etcd_testbed.writer import Writer
 
 
-class Watch:
-    """Healthy is a cluster in which so many voters answer, and that has acknowledged a write since the last look."""
+class HealthCheck:
+    """A cluster is healthy if all voting members respond and a write was acknowledged since the last check."""
 
     def __init__(self, cluster: RemoteCluster, writer: Writer, voters: int) -> None:
         self._cluster = cluster

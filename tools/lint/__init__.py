@@ -1,4 +1,4 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The gates of `make lint`. None of them needs a cluster, a container or, once installed, the network."""
+"""The gates of `make lint`. They need no cluster or container, and no network once installed."""

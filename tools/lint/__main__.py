@@ -1,10 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`make lint`: all gates, as many at once as there are cores.
-
-`python -m tools.lint NAME ...` runs some of them, or a set of them.
-"""
+"""`python -m tools.lint [NAME]...`: runs the named gates or gate sets (default: all), one per core."""
 
 from __future__ import annotations
 
@@ -19,17 +16,17 @@ from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
 from pathlib import Path
 
 from . import package, sanity, site
-from .gate import COLLECTION, Finding, GateFailed, end_all, run
+from .gate import COLLECTION, GateFailed, GateResult, kill_all, run
 
-SECONDS_BETWEEN_LOOKS = 0.5
+POLL_INTERVAL = 0.5
 ANSIBLE_LINT = ("ansible-lint", "--offline", "--strict", "--nocolor", "-q")
 
 
-def command(*words: str | Path) -> Callable[[Path], None]:
-    """A gate that is one run of a tool; it needs no scratch folder."""
+def command(*argv: str | Path) -> Callable[[Path], None]:
+    """A gate that runs a single command."""
 
     def gate(_scratch: Path) -> None:
-        run(words)
+        run(argv)
 
     return gate
 
@@ -66,7 +63,7 @@ SETS = {
 """The gates of each tier. `make lint` runs `all`, whose sanity tests use every installed Python."""
 
 
-def try_gate(name: str) -> Finding:
+def run_gate(name: str) -> GateResult:
     started = time.monotonic()
     report = ""
     with tempfile.TemporaryDirectory(prefix=f"quorum-etcd-{name}-") as scratch:
@@ -74,16 +71,16 @@ def try_gate(name: str) -> Finding:
             GATES[name](Path(scratch))
         except GateFailed as failure:
             report = str(failure)
-        except Exception:  # noqa: BLE001 - a gate that crashes has failed, and must not keep the others from running
+        except Exception:  # noqa: BLE001 - a crash fails this gate, but must not stop the others
             report = traceback.format_exc()
-    return Finding(name, report, time.monotonic() - started)
+    return GateResult(name, report, time.monotonic() - started)
 
 
 def main(chosen: list[str]) -> int:
     unknown = [name for name in chosen if name not in GATES and name not in SETS]
     if unknown:
         print(
-            f"error: there is no gate {', '.join(unknown)}; the gates are {', '.join(GATES)}, and sets of them "
+            f"error: unknown gate {', '.join(unknown)}; use one of {', '.join(GATES)}, or one of the sets "
             f"{', '.join(SETS)}"
         )
         return 2
@@ -91,36 +88,34 @@ def main(chosen: list[str]) -> int:
 
 
 def run_gates(chosen: list[str]) -> int:
-    """Runs the gates and prints how each ended, and last what the failed ones found."""
+    """Runs the gates, prints each status, then the output of those that failed."""
     failed = []
     with ThreadPoolExecutor(max_workers=os.cpu_count()) as workers:
         try:
-            for finding in _as_they_end([workers.submit(try_gate, name) for name in chosen]):
-                print(
-                    f"{'ok    ' if finding.passed else 'FAILED'} {finding.gate:20} {finding.seconds:5.1f} s", flush=True
-                )
-                if not finding.passed:
-                    failed.append(finding)
+            for result in _as_completed([workers.submit(run_gate, name) for name in chosen]):
+                print(f"{'ok    ' if result.passed else 'FAILED'} {result.gate:20} {result.seconds:5.1f} s", flush=True)
+                if not result.passed:
+                    failed.append(result)
         except KeyboardInterrupt:
             workers.shutdown(wait=False, cancel_futures=True)
-            end_all()
+            kill_all()
             raise
-    for finding in failed:
-        print(f"\n--- {finding.gate} ---\n{finding.report}")
+    for result in failed:
+        print(f"\n--- {result.gate} ---\n{result.report}")
     print(f"\n{len(chosen) - len(failed)} passed, {len(failed)} failed")
     return 1 if failed else 0
 
 
-def _as_they_end(running: Iterable[Future[Finding]]) -> Iterator[Finding]:
+def _as_completed(running: Iterable[Future[GateResult]]) -> Iterator[GateResult]:
     pending = set(running)
     while pending:
-        # With a bound: Python sees a signal that comes right before it begins to wait only when it has waited.
-        done, pending = wait(pending, SECONDS_BETWEEN_LOOKS, FIRST_COMPLETED)
+        # Use a timeout: Python handles a signal that arrives just before a wait only after the wait returns.
+        done, pending = wait(pending, POLL_INTERVAL, FIRST_COMPLETED)
         yield from (future.result() for future in done)
 
 
 if __name__ == "__main__":
-    # SIGTERM like Ctrl-C: what was started ends, and the scratch folders go.
+    # Handle SIGTERM like Ctrl-C, so that child processes and temporary directories are cleaned up.
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:
         sys.exit(main(sys.argv[1:]))

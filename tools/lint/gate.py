@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a gate is, and where it finds the checkout."""
+"""Paths, result types and process handling shared by the lint gates."""
 
 from __future__ import annotations
 
@@ -22,12 +22,12 @@ BIN = ROOT / ".venv" / "bin"
 
 
 class GateFailed(Exception):
-    """A gate found something; the message is what to show, ready to print."""
+    """A gate failed. The message is the report to print."""
 
 
 @dataclass(frozen=True)
-class Finding:
-    """The verdict of one gate: `report` is empty when it passed."""
+class GateResult:
+    """The result of one gate. `report` is empty if it passed."""
 
     gate: str
     report: str
@@ -41,12 +41,9 @@ class Finding:
 def run(
     command: Sequence[str | Path], cwd: Path = ROOT, environment: Mapping[str, str] | None = None, timeout: float = 1800
 ) -> str:
-    """Runs a tool of the virtual environment and returns all that it printed.
-
-    Raises GateFailed with that when it fails.
-    """
-    words = [str(word) for word in command]
-    words[0] = str(BIN / words[0]) if (BIN / words[0]).exists() else words[0]
+    """Runs a tool from the virtual environment and returns its output. Raises GateFailed if it fails."""
+    argv = [str(word) for word in command]
+    argv[0] = str(BIN / argv[0]) if (BIN / argv[0]).exists() else argv[0]
     settings = {
         **os.environ,
         "PATH": f"{BIN}{os.pathsep}{os.environ.get('PATH', os.defpath)}",
@@ -56,26 +53,26 @@ def run(
         **(environment or {}),
     }
     try:
-        output, code = _run_in_a_group(words, cwd, settings, timeout)
+        output, code = _run_in_a_group(argv, cwd, settings, timeout)
     except FileNotFoundError as error:
-        raise GateFailed(f"{words[0]} is not there: {error}") from error
+        raise GateFailed(f"{argv[0]} was not found: {error}") from error
     except subprocess.TimeoutExpired as error:
         raise GateFailed(
-            f"{shlex.join(words)} was not done after {timeout:.0f} s. It had printed:\n{error.output or 'nothing'}"
+            f"{shlex.join(argv)} timed out after {timeout:.0f} s. Output:\n{error.output or 'nothing'}"
         ) from error
     if code:
-        raise GateFailed(f"$ {shlex.join(words)}\n{output.rstrip()}\nexit code {code}")
+        raise GateFailed(f"$ {shlex.join(argv)}\n{output.rstrip()}\nexit code {code}")
     return output
 
 
 _running: set[subprocess.Popen[str]] = set()
-_broken_off = threading.Event()
+_interrupted = threading.Event()
 
 
-def _run_in_a_group(words: Sequence[str], cwd: Path, environment: Mapping[str, str], timeout: float) -> tuple[str, int]:
-    """Output and exit code of a tool whose own children end with it, since ansible-test starts many."""
+def _run_in_a_group(argv: Sequence[str], cwd: Path, environment: Mapping[str, str], timeout: float) -> tuple[str, int]:
+    """Returns the output and exit code. Uses a process group, so that the tool's children can be killed too."""
     with subprocess.Popen(
-        words,
+        argv,
         cwd=cwd,
         env=dict(environment),
         stdin=subprocess.DEVNULL,
@@ -85,27 +82,27 @@ def _run_in_a_group(words: Sequence[str], cwd: Path, environment: Mapping[str, s
         start_new_session=True,
     ) as process:
         _running.add(process)
-        if _broken_off.is_set():
-            # It was started while the others were being ended.
-            _end(process)
+        if _interrupted.is_set():
+            # The process started after the run was interrupted.
+            _kill(process)
         try:
-            output, _nothing = process.communicate(timeout=timeout)
+            output, _stderr = process.communicate(timeout=timeout)
         except subprocess.TimeoutExpired as error:
-            _end(process)
-            output, _nothing = process.communicate()
+            _kill(process)
+            output, _stderr = process.communicate()
             raise subprocess.TimeoutExpired(error.cmd, error.timeout, output) from None
         finally:
             _running.discard(process)
     return output, process.returncode
 
 
-def _end(process: subprocess.Popen[str]) -> None:
+def _kill(process: subprocess.Popen[str]) -> None:
     with contextlib.suppress(ProcessLookupError):
         os.killpg(process.pid, signal.SIGKILL)
 
 
-def end_all() -> None:
-    """Ends every tool that is running, and every one that is started from now on, for a run that is broken off."""
-    _broken_off.set()
+def kill_all() -> None:
+    """Kills all running tools, and any that start later."""
+    _interrupted.set()
     for process in tuple(_running):
-        _end(process)
+        _kill(process)

@@ -1,14 +1,14 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`ansible-test sanity` over the files that users install, without Docker and without anything but a package index.
+"""Runs `ansible-test sanity` on the shipped files. Needs only a package index, and no Docker.
 
-ansible-test has four habits that need an answer here:
+Works around four behaviours of ansible-test:
 
-- it downloads pip's bootstrap script from a server of its own; a stand-in that uses ensurepip takes its place;
-- it dies on an interpreter that is on PATH and does not run, such as a version manager's inactive shim;
-- it works only in a folder that physically is `ansible_collections/quorum/etcd`, so it gets the unpacked artifact;
-- below a git work tree that ignores its folder it skips every target and calls that a success.
+- It downloads get-pip from its own server. A stub that uses ensurepip replaces it.
+- It crashes if an interpreter on PATH does not run, such as an inactive pyenv shim.
+- It requires the real path `ansible_collections/quorum/etcd`, so it runs on the unpacked artifact.
+- In a directory that git ignores, it skips every target and reports success.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ from etcd_testbed import cache
 from .gate import BIN, GateFailed, run
 from .package import build
 
-# Names of the tests that a sound run has gone through at least; a run with fewer has not looked.
+# A run that omits any of these tests is incomplete.
 ESSENTIAL = {
     "ansible-doc",
     "changelog",
@@ -43,7 +43,7 @@ ESSENTIAL = {
     "yamllint",
 }
 SECONDS = 1800
-STAND_IN = """\
+GET_PIP_STUB = """\
 import subprocess, sys
 arguments = [a for a in sys.argv[1:] if a not in ("--no-setuptools", "--no-wheel")]
 subprocess.check_call([sys.executable, "-m", "ensurepip", "--default-pip"], stdout=subprocess.DEVNULL)
@@ -52,15 +52,13 @@ sys.exit(subprocess.call([sys.executable, "-m", "pip", "install", "-q"] + argume
 
 
 def home() -> Path:
-    """A home folder for ansible-test alone, in our cache: another clone finds its environments, and nothing of the
-    user's is touched.
+    """A cached home directory for ansible-test, shared between clones and separate from the user's.
 
-    pip's settings go along, those of the user's files and those of the environment, which ansible-test withholds from
-    pip.
+    It includes the user's pip configuration, and the PIP_* variables, which ansible-test does not pass on.
     """
-    folder = cache.folder() / "ansible-test"
-    (folder / ".config").mkdir(parents=True, exist_ok=True)
-    theirs, ours = Path.home() / ".config" / "pip", folder / ".config" / "pip"
+    directory = cache.folder() / "ansible-test"
+    (directory / ".config").mkdir(parents=True, exist_ok=True)
+    theirs, ours = Path.home() / ".config" / "pip", directory / ".config" / "pip"
     if theirs.is_dir() and not ours.exists():
         ours.symlink_to(theirs)
     settings = {
@@ -68,29 +66,27 @@ def home() -> Path:
         for name, value in os.environ.items()
         if name.startswith("PIP_") and name != "PIP_CONFIG_FILE"
     }
-    (folder / ".pip").mkdir(exist_ok=True)
-    (folder / ".pip" / "pip.conf").write_text(
+    (directory / ".pip").mkdir(exist_ok=True)
+    (directory / ".pip" / "pip.conf").write_text(
         "[global]\n" + "".join(f"{name} = {value}\n" for name, value in sorted(settings.items()))
     )
-    return folder
+    return directory
 
 
-def place_pip_stand_ins(folder: Path) -> None:
-    """Puts the stand-in where ansible-test looks for its downloaded get-pip, under the name for each pip that it may
-    ask for.
-    """
+def write_get_pip_stubs(directory: Path) -> None:
+    """Writes the get-pip stub into ansible-test's download cache, once per pip version that it may request."""
     specification = util.find_spec("ansible_test")
     if specification is None or specification.origin is None:
         raise GateFailed("ansible-test is not installed in .venv.")
     source = (Path(specification.origin).parent / "_internal" / "python_requirements.py").read_text()
-    cache = folder / ".ansible" / "test" / "cache"
+    cache = directory / ".ansible" / "test" / "cache"
     cache.mkdir(parents=True, exist_ok=True)
     for version in set(re.findall(r"""\bpip=['"]([0-9.]+)['"]""", source)):
-        (cache / f"get_pip_{version.replace('.', '_')}.py").write_text(STAND_IN)
+        (cache / f"get_pip_{version.replace('.', '_')}.py").write_text(GET_PIP_STUB)
 
 
 def real_interpreter(command: Path) -> Path | None:
-    """The interpreter behind a command, or None where it does not run."""
+    """The interpreter that a command resolves to, or None if it does not run."""
     done = subprocess.run(
         [command, "-c", "import sys; print(sys.executable)"], capture_output=True, text=True, check=False, timeout=30
     )
@@ -98,7 +94,7 @@ def real_interpreter(command: Path) -> Path | None:
 
 
 def managed_interpreters() -> list[Path]:
-    """Folders of the interpreters that pyenv has installed, whether they are active or not."""
+    """The bin directories of all pyenv interpreters, active or not."""
     pyenv = shutil.which("pyenv")
     if not pyenv:
         return []
@@ -107,30 +103,28 @@ def managed_interpreters() -> list[Path]:
 
 
 def interpreter_path(scratch: Path, choose: Callable[[Iterable[str]], set[str]]) -> str:
-    """A PATH with the chosen `python3.N` of this machine, each of which runs, and no others: folders that hold others
-    are left out.
-    """
+    """A PATH that starts with the chosen `python3.N` commands and omits directories with broken interpreters."""
     broken = set()
     found: dict[str, Path] = {}
-    folders = [Path(folder) for folder in os.environ.get("PATH", os.defpath).split(os.pathsep) if folder]
-    for folder in [*managed_interpreters(), *folders]:
-        for command in sorted(folder.glob("python3.[0-9]*")):
+    directories = [Path(directory) for directory in os.environ.get("PATH", os.defpath).split(os.pathsep) if directory]
+    for directory in [*managed_interpreters(), *directories]:
+        for command in sorted(directory.glob("python3.[0-9]*")):
             if not re.fullmatch(r"python3\.\d+", command.name):
                 continue
             real = real_interpreter(command)
             if real is None:
-                broken.add(folder)
+                broken.add(directory)
             else:
                 found.setdefault(command.name, real)
     links = scratch / "interpreters"
     links.mkdir()
     for name in choose(found):
         (links / name).symlink_to(found[name])
-    return os.pathsep.join(map(str, [links, *(folder for folder in folders if folder not in broken)]))
+    return os.pathsep.join(map(str, [links, *(directory for directory in directories if directory not in broken)]))
 
 
 def unpack(scratch: Path) -> Path:
-    """Lays the artifact out as the folder that ansible-test insists on, away from any git work tree."""
+    """Unpacks the artifact in the layout that ansible-test requires, outside any git work tree."""
     collection = scratch / "ansible_collections" / "quorum" / "etcd"
     collection.mkdir(parents=True)
     shutil.unpack_archive(build(scratch), collection)
@@ -140,61 +134,59 @@ def unpack(scratch: Path) -> Path:
     if inside.returncode == 0:
         raise GateFailed(
             f"{collection} is inside a git work tree, where ansible-test skips every target: set TMPDIR to a "
-            "folder that is not."
+            "directory outside it."
         )
     return collection
 
 
-def require_thorough(output: str) -> None:
-    """Raises GateFailed where a run that ended well has not looked at the collection."""
+def require_complete_run(output: str) -> None:
+    """Raises GateFailed if a successful run skipped all targets or a required test."""
     if "All targets skipped" in output:
-        raise GateFailed(f"ansible-test skipped all targets, that is, tested nothing:\n{output}")
+        raise GateFailed(f"ansible-test skipped all targets and tested nothing:\n{output}")
     missing = ESSENTIAL - set(re.findall(r'Running sanity test "([^"]+)"', output))
     if missing:
-        raise GateFailed(f"ansible-test left out {', '.join(sorted(missing))}:\n{output}")
+        raise GateFailed(f"ansible-test did not run {', '.join(sorted(missing))}:\n{output}")
 
 
 def findings(output: str) -> str:
-    """What a failed run found, without its progress and its installs; all of it where nothing looks like a finding."""
+    """The error lines of a failed run, or the whole output if there are none."""
     found = [line for line in output.splitlines() if line.startswith(("ERROR", "FATAL"))]
     return "\n".join(found) or output
 
 
-def ends_of(interpreters: Iterable[str]) -> set[str]:
-    """Of the interpreters of the supported range the oldest and the newest."""
+def oldest_and_newest(interpreters: Iterable[str]) -> set[str]:
+    """The oldest and the newest supported interpreter among those given."""
     supported = [f"python{version}" for version in (*REMOTE_ONLY_PYTHON_VERSIONS, *CONTROLLER_PYTHON_VERSIONS)]
     here = [name for name in supported if name in set(interpreters)]
     return {*here[:1], *here[-1:]}
 
 
 def check(scratch: Path) -> None:
-    """Runs all sanity tests, on every Python of the supported range that is installed here."""
+    """Runs the sanity tests on every supported Python that is installed."""
     _check(scratch, set)
 
 
 def check_the_oldest_and_the_newest(scratch: Path) -> None:
-    """Runs all sanity tests, on the oldest and the newest Python of the supported range that are installed here: what
-    breaks, breaks at an end.
-    """
-    _check(scratch, ends_of)
+    """Runs the sanity tests on the oldest and the newest supported Python that is installed."""
+    _check(scratch, oldest_and_newest)
 
 
 def _check(scratch: Path, choose: Callable[[Iterable[str]], set[str]]) -> None:
     collection = unpack(scratch)
     path = f"{BIN}{os.pathsep}{interpreter_path(scratch, choose)}"
     try:
-        # ansible-test makes its environments without a lock of its own.
+        # ansible-test does not lock its virtual environments while creating them.
         with cache.locked("ansible-test", SECONDS):
-            folder = home()
-            place_pip_stand_ins(folder)
+            directory = home()
+            write_get_pip_stubs(directory)
             output = run(
                 ["ansible-test", "sanity", "--local", "--color", "no"],
                 cwd=collection,
-                environment={"HOME": str(folder), "PATH": path},
+                environment={"HOME": str(directory), "PATH": path},
                 timeout=SECONDS,
             )
     except cache.CacheUnusable as problem:
         raise GateFailed(str(problem)) from problem
     except GateFailed as failure:
         raise GateFailed(findings(str(failure))) from failure
-    require_thorough(output)
+    require_complete_run(output)

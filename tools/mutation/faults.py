@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The faults: each a mistake that a change of this code could make, as a replacement in its source."""
+"""The faults to inject, as text replacements in the source."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from functools import partial
 
 @dataclass(frozen=True)
 class Fault:
-    """`right` stands exactly once in the file, and is replaced by `wrong`."""
+    """`right` must occur exactly once in the file, and is replaced by `wrong`."""
 
     file: str
     name: str

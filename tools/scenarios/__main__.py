@@ -18,10 +18,10 @@ from etcd_testbed.docker import backend_class
 from .. import ansible_startup
 from .catalogue import ON_REQUEST, ROOT, Scenario, chains_of, load
 from .report import Report
-from .side_by_side import run_side_by_side
+from .side_by_side import run_in_parallel
 
-SIDE_BY_SIDE = -(-3 * (os.cpu_count() or 1) // 2)
-"""Half of what a scenario takes is waiting."""
+WORKERS = -(-3 * (os.cpu_count() or 1) // 2)
+"""More workers than cores, because a scenario spends half its time waiting."""
 IF_AVAILABLE = "--if-available"
 """Unless `CI` is set, skip the named scenarios that this machine cannot run, instead of failing."""
 
@@ -32,34 +32,32 @@ def main(arguments: Sequence[str]) -> int:
     names = [scenario.name for scenario in known]
     unknown = sorted(set(wanted) - set(names))
     if unknown:
-        print(f"no scenario {', '.join(unknown)}; there are: {', '.join(names)}", file=sys.stderr)
+        print(f"unknown scenario {', '.join(unknown)}; use one of: {', '.join(names)}", file=sys.stderr)
         return 2
     os.chdir(ROOT)
     chosen = [
         scenario for scenario in known if (scenario.name in wanted if wanted else scenario.name not in ON_REQUEST)
     ]
-    # Who asks for a scenario by name wants it run, and CI wants all of them.
-    when_left_out = 1 if (wanted and IF_AVAILABLE not in arguments) or os.environ.get("CI") else 0
+    # Skipping is a failure in CI, and for scenarios that were requested by name.
+    skip_exit_code = 1 if (wanted and IF_AVAILABLE not in arguments) or os.environ.get("CI") else 0
     try:
         require_engine()
-        without_release = without_their_release(chosen)
+        without_release = version_skip_reasons(chosen)
         for problem in dict.fromkeys(without_release.values()):
-            leave_out(problem, [name for name, why in without_release.items() if why == problem])
+            report_skipped(problem, [name for name, why in without_release.items() if why == problem])
         here = [scenario for scenario in chosen if scenario.name not in without_release]
-        ended = run_all(here) if here else 0
-        return ended or (when_left_out if without_release else 0)
+        exit_code = run_all(here) if here else 0
+        return exit_code or (skip_exit_code if without_release else 0)
     except BackendAbsent as absent:
-        leave_out(str(absent), [scenario.name for scenario in chosen])
-        return when_left_out
+        report_skipped(str(absent), [scenario.name for scenario in chosen])
+        return skip_exit_code
     except BackendUnavailable as broken:
         print(f"molecule: {broken}", file=sys.stderr)
         return 1
 
 
 def require_engine() -> None:
-    """Raises BackendUnavailable where Molecule's hosts cannot be made, BackendAbsent where this machine lacks a piece
-    for it.
-    """
+    """Raises BackendAbsent if a prerequisite is missing, or BackendUnavailable if hosts cannot be created."""
     backend_class()
     from etcd_testbed.docker.preflight import engine_for_labs
     from etcd_testbed.images import recipe
@@ -67,10 +65,8 @@ def require_engine() -> None:
     engine_for_labs(recipe.all_names())
 
 
-def without_their_release(scenarios: Sequence[Scenario]) -> dict[str, str]:
-    """The scenarios whose etcd is not on this machine or is older than they are about, by name, each with the reason in
-    one line.
-    """
+def version_skip_reasons(scenarios: Sequence[Scenario]) -> dict[str, str]:
+    """The skip reason, by name, for each scenario whose etcd version is missing or too old."""
     reasons = {}
     for scenario in scenarios:
         try:
@@ -83,8 +79,8 @@ def without_their_release(scenarios: Sequence[Scenario]) -> dict[str, str]:
     return reasons
 
 
-def leave_out(why: str, names: Sequence[str]) -> None:
-    print(f"molecule: {why}\nmolecule: left out: {', '.join(names)}", file=sys.stderr)
+def report_skipped(why: str, names: Sequence[str]) -> None:
+    print(f"molecule: {why}\nmolecule: skipped: {', '.join(names)}", file=sys.stderr)
 
 
 def run_all(scenarios: Sequence[Scenario]) -> int:
@@ -94,8 +90,8 @@ def run_all(scenarios: Sequence[Scenario]) -> int:
     runner, report = Runner(), Report()
     for number in (signal.SIGINT, signal.SIGTERM):
         signal.signal(number, lambda *_: runner.stop())
-    with ansible_startup.kept_by_ansible():
-        run_side_by_side(chains_of(scenarios), SIDE_BY_SIDE, lambda chain: runner.run_chain(chain, report.tell))
+    with ansible_startup.shared_cache():
+        run_in_parallel(chains_of(scenarios), WORKERS, lambda chain: runner.run_chain(chain, report.record))
     return report.close(len(scenarios))
 
 

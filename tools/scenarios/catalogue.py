@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which scenarios there are, which of them follow one another on the same hosts, and which take long."""
+"""The Molecule scenarios, their approximate durations, and the chains that share hosts."""
 
 from __future__ import annotations
 
@@ -19,44 +19,44 @@ CHAINS = (
     ("role_migrate_tls", "role_rotate_ca"),
     ("role_secure", "role_rotate", "role_given"),
 )
-"""Each begins where the one before it ended: it takes over its hosts and its cluster instead of making its own.
+"""Each scenario in a chain reuses the hosts and the cluster of the previous one.
 
-Worth it only where the end of one is the beginning of the next: a cluster that has to be changed first costs more than
-a new one. One long chain would take longer than all the others side by side.
+Chain scenarios only if one ends in the state that the next needs: adapting a cluster is slower than creating one. Keep
+chains short, or they dominate the parallel run.
 """
 
 ON_REQUEST = ("role_killed", "role_recover_killed")
-"""They take minutes, so they run only where they are asked for by their names."""
+"""These take minutes, so they run only when named."""
 
 SECONDS = {"systemd": 70.0, "node": 20.0}
-"""About how long a scenario takes, by the kind of its hosts. The longest are begun first, so only the order matters."""
-SECONDS_OF = {"moves": 130.0, "role_rotate_ca": 160.0, "role_upgrade": 160.0}
-"""The ones that take much longer than others of their kind."""
+"""Approximate durations by host kind. Only used to start the longest scenarios first."""
+SLOW_SCENARIOS = {"moves": 130.0, "role_rotate_ca": 160.0, "role_upgrade": 160.0}
+"""Overrides for unusually slow scenarios."""
 
 
 @dataclass(frozen=True)
 class Scenario:
-    """One folder of `molecule/`."""
+    """A directory in `molecule/`."""
 
     name: str
     hosts: tuple[str, ...]
     kind: str
     releases: tuple[str, ...] = ()
-    """The releases of etcd that it is about; without any, it runs on whichever is chosen."""
+    """The etcd versions that it pins. If empty, it runs on the selected version."""
     since: str = ""
-    """The oldest release of etcd that it is about, if it is not about all."""
+    """The minimum etcd version, if any."""
 
     @property
     def seconds(self) -> float:
-        return SECONDS_OF.get(self.name, SECONDS[self.kind])
+        return SLOW_SCENARIOS.get(self.name, SECONDS[self.kind])
 
 
 Chain = tuple[Scenario, ...]
 """Scenarios that run one after the other on the same hosts."""
 
 
-def load(folder: Path = SCENARIOS) -> list[Scenario]:
-    return [_read(file) for file in sorted(folder.glob("*/molecule.yml"))]
+def load(directory: Path = SCENARIOS) -> list[Scenario]:
+    return [_read(file) for file in sorted(directory.glob("*/molecule.yml"))]
 
 
 def _read(file: Path) -> Scenario:
@@ -72,7 +72,7 @@ def _read(file: Path) -> Scenario:
 
 
 def chains_of(scenarios: Iterable[Scenario], chains: Collection[Collection[str]] = CHAINS) -> list[Chain]:
-    """These scenarios as chains, the longest first. A link whose predecessor is not wanted begins on its own hosts."""
+    """Groups scenarios into chains, longest first. The first selected scenario of a chain creates the hosts."""
     wanted = {scenario.name: scenario for scenario in scenarios}
     linked = [tuple(wanted.pop(name) for name in names if name in wanted) for names in chains]
     alone = [(scenario,) for scenario in wanted.values()]

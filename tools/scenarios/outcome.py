@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How a scenario ended."""
+"""The result of a scenario."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from pathlib import Path
 
 from .catalogue import Scenario
 
-MOST_CHARACTERS = 400
+MAX_REASON_LENGTH = 400
 
 
 @dataclass(frozen=True)
@@ -21,7 +21,7 @@ class Outcome:
     seconds: float
     log: Path
     adopted: str = ""
-    """The scenario whose hosts and cluster it took over."""
+    """The scenario whose hosts and cluster were reused."""
 
     @property
     def name(self) -> str:
@@ -33,12 +33,12 @@ class Outcome:
 
     @property
     def measured(self) -> list[str]:
-        """What its tests measured and want to be read in every log: their lines that begin with `[measured]`."""
+        """The log lines marked `[measured]`, which are printed even on success."""
         return re.findall(r"^\[measured\] (.+)", self._text, re.MULTILINE)
 
     @property
     def reason(self) -> str:
-        """Why it failed, in one line: the first failed test that its log tells, or else the last failed task."""
+        """The first failed test in the log, or else the last failed task."""
         tests = re.findall(r"^(?:FAILED|ERROR) \S+::.*", self._text, re.MULTILINE)
         tasks = re.findall(r"^(?:fatal|failed): \[.*", self._text, re.MULTILINE)
-        return (tests[:1] or tasks[-1:] or ["its log tells no failed test or task"])[0][:MOST_CHARACTERS]
+        return (tests[:1] or tasks[-1:] or ["no failed test or task in the log"])[0][:MAX_REASON_LENGTH]

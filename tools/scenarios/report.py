@@ -1,14 +1,14 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is printed of a run, and whether it passed."""
+"""Console output and exit code of a scenario run."""
 
 from __future__ import annotations
 
 import threading
 import time
 
-from ..benchmarks.suite import ProcessorTime
+from ..benchmarks.suite import CpuTime
 from .catalogue import ROOT
 from .outcome import Outcome
 
@@ -16,16 +16,16 @@ LAST_LINES = 60
 
 
 class Report:
-    """Prints each outcome as it comes, and counts."""
+    """Prints and counts the outcomes."""
 
     def __init__(self) -> None:
         self._lock = threading.Lock()
         self._began = time.monotonic()
-        self._processors = ProcessorTime.now()
+        self._processors = CpuTime.now()
         self._last: dict[str, Outcome] = {}
         self._seconds = 0.0
 
-    def tell(self, outcome: Outcome) -> None:
+    def record(self, outcome: Outcome) -> None:
         with self._lock:
             remark = f"on the hosts of {outcome.adopted}" if outcome.adopted else ""
             self._last[outcome.name] = outcome
@@ -35,28 +35,22 @@ class Report:
             for line in outcome.measured:
                 print(f"       {line}", flush=True)
             if not outcome.passed:
-                # Marked, so that nobody takes pytest's figures in it for ours.
+                # Prefix the lines, so that run_all does not count pytest's summary in them.
                 print(
                     "\n".join(
                         f"| {line}" for line in outcome.log.read_text(errors="replace").splitlines()[-LAST_LINES:]
                     )
                 )
-                print(f"all of it: {outcome.log.relative_to(ROOT)}", flush=True)
+                print(f"full log: {outcome.log.relative_to(ROOT)}", flush=True)
 
     def close(self, wanted: int) -> int:
-        """Prints the figures of the whole run, and returns its exit code.
-
-        A scenario that was not run has not passed.
-        """
+        """Prints the summary and returns the exit code. A scenario that did not run counts as failed."""
         passed = sum(outcome.passed for outcome in self._last.values())
         failed = wanted - passed
-        busy = ProcessorTime.now().busy_since(self._processors)
-        # Whoever used them: what runs in containers are children of the engine, not ours.
-        print(
-            f"{self._seconds:.0f} s of scenarios in {time.monotonic() - self._began:.0f} s, the machine's "
-            f"processors {busy:.0%} busy"
-        )
-        # Once more, since those who keep the end of a long log need it there.
+        busy = CpuTime.now().busy_since(self._processors)
+        # CPU usage is machine-wide, because container processes are children of the Docker engine.
+        print(f"{self._seconds:.0f} s of scenarios in {time.monotonic() - self._began:.0f} s, CPU usage {busy:.0%}")
+        # Repeat the failures, because CI may keep only the end of the log.
         for outcome in self._last.values():
             if not outcome.passed:
                 print(f"failed: {outcome.name}: {outcome.reason}")

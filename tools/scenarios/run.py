@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One scenario as a process of Molecule's, and the hosts it runs on."""
+"""Runs a scenario in a Molecule process, and manages its hosts."""
 
 from __future__ import annotations
 
@@ -24,21 +24,19 @@ from .catalogue import ON_REQUEST, ROOT, Chain, Scenario
 from .outcome import Outcome
 
 LOGS = ROOT / "tests" / "output" / "molecule"
-PROGRAMS = Path(__file__).parent / "bin"
-MOST_SECONDS = 1800
-"""Three times what the longest takes beside two others. One that hangs is ended before a whole run is cut off."""
-MOST_SECONDS_ON_REQUEST = 4 * MOST_SECONDS
-MOST_SECONDS_TO_END = 10
-AS_USERS_DO = "default"
-"""Run by Molecule from the leading to the final destroy, so that this way is taken in every run, too."""
-GIVES_WAY = 10
-"""How much Molecule and Ansible give way (nice) to etcd, which the engine starts, and to the writers: those are what is
-measured.
-"""
+WRAPPERS = Path(__file__).parent / "bin"
+TIMEOUT = 1800
+"""Three times the longest scenario under parallel load, so that a hung scenario times out before the CI job."""
+ON_REQUEST_TIMEOUT = 4 * TIMEOUT
+KILL_TIMEOUT = 10
+FULL_SEQUENCE_SCENARIO = "default"
+"""This scenario runs Molecule's full sequence, so that the destroy steps are tested too."""
+NICENESS = 10
+"""Molecule and Ansible run at a lower priority than etcd and the writers, whose timing is measured."""
 
 
 class Runner:
-    """Runs scenarios, and ends all that it has started when it is told to."""
+    """Runs scenarios, and kills their processes on `stop()`."""
 
     def __init__(self, ansible_playbook: str | None = None) -> None:
         self._ansible_playbook = ansible_playbook or shutil.which("ansible-playbook") or "ansible-playbook"
@@ -46,45 +44,45 @@ class Runner:
         self._lock = threading.RLock()
         self._stopped = False
 
-    def run_chain(self, chain: Chain, tell: Callable[[Outcome], None]) -> None:
-        """Runs these one after the other on the same hosts; a link after one that failed gets new ones."""
-        folder = folder_of(chain[0])
+    def run_chain(self, chain: Chain, record: Callable[[Outcome], None]) -> None:
+        """Runs the scenarios in order on the same hosts. After a failure, the next one gets new hosts."""
+        directory = ephemeral_directory(chain[0])
         adopted = ""
         try:
             for scenario in chain:
                 if self._stopped:
                     return
-                outcome = self.run(scenario, folder, adopted)
-                tell(outcome)
+                outcome = self.run(scenario, directory, adopted)
+                record(outcome)
                 adopted = scenario.name if outcome.passed else ""
         finally:
-            lab.remove(folder)
+            lab.remove(directory)
 
-    def run(self, scenario: Scenario, folder: Path, adopted: str = "") -> Outcome:
-        """Runs one scenario, its output in a file."""
+    def run(self, scenario: Scenario, directory: Path, adopted: str = "") -> Outcome:
+        """Runs one scenario and writes its output to a log file."""
         started = time.monotonic()
-        prepare(folder, adopts=bool(adopted))
+        prepare(directory, adopts=bool(adopted))
         log = LOGS / f"{scenario.name}.log"
         if log.exists():
             log.replace(LOGS / f"{scenario.name}.before.log")
         with log.open("w") as output:
-            passed = self._molecule(scenario, folder, output) == 0
+            passed = self._molecule(scenario, directory, output) == 0
         return Outcome(scenario, passed, time.monotonic() - started, log, adopted)
 
     def stop(self) -> None:
-        """Ends every scenario that runs; nothing new is begun."""
+        """Kills the running scenarios and starts no more."""
         with self._lock:
             self._stopped = True
-            for folder in self._running:
-                _end(folder)
+            for directory in self._running:
+                _kill_scenario(directory)
 
-    def _molecule(self, scenario: Scenario, folder: Path, output: TextIO) -> int:
-        hosts = [] if scenario.name == AS_USERS_DO else ["--destroy", "never"]
-        most_seconds = MOST_SECONDS_ON_REQUEST if scenario.name in ON_REQUEST else MOST_SECONDS
+    def _molecule(self, scenario: Scenario, directory: Path, output: TextIO) -> int:
+        hosts = [] if scenario.name == FULL_SEQUENCE_SCENARIO else ["--destroy", "never"]
+        timeout = ON_REQUEST_TIMEOUT if scenario.name in ON_REQUEST else TIMEOUT
         command = [
             "nice",
             "-n",
-            str(GIVES_WAY),
+            str(NICENESS),
             "molecule",
             "test",
             "--no-command-borders",
@@ -95,71 +93,71 @@ class Runner:
         with self._lock:
             if self._stopped:
                 return 1
-            # In a session of its own: Ctrl-C is for us, who end it and remove its hosts.
+            # Use a new session, so that Ctrl-C reaches only the runner, which then cleans up.
             process = subprocess.Popen(
                 command,
                 cwd=ROOT,
-                env=self._environment(folder),
+                env=self._environment(directory),
                 stdin=subprocess.DEVNULL,
                 stdout=output,
                 stderr=output,
                 start_new_session=True,
             )
-            self._running.add(folder)
+            self._running.add(directory)
         try:
-            return process.wait(most_seconds)
+            return process.wait(timeout)
         except subprocess.TimeoutExpired:
-            output.write(f"not done after {most_seconds} s\n")
-            _end(folder)
+            output.write(f"timed out after {timeout} s\n")
+            _kill_scenario(directory)
             return process.wait()
         finally:
             with self._lock:
-                self._running.discard(folder)
+                self._running.discard(directory)
 
-    def _environment(self, folder: Path) -> dict[str, str]:
+    def _environment(self, directory: Path) -> dict[str, str]:
         return {
             **os.environ,
-            "PATH": f"{PROGRAMS}{os.pathsep}{os.environ['PATH']}",
+            "PATH": f"{WRAPPERS}{os.pathsep}{os.environ['PATH']}",
             **ansible_startup.environment(),
             "QUORUM_ETCD_ANSIBLE_PLAYBOOK": self._ansible_playbook,
-            "MOLECULE_EPHEMERAL_DIRECTORY": str(folder),
+            "MOLECULE_EPHEMERAL_DIRECTORY": str(directory),
             "MOLECULE_PROJECT_DIRECTORY": str(ROOT),
             "NO_COLOR": "1",
         }
 
 
-def folder_of(scenario: Scenario) -> Path:
-    """Where Molecule keeps what it knows of the hosts of a chain that begins with this scenario."""
+def ephemeral_directory(scenario: Scenario) -> Path:
+    """Molecule's ephemeral directory for the chain that starts with this scenario."""
     home = os.environ.get("ANSIBLE_HOME") or ROOT / ".ansible"
     return Path(home).absolute() / "tmp" / "scenarios" / scenario.name
 
 
-def prepare(folder: Path, *, adopts: bool) -> None:
-    """Leaves nothing of an earlier run, even one that crashed; or tells Molecule that the hosts are there, and that
-    nothing was done on them yet.
-    """
+def prepare(directory: Path, *, adopts: bool) -> None:
+    """Removes the leftovers of earlier runs or, when reusing hosts, resets Molecule's state to `created`."""
     if adopts:
-        (folder / "state.yml").write_text("created: true\n")
+        (directory / "state.yml").write_text("created: true\n")
         return
-    lab.remove(folder)
-    shutil.rmtree(folder, ignore_errors=True)
-    folder.mkdir(parents=True)
+    lab.remove(directory)
+    shutil.rmtree(directory, ignore_errors=True)
+    directory.mkdir(parents=True)
 
 
-def _end(folder: Path) -> None:
-    """Ends all that runs for the scenarios of this folder.
+def _kill_scenario(directory: Path) -> None:
+    """Kills all processes that use this ephemeral directory.
 
-    Each worker of Ansible has a session of its own, so they are found by their environment.
+    Each Ansible worker has its own session, so they are identified by their environment.
     """
     waiting.until(
-        "Ansible to end",
-        lambda: "some of it runs" if _kill_all(f"MOLECULE_EPHEMERAL_DIRECTORY={folder}\0".encode()) else None,
-        MOST_SECONDS_TO_END,
+        "Ansible to exit",
+        lambda: (
+            "processes are still running" if _kill_all(f"MOLECULE_EPHEMERAL_DIRECTORY={directory}\0".encode()) else None
+        ),
+        KILL_TIMEOUT,
     )
 
 
 def _kill_all(mark: bytes) -> int:
-    """Kills all processes with this in their environment, and says how many there were."""
+    """Kills all processes whose environment contains `mark`, and returns their number."""
     killed = 0
     for process in Path("/proc").glob("[0-9]*"):
         with contextlib.suppress(OSError):

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Several pieces of work at a time."""
+"""A thread pool that stops at the first exception."""
 
 from __future__ import annotations
 
@@ -9,22 +9,22 @@ import concurrent.futures
 from collections.abc import Callable, Sequence
 from typing import TypeVar
 
-Work = TypeVar("Work")
+Job = TypeVar("Job")
 
-SECONDS_BETWEEN_LOOKS = 0.5
+POLL_INTERVAL = 0.5
 
 
-def run_side_by_side(works: Sequence[Work], most: int, do: Callable[[Work], None]) -> None:
-    """Does these in their order, ``most`` at a time.
+def run_in_parallel(jobs: Sequence[Job], workers: int, run: Callable[[Job], None]) -> None:
+    """Starts the jobs in order, with limited concurrency.
 
-    The first exception is raised when all that run have ended; nothing new is begun then.
+    After an exception, no further job starts. It is raised once the running jobs have finished.
     """
-    with concurrent.futures.ThreadPoolExecutor(most) as pool:
-        running = [pool.submit(do, work) for work in works]
-        # With a bound: Python sees a signal that comes right before it begins to wait only when it has waited.
+    with concurrent.futures.ThreadPoolExecutor(workers) as pool:
+        running = [pool.submit(run, job) for job in jobs]
+        # Use a timeout: Python handles a signal that arrives just before a wait only after the wait returns.
         pending = True
         while pending:
-            done, left = concurrent.futures.wait(running, SECONDS_BETWEEN_LOOKS, concurrent.futures.FIRST_EXCEPTION)
+            done, left = concurrent.futures.wait(running, POLL_INTERVAL, concurrent.futures.FIRST_EXCEPTION)
             pending = bool(left) and not any(future.exception() for future in done)
         for future in running:
             future.cancel()

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What Ansible keeps from one of its runs for the next one, in tests that run it often."""
+"""The cache that speeds up repeated Ansible runs."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from tests.ansible_playbook import run
-from tools.ansible_startup import KEPT, kept_by_ansible
+from tools.ansible_startup import CACHE_VARIABLE, shared_cache
 
 MODULE = """\
 from ansible.module_utils.basic import AnsibleModule
@@ -27,11 +27,11 @@ PLAYBOOK = """\
 
 
 class Collections:
-    """A folder of collections, with one module that says a word."""
+    """A collections directory with one module that returns a word."""
 
-    def __init__(self, folder: Path, said: str) -> None:
-        self._folder = folder
-        self._module = folder / "ansible_collections/tests/kept/plugins/modules/ask.py"
+    def __init__(self, directory: Path, said: str) -> None:
+        self._folder = directory
+        self._module = directory / "ansible_collections/tests/kept/plugins/modules/ask.py"
         self._module.parent.mkdir(parents=True)
         self.say(said)
 
@@ -47,13 +47,13 @@ class Collections:
 
 
 @pytest.mark.slow
-def test_a_module_is_packed_once_for_each_set_of_collections_and_anew_when_that_ends(tmp_path, monkeypatch):
-    monkeypatch.delenv(KEPT, raising=False)
+def test_module_is_packed_once_per_collections_path_and_cache(tmp_path, monkeypatch):
+    monkeypatch.delenv(CACHE_VARIABLE, raising=False)
     checkout, installed = Collections(tmp_path / "checkout", "old"), Collections(tmp_path / "installed", "other")
-    with kept_by_ansible():
+    with shared_cache():
         assert checkout.asked() == "old"
         checkout.say("new")
         assert checkout.asked() == "old"
         assert installed.asked() == "other"
     assert checkout.asked() == "new"
-    assert KEPT not in os.environ
+    assert CACHE_VARIABLE not in os.environ

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`make compatibility`: what is counted for which module and playbook, and the page that is generated."""
+"""Result counting and page generation of `make compatibility`."""
 
 from __future__ import annotations
 
@@ -16,12 +16,12 @@ from tools.compatibility.results import PartResult, Tally
 from tools.matrix import CORES
 
 
-def test_the_page_says_what_the_results_say():
-    assert results.PAGE.read_text() == results.page_of(results.read()), "python -m tools.compatibility page"
+def test_page_matches_recorded_results():
+    assert results.PAGE.read_text() == results.render_page(results.read()), "python -m tools.compatibility page"
 
 
 def test_every_module_and_playbook_has_a_row():
-    page = results.page_of({})
+    page = results.render_page({})
     for name in (*subjects.modules(), *subjects.playbooks()):
         assert f"`{name}`" in page
 
@@ -35,29 +35,29 @@ def test_every_module_and_playbook_has_a_row():
         ("tests/integration/test_differences.py", set()),
     ],
 )
-def test_a_test_is_about_what_its_file_runs(file, about):
+def test_subjects_of_a_test_file(file, about):
     assert subjects.of_file(file) == about
 
 
-def test_a_scenario_is_about_what_it_runs_also_in_a_file_that_scenarios_share():
+def test_scenario_subjects_include_shared_files():
     assert {"playbook `deploy`", "playbook `upgrade`"} <= subjects.of_scenario("role_upgrade")
     assert "module `etcd_member`" in subjects.of_scenario("default")
 
 
-def test_results_are_kept_by_release_and_part_and_come_back_as_they_were(tmp_path):
+def test_results_round_trip(tmp_path):
     record, page = tmp_path / "results.json", tmp_path / "page.md"
-    tally = results.tallied([("passed", ("a", "b")), ("failed", ("a",)), ("left_out", ("b",))])
+    tally = results.count_by_subject([("passed", ("a", "b")), ("failed", ("a",)), ("left_out", ("b",))])
     assert tally == {"a": Tally(1, 1, 0), "b": Tally(1, 0, 1)}
     kept = {"3.10.0": {"integration": PartResult("2026-11-27", Tally(1, 1, 1), tally)}, "3.9.1": {}}
     results.write(kept, record, page)
     assert results.read(record) == kept
     text = page.read_text()
     assert "| tested | 3.9.1 | 3.10.0 |" in text
-    assert "| **integration tests** | – | 1 passed, 1 **failed**, 1 left out (2026-11-27) |" in text
+    assert "| **integration tests** | – | 1 passed, 1 **failed**, 1 skipped (2026-11-27) |" in text
     assert "| **Molecule scenarios** | – | – |" in text
 
 
-def test_only_tests_of_that_release_run_and_each_end_is_noted(tmp_path, monkeypatch):
+def test_plugin_selects_one_version_and_records_outcomes(tmp_path, monkeypatch):
     (tmp_path / "test_some.py").write_text(
         "import pytest\n"
         "def test_any(): pass\n"
@@ -66,21 +66,22 @@ def test_only_tests_of_that_release_run_and_each_end_is_noted(tmp_path, monkeypa
         "@pytest.mark.etcd(version='3.6')\ndef test_of_its_minor(): assert False\n"
         "@pytest.mark.parametrize('version', [None, '3.5.34'])\ndef test_of_some(version): pytest.skip('no piece')\n"
     )
-    notes = tmp_path / "notes"
+    output_file = tmp_path / "notes"
     monkeypatch.setenv("ETCD_TEST_RELEASE", "3.6.16")
-    monkeypatch.setenv(outcomes.NOTES, str(notes))
+    monkeypatch.setenv(outcomes.OUTPUT_VARIABLE, str(output_file))
     command = [sys.executable, "-m", "pytest", "-q", "-p", "tools.compatibility.outcomes", "-p", "no:cacheprovider"]
     subprocess.run([*command, f"--rootdir={tmp_path}", str(tmp_path / "test_some.py")], cwd=subjects.ROOT, check=False)
     ended = {
-        line.partition("::")[2].partition('"')[0] + line.rpartition(": ")[2] for line in notes.read_text().splitlines()
+        line.partition("::")[2].partition('"')[0] + line.rpartition(": ")[2]
+        for line in output_file.read_text().splitlines()
     }
     assert ended == {'test_any"passed"}', 'test_of_its_minor"failed"}', 'test_of_some[None]"left_out"}'}
 
 
-def test_the_ends_of_scenarios_are_read_from_what_is_printed(monkeypatch, tmp_path):
+def test_scenario_outcomes_are_parsed(monkeypatch, tmp_path):
     printed = (
         "ok     default                    21.0 s\nFAILED role_host                   70.1 s\n| ok 1 s\n"
-        "molecule: left out: moves, partition\nok     role_host                  60.0 s on the hosts of default\n"
+        "molecule: skipped: moves, partition\nok     role_host                  60.0 s on the hosts of default\n"
     )
     (tmp_path / "printed").write_text(printed)
     monkeypatch.setattr(runs, "scenarios_command", lambda: ["cat", str(tmp_path / "printed")])
@@ -92,27 +93,27 @@ def test_the_ends_of_scenarios_are_read_from_what_is_printed(monkeypatch, tmp_pa
     }
 
 
-def test_a_scenario_of_certain_releases_is_not_run():
+def test_scenarios_with_pinned_versions_are_excluded():
     command = runs.scenarios_command()
     assert "default" in command
     assert "role_upgrade" not in command
 
 
 @pytest.mark.parametrize("arguments", [["", "integration"], ["3.6.16", "unit"]])
-def test_a_part_needs_a_release_and_a_name_that_there_is(arguments, capsys):
+def test_invalid_part_arguments_are_rejected(arguments, capsys):
     assert runs.main(arguments) == 2
     assert "make compatibility [RELEASE=" in capsys.readouterr().err
 
 
-def test_the_page_names_each_core_with_its_first_python_on_hosts():
+def test_page_lists_each_core_with_its_oldest_host_python():
     assert set(pythons.OLDEST_ON_HOSTS) == set(CORES)
     assert all(f"| {core} |" in results.PAGE.read_text() for core in CORES)
 
 
-def test_a_release_that_is_not_here_is_one_line(capsys):
+def test_missing_etcd_version_is_reported(capsys):
     assert runs.main(["3.0.99"]) == 1
     assert "no etcd 3.0.99 on this machine" in capsys.readouterr().err
 
 
-def test_no_release_is_promised_on_which_a_test_fails():
+def test_recorded_results_have_no_failures():
     assert "**failed**" not in results.PAGE.read_text()

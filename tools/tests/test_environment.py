@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a machine lacks is said in one line, with the way to get it; what is there is not done again."""
+"""Environment setup reports missing prerequisites and is idempotent."""
 
 from __future__ import annotations
 
@@ -51,38 +51,38 @@ def checkout(tmp_path, monkeypatch):
     return tmp_path
 
 
-def interpreter(folder, script):
-    path = folder / "python3"
+def interpreter(directory, script):
+    path = directory / "python3"
     path.write_text(f"#!/bin/sh\n{script}\n")
     path.chmod(0o755)
     return str(path)
 
 
-def test_a_python_that_is_too_old_is_named_with_the_way_out(tmp_path, monkeypatch):
+def test_old_python_is_reported(tmp_path, monkeypatch):
     monkeypatch.setenv("PYTHON", interpreter(tmp_path, "echo 3 9"))
     with pytest.raises(environment.Missing, match=r"Python 3\.11 or newer is needed .*python3 is 3\.9.*make PYTHON="):
         environment.find_interpreter()
 
 
-def test_an_inactive_shim_is_passed_over(tmp_path, monkeypatch):
+def test_inactive_shim_is_skipped(tmp_path, monkeypatch):
     shims, real = tmp_path / "shims", tmp_path / "real"
-    for folder, script in ((shims, "exit 127"), (real, "echo 3 12")):
-        folder.mkdir()
-        interpreter(folder, script)
+    for directory, script in ((shims, "exit 127"), (real, "echo 3 12")):
+        directory.mkdir()
+        interpreter(directory, script)
     (real / "python3").rename(real / "python3.12")
     monkeypatch.delenv("PYTHON", raising=False)
     monkeypatch.setenv("PATH", f"{shims}:{real}")
     assert environment.find_interpreter() == str(real / "python3.12")
 
 
-def test_no_python_at_all_is_said(tmp_path, monkeypatch):
+def test_missing_python_is_reported(tmp_path, monkeypatch):
     monkeypatch.delenv("PYTHON", raising=False)
     monkeypatch.setenv("PATH", str(tmp_path))
     with pytest.raises(environment.Missing, match="none found"):
         environment.find_interpreter()
 
 
-def test_debian_without_its_venv_package_is_told_which_one(tmp_path):
+def test_missing_venv_package_is_reported(tmp_path):
     with pytest.raises(environment.Missing, match="apt-get install python3-venv"):
         environment.require_venv(interpreter(tmp_path, "exit 1"))
 
@@ -91,14 +91,14 @@ def test_a_failed_install_shows_the_reasons_that_pip_gave(checkout):
     environment.CACHE.mkdir()
     command = ["sh", "-c", "echo Collecting x; echo 'ERROR: No matching distribution found for x'; exit 1"]
     with pytest.raises(
-        environment.Missing, match=r"installing failed \(all of it in \.cache/install\.log\):\n  ERROR: No matching"
+        environment.Missing, match=r"installing failed \(full log: \.cache/install\.log\):\n  ERROR: No matching"
     ) as refused:
         environment.run_logged(command, "installing failed")
     assert "Collecting" not in str(refused.value)
 
 
 @pytest.mark.slow
-def test_the_environment_is_made_once_and_again_when_the_requirements_change(checkout, capsys):
+def test_environment_is_updated_only_when_requirements_change(checkout, capsys):
     environment.prepare()
     assert "Installing" in capsys.readouterr().out
     assert environment.version_of(str(checkout / ".venv" / "bin" / "python")) == sys.version_info[:2]
@@ -110,7 +110,7 @@ def test_the_environment_is_made_once_and_again_when_the_requirements_change(che
     assert "Installed" in capsys.readouterr().out
 
 
-def test_of_the_bundle_only_the_collections_that_the_tests_use_are_there(checkout):
+def test_only_required_collections_are_extracted(checkout):
     packages = checkout / ".venv" / "lib" / "python3.11" / "site-packages"
     packages.mkdir(parents=True)
     environment.unpack_collections(checkout)
@@ -120,16 +120,16 @@ def test_of_the_bundle_only_the_collections_that_the_tests_use_are_there(checkou
     assert environment.has_collections()
 
 
-def test_what_takes_long_says_what_it_is_at_within_the_width_of_a_terminal(checkout, monkeypatch, capsys):
+def test_progress_lines_fit_the_terminal(checkout, monkeypatch, capsys):
     environment.CACHE.mkdir()
-    monkeypatch.setattr(environment, "SECONDS_BETWEEN_NEWS", 1)
+    monkeypatch.setattr(environment, "PROGRESS_INTERVAL", 1)
     environment.run_logged(["sh", "-c", f"echo Collecting {'x' * 100}; sleep 1.5"], "")
     said = capsys.readouterr().out.splitlines()
     assert said
-    assert all(line.startswith("  still at it: Collecting xxx") and len(line) == environment.COLUMNS for line in said)
+    assert all(line.startswith("  in progress: Collecting xxx") and len(line) == environment.COLUMNS for line in said)
 
 
-def test_the_import_tree_leads_to_the_checkout_also_after_it_was_moved(checkout):
+def test_collection_link_follows_a_moved_checkout(checkout):
     environment.TREE.parent.mkdir(parents=True)
     environment.TREE.symlink_to("/nowhere")
     environment.link_tree()
@@ -139,7 +139,7 @@ def test_the_import_tree_leads_to_the_checkout_also_after_it_was_moved(checkout)
 
 
 def test_the_script_runs_on_a_python_that_is_too_old_for_everything_else():
-    """It must be able to say so: nothing in it may be newer than Python 3.6."""
+    """It must run on Python 3.6 to report that the version is too old."""
     done = subprocess.run(
         [Path(sys.executable).with_name("vermin"), "--no-tips", "--target=3.6-", environment.__file__],
         capture_output=True,

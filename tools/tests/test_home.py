@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A fork says once where it lives, and galaxy.yml and both READMEs name no other place."""
+"""`make home` sets the project URLs consistently."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def test_all_addresses_move_with_the_repository():
         (FORK, "", f"{FORK}/tree/main/docs"),
     ],
 )
-def test_the_site_is_where_the_forge_shows_it_unless_another_is_named(repository, site, address):
+def test_default_and_explicit_site(repository, site, address):
     metadata = with_links(OURS, repository, site)
     assert yaml.safe_load(metadata)["documentation"] == address
     check_links(metadata)
@@ -56,13 +56,13 @@ def test_nothing_else_changes():
     assert [line for line in with_links(OURS, FORK).splitlines() if "https://" not in line] == kept
 
 
-def test_an_address_that_was_left_behind_is_named():
+def test_stale_link_is_reported():
     with pytest.raises(InvalidLinks, match=r"issues: https://old\.example/issues"):
         check_links(with_links(OURS, FORK).replace(f"{FORK}/issues", "https://old.example/issues"))
 
 
 @pytest.mark.parametrize("address", ["", "git@host:team/name.git", "https://host", "https://host/team/"])
-def test_what_is_no_address_changes_nothing(address, capsys):
+def test_invalid_url_changes_nothing(address, capsys):
     assert main([address]) == 2
     assert f"{address!r} is not a repository URL" in capsys.readouterr().err
     assert METADATA.read_text(encoding="utf-8") == OURS

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The gates of `make lint` cannot be green without having looked."""
+"""The lint gates pass only if their checks have run."""
 
 from __future__ import annotations
 
@@ -25,24 +25,27 @@ THOROUGH = "".join(f'Running sanity test "{name}"\n' for name in sorted(sanity.E
 
 def test_a_sanity_run_that_skipped_all_targets_fails():
     with pytest.raises(GateFailed, match="tested nothing"):
-        sanity.require_thorough("WARNING: All targets skipped.\n")
+        sanity.require_complete_run("WARNING: All targets skipped.\n")
 
 
-def test_a_sanity_run_that_left_out_a_test_fails_and_names_it():
-    with pytest.raises(GateFailed, match="left out validate-modules"):
-        sanity.require_thorough(THOROUGH.replace('Running sanity test "validate-modules"', ""))
+def test_incomplete_sanity_run_fails():
+    with pytest.raises(GateFailed, match="did not run validate-modules"):
+        sanity.require_complete_run(THOROUGH.replace('Running sanity test "validate-modules"', ""))
 
 
 def test_a_sanity_run_that_did_everything_passes():
-    sanity.require_thorough(THOROUGH)
+    sanity.require_complete_run(THOROUGH)
 
 
-def test_interpreters_that_do_not_run_are_kept_out_of_the_way(tmp_path, monkeypatch):
+def test_broken_interpreters_are_removed_from_path(tmp_path, monkeypatch):
     shims, real = tmp_path / "shims", tmp_path / "real"
-    for folder, script in ((shims, "#!/bin/sh\nexit 127\n"), (real, "#!/bin/sh\necho /opt/python3.8/bin/python3.8\n")):
-        folder.mkdir()
-        (folder / "python3.8").write_text(script)
-        (folder / "python3.8").chmod(0o755)
+    for directory, script in (
+        (shims, "#!/bin/sh\nexit 127\n"),
+        (real, "#!/bin/sh\necho /opt/python3.8/bin/python3.8\n"),
+    ):
+        directory.mkdir()
+        (directory / "python3.8").write_text(script)
+        (directory / "python3.8").chmod(0o755)
     monkeypatch.setenv("PATH", f"{shims}:{real}:/usr/bin:/bin")
     monkeypatch.setattr(sanity, "managed_interpreters", list)
     scratch = tmp_path / "scratch"
@@ -53,8 +56,8 @@ def test_interpreters_that_do_not_run_are_kept_out_of_the_way(tmp_path, monkeypa
     assert str((scratch / "interpreters" / "python3.8").readlink()) == "/opt/python3.8/bin/python3.8"
 
 
-def artifact_of(names, folder):
-    artifact = folder / "quorum-etcd-0.1.0.tar.gz"
+def artifact_of(names, directory):
+    artifact = directory / "quorum-etcd-0.1.0.tar.gz"
     with tarfile.open(artifact, "w:gz") as archive:
         for name in names:
             archive.addfile(tarfile.TarInfo(name), io.BytesIO())
@@ -83,7 +86,7 @@ def test_an_artifact_with_the_collection_and_nothing_else_passes(tmp_path):
 @pytest.mark.parametrize(
     "stranger", [".venv/bin/python", "tests/unit/test_x.py", "Makefile", "core", "plugins/__pycache__/x.pyc"]
 )
-def test_an_artifact_with_files_of_development_fails(stranger, tmp_path):
+def test_artifact_with_development_files_fails(stranger, tmp_path):
     with pytest.raises(GateFailed, match="build_ignore"):
         package.require_only_content(artifact_of([*WHOLE, stranger], tmp_path))
 
@@ -100,13 +103,13 @@ def test_a_tool_that_fails_shows_what_it_printed():
         run(["sh", "-c", "echo seen by the user; exit 3"])
 
 
-def test_a_tool_that_is_not_there_is_named():
+def test_missing_tool_is_reported():
     with pytest.raises(GateFailed, match="no-such-linter"):
         run(["no-such-linter"])
 
 
 def is_dead(pid: int) -> bool:
-    """Whether a process is gone, or dead and not yet buried."""
+    """Whether a process has exited or is a zombie."""
     status = Path(f"/proc/{pid}/stat")
     try:
         return status.read_text().rpartition(")")[2].split()[0] == "Z"
@@ -124,14 +127,14 @@ def ended(pid: int) -> bool:
     return is_dead(pid)
 
 
-def test_a_tool_that_hangs_is_ended_with_its_children_and_what_it_printed_is_shown():
-    with pytest.raises(GateFailed, match=r"(?s)not done after.*halfway in \d+") as refused:
+def test_timeout_kills_the_process_group_and_shows_output():
+    with pytest.raises(GateFailed, match=r"(?s)timed out after.*halfway in \d+") as refused:
         run(["sh", "-c", "sleep 60 & echo halfway in $!; wait"], timeout=5)
     child = int(re.findall(r"halfway in (\d+)", str(refused.value))[-1])
     assert ended(child)
 
 
-def test_a_run_that_is_broken_off_leaves_no_tool_and_no_folder(tmp_path):
+def test_interrupted_run_cleans_up(tmp_path):
     """Ctrl-C and SIGTERM alike, also while a tool is running."""
     script = (
         "import tools.lint.__main__ as lint; lint.GATES = {'slow': lint.command('sh', '-c', 'echo $$ > started; exec "
@@ -186,10 +189,10 @@ def test_a_gate_that_does_not_exist_is_an_error(capsys):
         ([], set()),
     ],
 )
-def test_sanity_before_a_landing_takes_the_oldest_and_the_newest_python(here, ends, monkeypatch):
+def test_sanity_ends_selects_oldest_and_newest_python(here, ends, monkeypatch):
     monkeypatch.setattr(sanity, "REMOTE_ONLY_PYTHON_VERSIONS", ("3.8", "3.9", "3.10"))
     monkeypatch.setattr(sanity, "CONTROLLER_PYTHON_VERSIONS", ("3.11", "3.12", "3.13"))
-    assert sanity.ends_of(here) == ends
+    assert sanity.oldest_and_newest(here) == ends
 
 
 def test_a_set_of_gates_is_run_by_its_name(monkeypatch):

@@ -1,9 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`.ci/machine` installs and starts what a machine lacks, touches nothing that is there, and stops only what it has
-started.
-"""
+"""`.ci/machine` installs and starts only missing prerequisites, and stops only its own Docker engine."""
 
 from __future__ import annotations
 
@@ -65,27 +63,27 @@ with socket.create_server(os.environ["DOCKER_HOST"].removeprefix("unix://"), fam
 
 @dataclass(frozen=True)
 class Machine:
-    """A machine of which only what a test puts there is on PATH."""
+    """A fake machine whose PATH the test controls."""
 
-    folder: Path
+    directory: Path
 
     @property
     def socket(self) -> Path:
-        return self.folder / "docker.sock"
+        return self.directory / "docker.sock"
 
     @property
     def keyring(self) -> Path:
-        return self.folder / "usr" / "share" / "keyrings" / "debian-archive-keyring.gpg"
+        return self.directory / "usr" / "share" / "keyrings" / "debian-archive-keyring.gpg"
 
     def put(self, command: str, script: str = "exit 0") -> None:
-        path = self.folder / "bin" / command
+        path = self.directory / "bin" / command
         path.write_text(f"#!/bin/bash\n{script}\n")
         path.chmod(0o755)
 
     def run(self, *arguments: str) -> subprocess.CompletedProcess[str]:
         environment = {
-            "PATH": str(self.folder / "bin"),
-            "MACHINE_ROOT": str(self.folder),
+            "PATH": str(self.directory / "bin"),
+            "MACHINE_ROOT": str(self.directory),
             "DOCKER_HOST": f"unix://{self.socket}",
         }
         script = [shutil.which("bash") or "bash", str(ROOT / ".ci" / "machine"), *arguments]
@@ -95,31 +93,31 @@ class Machine:
 
     @property
     def installed(self) -> str:
-        """What apt-get was asked to install."""
-        said = self.folder / "installed"
+        """The packages passed to apt-get."""
+        said = self.directory / "installed"
         return said.read_text().strip() if said.exists() else ""
 
 
 @pytest.fixture
 def machine():
     # Short, since addresses of Unix sockets are.
-    with tempfile.TemporaryDirectory(prefix="machine-") as folder:
-        machine = Machine(Path(folder))
-        (machine.folder / "bin").mkdir()
+    with tempfile.TemporaryDirectory(prefix="machine-") as directory:
+        machine = Machine(Path(directory))
+        (machine.directory / "bin").mkdir()
         machine.keyring.parent.mkdir(parents=True)
         machine.keyring.touch()
         for command in NEEDED:
-            (machine.folder / "bin" / command).symlink_to(shutil.which(command) or command)
+            (machine.directory / "bin" / command).symlink_to(shutil.which(command) or command)
         machine.put("mount", "exit 1")
         machine.put("python3", f'exec {sys.executable} "$@"')
-        machine.put("apt-get", f'[ "$1" = install ] && echo "${{@:5}}" >> {machine.folder}/installed; exit 0')
+        machine.put("apt-get", f'[ "$1" = install ] && echo "${{@:5}}" >> {machine.directory}/installed; exit 0')
         yield machine
         machine.run("stop")
 
 
 @pytest.fixture
 def engine(machine):
-    """An engine of somebody else, which answers."""
+    """A Docker engine that is already running."""
     with socket.create_server(str(machine.socket), family=socket.AF_UNIX) as server:
         threading.Thread(target=_answer, args=(server,), daemon=True).start()
         yield server
@@ -136,25 +134,25 @@ def _answer(server):
             connection.sendall(b"HTTP/1.0 200 OK\r\n\r\nOK")
 
 
-def test_where_all_is_there_nothing_is_done_and_nothing_said(machine, engine):
+def test_ready_machine_is_unchanged(machine, engine):
     for command in COMMANDS:
         machine.put(command)
     for arguments in ((), (), ("stop",)):
         done = machine.run(*arguments)
         assert (done.returncode, done.stdout, done.stderr) == (0, "", "")
     assert machine.installed == ""
-    assert sorted(path.name for path in machine.folder.iterdir()) == ["bin", "docker.sock", "usr"]
+    assert sorted(path.name for path in machine.directory.iterdir()) == ["bin", "docker.sock", "usr"]
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root installs; run the tests as root to see it")
-def test_what_is_missing_is_installed_and_the_engine_started_and_stopped(machine):
+def test_installs_packages_and_manages_the_engine(machine):
     machine.keyring.unlink()
     for command in ("make", "git", "ssh"):
         machine.put(command)
-    machine.put("dockerd", f"exec -a dockerd {sys.executable} {machine.folder}/dockerd.py")
-    (machine.folder / "dockerd.py").write_text(f"open('/proc/self/comm', 'w').write('dockerd')\n{DOCKERD}")
-    (machine.folder / "etc" / "docker").mkdir(parents=True)
-    (machine.folder / "etc" / "docker" / "daemon.json").write_text('{"mtu": 9000}')
+    machine.put("dockerd", f"exec -a dockerd {sys.executable} {machine.directory}/dockerd.py")
+    (machine.directory / "dockerd.py").write_text(f"open('/proc/self/comm', 'w').write('dockerd')\n{DOCKERD}")
+    (machine.directory / "etc" / "docker").mkdir(parents=True)
+    (machine.directory / "etc" / "docker" / "daemon.json").write_text('{"mtu": 9000}')
 
     first = machine.run("test-all")
 
@@ -164,15 +162,15 @@ def test_what_is_missing_is_installed_and_the_engine_started_and_stopped(machine
         "fuse-overlayfs iptables"
     )
     assert "machine: starting dockerd" in first.stdout
-    assert json.loads((machine.folder / "etc" / "docker" / "daemon.json").read_text()) == {"mtu": 9000}
-    pid = int((machine.folder / "run" / "quorum-etcd-machine" / "dockerd.pid").read_text())
+    assert json.loads((machine.directory / "etc" / "docker" / "daemon.json").read_text()) == {"mtu": 9000}
+    pid = int((machine.directory / "run" / "quorum-etcd-machine" / "dockerd.pid").read_text())
     assert "starting" not in machine.run().stdout
     assert machine.run("stop").stdout == "machine: stopping dockerd\n"
     assert not Path(f"/proc/{pid}").exists()
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root starts an engine; run the tests as root to see it")
-def test_an_engine_that_ends_is_told_with_its_last_words(machine):
+def test_engine_exit_is_reported_with_its_log(machine):
     for command in COMMANDS:
         machine.put(command)
     machine.put("dockerd", "echo failed to start daemon: no overlay; exit 1")
@@ -182,7 +180,7 @@ def test_an_engine_that_ends_is_told_with_its_last_words(machine):
     assert done.returncode == 1
     assert done.stderr == "error: dockerd ended: failed to start daemon: no overlay\n"
     assert (
-        json.loads((machine.folder / "etc" / "docker" / "daemon.json").read_text())["storage-driver"]
+        json.loads((machine.directory / "etc" / "docker" / "daemon.json").read_text())["storage-driver"]
         == "fuse-overlayfs"
     )
 
@@ -192,10 +190,8 @@ def test_an_engine_that_ends_is_told_with_its_last_words(machine):
     ("settings", "installed", "driver"),
     [(None, "", "overlay2"), ({"storage-driver": "fuse-overlayfs"}, "fuse-overlayfs", "fuse-overlayfs")],
 )
-def test_where_the_kernel_overlays_folders_the_engine_has_it_do_so_unless_told_otherwise(
-    machine, settings, installed, driver
-):
-    daemon = machine.folder / "etc" / "docker" / "daemon.json"
+def test_kernel_overlay_is_preferred_unless_configured_otherwise(machine, settings, installed, driver):
+    daemon = machine.directory / "etc" / "docker" / "daemon.json"
     if settings:
         daemon.parent.mkdir(parents=True)
         daemon.write_text(json.dumps(settings))
@@ -209,11 +205,11 @@ def test_where_the_kernel_overlays_folders_the_engine_has_it_do_so_unless_told_o
 
     assert machine.installed == installed
     assert json.loads(daemon.read_text())["storage-driver"] == driver
-    assert not any((machine.folder / "var" / "lib" / "docker").glob("*"))
+    assert not any((machine.directory / "var" / "lib" / "docker").glob("*"))
 
 
-def test_a_machine_without_apt_is_told_what_it_lacks(machine):
-    (machine.folder / "bin" / "apt-get").unlink()
+def test_missing_packages_are_listed_without_apt(machine):
+    (machine.directory / "bin" / "apt-get").unlink()
     machine.put("make")
 
     done = machine.run()

@@ -15,7 +15,7 @@ import pytest
 
 from tools.mutation import planting
 from tools.mutation.faults import FAULTS, Fault
-from tools.mutation.planting import NotPlanted, NoVerdict, Verdict
+from tools.mutation.planting import NoVerdict, StaleFault, Verdict
 
 ROOT = Path(__file__).resolve().parents[2]
 SECONDS = 100.0
@@ -24,28 +24,28 @@ PROPERTY_OF_A_QUORUM = ("tests/unit/plugins/module_utils/_core/state/test_quorum
 
 
 @pytest.mark.parametrize("fault", FAULTS, ids=lambda fault: fault.name)
-def test_each_fault_can_still_be_made(fault: Fault):
+def test_each_fault_applies(fault: Fault):
     source = (ROOT / fault.file).read_text(encoding="utf-8")
-    compile(planting.planted(fault, source), fault.file, "exec")
+    compile(planting.mutate(fault, source), fault.file, "exec")
     assert planting.part_of(fault).stages
 
 
-def test_no_two_faults_have_one_name():
+def test_fault_names_are_unique():
     assert len({fault.name for fault in FAULTS}) == len(FAULTS)
 
 
-def test_a_fault_about_code_that_is_gone_says_what_to_do():
-    with pytest.raises(NotPlanted, match=r"'none': .*quorum.py has its old text 0 times.* write the fault anew"):
-        planting.planted(HARMLESS, "class Quota:")
+def test_stale_fault_is_reported():
+    with pytest.raises(StaleFault, match=r"'none': .*quorum.py contains the original text 0 times.* update the fault"):
+        planting.mutate(HARMLESS, "class Quota:")
 
 
 @pytest.mark.parametrize(
     "name",
     ["half of the voters is a quorum", "no second look after the lock was taken", "a plan may cost the quorum"],
 )
-def test_a_planted_fault_is_caught(name: str):
+def test_injected_fault_is_caught(name: str):
     (fault,) = (fault for fault in FAULTS if fault.name == name)
-    assert planting.judge(fault, SECONDS).caught_by.startswith("tests/unit/")
+    assert planting.run_fault(fault, SECONDS).caught_by.startswith("tests/unit/")
 
 
 def test_without_a_fault_nothing_is_caught():
@@ -53,19 +53,19 @@ def test_without_a_fault_nothing_is_caught():
         assert planting.first_failure(checkout, PROPERTY_OF_A_QUORUM, SECONDS) == ""
 
 
-def test_tests_that_are_not_there_are_no_verdict(tmp_path: Path):
-    with pytest.raises(NoVerdict, match="ended with code 4"):
+def test_missing_tests_give_no_verdict(tmp_path: Path):
+    with pytest.raises(NoVerdict, match="exited with code 4"):
         planting.first_failure(tmp_path, ("tests/nowhere.py",), SECONDS)
 
 
 def test_a_test_that_fails_without_a_fault_has_caught_nothing(monkeypatch: pytest.MonkeyPatch):
-    asked = []
+    options = []
 
     def fail(_checkout: Path, tests: Sequence[str], _seconds: float) -> str:
-        asked.append(tests)
+        options.append(tests)
         return "it fails"
 
     monkeypatch.setattr(planting, "first_failure", fail)
     verdicts = [Verdict(HARMLESS, "tests/a.py::test_b", 1.0), Verdict(HARMLESS, "", 1.0)]
     assert planting.failures_without_a_fault(verdicts, SECONDS) == "it fails"
-    assert asked == [["tests/a.py::test_b"]]
+    assert options == [["tests/a.py::test_b"]]

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A release that is not ready is refused before anything is made."""
+"""The preconditions of `make release`."""
 
 from __future__ import annotations
 
@@ -41,12 +41,12 @@ def test_the_next_version_can_be_made_and_a_tagged_one_published(checkout):
 
 
 @pytest.mark.parametrize("version", ["", "1.2", "v1.2.3", "1.2.3-rc1"])
-def test_what_is_no_version_is_refused(checkout, version):
-    with pytest.raises(NotReady, match="is no version"):
+def test_invalid_version_is_rejected(checkout, version):
+    with pytest.raises(NotReady, match="is not a valid version"):
         require_ready(version, False, checkout)
 
 
-def test_changes_that_are_not_committed_would_be_in_the_artifact(checkout):
+def test_uncommitted_changes_are_rejected(checkout):
     (checkout / "stray").touch()
     with pytest.raises(NotReady, match="the checkout has changes"):
         require_ready("0.2.0", False, checkout)
@@ -56,12 +56,12 @@ def test_a_tag_is_made_once_and_before_anything_is_published(checkout):
     with pytest.raises(NotReady, match=r"has no tag 0\.2\.0"):
         require_ready("0.2.0", True, checkout)
     git("tag", "0.2.0", root=checkout)
-    with pytest.raises(NotReady, match="is there already"):
+    with pytest.raises(NotReady, match="already exists"):
         require_ready("0.2.0", False, checkout)
 
 
 def test_collection_and_test_bed_have_the_version_of_the_tag(checkout):
-    with pytest.raises(NotReady, match=r"galaxy\.yml has another version than 0\.2\.0"):
+    with pytest.raises(NotReady, match=r"galaxy\.yml does not match the tag 0\.2\.0"):
         require_version("0.2.0", checkout)
     write_version("0.2.0", checkout)
     require_version("0.2.0", checkout)
@@ -69,7 +69,7 @@ def test_collection_and_test_bed_have_the_version_of_the_tag(checkout):
     assert (checkout / TESTBED / "pyproject.toml").read_text() == 'name = "etcd-testbed"\nversion = "0.2.0"\n'
 
 
-def test_the_token_is_no_argument(monkeypatch):
+def test_token_is_passed_in_the_environment(monkeypatch):
     monkeypatch.delenv("ANSIBLE_GALAXY_TOKEN", raising=False)
     with pytest.raises(NotReady, match="ANSIBLE_GALAXY_TOKEN is not set"):
         galaxy()

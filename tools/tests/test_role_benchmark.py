@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where the benchmark of the role says that the seconds of a run went."""
+"""The time breakdown of the role benchmark."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ def task(name: str, seconds: float, *results: dict[str, Any], outcome: str = "ok
         (task("Install", 2.0, {"results": [RAN, RAN]}), Split(etcd=0, rule=0, connection=0.8, ours=1.2)),
     ],
 )
-def test_the_seconds_of_a_task_are_told_apart(one, parts):
+def test_task_time_is_split_by_category(one, parts):
     found = split([one], PING)
     assert (found.etcd, found.rule, found.connection, found.ours) == pytest.approx(
         (parts.etcd, parts.rule, parts.connection, parts.ours)

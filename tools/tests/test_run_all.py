@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`make test` counts what its steps say, and is never green over a step that failed or tested nothing."""
+"""`make test` adds up its steps' results, and fails if a step failed or ran no tests."""
 
 from __future__ import annotations
 
@@ -9,8 +9,8 @@ import pytest
 
 from tools import run_all
 from tools.benchmarks import suite
-from tools.benchmarks.suite import Part, ProcessorTime, StepRecord
-from tools.run_all import Outcome, Step, Tally, part_of, tally_of
+from tools.benchmarks.suite import CpuTime, Part, StepRecord
+from tools.run_all import Outcome, Step, Tally, parse_duration, parse_summary
 
 
 @pytest.mark.parametrize(
@@ -27,11 +27,11 @@ from tools.run_all import Outcome, Step, Tally, part_of, tally_of
         ("\n", None),
     ],
 )
-def test_closing_lines_are_counted(line, expected):
-    assert tally_of(line) == expected
+def test_summary_lines_are_parsed(line, expected):
+    assert parse_summary(line) == expected
 
 
-def test_a_step_of_several_runners_counts_all_of_them_and_keeps_what_took_long(monkeypatch, tmp_path, capsys):
+def test_step_collects_counts_and_durations_of_all_runners(monkeypatch, tmp_path, capsys):
     said = [
         "== slowest 10 durations ==",
         "12.50s call     tests/a.py::test_a",
@@ -44,7 +44,7 @@ def test_a_step_of_several_runners_counts_all_of_them_and_keeps_what_took_long(m
     lines = "\n".join(f"\t@echo '{line}'" for line in said)
     (tmp_path / "Makefile").write_text(f"integration:\n{lines}\n")
     monkeypatch.setattr(run_all, "ROOT", tmp_path)
-    outcome = run_all.take(Step("modules", ("integration",)))
+    outcome = run_all.run_step(Step("modules", ("integration",)))
     assert outcome.tally == Tally(passed=8)
     assert outcome.failures == ("FAILED tests/a.py::test_b - assert 1 == 2", "failed: role_rotate: fatal: [a]: refused")
     assert outcome.parts == (Part("tests/a.py::test_a", 12.5), Part("dead_member", 27.6))
@@ -61,8 +61,8 @@ def test_a_step_of_several_runners_counts_all_of_them_and_keeps_what_took_long(m
         ("7 passed in 3.10s\n", None),
     ],
 )
-def test_what_a_part_took_is_read_from_what_it_says(line, expected):
-    assert part_of(line) == expected
+def test_duration_lines_are_parsed(line, expected):
+    assert parse_duration(line) == expected
 
 
 def test_the_table_of_a_run_fits_80_columns_and_names_the_slowest_parts(tmp_path, monkeypatch):
@@ -81,8 +81,8 @@ def test_the_table_of_a_run_fits_80_columns_and_names_the_slowest_parts(tmp_path
     assert [line.split()[0] for line in lines[6:]] == ["59", "40", "2"]
 
 
-def test_the_share_of_the_processors_is_work_among_all_ticks():
-    assert ProcessorTime(60, 200).busy_since(ProcessorTime(10, 100)) == 0.5
+def test_cpu_usage():
+    assert CpuTime(60, 200).busy_since(CpuTime(10, 100)) == 0.5
 
 
 @pytest.mark.parametrize(
@@ -125,7 +125,7 @@ def test_the_run_is_green_only_when_every_step_tested_and_passed(
 ):
     waiting = {outcome.step: outcome for outcome in outcomes}
     monkeypatch.setattr(run_all, "TIERS", {"test": tuple(waiting)})
-    monkeypatch.setattr(run_all, "take", waiting.pop)
+    monkeypatch.setattr(run_all, "run_step", waiting.pop)
     monkeypatch.setattr(suite, "RECORD", tmp_path / "suite.json")
     assert run_all.main() == exit_code
     assert capsys.readouterr().out.splitlines()[-1] == closing
@@ -136,20 +136,20 @@ def test_the_run_is_green_only_when_every_step_tested_and_passed(
 )
 def test_named_parts_run_alone(parts, exit_code, ran, monkeypatch, tmp_path):
     taken = []
-    monkeypatch.setattr(run_all, "take", lambda step: taken.append(step.name) or Outcome(step, 0, Tally(1), 1.0))
+    monkeypatch.setattr(run_all, "run_step", lambda step: taken.append(step.name) or Outcome(step, 0, Tally(1), 1.0))
     monkeypatch.setattr(suite, "RECORD", tmp_path / "suite.json")
     assert run_all.main("test-all", *parts) == exit_code
     assert taken == ran
 
 
-def test_the_run_ends_with_what_failed_in_the_steps_that_failed(monkeypatch, tmp_path, capsys):
+def test_summary_repeats_failures(monkeypatch, tmp_path, capsys):
     outcomes = [
         Outcome(Step("unit"), 0, Tally(5), 1.0, failures=("FAILED test_a",)),
         Outcome(Step("molecule"), 1, Tally(1, 1), 1.0, failures=("failed: role_rotate: fatal: [a]: refused",)),
     ]
     waiting = {outcome.step: outcome for outcome in outcomes}
     monkeypatch.setattr(run_all, "TIERS", {"test": tuple(waiting)})
-    monkeypatch.setattr(run_all, "take", waiting.pop)
+    monkeypatch.setattr(run_all, "run_step", waiting.pop)
     monkeypatch.setattr(suite, "RECORD", tmp_path / "suite.json")
     run_all.main()
     lines = [line.strip() for line in capsys.readouterr().out.splitlines()]

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from tests.documentation import module_files
-from tools.targets import TARGETS, Ended, all_targets, ends_of
+from tools.targets import TARGETS, TargetResult, all_targets, parse_results
 
 OUTPUT = """\
 Installing requirements for Python 3.11 (controller) [venv]
@@ -22,18 +22,18 @@ def test_every_module_has_a_target_and_every_target_a_module():
 
 
 def test_ansible_test_finds_each_target():
-    """Without tasks it runs nothing, and says that it went well."""
+    """ansible-test reports success for a target without tasks."""
     assert [name for name in all_targets() if not (TARGETS / name / "tasks" / "main.yml").is_file()] == []
 
 
-def test_a_target_that_failed_is_reported_with_what_it_said():
-    assert ends_of(["etcd_gate", "etcd_leader"], {"etcd_gate": 3}, OUTPUT) == [
-        Ended("etcd_gate", 3),
-        Ended("etcd_leader", 0, "fatal: [testhost]: FAILED!"),
+def test_failed_target_is_reported_with_its_output():
+    assert parse_results(["etcd_gate", "etcd_leader"], {"etcd_gate": 3}, OUTPUT) == [
+        TargetResult("etcd_gate", 3),
+        TargetResult("etcd_leader", 0, "fatal: [testhost]: FAILED!"),
     ]
 
 
 def test_a_target_that_was_skipped_has_failed():
-    assert ends_of(["etcd_gate"], {}, "WARNING: All targets skipped.\n") == [
-        Ended("etcd_gate", 0, "WARNING: All targets skipped.")
+    assert parse_results(["etcd_gate"], {}, "WARNING: All targets skipped.\n") == [
+        TargetResult("etcd_gate", 0, "WARNING: All targets skipped.")
     ]

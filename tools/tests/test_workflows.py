@@ -20,7 +20,7 @@ def workflow(name: str) -> Any:
     return yaml.safe_load((ROOT / ".github" / "workflows" / f"{name}.yml").read_text())
 
 
-def test_the_folder_that_is_published_is_the_site():
+def test_docs_workflow_publishes_the_built_site():
     steps = workflow("docs")["jobs"]["site"]["steps"]
     (published,) = [step["with"]["path"] for step in steps if "upload-pages" in step.get("uses", "")]
     assert ROOT / published == BUILT / PUBLISHED

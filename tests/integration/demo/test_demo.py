@@ -85,7 +85,7 @@ def test_a_demo_that_is_broken_off_leaves_nothing(directory, number):
         rest = demo.stdout.read()
     assert demo.returncode == 130
     assert "Traceback" not in rest
-    assert "everything that was started is gone" in rest
+    assert "The demo cluster was removed" in rest
     assert left_behind(directory) == []
     assert running_below(directory) == []
 
