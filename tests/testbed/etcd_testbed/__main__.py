@@ -96,7 +96,7 @@ def _list(asked: argparse.Namespace) -> None:
     if asked.json:
         print(json.dumps([pictures.described(record) for record in records]))
     elif not records:
-        print(f"no cluster stands; bring one up with `{programs.COMMAND} up --size 3`")
+        print(f"no cluster is running; start one with `{programs.COMMAND} up --size 3`")
     else:
         rows = [("NAME", "ETCD", "MEMBERS", "UP", "FIRST ENDPOINT"), *map(pictures.one_line, records)]
         print(pictures.table(rows, indent=""))
@@ -161,13 +161,13 @@ def _releases(asked: argparse.Namespace) -> int:
         missing = _fetch(list(missing))
     found = list(releases.available().values())
     if not found:
-        print(f"no etcd on this machine; name a binary in {releases.OVERRIDE}")
+        print(f"no etcd on this machine; set {releases.OVERRIDE} to an etcd binary")
     elif not asked.brief:
         print(pictures.release_rows(found))
     for reason in dict.fromkeys(missing.values()):
         alike = [version for version, why in missing.items() if why == reason]
         versions = ", ".join(sorted(alike, key=releases.numbers))
-        consequence = "" if asked.fetch else ", whose tests are left out (on CI they fail)"
+        consequence = "" if asked.fetch else ", whose tests are skipped (on CI they fail)"
         print(f"missing: etcd {versions}{consequence}; {reason}", file=sys.stderr)
     return 1 if not found or (missing and (asked.fetch or os.environ.get("CI"))) else 0
 
@@ -186,7 +186,7 @@ def _fetch(versions: Sequence[str]) -> dict[str, str]:
     def tell(fetched: fetching.Fetched) -> None:
         if fetched.source is None:
             missing[fetched.version] = fetched.problem
-        came = f"{fetched.source}, {fetched.seconds:.0f} s" if fetched.source else "could not be had"
+        came = f"{fetched.source}, {fetched.seconds:.0f} s" if fetched.source else "download failed"
         print(f"  {fetched.version:8}{came}", flush=True)
 
     if versions:
@@ -204,20 +204,20 @@ def _bench(asked: argparse.Namespace) -> None:
 
 def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(
-        prog=programs.COMMAND, description="Real etcd clusters in any state, for tests and for looking at."
+        prog=programs.COMMAND, description="Real etcd clusters in any state, for tests and experiments."
     )
-    parser.add_argument("--cluster", metavar="NAME", help="which cluster is meant, where several stand")
+    parser.add_argument("--cluster", metavar="NAME", help="the cluster to use, if several are running")
     commands = parser.add_subparsers(title="commands", required=True, metavar="COMMAND")
-    _describe_up(commands.add_parser("up", help="bring a cluster up and hold it until Ctrl-C"))
+    _describe_up(commands.add_parser("up", help="start a cluster and run it until Ctrl-C"))
 
-    down = commands.add_parser("down", help="end a running cluster and remove its traces")
-    down.add_argument("name", nargs="?", help="which; not needed if only one stands")
-    down.add_argument("--all", action="store_true", help="every cluster of yours that stands")
+    down = commands.add_parser("down", help="stop a cluster and remove its temporary files")
+    down.add_argument("name", nargs="?", help="cluster name; optional if only one is running")
+    down.add_argument("--all", action="store_true", help="stop all of your clusters")
     down.set_defaults(run=_down)
 
-    listing = commands.add_parser("list", help="what stands, or one cluster as it is now")
+    listing = commands.add_parser("list", help="list the running clusters, or show the state of one")
     listing.add_argument("name", nargs="?")
-    listing.add_argument("--json", action="store_true", help="for programs")
+    listing.add_argument("--json", action="store_true", help="print JSON")
     listing.set_defaults(run=_list)
 
     for name, action in control.ACTIONS.items():
@@ -228,31 +228,31 @@ def _parser() -> argparse.ArgumentParser:
             acting.add_argument(f"--{option}", default=argparse.SUPPRESS, **described)
         acting.set_defaults(run=_act, action=name, member=[])
 
-    shown = commands.add_parser("logs", help="what the members have printed")
+    shown = commands.add_parser("logs", help="show member logs")
     shown.add_argument("member", nargs="*", help=f"{WHICH_MEMBER} (all)")
-    shown.add_argument("-f", "--follow", action="store_true", help="go on with what they print from now on")
-    shown.add_argument("-n", "--lines", type=int, default=20, metavar="N", help="the last N lines of each (20)")
+    shown.add_argument("-f", "--follow", action="store_true", help="follow the logs")
+    shown.add_argument("-n", "--lines", type=int, default=20, metavar="N", help="lines per member (default: 20)")
     shown.set_defaults(run=_logs)
 
-    _hand_on(commands, "etcdctl", "run etcdctl of the cluster's release on it", _etcdctl)
+    _hand_on(commands, "etcdctl", "run the matching etcdctl version against the cluster", _etcdctl)
     _hand_on(commands, "lab", "hosts in containers, with an inventory for Ansible: up, down", _lab)
-    _hand_on(commands, "images", "make the images of --backend docker: build, list, remove", _images)
+    _hand_on(commands, "images", "manage the images for --backend docker: build, list, remove", _images)
 
-    found = commands.add_parser("releases", help="the etcd releases of this machine")
+    found = commands.add_parser("releases", help="list or download etcd versions")
     fetch = found.add_mutually_exclusive_group()
     fetch.add_argument(
-        "--fetch-maintained", action="store_true", help="get one maintained release, unless this machine has one"
+        "--fetch-maintained", action="store_true", help="download a maintained version, unless one is installed"
     )
     fetch.add_argument(
         "--fetch",
         nargs="*",
         metavar="VERSION",
-        help="get those that are missing: of the tests' releases (releases.toml), or of these: 3.6.5, 3.6, latest",
+        help="download missing versions, such as 3.6.5, 3.6 or latest (default: those in releases.toml)",
     )
-    found.add_argument("--brief", action="store_true", help="say only what is fetched, and what is missing")
+    found.add_argument("--brief", action="store_true", help="report only downloaded and missing versions")
     found.set_defaults(run=_releases)
 
-    bench = commands.add_parser("bench", help="how long each state takes, from nothing")
+    bench = commands.add_parser("bench", help="measure the startup time of each cluster state")
     bench.add_argument("--rounds", type=int, default=10, metavar="N")
     bench.add_argument("--version", metavar="V")
     bench.set_defaults(run=_bench)
@@ -262,30 +262,38 @@ def _parser() -> argparse.ArgumentParser:
 def _describe_up(up: argparse.ArgumentParser) -> None:
     # Only what is said is there afterwards: a cluster that stands again from its folder is not to be described.
     state = up.add_argument_group("state", argument_default=argparse.SUPPRESS)
-    state.add_argument("--size", type=int, metavar="N", help="voters that are started (3)")
-    state.add_argument("--dead", type=int, metavar="N", help="of these, killed")
-    state.add_argument("--leader-dead", action="store_true", help="the leader is among the dead")
-    state.add_argument("--unstarted", type=int, metavar="N", help="voters registered, never started")
-    state.add_argument("--learners", type=int, metavar="N", help="learners in sync")
-    state.add_argument("--unstarted-learners", type=int, metavar="N", help="learners registered, never started")
+    state.add_argument("--size", type=int, metavar="N", help="voting members to start (default: 3)")
+    state.add_argument("--dead", type=int, metavar="N", help="voting members to kill")
+    state.add_argument("--leader-dead", action="store_true", help="include the leader in the killed members")
+    state.add_argument("--unstarted", type=int, metavar="N", help="voting members to register but not start")
+    state.add_argument("--learners", type=int, metavar="N", help="learners to start and synchronize")
+    state.add_argument("--unstarted-learners", type=int, metavar="N", help="learners to register but not start")
     state.add_argument("--tls", action="store_true", help="TLS with client certificates, also between peers")
-    state.add_argument("--auth", action="store_true", help="RBAC on, with the user root")
-    state.add_argument("--user", type=_user, metavar="NAME:PASSWORD", help="RBAC on, with this user, who may do all")
+    state.add_argument("--auth", action="store_true", help="enable authentication with the user root")
+    state.add_argument(
+        "--user", type=_user, metavar="NAME:PASSWORD", help="enable authentication with this user, who gets full access"
+    )
     state.add_argument(
         "--partitioned", action="append", metavar="NAMES", type=lambda names: names.split(","),
-        help="cut off: etcd1,etcd2 or leader; may be repeated",
+        help="members to isolate, such as etcd1,etcd2 or leader; may be repeated",
     )  # fmt: skip
-    state.add_argument("--no-strict", dest="strict", action="store_false", help="no strict reconfiguration check")
     state.add_argument(
-        "--timing", choices=("fast", "default"), help="heartbeat and election: etcd's own (default), or a third"
+        "--no-strict", dest="strict", action="store_false", help="disable the strict reconfiguration check"
     )
-    up.add_argument("--version", metavar="V", help="3.5.1, or 3.5 for its newest here")
+    state.add_argument(
+        "--timing",
+        choices=("fast", "default"),
+        help="heartbeat interval and election timeout: etcd's defaults, or a third of them (fast)",
+    )
+    up.add_argument("--version", metavar="V", help="etcd version: 3.5.1, or 3.5 for the newest installed 3.5.x")
     up.add_argument("--backend", choices=("processes", "docker"), default="processes")
-    up.add_argument("--port", type=int, metavar="N", help="serve clients on the ports from this one on: 2379")
-    up.add_argument("--keep", type=Path, metavar="FOLDER", help="data stay in this folder; the next up continues there")
-    up.add_argument("--name", help="what to call it (cluster-1, ...)")
-    up.add_argument("--json", action="store_true", help="tell programs what stands, in one line")
-    up.add_argument("--detach", action="store_true", help="leave it running and return")
+    up.add_argument("--port", type=int, metavar="N", help="first client port, such as 2379")
+    up.add_argument(
+        "--keep", type=Path, metavar="FOLDER", help="keep the data in this directory, and resume from it next time"
+    )
+    up.add_argument("--name", help="cluster name (default: cluster-1, ...)")
+    up.add_argument("--json", action="store_true", help="print the cluster details as one line of JSON")
+    up.add_argument("--detach", action="store_true", help="run in the background")
     up.add_argument("--foreground", dest="detach", action="store_false", help=argparse.SUPPRESS)
     up.set_defaults(run=_up)
 

@@ -68,9 +68,9 @@ class Conditions:
 
     def __post_init__(self) -> None:
         if min(self.delay, self.jitter) < 0:
-            raise ValueError(f"delay={self.delay:g}, jitter={self.jitter:g}: both are seconds, 0 or more")
+            raise ValueError(f"delay={self.delay:g}, jitter={self.jitter:g}: both must be 0 or more seconds")
         if not (0 <= self.loss <= 1 and 0 <= self.resets <= 1):
-            raise ValueError(f"loss={self.loss:g}, resets={self.resets:g}: both are shares, from 0 to 1")
+            raise ValueError(f"loss={self.loss:g}, resets={self.resets:g}: both must be fractions from 0 to 1")
 
     @property
     def is_cut(self) -> bool:
@@ -149,7 +149,7 @@ class Host(ABC):
         """From the next start its etcd is of that version; raises :class:`VersionFixed` where the backend cannot do
         so.
         """
-        raise VersionFixed(f"{self.name} keeps the etcd it was made with; hosts that are processes can change it")
+        raise VersionFixed(f"the etcd version of {self.name} cannot be changed{NEEDS_PROCESSES}")
 
     # Faults that only some backends can do; the others raise NotOnThisBackend.
 
@@ -167,7 +167,7 @@ class Host(ABC):
 
     def exchange_addresses(self, other: Host) -> None:
         """Each gets the addresses of the other. Neither runs etcd."""
-        raise NotOnThisBackend(f"{self.name} keeps its address{NEEDS_PROCESSES}")
+        raise NotOnThisBackend(f"the address of {self.name} cannot be changed{NEEDS_PROCESSES}")
 
     def set_clock(self, ahead: int) -> bool:
         """Sets etcd's clock, see :func:`.clock.set_clock`; it runs and stands still."""

@@ -50,7 +50,7 @@ def _start_voters(cluster: Cluster) -> list[Member]:
         if member is voters[0] is not voters[-1]:
             member.wait_peer(SECONDS)
     cluster.wait_healthy(SECONDS)
-    waiting.until("every member to have told its name", lambda: _unnamed(cluster), SECONDS)
+    waiting.until("every member to publish its name", lambda: _unnamed(cluster), SECONDS)
     return voters
 
 
@@ -173,7 +173,7 @@ def _wait_settled_leadership(cluster: Cluster) -> None:
                 return f"{member.name}: {problem}"
         return None
 
-    waiting.until("the members to agree on who leads", look, SECONDS)
+    waiting.until("the members to agree on a leader", look, SECONDS)
 
 
 def _undecided(cluster: Cluster, member: Member, leaders: set[int]) -> str | None:
@@ -184,7 +184,7 @@ def _undecided(cluster: Cluster, member: Member, leaders: set[int]) -> str | Non
         # A learner never calls an election, so it never forgets its leader.
         return "it still has a leader" if status["leader"] and not status["is_learner"] else None
     if member.status()["leader"] not in leaders:
-        return "it has no leader that lives"
+        return "it has no running leader"
     return member.not_ready_because()
 
 

@@ -43,7 +43,7 @@ def locked(name: str, seconds: float) -> Iterator[None]:
         lock = path.open("w")
     except OSError as problem:
         raise CacheUnusable(
-            f"cannot write to {folder()}: {problem.strerror}; name another folder in {OVERRIDE}"
+            f"cannot write to {folder()}: {problem.strerror}; set {OVERRIDE} to another directory"
         ) from problem
     with lock:
         _take(lock.fileno(), path, time.monotonic() + seconds)

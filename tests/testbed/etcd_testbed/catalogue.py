@@ -52,5 +52,5 @@ def exact(wanted: str) -> str:
         return wanted
     fitting = [version for version in load() if wanted in (minor(version), LATEST)]
     if not fitting:
-        raise LookupError(f"no etcd {wanted} is in {FILE.name}; name a release in full, such as {wanted}.1")
+        raise LookupError(f"etcd {wanted} is not in {FILE.name}; specify a full version, such as {wanted}.1")
     return max(fitting, key=numbers)

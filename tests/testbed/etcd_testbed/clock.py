@@ -38,7 +38,7 @@ def set_clock(pid: int, ahead: int) -> bool:
     It has to stand still meanwhile. Returns False, and changes nothing, where it stopped in the function itself.
     """
     if platform.machine() != PROCESSOR:
-        raise ClockFixed(f"a process gets another time on {PROCESSOR} only, and this machine is {platform.machine()}")
+        raise ClockFixed(f"setting a process clock requires {PROCESSOR}, but this machine is {platform.machine()}")
     function = _vdso(pid) + _offset_of_function()
     if any(function < at < function + CODE.size for at in _next_instructions(pid)):
         return False

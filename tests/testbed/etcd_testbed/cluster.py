@@ -49,7 +49,7 @@ class NoSuchMember(LookupError):
 
 def no_such_member(name: str, names: Iterable[str]) -> NoSuchMember:
     """What is said to whom names a member that is none of these."""
-    return NoSuchMember(f"no member {name} here; there are {', '.join(names)}, and the roles leader, follower, learner")
+    return NoSuchMember(f"unknown member {name}; use one of {', '.join(names)}, or the roles leader, follower, learner")
 
 
 class Cluster:
@@ -284,7 +284,7 @@ class Cluster:
         """A fresh token, from the first live member that gives one."""
         if self._user is None:
             return None
-        problem: Exception = ConnectionError("no member of the cluster answers")
+        problem: Exception = ConnectionError("no member of the cluster responds")
         for member in self.live:
             try:
                 return Gateway(member.client_url, self.minor, lambda: self._tls_context).authenticate(
@@ -369,7 +369,7 @@ class Cluster:
         statuses = self.statuses()
         voters = [name for name, status in statuses.items() if not status["is_learner"]]
         voters.sort(key=lambda name: statuses[name]["leader"] != statuses[name]["member_id"])
-        problem: Exception = ConnectionError("no voter of the cluster answers")
+        problem: Exception = ConnectionError("no voting member of the cluster responds")
         for name in voters:
             try:
                 return question(self[name].gateway)
@@ -514,4 +514,4 @@ def _backend(name: str) -> type[Backend]:
         from . import docker
 
         return docker.backend_class()
-    raise ValueError(f"backend={name!r}: it is 'processes' or 'docker'")
+    raise ValueError(f"backend={name!r}: must be 'processes' or 'docker'")

@@ -62,45 +62,51 @@ def _cut_off(member: Member, way: Way = "both", clients: bool = False) -> None:
 
 def _degrade(member: Member, **conditions: float) -> None:
     if not any(conditions.values()):
-        raise WrongFault("say what is wrong with the links, such as --delay 0.1 or --loss 0.05")
+        raise WrongFault("no link condition was given; specify one, such as --delay 0.1 or --loss 0.05")
     member.degrade_links(Conditions(**conditions))  # type: ignore[arg-type]
 
 
 SIDES: Mapping[str, Mapping[str, Any]] = {
-    "way": {"choices": ("to", "from"), "help": "only what other members send to it, or only what comes from it"},
-    "clients": {"action": "store_true", "help": "from its clients, and not from other members"},
+    "way": {"choices": ("to", "from"), "help": "block only incoming (to) or outgoing (from) peer traffic"},
+    "clients": {"action": "store_true", "help": "block client traffic instead of peer traffic"},
 }
 CONDITIONS: Mapping[str, Mapping[str, Any]] = {
-    "delay": {"type": float, "metavar": "SECONDS", "help": "that everything takes longer"},
-    "jitter": {"type": float, "metavar": "SECONDS", "help": "that a part of it takes longer still, at the most"},
-    "loss": {"type": float, "metavar": "SHARE", "help": "of the packets that are lost and sent again: 0.05"},
-    "resets": {"type": float, "metavar": "SHARE", "help": "of the packets at which the connection breaks"},
+    "delay": {"type": float, "metavar": "SECONDS", "help": "added latency"},
+    "jitter": {"type": float, "metavar": "SECONDS", "help": "maximum additional random latency"},
+    "loss": {
+        "type": float,
+        "metavar": "SHARE",
+        "help": "fraction of packets that are lost and retransmitted, such as 0.05",
+    },
+    "resets": {"type": float, "metavar": "SHARE", "help": "fraction of packets that reset the connection"},
 }
-KIND: Mapping[str, Mapping[str, Any]] = {"learner": {"action": "store_true", "help": "as a learner, not as a voter"}}
+KIND: Mapping[str, Mapping[str, Any]] = {"learner": {"action": "store_true", "help": "join as a learner"}}
 RELEASE: Mapping[str, Mapping[str, Any]] = {"version": {"required": True, "metavar": "V", "help": "3.5.1, or 3.5"}}
 CLOCK: Mapping[str, Mapping[str, Any]] = {
-    "ahead": {"type": int, "required": True, "metavar": "SECONDS", "help": "later than it is; -60 is a minute earlier"}
+    "ahead": {"type": int, "required": True, "metavar": "SECONDS", "help": "clock offset; -60 is one minute behind"}
 }
 ACTIONS = {
-    "join": Action(Member.join, "joined:", "a new host becomes a member", KIND, is_for_newcomer=True),
-    "start": Action(Member.start, "started", "start a member that is registered and never ran"),
-    "kill": Action(Member.kill, "killed", "SIGKILL: gone without a word"),
-    "stop": Action(Member.stop, "stopped", "SIGTERM, as an operator stops it: a leader hands over first"),
-    "restart": Action(Member.restart, "restarted", "start it again on the data that it has"),
-    "pause": Action(Member.pause, "paused", "SIGSTOP: its connections stay open, and nothing answers"),
-    "resume": Action(Member.resume, "resumed", "SIGCONT"),
-    "wipe": Action(Member.wipe, "wiped", "empty the disk of a member that does not run"),
-    "install": Action(Member.install, "installed it on", "another etcd, which its next start runs", RELEASE),
-    "fill-disk": Action(Member.fill_disk, "filled the disk of", "every write fails, which ends etcd"),
-    "free-disk": Action(Member.free_disk, "freed the disk of", "there is room again; etcd does not start by itself"),
-    "copy-data": Action(Member.copy_data, "copied the data of", "for roll-back; etcd may run"),
-    "roll-back": Action(Member.roll_back, "rolled back", "to the last copy of its data; etcd may not run"),
-    "set-clock": Action(Member.set_clock, "set the clock of", "until it starts again", CLOCK),
-    "cut-off": Action(_cut_off, "cut off", "no traffic between it and other members, or its clients", SIDES),
-    "degrade": Action(
-        _degrade, "degraded the links of", "slow or lossy links to other members", CONDITIONS, can_be_for_all=True
+    "join": Action(Member.join, "joined:", "add a member on a new host", KIND, is_for_newcomer=True),
+    "start": Action(Member.start, "started", "start a registered member for the first time"),
+    "kill": Action(Member.kill, "killed", "kill a member (SIGKILL)"),
+    "stop": Action(Member.stop, "stopped", "stop a member (SIGTERM); a leader transfers leadership first"),
+    "restart": Action(Member.restart, "restarted", "restart a member with its existing data"),
+    "pause": Action(Member.pause, "paused", "freeze a member (SIGSTOP); its connections stay open"),
+    "resume": Action(Member.resume, "resumed", "resume a paused member (SIGCONT)"),
+    "wipe": Action(Member.wipe, "wiped", "delete the data of a stopped member"),
+    "install": Action(Member.install, "installed it on", "select the etcd version for a member's next start", RELEASE),
+    "fill-disk": Action(Member.fill_disk, "filled the disk of", "simulate a full disk, which makes etcd exit"),
+    "free-disk": Action(Member.free_disk, "freed the disk of", "undo fill-disk; does not restart etcd"),
+    "copy-data": Action(
+        Member.copy_data, "copied the data of", "copy a member's data for roll-back; etcd may be running"
     ),
-    "heal": Action(Member.heal, "healed", "undo all that is wrong with its links", can_be_for_all=True),
+    "roll-back": Action(Member.roll_back, "rolled back", "restore the last copy of a stopped member's data"),
+    "set-clock": Action(Member.set_clock, "set the clock of", "shift a member's clock until its next start", CLOCK),
+    "cut-off": Action(_cut_off, "cut off", "block a member's peer or client traffic", SIDES),
+    "degrade": Action(
+        _degrade, "degraded the links of", "add latency or packet loss to peer links", CONDITIONS, can_be_for_all=True
+    ),
+    "heal": Action(Member.heal, "healed", "remove all network faults", can_be_for_all=True),
 }
 REFUSALS = (
     BackendUnavailable, GatewayError, LookupError, MemberExited, NotInTime, NotOnThisBackend, NotPartitionable, OSError,
@@ -149,7 +155,7 @@ def ask(path: Path, do: str, members: Sequence[str], options: Mapping[str, Any])
                 lines.flush()
                 reply = json.loads(lines.readline())
         except (OSError, ValueError) as problem:
-            raise Refused(f"the process that holds the cluster does not answer: {problem}") from problem
+            raise Refused(f"the process that manages the cluster does not respond: {problem}") from problem
     if "problem" in reply:
         raise Refused(reply["problem"])
     return list(reply["answer"])

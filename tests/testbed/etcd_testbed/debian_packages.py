@@ -32,7 +32,7 @@ def fetch(suite: str, version: str) -> str:
     """
     fetched = _fetch_suite(suite)
     if fetched != version:
-        raise FetchFailed(f"it packages {fetched} now")
+        raise FetchFailed(f"the package now contains {fetched}")
     return fetched
 
 

@@ -46,7 +46,7 @@ def fill(gateway: Gateway, overwrite: bool = True) -> None:
             if "database space exceeded" not in refusal.message:
                 raise
             return
-    raise ValueError(f"etcd took {MOST_MEBIBYTES} MiB; give it a smaller quota")
+    raise ValueError(f"etcd accepted {MOST_MEBIBYTES} MiB without filling up; set a smaller quota")
 
 
 def fragment(cluster: Cluster, mebibytes: int = 4) -> None:

@@ -205,7 +205,7 @@ class Gateway:
         try:
             answer = json.loads(text)
         except ValueError:
-            raise GatewayError(status, -1, text.strip()[:200] or "an empty answer") from None
+            raise GatewayError(status, -1, text.strip()[:200] or "an empty response") from None
         # Where a call may have many answers, the status was sent before anything went wrong.
         if status != 200 or "error" in answer:
             raise _refusal(status, answer)

@@ -29,7 +29,7 @@ def cluster_of(
 ) -> Cluster:
     """A cluster as the terminal asks for it, not started yet; what is not said is as :class:`Cluster` has it."""
     if backend != "processes" and (folder or first_port):
-        raise ImpossibleState(f"ports and folders can be chosen for processes only; leave --backend {backend} out")
+        raise ImpossibleState(f"--port and --keep require the processes backend; remove --backend {backend}")
     if folder is not None:
         return KeptCluster(folder, version, first_port, state)
     if first_port is None:
@@ -76,10 +76,10 @@ def hold_in_background(arguments: Sequence[str]) -> registry.Record:
         def look() -> str | None:
             if holder.poll() is not None:
                 errors.seek(0)
-                last_words = errors.read().strip().splitlines() or [f"it ended with {holder.returncode}"]
+                last_words = errors.read().strip().splitlines() or [f"it exited with code {holder.returncode}"]
                 raise ImpossibleState(last_words[-1].removeprefix(programs.TROUBLE_PREFIX))
             found.extend(record for record in registry.all_records() if record.pid == holder.pid)
             return None if found else "it is not registered yet"
 
-        waiting.until("the cluster to stand", look, UP_SECONDS)
+        waiting.until("the cluster to start", look, UP_SECONDS)
     return found[0]

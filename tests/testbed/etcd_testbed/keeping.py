@@ -44,7 +44,7 @@ class PlacedBackend(ProcessBackend):
                 self.ports[name][1] = next(self._client_ports)
         for port in self.ports[name]:
             if not is_free(port):
-                raise PortTaken(f"{name} is to have port {port}, which is taken; see `ss -ltnp sport = :{port}`")
+                raise PortTaken(f"{name} needs port {port}, which is in use; see `ss -ltnp sport = :{port}`")
         return self.ports[name]
 
 
@@ -64,11 +64,10 @@ class KeptCluster(Cluster):
             self._earlier = json.loads(self._layout.read_text())
             if first_port or not state.items() <= self._earlier["state"].items():
                 raise FolderInUse(
-                    f"{folder} holds a cluster, which stands again as it was; leave out what describes another, or "
-                    "name another folder"
+                    f"{folder} contains a cluster; omit the state options to resume it, or use another directory"
                 )
         elif folder.exists() and any(folder.iterdir()):
-            raise FolderInUse(f"{folder} holds something else than a cluster; name another folder, or an empty one")
+            raise FolderInUse(f"{folder} is not empty and contains no cluster; use a new or empty directory")
         self._wanted = self._earlier.get("state", dict(state))
         super().__init__(**self._wanted, version=version or self._earlier.get("version"), backend=self._make_backend)
 

@@ -139,7 +139,7 @@ class Member:
     def spawn(self, environment: Mapping[str, str]) -> None:
         """Starts etcd with exactly these variables and does not wait."""
         if self.is_running:
-            raise WrongFault(f"{self.name} runs already; kill or stop it first")
+            raise WrongFault(f"{self.name} is already running; kill or stop it first")
         self._environment = dict(environment)
         self._paused = False
         self.ready_at = None
@@ -199,7 +199,7 @@ class Member:
             self._check_alive()
             return None if self.own_list() else "no list of members"
 
-        waiting.until(f"{self.name} to answer its peers", look, timeout)
+        waiting.until(f"{self.name} to respond to its peers", look, timeout)
 
     def own_list(self) -> list[dict[str, Any]]:
         """The members as its peer port tells them to other members, without quorum too; empty if it does not answer.
@@ -234,7 +234,7 @@ class Member:
         try:
             status = self.gateway.status(timeout=HEALTH_SECONDS)
             if not status["leader"]:
-                return "it knows no leader"
+                return "it has no leader"
             if not status["is_learner"]:
                 code, text = self.gateway.get("/health", HEALTH_SECONDS)
                 if code != 200:
@@ -252,8 +252,8 @@ class Member:
     def _check_alive(self) -> None:
         if not self.is_running:
             raise MemberExited(
-                f"{self.name} (etcd {self._cluster.version}) ended with {self.exit_code}; its last "
-                f"words:\n{self.log_tail(15)}"
+                f"{self.name} (etcd {self._cluster.version}) exited with code {self.exit_code}; last log "
+                f"lines:\n{self.log_tail(15)}"
             )
 
     # -- faults --------------------------------------------------------------------------------------------------------
@@ -273,10 +273,10 @@ class Member:
     def pause(self) -> None:
         """SIGSTOP: its connections stay open and nothing answers."""
         if not self.is_running:
-            raise WrongFault(f"{self.name} does not run and cannot be paused")
+            raise WrongFault(f"{self.name} is not running and cannot be paused")
         self._host.signal(signal.SIGSTOP)
         # Each thread stops when its processor has a moment for the signal; until then it may go on answering.
-        waiting.until(f"{self.name} to stand still", self._moving_threads, STOP_SECONDS)
+        waiting.until(f"{self.name} to pause", self._moving_threads, STOP_SECONDS)
         self._paused = True
 
     def _moving_threads(self) -> str | None:
@@ -317,7 +317,7 @@ class Member:
 
         Without ``copy`` it is the last one. Only while etcd does not run; undone by rolling back to an earlier copy.
         """
-        self._check_ended("its data are rolled back")
+        self._check_ended("its data is rolled back")
         if not (copy or self._copies):
             raise WrongFault(f"no copy was made of the data of {self.name}")
         self._host.put_back(copy or self._copies[-1])
@@ -333,11 +333,11 @@ class Member:
     def set_clock(self, ahead: int) -> None:
         """Its time of day is so many seconds later than it is, or earlier (less than 0), until it starts again."""
         if not self.is_running:
-            raise WrongFault(f"{self.name} does not run and takes no time")
+            raise WrongFault(f"{self.name} is not running, so its clock cannot be set")
 
         def look() -> str | None:
             with self._standing_still():
-                return None if self._host.set_clock(ahead) else "it was just asking for the time"
+                return None if self._host.set_clock(ahead) else "it was reading the clock"
 
         waiting.until(f"the clock of {self.name} to be set", look, STOP_SECONDS)
 
@@ -355,14 +355,14 @@ class Member:
         again.
         """
         for member in (self, other):
-            member._check_ended("its address goes to another")
+            member._check_ended("its address is reassigned")
         self._host.exchange_addresses(other._host)
         for member in (self, other):
             member._note_addresses()
 
     def _check_ended(self, deed: str) -> None:
         if self.is_running:
-            raise WrongFault(f"{self.name} runs; kill or stop it before {deed}")
+            raise WrongFault(f"{self.name} is running; kill or stop it before {deed}")
 
     def cut_off(self, way: Way = "both") -> None:
         """No peer traffic to and from it any more, or in one direction only; connections stay, clients still reach

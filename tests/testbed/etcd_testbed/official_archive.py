@@ -33,7 +33,7 @@ def fetch(version: str) -> str:
             _download(f"{SITE}/v{version}/SHA256SUMS", folder / "SHA256SUMS")
             _download(f"{SITE}/v{version}/{name}", folder / name)
         except (OSError, http.client.HTTPException) as problem:
-            raise FetchFailed(f"{SITE.split('/')[2]} does not give it: {_reason(problem)}") from None
+            raise FetchFailed(f"download from {SITE.split('/')[2]} failed: {_reason(problem)}") from None
         _verify(folder / name, folder / "SHA256SUMS")
         _unpack(folder / name, folder / "programs")
         return keep(folder / "programs", SOURCE)

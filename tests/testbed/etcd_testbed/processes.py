@@ -24,7 +24,7 @@ LOOPBACK = "127.0.0.1"
 SPARING = {"GOMAXPROCS": "1", "GOGC": "400"}
 """For Go's runtime: many etcds share the processors here, and each does little; so they take a third less of them."""
 ETCDCTL_SECONDS = 60
-FULL = "full: etcd can write neither data nor, into this log, its last words"
+FULL = "full: etcd cannot write data or log messages"
 
 
 class ProcessHost(Host):

@@ -18,7 +18,7 @@ from .logs import shown_live
 from .releases import ReleaseMissing
 
 LINES_OF_LOG = 60
-MARK = "etcd(size=3, dead=0, ...): the cluster that the fixture etcd_cluster gives; arguments of etcd_testbed.Cluster"
+MARK = "etcd(size=3, dead=0, ...): configures the etcd_cluster fixture; takes the arguments of etcd_testbed.Cluster"
 _CLUSTER = pytest.StashKey[Cluster]()
 _TERMINAL = pytest.StashKey[IO[str]]()
 
@@ -28,7 +28,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         "--etcd-logs",
         choices=("failed", "live"),
         default="failed",
-        help="show what the members of etcd_cluster print with a test that failed (default), or while they run",
+        help="show the member logs of etcd_cluster after a failed test (default), or live",
     )
 
 
@@ -50,7 +50,7 @@ def etcd_cluster(request: pytest.FixtureRequest) -> Iterator[Cluster]:
     state: dict[str, object] = {}
     for mark in request.node.iter_markers("etcd"):
         if mark.args:
-            raise pytest.UsageError(f"the mark etcd takes arguments by name, such as size=5, and got {mark.args}")
+            raise pytest.UsageError(f"the etcd mark takes only keyword arguments, such as size=5, but got {mark.args}")
         state = {**mark.kwargs, **state}
     cluster = Cluster(**state)  # type: ignore[arg-type]
     with _logs_shown(cluster, request.config.stash.get(_TERMINAL, None)), cluster:

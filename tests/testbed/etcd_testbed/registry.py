@@ -131,7 +131,7 @@ def claimed(name: str | None) -> Iterator[str]:
                 continue
             yield candidate
             return
-    raise NameTaken(f"a cluster named {name} stands already; take another --name, or `{COMMAND} down {name}`")
+    raise NameTaken(f"a cluster named {name} is already running; use another --name, or run `{COMMAND} down {name}`")
 
 
 class Registration:
@@ -203,9 +203,13 @@ def find(name: str | None) -> Record:
     if len(fitting) == 1:
         return fitting[0]
     if not records:
-        raise NoSuchCluster(f"no cluster named {name} stands, nor any other" if name else "no cluster stands")
+        raise NoSuchCluster(f"no cluster named {name} is running, nor any other" if name else "no cluster is running")
     names = ", ".join(record.name for record in records)
-    raise NoSuchCluster(f"no cluster named {name} stands; there are {names}" if name else f"say which one: {names}")
+    raise NoSuchCluster(
+        f"no cluster named {name} is running; use one of: {names}"
+        if name
+        else f"several clusters are running; specify one of: {names}"
+    )
 
 
 def take_down(record: Record) -> None:
@@ -213,7 +217,7 @@ def take_down(record: Record) -> None:
     with suppress(ProcessLookupError), _process(record.pid) as holder:
         signal.pidfd_send_signal(holder, signal.SIGTERM)
         waiting.until(
-            f"{record.name} to be gone",
+            f"{record.name} to stop",
             lambda: None if _has_ended(holder) else f"process {record.pid} still holds it",
             DOWN_SECONDS,
         )

@@ -45,7 +45,7 @@ def keep(programs: Path, source: str) -> str:
     answer = run("etcd --version", [str(programs / "etcd"), "--version"], SECONDS_FOR_VERSION)
     found = re.search(r"etcd Version: (\d+\.\d+\.\d+)", answer)
     if found is None:
-        raise FetchFailed(f"the etcd of {source} does not say its version: {answer.strip()[:80]}")
+        raise FetchFailed(f"the etcd binary from {source} does not report its version: {answer.strip()[:80]}")
     prepared = programs.parent / "prepared"
     prepared.mkdir()
     for program in PROGRAMS:

@@ -91,7 +91,7 @@ def _how_to_get(version: str | None) -> str:
     return (
         f"no etcd {version or 'of any version'} on this machine (found: {here}); "
         f"get it with `{COMMAND} releases --fetch{f' {version}' if version else ''}`, "
-        f"or name a binary in {OVERRIDE}"
+        f"or set {OVERRIDE} to an etcd binary"
     )
 
 
@@ -102,7 +102,9 @@ def _of_the_override() -> list[Release]:
         etcd = path / "etcd" if path.is_dir() else path
         release = _release_at(etcd, source=OVERRIDE)
         if release is None:
-            raise ReleaseMissing(f"{OVERRIDE} names {entry}, which is no etcd binary and no folder with one")
+            raise ReleaseMissing(
+                f"{OVERRIDE} names {entry}, which is neither an etcd binary nor a directory that contains one"
+            )
         releases.append(release)
     return releases
 

@@ -102,7 +102,7 @@ class Session:
                 reply = self._receive()
             except OSError as problem:
                 raise SupervisorGone(
-                    f"the test bed's supervisor, process {self._process.pid}, is gone: {problem}"
+                    f"the test bed's supervisor, process {self._process.pid}, has exited: {problem}"
                 ) from problem
         if "problem" in reply:
             raise OSError(reply["problem"])
@@ -111,7 +111,7 @@ class Session:
     def _receive(self) -> dict[str, Any]:
         line = self._lines.readline()
         if not line:
-            raise SupervisorGone(f"the test bed's supervisor, process {self._process.pid}, is gone")
+            raise SupervisorGone(f"the test bed's supervisor, process {self._process.pid}, has exited")
         return json.loads(line)
 
 

@@ -84,36 +84,32 @@ class State:
         self._check_learners(version)
         self._check_unstarted()
         if self.timing not in ("fast", "default"):
-            raise ImpossibleState(f"timing={self.timing!r}: it is 'fast' or 'default'")
+            raise ImpossibleState(f"timing={self.timing!r}: must be 'fast' or 'default'")
         self._check_partitions()
 
     def _check_counts(self) -> None:
         if not 1 <= self.size <= MOST_MEMBERS:
-            raise ImpossibleState(f"size={self.size}: a cluster here has 1 to {MOST_MEMBERS} voters")
+            raise ImpossibleState(f"size={self.size}: a cluster must have 1 to {MOST_MEMBERS} voters")
         for name in ("dead", "unstarted", "learners", "unstarted_learners"):
             if getattr(self, name) < 0:
                 raise ImpossibleState(f"{name}={getattr(self, name)} is negative")
         if self.killed >= self.size:
-            raise ImpossibleState(
-                f"{self.killed} of {self.size} voters dead leaves none that could be asked; ask for a larger size"
-            )
+            raise ImpossibleState(f"killing {self.killed} of {self.size} voters leaves none running; increase the size")
 
     def _check_learners(self, version: str) -> None:
         release = tuple(int(part) for part in version.split(".")[:2])
         learners = self.learners + self.unstarted_learners
         if learners and release < (3, 4):
-            raise ImpossibleState(f"etcd {version} knows no learners; they came with 3.4")
+            raise ImpossibleState(f"etcd {version} does not support learners; use 3.4 or newer")
         if learners > 1 and release < (3, 6):
-            raise ImpossibleState(
-                f"{learners} learners: etcd {version} allows one at a time, only 3.6 and newer can be told more"
-            )
+            raise ImpossibleState(f"{learners} learners: etcd {version} allows one at a time; use 3.6 or newer")
 
     def _check_unstarted(self) -> None:
-        beside = f"{self.unstarted} unstarted voters beside {self.size} started ones"
+        beside = f"{self.unstarted} unstarted voters with {self.size} started ones"
         if self.unstarted and self.size < (self.voters - 1) // 2 + 1:
             raise ImpossibleState(f"{beside}: the last could not be registered without a quorum")
         if self.loses_quorum_when_registering and self.size > 1 and self.strict:
-            raise ImpossibleState(f"{beside}: etcd's strict check forbids it; ask with strict=False")
+            raise ImpossibleState(f"{beside}: etcd's strict check forbids it; pass strict=False")
 
     def _check_partitions(self) -> None:
         named = [name for group in self.partitioned for name in group]
@@ -123,6 +119,6 @@ class State:
         for name in named:
             if name not in (*started, *ROLES):
                 raise ImpossibleState(
-                    f"partitioned: there will be no member named {name}; say {', '.join(started)}, or "
+                    f"partitioned: there will be no member named {name}; use {', '.join(started)}, or "
                     f"{' or '.join(ROLES)}"
                 )

@@ -167,7 +167,7 @@ def _new_directory(root: str) -> str:
             os.mkdir(root, 0o700)
         try:
             if os.stat(root).st_uid != os.getuid():
-                raise PermissionError(f"{root} belongs to somebody else; remove it, or set TMPDIR")
+                raise PermissionError(f"{root} belongs to another user; remove it, or set TMPDIR")
             return tempfile.mkdtemp(prefix="run-", dir=root)
         except FileNotFoundError:
             # Another run was just the last one out.

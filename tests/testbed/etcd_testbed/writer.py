@@ -266,10 +266,10 @@ def readable_voters(cluster: Cluster | RemoteCluster, seconds: float = READABLE_
         """By one member after the other, so that one that hangs costs its own turn only."""
         live = cluster.live
         if not live:
-            raise ConnectionError("no member runs")
+            raise ConnectionError("no member is running")
         return live[next(turns) % len(live)].gateway.member_list(timeout=LIST_SECONDS)
 
-    records = waiting.for_answer("a quorum to tell the members", told, seconds)
+    records = waiting.for_answer("a quorum to return the member list", told, seconds)
     # Peer URLs may be changed while a member runs.
     urls = {url for record in records if not record["isLearner"] for url in record["clientURLs"]}
     voters = [member for member in cluster.live if member.client_url in urls]

@@ -51,7 +51,7 @@ def start(folder: Path, connection: Mapping[str, Any]) -> None:
 
     def look() -> str | None:
         if writer.poll() is not None:
-            return "the writer ended: " + _last_words(folder)
+            return "the writer exited: " + _last_words(folder)
         return None if (folder / READY).exists() else "no write was acknowledged yet"
 
     waiting.until("the writer to write", look, READY_SECONDS)

@@ -90,7 +90,7 @@ def test_a_source_that_is_not_debians_is_passed_over(monkeypatch):
 
 def test_a_suite_that_went_on_to_another_release_is_told(monkeypatch):
     monkeypatch.setattr(debian_packages, "_fetch_suite", lambda suite: "3.6.5")
-    with pytest.raises(FetchFailed, match=r"it packages 3\.6\.5 now"):
+    with pytest.raises(FetchFailed, match=r"the package now contains 3\.6\.5"):
         debian_packages.fetch("forky", "3.5.30")
 
 

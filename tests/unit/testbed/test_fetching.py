@@ -165,7 +165,7 @@ class TestSources:
     def test_a_cache_that_cannot_be_written_is_told(self, monkeypatch, tmp_path):
         (tmp_path / "file").touch()
         monkeypatch.setenv(cache.OVERRIDE, str(tmp_path / "file"))
-        expected = f"cannot write to {tmp_path / 'file'}: Not a directory; name another folder in {cache.OVERRIDE}"
+        expected = f"cannot write to {tmp_path / 'file'}: Not a directory; set {cache.OVERRIDE} to another directory"
         assert fetch("3.7.3")["3.7.3"].problem == expected
 
 
@@ -302,7 +302,7 @@ class TestArchive:
 
     def test_a_release_that_is_not_published_is_told(self, site):
         site()
-        with pytest.raises(FetchFailed, match=r"127\.0\.0\.1:\d+ does not give it: .*404"):
+        with pytest.raises(FetchFailed, match=r"127\.0\.0\.1:\d+ failed: .*404"):
             official_archive.fetch("3.6.99")
 
 
@@ -328,7 +328,7 @@ class TestCommand:
         sources.failing |= {"Go modules": "no Go", "official archive": "no way there"}
         assert main(["releases", "--fetch"]) == code
         assert capsys.readouterr().err == (
-            "missing: etcd 3.7.0, 3.7.3, whose tests are left out (on CI they fail); "
+            "missing: etcd 3.7.0, 3.7.3, whose tests are skipped (on CI they fail); "
             "Go modules: no Go; official archive: no way there\n"
         )
 
@@ -341,7 +341,7 @@ class TestCommand:
     def test_a_minor_without_a_release_is_no_traceback(self, capsys):
         assert main(["releases", "--fetch", "3.9"]) == 2
         assert capsys.readouterr().err.startswith(
-            "etcd-testbed: no etcd 3.9 is in releases.toml; name a release in full"
+            "etcd-testbed: etcd 3.9 is not in releases.toml; specify a full version"
         )
 
     @pytest.mark.parametrize("ci", ["", "true"])

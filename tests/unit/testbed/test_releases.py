@@ -74,7 +74,7 @@ def test_a_named_binary_comes_first(as_file, program, monkeypatch):
 
 def test_a_named_binary_that_is_none_is_an_error(tmp_path, monkeypatch):
     monkeypatch.setenv(releases.OVERRIDE, str(tmp_path / "absent"))
-    with pytest.raises(releases.ReleaseMissing, match="absent, which is no etcd binary"):
+    with pytest.raises(releases.ReleaseMissing, match="absent, which is neither an etcd binary"):
         releases.find()
 
 

@@ -19,7 +19,7 @@ def backend_class() -> type[DockerBackend]:
         from .backend import DockerBackend
     except ModuleNotFoundError as missing:
         raise BackendAbsent(
-            f"the Python package {missing.name} is missing; pip install it, or use the environment that `make` "
-            "has made (.venv/bin)"
+            f"the Python package {missing.name} is missing; pip install it, or use the environment created by "
+            "`make` (.venv/bin)"
         ) from None
     return DockerBackend

@@ -17,10 +17,10 @@ from ..waiting import NotInTime
 from . import backend_class
 
 COMMANDS = {
-    "preflight": "say in one line what this machine lacks to run containers, and how to get it",
-    "create": "make the hosts of the Molecule scenario that calls this",
-    "destroy": "remove the hosts of the Molecule scenario that calls this",
-    "clean": "remove what Molecule scenarios of this project, and runs that are gone, have left",
+    "preflight": "check the prerequisites for running containers",
+    "create": "create the hosts of the calling Molecule scenario",
+    "destroy": "remove the hosts of the calling Molecule scenario",
+    "clean": "remove leftovers of this project's Molecule scenarios and of finished runs",
 }
 
 

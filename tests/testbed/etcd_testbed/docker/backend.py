@@ -128,7 +128,7 @@ class DockerBackend(Backend):
         answer = next(iter(self.hosts.values())).run(command, self._as_seen_inside(environment))
         if answer.exit_code:
             raise EtcdctlFailed(
-                answer.errors or answer.output.strip() or f"etcdctl did not end within {ETCDCTL_SECONDS} s"
+                answer.errors or answer.output.strip() or f"etcdctl timed out after {ETCDCTL_SECONDS} s"
             )
         return answer.output
 

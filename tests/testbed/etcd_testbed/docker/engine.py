@@ -26,8 +26,7 @@ OLDEST_ENGINE = "20.10"
 CONNECTIONS = 64
 
 NOT_ANSWERING = (
-    "the Docker engine at {address} does not answer; see `docker info`, restart the engine, or name another in "
-    "DOCKER_HOST"
+    "the Docker engine at {address} does not respond; check `docker info`, restart the engine, or set DOCKER_HOST"
 )
 
 
@@ -94,11 +93,11 @@ def why_unreachable(error: BaseException, address: str) -> str:
         return NOT_ANSWERING.format(address=address)
     if any(isinstance(cause, PermissionError) for cause in causes):
         return (
-            f"no permission to use the Docker engine at {address}; add this user to the group `docker` and log in "
-            "anew, or use a rootless engine"
+            f"no permission to use the Docker engine at {address}; add this user to the group `docker` and log "
+            "in again, or use a rootless engine"
         )
     if any(isinstance(cause, (FileNotFoundError, ConnectionError)) for cause in causes):
-        return f"no Docker engine at {address}; start it (systemctl start docker), or name another in DOCKER_HOST"
+        return f"no Docker engine at {address}; start it (systemctl start docker), or set DOCKER_HOST"
     return f"the Docker engine at {address} cannot be used: {one_line(causes[-1])}; check DOCKER_HOST and `docker info`"
 
 

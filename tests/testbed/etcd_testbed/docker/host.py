@@ -176,9 +176,7 @@ class ContainerHost(Host):
         deadline = time.monotonic() + START_SECONDS
         while self.pid is None and self.exit_code is None:
             if time.monotonic() > deadline:
-                raise EngineFailed(
-                    f"cannot start etcd on {self.name}: not started after {START_SECONDS} s, and not refused either"
-                )
+                raise EngineFailed(f"cannot start etcd on {self.name}: timed out after {START_SECONDS} s")
             time.sleep(POLL_SECONDS)
 
     @property
@@ -209,7 +207,7 @@ class ContainerHost(Host):
         """
         answer = self.run(["sh", "-c", f"export -p | grep '^export ETCD_' > {HOST_ENVIRONMENT}"], environment)
         if answer.exit_code:
-            raise EngineFailed(f"cannot note the environment of {self.name}: {answer.errors}")
+            raise EngineFailed(f"cannot save the environment of {self.name}: {answer.errors}")
 
     def wait_up(self) -> None:
         """Waits until the host takes commands; one with an init system, until that has started what it starts."""
@@ -224,7 +222,7 @@ class ContainerHost(Host):
             if said in ("running", "degraded"):
                 return
             if time.monotonic() > deadline:
-                raise EngineFailed(f"{self.name} has not booted within {BOOT_SECONDS} s; systemd says: {said}")
+                raise EngineFailed(f"{self.name} has not booted within {BOOT_SECONDS} s; systemd reports: {said}")
             time.sleep(SECONDS_BETWEEN_LOOKS)
 
     def drop_peer_traffic_from(self, addresses: Collection[str]) -> None:

@@ -100,21 +100,21 @@ class Scenario:
 
     def checked(self, options: Mapping[str, Any]) -> Scenario:
         for unknown in sorted(options.keys() - OPTIONS - {"managed"}):
-            raise WrongScenario(f"driver.options.{unknown} is unknown; there are: {', '.join(sorted(OPTIONS))}")
+            raise WrongScenario(f"driver.options.{unknown} is unknown; use one of: {', '.join(sorted(OPTIONS))}")
         for unknown in sorted(self.cluster.keys() - STATE_OPTIONS):
             raise WrongScenario(
-                f"driver.options.cluster.{unknown} is unknown; there are: {', '.join(sorted(STATE_OPTIONS))}"
+                f"driver.options.cluster.{unknown} is unknown; use one of: {', '.join(sorted(STATE_OPTIONS))}"
             )
         if self.kind == "systemd" and self.cluster:
             raise WrongScenario(
-                "driver.options.kind is systemd: the scenario's role makes the cluster; leave "
-                "driver.options.cluster out"
+                "driver.options.kind is systemd, so the scenario's role creates the cluster; remove "
+                "driver.options.cluster"
             )
         if self.cluster and not self.has_etcd:
-            raise WrongScenario("driver.options.has_etcd is false: leave driver.options.cluster out")
+            raise WrongScenario("driver.options.has_etcd is false; remove driver.options.cluster")
         if self.cluster and self.hosts != tuple(f"etcd{number}" for number in range(1, len(self.hosts) + 1)):
             raise WrongScenario(
-                f"platforms are named etcd1, etcd2 and so on, in this order; found {', '.join(self.hosts)}"
+                f"platforms must be named etcd1, etcd2 and so on, in this order; found {', '.join(self.hosts)}"
             )
         return self
 
@@ -153,7 +153,7 @@ def create(scenario: Scenario) -> None:
     engine = engine_for_labs([recipe.image_name(scenario.kind)])
     if engine.tunnel and scenario.has_writer:
         raise WrongScenario(
-            f"driver.options.writer talks to the members itself, and they are on {engine.tunnel.destination}; run the "
+            f"driver.options.writer needs direct access to the members on {engine.tunnel.destination}; run the "
             "scenario there"
         )
     remove_labelled(engine.client, LAB, scenario.lab)

@@ -92,7 +92,7 @@ def require_image(client: docker.DockerClient, image: str) -> None:
 def _how_to_get(image: str) -> str:
     if os.environ.get(recipe.OVERRIDE) == image:
         return f"pull or build it, or unset {recipe.OVERRIDE}"
-    return f"make it: {COMMAND} images build"
+    return f"run: {COMMAND} images build"
 
 
 def require_local_engine() -> None:
@@ -101,8 +101,8 @@ def require_local_engine() -> None:
     host = address.partition("://")[2].rpartition("@")[2].partition(":")[0]
     if address.startswith(("tcp://", "http")) and host not in ("127.0.0.1", "localhost"):
         raise BackendUnavailable(
-            f"DOCKER_HOST={address} is an engine on another machine, whose containers cannot be reached from "
-            f"here; name it as DOCKER_HOST=ssh://{host}"
+            f"DOCKER_HOST={address} is an engine on another machine, whose containers are unreachable; use "
+            f"DOCKER_HOST=ssh://{host}"
         )
 
 
@@ -118,8 +118,8 @@ def require_disk(root: Path, free_below: Callable[[Path], int]) -> None:
         return
     if free < FREE_BYTES:
         raise BackendUnavailable(
-            f"only {free // 1000000} MB are free on the disk of the Docker engine ({root}); make room, e.g. "
-            "docker system prune"
+            f"only {free // 1000000} MB are free on the disk of the Docker engine ({root}); free disk space, "
+            "e.g. docker system prune"
         )
 
 
@@ -133,7 +133,7 @@ def require_connection_plugin() -> None:
     ]
     plugin = "ansible_collections/community/docker/plugins/connection/docker.py"
     if not any(root and Path(root).expanduser().joinpath(plugin).is_file() for root in roots):
-        raise BackendAbsent("the collection community.docker is missing; `make environment` brings it")
+        raise BackendAbsent("the collection community.docker is missing; run `make environment`")
     if not shutil.which("docker"):
         raise BackendAbsent(
             "the docker command is not on PATH, and Ansible's connection to containers needs it; install the "

@@ -53,12 +53,12 @@ def open_to(hosts: Iterable[ContainerHost], folder: Path, machine: str | None = 
         check=False,
     )
     if made.returncode:
-        raise EngineFailed(f"ssh-keygen cannot make the key {key}: {made.stderr.strip()}")
+        raise EngineFailed(f"ssh-keygen cannot create the key {key}: {made.stderr.strip()}")
     public = key.with_suffix(".pub").read_text().strip()
     for host in hosts:
         answer = host.run(["sh", "-ec", f"mkdir -p -m 0700 /root/.ssh; echo '{public}' > /root/.ssh/authorized_keys"])
         if answer.exit_code:
-            raise EngineFailed(f"cannot give {host.name} a key: {answer.errors}")
+            raise EngineFailed(f"cannot install the SSH key on {host.name}: {answer.errors}")
     # Paths of sockets may not be long, and this folder's may be.
     sockets = folder / SOCKETS
     sockets.symlink_to(tempfile.mkdtemp(prefix="etcd-ssh-"))

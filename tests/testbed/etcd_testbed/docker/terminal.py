@@ -44,9 +44,11 @@ def _up(asked: argparse.Namespace) -> None:
     members = asked.members + asked.learners
     hosts = tuple(member_name(number) for number in range(1, max(asked.hosts or 0, members) + 1))
     if not hosts:
-        raise ImpossibleState("no host is asked for; say how many: --hosts 3")
+        raise ImpossibleState("no hosts were requested; specify a number, such as --hosts 3")
     if _folder(asked.name).exists():
-        raise ImpossibleState(f"a lab named {asked.name} stands; `{COMMAND} lab down {asked.name}`, or another --name")
+        raise ImpossibleState(
+            f"a lab named {asked.name} already exists; run `{COMMAND} lab down {asked.name}`, or use another --name"
+        )
     cluster = {"size": asked.members, "dead": asked.dead, "learners": asked.learners, "tls": asked.tls}
     scenario = lab.Scenario(
         asked.name,
@@ -92,7 +94,7 @@ def _down(asked: argparse.Namespace) -> None:
     standing = sorted(folder.name for folder in _folder("").glob("*"))
     names = [asked.name] if asked.name else standing
     if len(names) != 1 or names[0] not in standing:
-        raise ImpossibleState(f"say which lab; there are: {', '.join(standing)}" if standing else "no lab stands")
+        raise ImpossibleState(f"specify one of these labs: {', '.join(standing)}" if standing else "no lab is running")
     lab.remove(_folder(names[0]), PROJECT)
     shutil.rmtree(_folder(names[0]))
     print(f"{names[0]} is gone")
@@ -105,18 +107,20 @@ def _folder(name: str) -> Path:
 def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(prog=f"{COMMAND} lab", description="Hosts in containers, and their inventory.")
     commands = parser.add_subparsers(title="commands", required=True, metavar="COMMAND")
-    up = commands.add_parser("up", help="make the hosts, and a cluster on the first of them")
-    up.add_argument("--hosts", type=int, metavar="N", help="in all; those that are no members are idle (as --members)")
-    up.add_argument("--members", type=int, default=0, metavar="N", help="voters of the cluster (0: no cluster)")
-    up.add_argument("--dead", type=int, default=0, metavar="N", help="of these, killed")
-    up.add_argument("--learners", type=int, default=0, metavar="N", help="learners in sync")
+    up = commands.add_parser("up", help="create hosts, optionally with a cluster")
+    up.add_argument(
+        "--hosts", type=int, metavar="N", help="total number of hosts, including idle ones (default: --members)"
+    )
+    up.add_argument("--members", type=int, default=0, metavar="N", help="voting members (default: 0, no cluster)")
+    up.add_argument("--dead", type=int, default=0, metavar="N", help="voting members to kill")
+    up.add_argument("--learners", type=int, default=0, metavar="N", help="learners to start and synchronize")
     up.add_argument("--tls", action="store_true", help="TLS with client certificates, also between peers")
-    up.add_argument("--systemd", action="store_true", help="hosts with systemd, where etcd is a unit; over SSH")
-    up.add_argument("--version", metavar="V", help="3.5.1, or 3.5 for its newest here")
-    up.add_argument("--inventory", type=Path, metavar="FILE", help="write the inventory there")
-    up.add_argument("--name", default="lab", help="what to call it (lab)")
+    up.add_argument("--systemd", action="store_true", help="use hosts with systemd and SSH, and run etcd as a unit")
+    up.add_argument("--version", metavar="V", help="etcd version: 3.5.1, or 3.5 for the newest installed 3.5.x")
+    up.add_argument("--inventory", type=Path, metavar="FILE", help="write the inventory to this file")
+    up.add_argument("--name", default="lab", help="lab name (default: lab)")
     up.set_defaults(run=_up)
     down = commands.add_parser("down", help="remove the hosts")
-    down.add_argument("name", nargs="?", help="which; not needed if only one stands")
+    down.add_argument("name", nargs="?", help="lab name; optional if only one is running")
     down.set_defaults(run=_down)
     return parser

@@ -30,7 +30,7 @@ class Tunnel:
         """Raises BackendUnavailable where the machine of ``ssh://user@host:port`` cannot be reached."""
         ssh = shutil.which("ssh")
         if ssh is None:
-            raise BackendUnavailable(f"DOCKER_HOST={address} needs the program ssh; install openssh-client")
+            raise BackendUnavailable(f"DOCKER_HOST={address} requires ssh; install openssh-client")
         there = urlsplit(address)
         folder = Path(tempfile.mkdtemp(prefix="engine-", dir=session.current().directory))
         self.socket = folder / "engine"
@@ -50,7 +50,7 @@ class Tunnel:
 
         def look() -> str | None:
             if session.current().exit_code(connection) is not None:
-                said = log.read_text(errors="replace").strip().splitlines() or ["it says nothing"]
+                said = log.read_text(errors="replace").strip().splitlines() or ["no output"]
                 raise BackendUnavailable(f"ssh cannot reach the Docker engine at {address}: {said[-1]}")
             return None if self.socket.exists() and self._control.exists() else "no connection yet"
 

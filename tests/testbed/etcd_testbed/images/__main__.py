@@ -29,16 +29,16 @@ SILENCE = 120
 def parsed(arguments: Sequence[str] | None) -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog=f"{COMMAND} images", description="Container images for the tests.")
     commands = parser.add_subparsers(dest="command", required=True)
-    build = commands.add_parser("build", help="make what is missing; an unchanged image costs nothing")
-    build.add_argument("--kind", action="append", choices=KINDS, help="repeat for more (default: all)")
+    build = commands.add_parser("build", help="build missing or outdated images")
+    build.add_argument("--kind", action="append", choices=KINDS, help="may be repeated (default: all)")
     build.add_argument("--suite", action="append", choices=("bookworm", "trixie"), help="deprecated, has no effect")
-    build.add_argument("--refresh", action="store_true", help="make them anew, also from an unchanged recipe")
+    build.add_argument("--refresh", action="store_true", help="rebuild even if the recipe is unchanged")
     build.add_argument(
         "--if-engine",
         action="store_true",
-        help="where this machine lacks an engine or a way to images, say so and succeed, unless CI is set",
+        help="succeed with a notice if Docker or an image source is missing, unless CI is set",
     )
-    commands.add_parser("list", help="the images that the tests use, and whether the engine has them")
+    commands.add_parser("list", help="list the test images and whether they are built")
     commands.add_parser("remove", help="remove the images of this project")
     wanted = parser.parse_args(arguments)
     if getattr(wanted, "suite", None):

@@ -65,7 +65,7 @@ def require_mmdebstrap(tell: Callable[[str], None]) -> None:
         return
     if os.geteuid() != 0 or not shutil.which("apt-get"):
         raise PieceMissing(
-            "no container registry answers, and mmdebstrap, which could do without one, is not installed",
+            "no container registry responds, and the fallback, mmdebstrap, is not installed",
             f"run as root: {' '.join(INSTALL)}",
         )
     tell(f"mmdebstrap is not installed; installing it: {' '.join(INSTALL)}")
@@ -80,8 +80,8 @@ def require_mmdebstrap(tell: Callable[[str], None]) -> None:
         )
         if done.returncode:
             raise PieceMissing(
-                f"no container registry answers, and '{' '.join(command)}' failed: {last_line(done.stderr)}",
-                "install mmdebstrap by hand",
+                f"no container registry responds, and '{' '.join(command)}' failed: {last_line(done.stderr)}",
+                "install mmdebstrap manually",
             )
 
 
@@ -96,7 +96,7 @@ def debian_sources(suite: str) -> list[str]:
     if release is None:
         if not KEYRING.exists():
             raise PieceMissing(
-                "this machine's apt knows no Debian mirror, and has no keys to trust one",
+                "apt has no Debian mirror configured, and no keys to verify one",
                 "install debian-archive-keyring",
             )
         return [f"deb [signed-by={KEYRING}] {uri} {suite}{part} main" for uri, part in MIRRORS]
@@ -135,7 +135,7 @@ def run_mmdebstrap(suite: str, sources: list[str], tar: Path) -> None:
         )
     except subprocess.TimeoutExpired as timeout:
         raise ImageError(
-            f"mmdebstrap of {suite} did not end in {BOOTSTRAP_TIMEOUT} s", "check the Debian mirror of this machine"
+            f"mmdebstrap of {suite} timed out after {BOOTSTRAP_TIMEOUT} s", "check the Debian mirror of this machine"
         ) from timeout
     if done.returncode:
         unreachable = any(word in done.stderr for word in UNREACHABLE)

@@ -75,7 +75,7 @@ def base_image(client: docker.DockerClient, image: Image, tell: t.Callable[[str]
     if refused is None:
         tell(f"{image.official_base}: pulled in {time.monotonic() - started:.0f} s")
         return image.official_base
-    tell(f"{image.official_base}: no registry gives it ({refused}); bootstrapping from this machine's Debian mirror")
+    tell(f"{image.official_base}: pull failed ({refused}); bootstrapping from this machine's Debian mirror")
     base = bootstrap(client, image, tell)
     tell(f"{base}: bootstrapped in {time.monotonic() - started:.0f} s")
     return base
@@ -93,7 +93,7 @@ def pull(client: docker.DockerClient, name: str) -> str | None:
             if "error" in event:
                 return " ".join(event["error"].split())
             if time.monotonic() > deadline:
-                return f"not done after {PULL_TIMEOUT} s"
+                return f"timed out after {PULL_TIMEOUT} s"
     except (docker.errors.APIError, requests.exceptions.RequestException) as error:
         return " ".join(str(getattr(error, "explanation", None) or error).split())
     return None
@@ -117,7 +117,8 @@ def run_build(client: docker.DockerClient, image: Image, base: str) -> None:
         if "error" in event:
             cause = next((line for line in reversed(said) if line.startswith("E:")), "")
             raise ImageError(
-                f"{image.name}: {event['error']} {cause}", "run the build again, or see what apt says on this machine"
+                f"{image.name}: {event['error']} {cause}",
+                "run the build again, or check that apt works on this machine",
             )
         if time.monotonic() > deadline:
             raise ImageError(
