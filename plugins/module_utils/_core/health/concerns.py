@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What an operator should know about a cluster that works: concerns, each with a stable code."""
+"""Health concerns to report to an operator, each with a stable code."""
 
 from __future__ import annotations
 
@@ -11,14 +11,13 @@ import typing as t
 from dataclasses import dataclass
 
 from ..state.model import Cluster, hex_id
-from ..state.quorum import ALARMED, LAG_LIMIT, alarms_of, diagnosis, is_partly_out_of_reach, lag_of, quorum_of
-from ..state.version_skew import minor_text, where_it_stands
+from ..state.quorum import ALARMED, LAG_LIMIT, alarms_of, diagnosis, has_unreachable_live_voters, lag_of, quorum_of
+from ..state.version_skew import describe_skew, minor_text
 from ..tls.expiry import Expiring, expiry_lines
 
-# Less than this a database may take of its quota. From here on somebody has to act: etcd refuses writes when all is
-# used up.
-PER_CENT_OF_QUOTA = 90
-# Below this a database is not worth defragmenting, whatever share of it is free.
+# Quota usage at which the operator must act. etcd rejects writes at 100%.
+QUOTA_LIMIT_PERCENT = 90
+# A smaller database is not worth defragmenting, however much of it is free.
 FRAGMENTED_BYTES = 100 * 1024 * 1024
 
 
@@ -29,7 +28,7 @@ class Concern:
 
 
 def concerns(cluster: Cluster, expiring: t.Iterable[Expiring] = ()) -> tuple[Concern, ...]:
-    """All concerns, the gravest first; last those about certificates that expire."""
+    """All concerns, most severe first, followed by expiring certificates."""
     found = tuple(concern for find in _FINDERS for concern in find(cluster))
     return (*found, *(Concern("certificate_expires", line) for line in expiry_lines(expiring)))
 
@@ -38,7 +37,8 @@ def _identity(cluster: Cluster) -> t.Iterator[Concern]:
     if cluster.foreign_cluster_ids:
         ids = ", ".join(hex_id(number) for number in cluster.foreign_cluster_ids)
         yield Concern(
-            "cluster_id_mismatch", f"Some endpoints belong to other clusters ({ids}) than {hex_id(cluster.cluster_id)}."
+            "cluster_id_mismatch",
+            f"Some endpoints belong to other clusters ({ids}), not to {hex_id(cluster.cluster_id)}.",
         )
     if cluster.rival_leader_ids:
         ids = ", ".join(hex_id(number) for number in cluster.rival_leader_ids)
@@ -46,23 +46,21 @@ def _identity(cluster: Cluster) -> t.Iterator[Concern]:
     for number in cluster.removed_ids:
         yield Concern(
             "removed_member_answers",
-            f"The removed member {hex_id(number)} still answers. Stop it and delete its data directory.",
+            f"The removed member {hex_id(number)} still responds. Stop it and delete its data directory.",
         )
 
 
 def _quorum(cluster: Cluster) -> t.Iterator[Concern]:
     quorum = quorum_of(cluster)
     if not cluster.has_quorum or not cluster.leader_id:
-        yield Concern(
-            "no_quorum", "The cluster has no quorum: nothing can be written, and the member list may be stale."
-        )
+        yield Concern("no_quorum", "The cluster has no quorum: writes fail, and the member list may be stale.")
     elif not quorum.holds:
-        unseen = (
+        hint = (
             "; the members that cannot be reached from here may still form the quorum"
-            if is_partly_out_of_reach(cluster)
+            if has_unreachable_live_voters(cluster)
             else ""
         )
-        yield Concern("too_few_healthy", f"Only {quorum}{unseen}.")
+        yield Concern("too_few_healthy", f"Only {quorum}{hint}.")
     elif quorum.fault_tolerance == 0 and quorum.voters > 2:
         yield Concern("no_fault_tolerance", f"One more failure stops all writes: {quorum}.")
     if quorum.voters % 2 == 0:
@@ -81,13 +79,13 @@ def _members(cluster: Cluster) -> t.Iterator[Concern]:
         elif member.is_learner:
             yield Concern(
                 "learner_waiting",
-                f"{member.label} is a learner, which does not count for the quorum until it is promoted.",
+                f"{member.label} is a learner, which does not count towards quorum until it is promoted.",
             )
     names = [member.name for member in cluster.members if member.is_started]
     for name in sorted({name for name in names if names.count(name) > 1}):
         yield Concern(
             "duplicate_name",
-            f"{names.count(name)} members are named {name}; etcd allows that, but a name cannot tell them apart.",
+            f"{names.count(name)} members are named {name}; etcd allows that, but they cannot be selected by name.",
         )
 
 
@@ -98,18 +96,18 @@ def _alarms(cluster: Cluster) -> t.Iterator[Concern]:
         names = ", ".join(sorted(member.label if member else hex_id(alarm.member_id) for member, alarm in members))
         yield Concern(
             "alarm",
-            f"The alarm {kind} is on, raised by {names}, and nothing can be written. Run quorum.etcd.maintain.",
+            f"The {kind} alarm is active on {names} and blocks writes. Run quorum.etcd.maintain.",
         )
 
 
 def _versions(cluster: Cluster) -> t.Iterator[Concern]:
-    stands = where_it_stands(cluster)
-    if stands:
-        yield Concern("version_skew", f"The members run different releases: {stands}.")
+    skew = describe_skew(cluster)
+    if skew:
+        yield Concern("version_skew", f"The members run different etcd versions: {skew}.")
     if cluster.downgrade_target:
         yield Concern(
             "downgrade",
-            f"A downgrade to {minor_text(cluster.downgrade_target)} is on. No member can join until it has ended.",
+            f"A downgrade to {minor_text(cluster.downgrade_target)} is in progress. No member can join until it ends.",
         )
 
 
@@ -117,9 +115,9 @@ def _databases(cluster: Cluster) -> t.Iterator[Concern]:
     for status in cluster.statuses:
         member = cluster.member(status.member_id)
         label = member.label if member else hex_id(status.member_id)
-        if status.db_size_quota > 0 and 100 * status.db_size >= PER_CENT_OF_QUOTA * status.db_size_quota:
+        if status.db_size_quota > 0 and 100 * status.db_size >= QUOTA_LIMIT_PERCENT * status.db_size_quota:
             yield Concern(
-                "quota", f"{label} uses {100 * status.db_size // status.db_size_quota} per cent of its database quota."
+                "quota", f"{label} uses {100 * status.db_size // status.db_size_quota}% of its database quota."
             )
         if status.db_size >= FRAGMENTED_BYTES and status.db_size_in_use < status.db_size // 2:
             yield Concern(

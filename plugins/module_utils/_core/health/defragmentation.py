@@ -3,11 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Which members to defragment, and in which order.
+"""Selects the members to defragment, and their order.
 
-A defragmentation stops the member that it runs on for as long as it takes: it applies nothing (etcd
-server/storage/backend/backend.go, defrag). So they go one at a time, only while every other member is there to carry
-on, and the leader last, after its leadership has been moved away.
+A member applies no entries while it is being defragmented (etcd server/storage/backend/backend.go defrag). Members are
+therefore defragmented one at a time, and only while all are healthy. The leader goes last, after a leadership transfer.
 """
 
 from __future__ import annotations
@@ -15,7 +14,7 @@ from __future__ import annotations
 import typing as t
 
 from ..member.identity import Identity
-from ..member.leadership import is_catching_up, why_unfit, without_nospace
+from ..member.leadership import is_catching_up, not_ready_reason, without_nospace
 from ..member.plan import Plan, Verdict
 from ..member.suggestions import suggestion
 from ..refusals import refusal as codes
@@ -31,18 +30,18 @@ MIB = 1024 * 1024
 
 
 class Threshold(t.NamedTuple):
-    """When a database is worth it: more than `percent` of it is free, and it has at least `least_size` bytes."""
+    """A database is defragmented if more than `percent` of it is free and it has at least `min_size` bytes."""
 
     percent: float = 50
-    least_size: int = 100 * MIB
+    min_size: int = 100 * MIB
 
     def is_exceeded(self, status: Status) -> bool:
         free = status.db_size - status.db_size_in_use
-        return status.db_size >= self.least_size and 100 * free > self.percent * status.db_size
+        return status.db_size >= self.min_size and 100 * free > self.percent * status.db_size
 
 
 class Skip(t.NamedTuple):
-    """A member that is left alone, and why, in words that follow its name."""
+    """A skipped member. `reason` follows the member's name in a sentence."""
 
     member: Member
     reason: str
@@ -55,8 +54,9 @@ def plan_defragmentation(
     accept: t.Container[str] = (),
     done: t.Sequence[Step] = (),
 ) -> Verdict:
-    """The members to defragment now, the leader last. `names` are those to choose from, all where it is empty; `done`
-    are the steps that this run has made.
+    """Plans defragmentation of the members in `names` (all if empty) that exceed the threshold.
+
+    `done` lists the steps already applied in this run.
     """
     refusal = can_be_changed(cluster) or _no_such_member(cluster, names)
     if refusal:
@@ -66,11 +66,12 @@ def plan_defragmentation(
         for member in _chosen(cluster, names)
         if not _reason_to_skip(cluster, member, threshold) and not is_defragmented(member, done)
     ]
-    # One that does not answer may be due as well, and is in any case missing.
+    # An unresponsive member may also need defragmenting, so let the health check report it.
     if not due and all(cluster.status_of(member.member_id) for member in _chosen(cluster, names)):
         return Plan()
     found = judge(
-        (lambda: all_can_carry_on(cluster), lambda: no_bug(cluster), lambda: _stops_writes(cluster, due)), accept
+        (lambda: check_all_ready(cluster), lambda: check_defrag_bug(cluster), lambda: _stops_writes(cluster, due)),
+        accept,
     )
     if isinstance(found, Refusal):
         return found
@@ -80,52 +81,51 @@ def plan_defragmentation(
 def left_alone(
     cluster: Cluster, names: t.Sequence[str], threshold: Threshold, done: t.Sequence[Step]
 ) -> tuple[Skip, ...]:
-    """The members that are left alone."""
     chosen = (member for member in _chosen(cluster, names) if not is_defragmented(member, done))
     found = (Skip(member, _reason_to_skip(cluster, member, threshold)) for member in chosen)
     return tuple(skip for skip in found if skip.reason)
 
 
 def steps_for(cluster: Cluster, due: t.Sequence[Member]) -> tuple[Step, ...]:
-    """The steps that defragment these members, the leader last and after another voter has taken over from it.
+    """The steps that defragment these members. The leader goes last, after a leadership transfer.
 
-    Only for a cluster where `all_can_carry_on`: there every voter can take over.
+    `check_all_ready` must have passed, so that any voting member can take over.
     """
     steps = []
     for member in leader_last(cluster, due):
         others = tuple(voter for voter in cluster.voters if voter.member_id != member.member_id)
         if member.member_id == cluster.leader_id and others:
-            heir = t.cast(Member, most_caught_up(without_nospace(cluster), others))
-            steps.append(Step(MOVE_LEADER, heir.member_id, heir.name, heir.peer_urls))
+            successor = t.cast(Member, most_caught_up(without_nospace(cluster), others))
+            steps.append(Step(MOVE_LEADER, successor.member_id, successor.name, successor.peer_urls))
         steps.append(Step(DEFRAGMENT, member.member_id, member.name, member.peer_urls))
     return tuple(steps)
 
 
-def all_can_carry_on(cluster: Cluster) -> Refusal | None:
-    """Whether every member is healthy and has caught up. An alarm NOSPACE is no obstacle: this is its cure.
+def check_all_ready(cluster: Cluster) -> Refusal | None:
+    """Requires every member to be healthy and caught up. NOSPACE is ignored, because defragmentation fixes it.
 
-    Learners count as well: one that gets a snapshot while it is defragmented, or while the sender is, may end with
-    wrong data (etcd issue 20271; before 3.4.38, 3.5.23 and 3.6.5).
+    This includes learners: one that receives a snapshot while it or the sender is being defragmented may be corrupted
+    (etcd issue 20271; before 3.4.38, 3.5.23 and 3.6.5).
     """
     cluster = without_nospace(cluster)
-    reasons = {member: why_unfit(cluster, member) for member in cluster.members}
-    ill = {member: reason for member, reason in reasons.items() if reason}
-    if not ill:
+    reasons = {member: not_ready_reason(cluster, member) for member in cluster.members}
+    unhealthy = {member: reason for member, reason in reasons.items() if reason}
+    if not unhealthy:
         return None
     quorum = quorum_of(cluster)
-    words = "; ".join(f"{member.label} {reason}" for member, reason in ill.items())
+    details = "; ".join(f"{member.label} {reason}" for member, reason in unhealthy.items())
     return Refusal(
         codes.MEMBER_UNHEALTHY,
-        f"cannot defragment while a member is missing: {words}; {quorum}, and the member that is defragmented stops "
-        "for as long as that takes",
+        f"cannot defragment while a member is unhealthy: {details}; {quorum}, and each member is unavailable while it "
+        "is being defragmented",
         "Bring it back, or remove it (quorum.etcd.etcd_member with state: absent), then run this again.",
         before=quorum,
-        passing=all(is_catching_up(cluster, member) for member in ill),
+        passing=all(is_catching_up(cluster, member) for member in unhealthy),
     )
 
 
-def no_bug(cluster: Cluster) -> Refusal | None:
-    """Whether a crash in the middle of a defragmentation does no harm on these releases."""
+def check_defrag_bug(cluster: Cluster) -> Refusal | None:
+    """Refuses versions on which a crash during defragmentation can leave inconsistent data."""
     rule = REVISION_DIFFERS_AFTER_DEFRAG
     old = affected(rule, cluster.versions)
     if not old:
@@ -147,19 +147,19 @@ def _chosen(cluster: Cluster, names: t.Sequence[str]) -> list[Member]:
 
 
 def _reason_to_skip(cluster: Cluster, member: Member, threshold: Threshold) -> str:
-    """Empty for a member that is to be defragmented."""
+    """Empty if the member should be defragmented."""
     if member.is_learner:
-        return "is a learner, and etcd defragments only voters"
+        return "is a learner, and etcd defragments only voting members"
     status = cluster.status_of(member.member_id)
     if status is None:
-        return "does not answer"
+        return "does not respond"
     if threshold.is_exceeded(status):
         return ""
     free = status.db_size - status.db_size_in_use
     share = 100 * free // status.db_size if status.db_size else 0
     return (
-        f"has {free} of {status.db_size} bytes free ({share} per cent), and is defragmented above "
-        f"{threshold.percent:g} per cent and from {threshold.least_size} bytes on"
+        f"has {free} of {status.db_size} bytes free ({share}%); defragmentation requires more than "
+        f"{threshold.percent:g}% free and a size of at least {threshold.min_size} bytes"
     )
 
 
@@ -172,7 +172,7 @@ def _no_such_member(cluster: Cluster, names: t.Sequence[str]) -> Refusal | None:
         codes.MEMBER_NOT_FOUND,
         f"no member is named {' or '.join(unknown)}",
         f"{suggestion(cluster, Identity(','.join(unknown)))}"
-        f"Give names of members: {', '.join(sorted(name for name in known if name))}.",
+        f"Use the names of existing members: {', '.join(sorted(name for name in known if name))}.",
         before=quorum_of(cluster),
     )
 
@@ -183,8 +183,8 @@ def _stops_writes(cluster: Cluster, due: t.Sequence[Member]) -> Refusal | None:
     status = t.cast(Status, cluster.status_of(due[0].member_id))
     return Refusal(
         codes.WOULD_STOP_WRITES,
-        f"cannot defragment {due[0].label} without an interruption: it is the only voter, and nothing can be read or "
-        f"written while its {status.db_size_in_use} bytes are rewritten",
+        f"cannot defragment {due[0].label} without an interruption: it is the only voting member, so reads and writes "
+        f"block while its {status.db_size_in_use} bytes are rewritten",
         "Add members first, or accept the interruption (accept: [would_stop_writes]).",
         before=quorum_of(cluster),
     )

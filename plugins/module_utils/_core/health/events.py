@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What happens to a cluster while somebody watches it: each event is told once."""
+"""Turns successive observations of a cluster into events, reporting each change once."""
 
 from __future__ import annotations
 
@@ -38,15 +38,15 @@ KINDS = (
     VERSION_RULE,
 )
 
-LOOKS = 2
-"""So many times running a state has to be found before it is told: around an election, members seem down."""
+CONFIRMATION_POLLS = 2
+"""Consecutive polls needed to confirm a change, because members appear to be down during an election."""
 
 
 @dataclass(frozen=True)
 class Event:
-    """`subject` is the member, file or release rule that it is about, empty for the cluster as a whole.
+    """An event or an ongoing condition. `subject` is a member, file or version rule; empty for the whole cluster.
 
-    As a state that lasts, two of them are the same whatever their words are: those may change meanwhile.
+    Equality ignores the message, which may change while a condition lasts.
     """
 
     kind: str
@@ -56,17 +56,18 @@ class Event:
 
 @dataclass(frozen=True)
 class Known:
-    """What was told so far: the states that last, and who leads. `unsure` says how often running a state was found to
-    be new, or over.
+    """The state kept between polls: the reported conditions (`reported`) and the last known leader.
+
+    `pending` counts the consecutive polls in which a condition appeared to have started or ended.
     """
 
-    lasting: frozenset[Event] = frozenset()
+    reported: frozenset[Event] = frozenset()
     leader_id: int = 0
-    unsure: t.Mapping[Event, int] = field(default_factory=dict)
+    pending: t.Mapping[Event, int] = field(default_factory=dict)
 
 
 def states_of(cluster: Cluster, expiring: t.Iterable[Expiring] = ()) -> tuple[Event, ...]:
-    """All that is wrong with the cluster, or asks for somebody, as it is now."""
+    """The current conditions that need attention."""
     return (
         *(state for find in _FINDERS for state in find(cluster)),
         *(Event(CERTIFICATE_EXPIRES, f"{one.host}: {one.file}", *expiry_lines([one])) for one in expiring),
@@ -74,37 +75,39 @@ def states_of(cluster: Cluster, expiring: t.Iterable[Expiring] = ()) -> tuple[Ev
 
 
 def unseen(known: Known, kind: str, reason: str) -> tuple[Event, ...]:
-    """Nothing can be said of the members, so what was told of them stays.
+    """The conditions of a cluster that cannot be queried. Those already reported are kept.
 
-    `kind` is QUORUM_LOST where no endpoint answers: nobody here can write. It is ACCESS_LOST where somebody has to
-    correct how the cluster is reached: its quorum may well be whole.
+    `kind` is QUORUM_LOST if no endpoint responds, so writes from this host fail. It is ACCESS_LOST if the connection
+    settings need fixing, in which case the cluster may still have quorum.
     """
-    return (*known.lasting, Event(kind, message=f"The cluster cannot be queried: {reason}"))
+    return (*known.reported, Event(kind, message=f"The cluster cannot be queried: {reason}"))
 
 
 def happened(
     known: Known, found: t.Iterable[Event], leader: tuple[int, str] = (0, ""), members: t.Container[str] = ()
 ) -> tuple[Known, list[Event]]:
-    """What is known now, and what is to be told. `leader` is the id and the name of who leads, if anybody does.
-    `members` are labels: who was removed is not back.
+    """Returns the updated state and the events to report.
+
+    `leader` is the leader's ID and name, if any. `members` holds the current member labels, so that a removed member is
+    not reported as healthy again.
     """
     states = {state: state for state in found}
-    unsure = {state: known.unsure.get(state, 0) + 1 for state in known.lasting ^ frozenset(states)}
-    sure = {state for state, times in unsure.items() if times >= LOOKS}
-    events = [states[state] for state in states if state in sure]
+    pending = {state: known.pending.get(state, 0) + 1 for state in known.reported ^ frozenset(states)}
+    confirmed = {state for state, times in pending.items() if times >= CONFIRMATION_POLLS}
+    events = [states[state] for state in states if state in confirmed]
     events += [
         Event(MEMBER_BACK, state.subject, f"{state.subject} is healthy again.")
-        for state in sorted(sure - set(states), key=lambda state: state.subject)
+        for state in sorted(confirmed - set(states), key=lambda state: state.subject)
         if state.kind == MEMBER_DOWN and state.subject in members
     ]
     leader_id, name = leader
     if known.leader_id and leader_id not in (0, known.leader_id):
-        events.append(Event(LEADER_CHANGED, name, f"{name} leads now."))
+        events.append(Event(LEADER_CHANGED, name, f"{name} is now the leader."))
     return (
         Known(
-            lasting=known.lasting ^ sure,
+            reported=known.reported ^ confirmed,
             leader_id=leader_id or known.leader_id,
-            unsure={state: times for state, times in unsure.items() if state not in sure},
+            pending={state: times for state, times in pending.items() if state not in confirmed},
         ),
         events,
     )
@@ -123,7 +126,7 @@ def _members(cluster: Cluster) -> t.Iterator[Event]:
 def _quorum(cluster: Cluster) -> t.Iterator[Event]:
     quorum = quorum_of(cluster)
     if not cluster.has_quorum:
-        yield Event(QUORUM_LOST, message=f"Nothing can be written: {quorum}.")
+        yield Event(QUORUM_LOST, message=f"The cluster cannot accept writes: {quorum}.")
     elif quorum.fault_tolerance == 0 and quorum.voters > 2:
         risk = "One more failure stops all writes" if quorum.holds else "Too few members can be reached from here"
         yield Event(QUORUM_AT_RISK, message=f"{risk}: {quorum}.")
@@ -133,10 +136,10 @@ def _alarms(cluster: Cluster) -> t.Iterator[Event]:
     for alarm in alarms_of(cluster):
         member = cluster.member(alarm.member_id)
         label = member.label if member else hex_id(alarm.member_id)
-        yield Event(ALARM, f"{alarm.kind} {label}", f"{label} raised the alarm {alarm.kind}: nothing can be written.")
+        yield Event(ALARM, f"{alarm.kind} {label}", f"{label} raised the alarm {alarm.kind}, which blocks writes.")
 
 
-def _releases(cluster: Cluster) -> t.Iterator[Event]:
+def _versions(cluster: Cluster) -> t.Iterator[Event]:
     for rule in UNSOUND:
         releases = ", ".join(affected(rule, cluster.versions))
         if releases:
@@ -144,4 +147,4 @@ def _releases(cluster: Cluster) -> t.Iterator[Event]:
             yield Event(VERSION_RULE, rule.summary, f"With etcd {releases} {rule.summary}.{remedy}")
 
 
-_FINDERS: tuple[t.Callable[[Cluster], t.Iterator[Event]], ...] = (_quorum, _alarms, _members, _releases)
+_FINDERS: tuple[t.Callable[[Cluster], t.Iterator[Event]], ...] = (_quorum, _alarms, _members, _versions)

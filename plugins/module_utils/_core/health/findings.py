@@ -3,9 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What somebody has to do about a cluster (failures), and what only should be known (warnings).
+"""Classifies health check results as failures, which need action, or warnings.
 
-A monitor has to call somebody only for what gets worse if nobody acts. A code that is not known here is a failure.
+Monitoring should alert only on problems that get worse without intervention. Unknown codes are failures.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from ..state.steps import ADD_LEARNER, ADD_VOTER, REMOVE, UPDATE_PEER_URLS
 from ..tls.expiry import Expiring, expiry_lines
 from .concerns import Concern
 
-# Concerns that pass by themselves, or that someone may want.
+# Concerns that are transient or may be intended.
 _WARNINGS = frozenset(
     (
         "learner_waiting",
@@ -31,13 +31,13 @@ _WARNINGS = frozenset(
     )
 )
 
-# How the members differ from the group, by the action that would change it. The others follow from concerns.
-_NOT_A_MEMBER = "{name} is a host of the group, but not a member. Run quorum.etcd.deploy."
+# Differences from the inventory group, keyed by the action that fixes them. Concerns cover the other actions.
+_NOT_A_MEMBER = "{name} is in the inventory group but is not a member. Run quorum.etcd.deploy."
 _DIFFERENCES: t.Mapping[str, str] = {
     ADD_LEARNER: _NOT_A_MEMBER,
     ADD_VOTER: _NOT_A_MEMBER,
-    UPDATE_PEER_URLS: "{name} has other peer URLs than in the inventory. Run quorum.etcd.deploy.",
-    REMOVE: "{name} is a member, but has no host in the group.",
+    UPDATE_PEER_URLS: "{name} has peer URLs that differ from the inventory. Run quorum.etcd.deploy.",
+    REMOVE: "{name} is a member but is not in the inventory group.",
 }
 # Members without a host in the group may stay, unless etcd_cluster_remove_unlisted is set.
 _ALLOWED = frozenset((REMOVE,))
@@ -45,12 +45,14 @@ _ALLOWED = frozenset((REMOVE,))
 
 @dataclass(frozen=True)
 class Seen:
-    """What was found out about a cluster: its concerns; the difference from its group, as an action and the label of a
-    member for each; certificates that expire; backups that hosts take by themselves; hosts that cannot be reached; and
-    why handshakes failed.
+    """The inputs of a health check.
 
-    `silence` says why the cluster could not be queried, empty if it was. `blocked` says why it cannot be made to agree
-    with its group.
+    differences: (action, member label) pairs that would make the cluster match its inventory group.
+    backups: the scheduled backups of each host.
+    unreachable: the names of unreachable hosts.
+    handshakes: TLS handshake errors.
+    silence: the error, if the cluster could not be queried.
+    blocked: the reason why the cluster cannot be made to match its inventory group.
     """
 
     concerns: tuple[Concern, ...] = ()
@@ -69,29 +71,29 @@ class Findings:
     warnings: tuple[str, ...]
 
 
-def findings_of(seen: Seen) -> Findings:
-    """All messages, each once, the gravest first."""
-    silence = [f"The cluster cannot be queried: {seen.silence}"] if seen.silence else []
-    hosts = [f"The host {name} cannot be reached." for name in seen.unreachable]
-    of_members = [
+def findings_of(inputs: Seen) -> Findings:
+    """All distinct messages, most severe first."""
+    silence = [f"The cluster cannot be queried: {inputs.silence}"] if inputs.silence else []
+    hosts = [f"The host {name} cannot be reached." for name in inputs.unreachable]
+    member_failures = [
         *silence,
-        *(one.message for one in seen.concerns if one.code not in _WARNINGS),
+        *(one.message for one in inputs.concerns if one.code not in _WARNINGS),
         *hosts,
-        *(_DIFFERENCES[action].format(name=name) for action, name in _differences(seen) if action not in _ALLOWED),
+        *(_DIFFERENCES[action].format(name=name) for action, name in _differences(inputs) if action not in _ALLOWED),
     ]
-    if seen.blocked and not of_members:
-        # Where something is wrong with the members themselves, that is why.
-        of_members = [f"The cluster and its group differ: {seen.blocked}."]
-    failures = [*of_members, *seen.handshakes, *expiry_lines(seen.expiring), *backup_problems(seen.backups)]
+    if inputs.blocked and not member_failures:
+        # Otherwise the member problems already explain the difference.
+        member_failures = [f"The cluster and its inventory group differ: {inputs.blocked}."]
+    failures = [*member_failures, *inputs.handshakes, *expiry_lines(inputs.expiring), *backup_problems(inputs.backups)]
     warnings = [
-        *(one.message for one in seen.concerns if one.code in _WARNINGS),
-        *(_DIFFERENCES[action].format(name=name) for action, name in _differences(seen) if action in _ALLOWED),
+        *(one.message for one in inputs.concerns if one.code in _WARNINGS),
+        *(_DIFFERENCES[action].format(name=name) for action, name in _differences(inputs) if action in _ALLOWED),
     ]
     return Findings(tuple(dict.fromkeys(failures)), tuple(dict.fromkeys(warnings)))
 
 
-def _differences(seen: Seen) -> t.Iterator[tuple[str, str]]:
-    for action, name in seen.differences:
-        # The member of a host that cannot be reached only seems to have none.
-        if action in _DIFFERENCES and not (action == REMOVE and seen.unreachable):
+def _differences(inputs: Seen) -> t.Iterator[tuple[str, str]]:
+    for action, name in inputs.differences:
+        # The member on an unreachable host only appears to be missing from the group.
+        if action in _DIFFERENCES and not (action == REMOVE and inputs.unreachable):
             yield action, name

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""The checks that a change has to pass, one function each. None means passed."""
+"""Safety checks for membership changes. Each returns a Refusal, or None if it passes."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from ..state.quorum import (
     LAGGING,
     NOT_FOLLOWING,
     READY_LAG,
-    SILENT,
+    UNRESPONSIVE,
     UNSTARTED,
     Quorum,
     alarms_of,
@@ -33,12 +33,12 @@ from ..state.quorum import (
     raft_index_of_leader,
 )
 from ..state.steps import ADD_LEARNER, Step
-from .identity import Identity, owner_of_any
+from .identity import Identity, address_owner
 from .leadership import without_nospace
 from .suggestions import suggestion
 
-# Whom the other voters have no connection to, as far as can be told from here.
-OUT_OF_TOUCH = frozenset((UNSTARTED, SILENT, FOREIGN, NOT_FOLLOWING))
+# Diagnoses that suggest a member has no connection to its peers.
+DISCONNECTED = frozenset((UNSTARTED, UNRESPONSIVE, FOREIGN, NOT_FOLLOWING))
 
 MaybeRefusal = t.Optional[Refusal]
 
@@ -47,9 +47,7 @@ MaybeRefusal = t.Optional[Refusal]
 
 
 def nothing_pending(cluster: Cluster, step: Step, target: Member | None) -> MaybeRefusal:
-    """One change at a time: whoever joins has to have arrived before the next change, unless the change is about that
-    member.
-    """
+    """One change at a time: a pending join blocks every change except those to the joining member."""
     if target is not None and (target.is_learner or not target.is_started) and step.action != ADD_LEARNER:
         return None
     for learner in cluster.learners:
@@ -68,24 +66,26 @@ def no_unstarted_voter(cluster: Cluster, step: Step) -> MaybeRefusal:
             return Refusal(
                 codes.MEMBER_UNSTARTED,
                 f"cannot {step}: the {voter.label} has not started yet",
-                "Start etcd on its host, or remove it by its peer URLs or id.",
+                "Start etcd on its host, or remove it by its peer URLs or ID.",
                 before=quorum_of(cluster),
             )
     return None
 
 
 def no_downgrade(cluster: Cluster, step: Step) -> MaybeRefusal:
-    """While a downgrade is on, etcd lets no member join, not even one of the target's release (3.6.16
-    server/etcdserver/cluster_util.go allowedVersionRange), and a member of a newer release has no storage to start on.
+    """No member can join during a downgrade.
+
+    etcd rejects even a member of the target version (3.6.16 server/etcdserver/cluster_util.go allowedVersionRange), and
+    a newer member has no storage to start on.
     """
     target = cluster.downgrade_target
     if not target:
         return None
     return Refusal(
         codes.DOWNGRADE_IN_PROGRESS,
-        f"cannot {step}: a downgrade to {target} is on",
-        "Complete it first (quorum.etcd.downgrade), or cancel it (etcd_cluster_downgrade_cancel: true). A member that "
-        "never answers keeps it on: remove that member.",
+        f"cannot {step}: a downgrade to {target} is in progress",
+        "Complete it first (quorum.etcd.downgrade), or cancel it (etcd_cluster_downgrade_cancel: true). Remove any "
+        "member that is permanently down, because it prevents the downgrade from completing.",
         before=quorum_of(cluster),
     )
 
@@ -93,19 +93,20 @@ def no_downgrade(cluster: Cluster, step: Step) -> MaybeRefusal:
 # Adding and updating
 
 
-def nothing_to_add(cluster: Cluster, identity: Identity) -> Refusal:
-    why = "a new member gets its id from etcd" if identity.member_ids else "no peer URLs were given to add it with"
+def add_target_not_found(cluster: Cluster, identity: Identity) -> Refusal:
+    why = (
+        "only etcd can assign the ID of a new member" if identity.member_ids else "it cannot be added without peer URLs"
+    )
     return Refusal(
         codes.MEMBER_NOT_FOUND,
         f"{identity} is not a member, and {why}",
-        f"{suggestion(cluster, identity)}"
-        "Give the peer_urls of the member to add, without a member_id; or a name or id that is in the list: "
-        f"{_listing(cluster)}.",
+        f"{suggestion(cluster, identity)}To add a member, set peer_urls and omit member_id. Otherwise, use the name "
+        f"or ID of an existing member: {_listing(cluster)}.",
     )
 
 
 def peer_url_free(cluster: Cluster, step: Step) -> MaybeRefusal:
-    owner = owner_of_any(cluster, step.peer_urls, but=step.member_id)
+    owner = address_owner(cluster, step.peer_urls, but=step.member_id)
     if owner is None:
         return None
     shared = ", ".join(sorted(addresses(step.peer_urls) & addresses(owner.peer_urls)))
@@ -113,30 +114,30 @@ def peer_url_free(cluster: Cluster, step: Step) -> MaybeRefusal:
         codes.PEER_URL_IN_USE,
         f"cannot {step}: {shared} is a peer address of {owner.label} ({hex_id(owner.member_id)}: "
         f"{', '.join(owner.peer_urls)})",
-        "Give other peer_urls, or change or remove that member first.",
+        "Use different peer_urls, or change or remove that member first.",
     )
 
 
-def peer_urls_lead_to_each_other(cluster: Cluster, step: Step) -> MaybeRefusal:
-    """A loopback address leads each host to itself: who has one is found by members of the same host alone."""
+def peer_urls_routable(cluster: Cluster, step: Step) -> MaybeRefusal:
+    """Refuses to mix loopback and routable peer URLs: only members on the same host can reach a loopback address."""
     is_local = are_loopback(step.peer_urls)
     others = [member for member in cluster.members if member.member_id != step.member_id]
     elsewhere = [member for member in others if are_loopback(member.peer_urls) != is_local]
-    # Whoever has a wrong address may get a right one, and some members of one host may have both kinds.
+    # Allow replacing a loopback address with a routable one, and single-host clusters that already use both kinds.
     if not elsewhere or len(elsewhere) < len(others) or (step.member_id and not is_local):
         return None
     wrong = ", ".join(step.peer_urls if is_local else elsewhere[0].peer_urls)
     return Refusal(
         codes.PEER_URL_UNREACHABLE,
-        f"cannot {step}: {wrong} is an address within one host, at which the members on other hosts find nobody",
-        f"Give peer_urls that the host of {elsewhere[0].label} reaches."
+        f"cannot {step}: {wrong} is a loopback address, which members on other hosts cannot reach",
+        f"Use peer_urls that {elsewhere[0].label} can reach."
         if is_local
-        else f"Change the peer URLs of {elsewhere[0].label} first (state: present) to some that other hosts reach.",
+        else f"Change the peer URLs of {elsewhere[0].label} first (state: present) to routable addresses.",
         before=quorum_of(cluster),
     )
 
 
-def learners_known(cluster: Cluster, step: Step) -> MaybeRefusal:
+def learners_supported(cluster: Cluster, step: Step) -> MaybeRefusal:
     if step.action != ADD_LEARNER:
         return None
     old = versions.affected(versions.LEARNERS_UNKNOWN, cluster.versions)
@@ -145,12 +146,12 @@ def learners_known(cluster: Cluster, step: Step) -> MaybeRefusal:
     return Refusal(
         codes.VERSION_UNSUPPORTED,
         "cannot {}: on etcd {} {}".format(step, ", ".join(old), versions.LEARNERS_UNKNOWN.summary),
-        "Upgrade every member to etcd 3.4 or newer, or add it as a voter (learner: false).",
+        "Upgrade every member to etcd 3.4 or newer, or add it as a voting member (learner: false).",
     )
 
 
 def add_keeps_quorum(cluster: Cluster, step: Step) -> MaybeRefusal:
-    """The newcomer is counted as the voter that it is to become, and as down until it has started."""
+    """Counts the new member as a voting member that is down, even if it is added as a learner."""
     before = quorum_of(cluster)
     after = Quorum(before.voters + 1, before.healthy)
     if after.holds or (step.action == ADD_LEARNER and before.voters == 1 and before.holds):
@@ -160,12 +161,12 @@ def add_keeps_quorum(cluster: Cluster, step: Step) -> MaybeRefusal:
         step,
         after,
         why="the new member counts as down until it has started",
-        otherwise="Add it as a learner (learner: true): it gets its vote only once it runs.",
+        otherwise="Add it as a learner (learner: true), so that it votes only after it has started.",
     )
 
 
-def release_allows_add(cluster: Cluster, step: Step) -> MaybeRefusal:
-    down = [voter for voter, found in unhealthy_voters(cluster) if found.kind in OUT_OF_TOUCH]
+def version_allows_add(cluster: Cluster, step: Step) -> MaybeRefusal:
+    down = [voter for voter, found in unhealthy_voters(cluster) if found.kind in DISCONNECTED]
     old = versions.affected(versions.ADD_NEEDS_EVERY_VOTER, cluster.versions)
     if not down or not old:
         return None
@@ -182,10 +183,8 @@ def release_allows_add(cluster: Cluster, step: Step) -> MaybeRefusal:
     )
 
 
-def nobody_corrupt(cluster: Cluster, step: Step) -> MaybeRefusal:
-    """etcd itself lets a cluster grow whose members' data differ; a newcomer would copy one of the versions, and nobody
-    knows whether the right one.
-    """
+def no_corrupt_alarm(cluster: Cluster, step: Step) -> MaybeRefusal:
+    """etcd allows adding a member during a CORRUPT alarm, but the new member could copy the corrupt data."""
     if not has_alarm(cluster, CORRUPT):
         return None
     before = quorum_of(cluster)
@@ -196,10 +195,9 @@ def nobody_corrupt(cluster: Cluster, step: Step) -> MaybeRefusal:
     )
     return Refusal(
         codes.REMOVE_UNHEALTHY_FIRST,
-        f"cannot {step} while the alarm CORRUPT of {members} is on: the new member might copy data that "
-        "differs from that of the others",
-        f"Find out whose data is right (quorum.etcd.maintain). Remove {members} (quorum.etcd.remove), disarm the alarm "
-        "(quorum.etcd.maintain, and accept corruption_passed), then add.",
+        f"cannot {step} while the CORRUPT alarm on {members} is active: the new member might copy corrupt data",
+        f"Find out which members have the correct data (quorum.etcd.maintain). Remove {members} (quorum.etcd.remove), "
+        "disarm the alarm (quorum.etcd.maintain, accepting corruption_passed), then add the new member.",
         before=before,
         after=Quorum(before.voters + 1, before.healthy),
     )
@@ -214,33 +212,34 @@ def update_keeps_learner(cluster: Cluster, target: Member) -> MaybeRefusal:
         "cannot update the peer URLs of the learner {}: on etcd {} {}".format(
             target.label, ", ".join(old), versions.UPDATE_TURNS_LEARNER_INTO_VOTER.summary
         ),
-        "Remove the learner and add it again with the right peer URLs, or upgrade to etcd "
+        "Remove the learner and add it again with the correct peer URLs, or upgrade to etcd "
         f"{versions.UPDATE_TURNS_LEARNER_INTO_VOTER.fixed_releases}.",
     )
 
 
 def new_peer_urls_reachable(cluster: Cluster, step: Step, target: Member) -> MaybeRefusal:
-    """A started member has to listen on its new addresses already: etcd would accept a mistyped one and stay green
-    until the next failure.
+    """A started member must already listen on its new addresses.
+
+    etcd would accept a mistyped address and appear healthy until the next failure.
     """
-    unproven = _unproven_urls(cluster, step) if target.is_started else {}
-    if not unproven:
+    unverified = _unverified_urls(cluster, step) if target.is_started else {}
+    if not unverified:
         return None
     return Refusal(
         codes.PEER_URL_UNREACHABLE,
         "cannot {} to {}: {}".format(
-            step, ", ".join(step.peer_urls), "; ".join(f"{url} {reason}" for url, reason in unproven.items())
+            step, ", ".join(step.peer_urls), "; ".join(f"{url} {reason}" for url, reason in unverified.items())
         ),
-        f"Let {target.label} listen on the new address as well (listen-peer-urls), then update it. "
+        f"Configure {target.label} to listen on the new address as well (listen-peer-urls), then update it. "
         f"If its host was replaced, remove the old member ({hex_id(target.member_id)}) first and add the new one.",
         before=quorum_of(cluster),
     )
 
 
 def update_keeps_quorum(cluster: Cluster, step: Step, target: Member) -> MaybeRefusal:
-    """A voter whose new address is not proven counts as down; alone in its cluster it needs nobody to reach it."""
+    """A voting member with an unverified new address counts as down, unless it is the only one."""
     before = quorum_of(cluster)
-    lost = _unproven_urls(cluster, step) and target.is_voter and is_healthy(cluster, target) and before.voters > 1
+    lost = _unverified_urls(cluster, step) and target.is_voter and is_healthy(cluster, target) and before.voters > 1
     after = Quorum(before.voters, before.healthy - (1 if lost else 0))
     if after.holds:
         return None
@@ -248,32 +247,32 @@ def update_keeps_quorum(cluster: Cluster, step: Step, target: Member) -> MaybeRe
         cluster,
         step,
         after,
-        why="a voter with an unproven address counts as down" if lost else "",
-        otherwise=f"Let {target.label} listen on the new address first.",
+        why="a voting member with an unverified address counts as down" if lost else "",
+        otherwise=f"Configure {target.label} to listen on the new address first.",
     )
 
 
-def _unproven_urls(cluster: Cluster, step: Step) -> dict[str, str]:
-    """Those of the new peer URLs that no probe has reached, and why not; also those of which less could be proven than
-    of another member.
+def _unverified_urls(cluster: Cluster, step: Step) -> dict[str, str]:
+    """Maps each unverified new peer URL to the reason.
+
+    A partly verified URL counts as unverified if another member's URL could be fully verified.
     """
-    others_prove_all = any(
+    baseline_verified = any(
         probe.reachable and not probe.reason for probe in cluster.probes if probe.url not in step.peer_urls
     )
     reasons = {probe.url: probe.reason for probe in cluster.probes}
-    proven = {probe.url for probe in cluster.probes if probe.reachable and not (probe.reason and others_prove_all)}
-    return {url: reasons.get(url, "was not tried out") for url in step.peer_urls if url not in proven}
+    verified = {probe.url for probe in cluster.probes if probe.reachable and not (probe.reason and baseline_verified)}
+    return {url: reasons.get(url, "was not probed") for url in step.peer_urls if url not in verified}
 
 
 # Promoting
 
 
-def nothing_to_promote(cluster: Cluster, identity: Identity) -> Refusal:
+def promote_target_not_found(cluster: Cluster, identity: Identity) -> Refusal:
     return Refusal(
         codes.MEMBER_NOT_FOUND,
         f"cannot promote {identity}: it is not a member",
-        f"{suggestion(cluster, identity)}"
-        f"Register it first (state: present) and start it. Members: {_listing(cluster)}.",
+        f"{suggestion(cluster, identity)}Add it first (state: present) and start it. Members: {_listing(cluster)}.",
         before=quorum_of(cluster),
     )
 
@@ -283,7 +282,7 @@ def voter_started(cluster: Cluster, target: Member) -> MaybeRefusal:
         return None
     return Refusal(
         codes.MEMBER_UNSTARTED,
-        f"the {target.label} has a vote but has not started yet",
+        f"the {target.label} is a voting member but has not started yet",
         "Start etcd on its host with the environment that state: present returns, or remove it.",
         before=quorum_of(cluster),
     )
@@ -301,19 +300,21 @@ def learner_started(cluster: Cluster, target: Member) -> MaybeRefusal:
 
 
 def learner_live(cluster: Cluster, target: Member) -> MaybeRefusal:
-    """etcd promotes a learner that was in sync and has died since; with a voter down that ends the cluster."""
+    """etcd would promote a learner that caught up and then died, which loses quorum if another member is down."""
     found = diagnosis(cluster, target)
     if found and found.kind != LAGGING:
         words = found.words
     elif _is_behind(cluster, target) or target.member_id in cluster.live_learner_ids:
         return None
     else:
-        words = "answers, but its raft index does not move: it is cut off from the leader"
+        words = "responds, but its raft index is not advancing: it is disconnected from the leader"
     return Refusal(
         codes.LEARNER_NOT_LIVE,
         f"cannot promote {target.label}: it {words}",
-        "Look at its log, and at the network to its peer URLs {}. If it is still receiving the database, raise "
-        "wait_timeout; a restart would begin that anew. Otherwise start it again.".format(", ".join(target.peer_urls)),
+        "Check its log and the network to its peer URLs {}. If it is still receiving the database, raise "
+        "wait_timeout; a restart would start the transfer over. Otherwise, restart it.".format(
+            ", ".join(target.peer_urls)
+        ),
         before=quorum_of(cluster),
     )
 
@@ -326,8 +327,8 @@ def learner_ready(cluster: Cluster, target: Member) -> MaybeRefusal:
     return Refusal(
         codes.LEARNER_NOT_READY,
         f"cannot promote {target.label}: it is catching up, {status.raft_index} of {newest} raft entries "
-        f"({100 * status.raft_index // newest} per cent)",
-        "Wait until it has caught up; raise wait_timeout where its database is large.",
+        f"({100 * status.raft_index // newest}%)",
+        "Wait until it has caught up; raise wait_timeout if its database is large.",
         before=quorum_of(cluster),
     )
 
@@ -344,46 +345,49 @@ def leader_reachable_for_promotion(cluster: Cluster, target: Member) -> MaybeRef
     leader = cluster.leader.label if cluster.leader else hex_id(cluster.leader_id)
     return Refusal(
         codes.VERSION_BUG,
-        "cannot promote {}: the leader {} does not answer at the endpoints, and on etcd {} {}".format(
+        "cannot promote {}: the leader {} does not respond at any endpoint, and on etcd {} {}".format(
             target.label, leader, ", ".join(old), versions.PROMOTE_NEEDS_LEADER_WITH_AUTH.summary
         ),
-        "Give the leader's client URL among the endpoints, or upgrade to etcd "
+        "Add the leader's client URL to endpoints, or upgrade to etcd "
         f"{versions.PROMOTE_NEEDS_LEADER_WITH_AUTH.fixed_releases}.",
     )
 
 
 def promotion_keeps_quorum(cluster: Cluster, step: Step, target: Member) -> MaybeRefusal:
     before = quorum_of(cluster)
-    proven = is_healthy(cluster, target) and target.member_id in cluster.live_learner_ids
-    after = Quorum(before.voters + 1, before.healthy + (1 if proven else 0))
+    verified = is_healthy(cluster, target) and target.member_id in cluster.live_learner_ids
+    after = Quorum(before.voters + 1, before.healthy + (1 if verified else 0))
     if after.holds:
         return None
     return would_lose_quorum(
         cluster,
         step,
         after,
-        why="" if proven else "a learner that is not proven to be live counts as down",
-        otherwise=f"Start {target.label} again, or look at the network to its peer URLs.",
+        why="" if verified else "a learner whose liveness is unverified counts as down",
+        otherwise=f"Start {target.label} again, or check the network to its peer URLs.",
     )
 
 
 # Removing
 
 
-def not_the_last(cluster: Cluster, target: Member) -> MaybeRefusal:
+def not_last_voter(cluster: Cluster, target: Member) -> MaybeRefusal:
     if target.is_learner or len(cluster.voters) > 1:
         return None
     return Refusal(
         codes.LAST_MEMBER,
-        f"cannot remove {target.label}: it is the only voter, and its removal would end the cluster",
-        "Add and promote another member first. To end the cluster, stop etcd and delete its data directory.",
+        f"cannot remove {target.label}: it is the only voting member, so removing it would destroy the cluster",
+        "Add and promote another member first. To decommission the cluster, stop etcd and delete its data directory.",
         before=quorum_of(cluster),
         after=Quorum(0, 0),
     )
 
 
 def removal_keeps_quorum(cluster: Cluster, step: Step, target: Member) -> MaybeRefusal:
-    """A full member takes changes of the membership, and only once the dead are gone can it be freed."""
+    """Ignores NOSPACE when the target is down.
+
+    A member with that alarm still applies membership changes, and space cannot be freed until dead members are removed.
+    """
     if target.is_learner:
         return None
     counted = cluster if cluster.status_of(target.member_id) else without_nospace(cluster)
@@ -392,9 +396,7 @@ def removal_keeps_quorum(cluster: Cluster, step: Step, target: Member) -> MaybeR
 
 
 def removal_keeps_tolerance(cluster: Cluster, step: Step, target: Member, minimum: int) -> MaybeRefusal:
-    """Only the removal of a healthy voter can be refused for the tolerance that it leaves: without a dead one it never
-    gets smaller.
-    """
+    """Applies only to healthy voting members: removing a dead one never reduces fault tolerance."""
     before, after = quorum_of(cluster), quorum_of(project(cluster, step))
     if target.is_learner or not is_healthy(cluster, target) or after.fault_tolerance >= minimum:
         return None
@@ -408,7 +410,7 @@ def removal_keeps_tolerance(cluster: Cluster, step: Step, target: Member, minimu
     )
 
 
-# Words
+# Formatting
 
 
 def _listing(cluster: Cluster) -> str:

@@ -3,9 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""The decision: from a cluster as observed and a goal to the steps that are safe now, or to the reason why none is.
+"""Entry point of the member planner: maps an observed cluster and a goal to safe steps or a refusal.
 
-Pure. The same function serves check mode, the diff and the real run, which plans again before each step.
+It performs no I/O. Check mode, the diff and real runs all use `plan`; a real run plans again before each step.
 """
 
 from __future__ import annotations
@@ -22,8 +22,8 @@ from .plan import PRESENT, PROMOTED, Goal, Plan, Verdict
 
 
 def plan(cluster: Cluster, goal: Goal) -> Verdict:
-    """What to do next for `goal`: a Plan (without steps where it is reached) or a Refusal."""
-    # The order of a member list means nothing, so no word of a verdict may depend on it.
+    """Returns a Plan, which has no steps if the goal is already reached, or a Refusal."""
+    # The member order is arbitrary and must not affect the result or its messages.
     cluster = replace(cluster, members=tuple(sorted(cluster.members, key=lambda member: member.member_id)))
     refusal = can_be_changed(cluster)
     if refusal:
@@ -31,7 +31,7 @@ def plan(cluster: Cluster, goal: Goal) -> Verdict:
     target = find(cluster, goal.identity, renames_urls=goal.state == PRESENT)
     if isinstance(target, Refusal):
         return target
-    masked = _masked(cluster, goal, target)
+    masked = _check_masking(cluster, goal, target)
     if masked:
         return masked
     if target is not None and _is_reached(goal, target):
@@ -41,40 +41,38 @@ def plan(cluster: Cluster, goal: Goal) -> Verdict:
     return PLANNERS[goal.state](cluster, goal, target)
 
 
-def _masked(cluster: Cluster, goal: Goal, target: Member | None) -> Refusal | None:
+def _check_masking(cluster: Cluster, goal: Goal, target: Member | None) -> Refusal | None:
     if goal.state != PRESENT or not goal.password:
         return None
-    # Here and in `plan`: most tasks find their goal reached, and every import is paid at each task.
-    from .masking import masks_first_start  # pylint: disable=import-outside-toplevel
+    # Imported lazily, as in `plan`: most tasks change nothing, and every import slows down each task.
+    from .masking import check_join_settings_unmasked  # pylint: disable=import-outside-toplevel
 
-    return masks_first_start(cluster, target, goal.identity.name, goal.identity.peer_urls, goal.password)
+    return check_join_settings_unmasked(cluster, target, goal.identity.name, goal.identity.peer_urls, goal.password)
 
 
 def _warnings(cluster: Cluster, target: Member) -> tuple[str, ...]:
     if cluster.status_of(target.member_id):
         return ()
-    from .plan_warnings import silence_warnings  # pylint: disable=import-outside-toplevel
+    from .plan_warnings import unresponsive_warnings  # pylint: disable=import-outside-toplevel
 
-    return silence_warnings(cluster, target)
+    return unresponsive_warnings(cluster, target)
 
 
 def _is_reached(goal: Goal, target: Member) -> bool:
-    """Whether nothing is to be done."""
     if goal.state == PRESENT:
         return has_peer_urls(target, goal)
     return goal.state == PROMOTED and target.is_voter and target.is_started
 
 
 def has_peer_urls(target: Member, goal: Goal) -> bool:
-    """Whether the member has exactly the wanted peer URLs, or none are wanted for."""
+    """Whether the member has exactly the goal's peer URLs, or the goal specifies none."""
     return not goal.identity.peer_urls or comparable(target.peer_urls) == comparable(goal.identity.peer_urls)
 
 
 def peer_urls_to_prove(cluster: Cluster, goal: Goal) -> tuple[str, ...]:
-    """The peer URLs that have to be tried out before this goal can be decided: all that a member that has started is to
-    get.
+    """The peer URLs to probe before planning an update of a started member.
 
-    Also those that it has already: where one of them is dead, the others may be all that keeps the member reachable.
+    This includes unchanged URLs: if one is dead, the member may be reachable only through those being replaced.
     """
     target = find(cluster, goal.identity, renames_urls=True) if goal.state == PRESENT else None
     if not isinstance(target, Member) or not target.is_started:
@@ -83,10 +81,10 @@ def peer_urls_to_prove(cluster: Cluster, goal: Goal) -> tuple[str, ...]:
 
 
 def peer_url_to_compare(cluster: Cluster, member_id: int, peer_urls: tuple[str, ...]) -> str:
-    """A peer URL, with the same scheme, of another voter that answers; empty where there is none.
+    """A peer URL with the same scheme on another responding voting member; empty if there is none.
 
-    What can be proven of that one has to be proven of these as well: a server whose certificate nobody here knows is no
-    member where members show certificates that are known.
+    It is the baseline for probing new URLs. If members present trusted certificates, a server that presents an
+    untrusted one is not a member.
     """
     scheme = peer_urls[0].partition("://")[0] if peer_urls else ""
     others = (voter for voter in cluster.voters if voter.member_id != member_id and cluster.status_of(voter.member_id))
@@ -95,9 +93,7 @@ def peer_url_to_compare(cluster: Cluster, member_id: int, peer_urls: tuple[str, 
 
 
 def learner_to_prove(cluster: Cluster, goal: Goal) -> Member | None:
-    """The learner whose liveness has to be proven before this goal can be decided: the one to promote, once it is close
-    enough.
-    """
+    """The learner whose liveness must be verified before planning its promotion; None until it has caught up."""
     target = find(cluster, goal.identity, renames_urls=False) if goal.state == PROMOTED else None
     if not isinstance(target, Member) or target.is_voter or not cluster.has_quorum:
         return None

@@ -3,14 +3,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Gates between the steps of a rolling change: may this member be stopped now, and has it come back."""
+"""Checks between the steps of a rolling operation: whether a member can be stopped, and whether it has recovered."""
 
 from __future__ import annotations
 
 from dataclasses import replace
 
 from ..refusals import refusal as codes
-from ..refusals.quorum import unhealthy_words
+from ..refusals.quorum import describe_unhealthy
 from ..refusals.refusal import Refusal
 from ..state.model import Cluster, Member, hex_id
 from ..state.quorum import Quorum, is_healthy, quorum_of, unhealthy_reason
@@ -19,47 +19,47 @@ from .suggestions import suggestion
 
 
 def runs_on_host(cluster: Cluster, member: Member, runs_here: int) -> Refusal | None:
-    """Whether a member is the one that the host runs, as far as that is known: its restart would stop that one."""
+    """Refuses if the host is known to run a different member, which the restart would stop instead."""
     if runs_here in (0, member.member_id):
         return None
     other = cluster.member(runs_here)
-    whose = other.label if other else f"a member that is not in this cluster ({hex_id(runs_here)})"
+    local_member = other.label if other else f"a member that is not in this cluster ({hex_id(runs_here)})"
     return Refusal(
         codes.AMBIGUOUS_IDENTITY,
-        f"cannot restart {member.label} on this host, whose etcd is {whose}",
+        f"cannot restart {member.label} on this host, which runs {local_member}",
         f"Run this on the host of {member.label}.",
         before=quorum_of(cluster),
     )
 
 
 def may_stop(cluster: Cluster, member: Member) -> Refusal | None:
-    """Whether the others can go on without this member for a while. A cluster of one is stopped either way."""
+    """Refuses if stopping the member would lose quorum. The only voting member can always be stopped."""
     before = quorum_of(cluster)
     if member.is_learner or before.voters == 1:
         return None
     after = Quorum(before.voters, before.healthy - (1 if is_healthy(cluster, member) else 0))
     if after.holds:
         return None
-    words = (
+    message = (
         f"cannot stop {member.label}: {after.healthy} of {after.voters} voters would be healthy and {after.size} are "
         "needed"
     )
     if before.voters == 2:
         return Refusal(
             codes.WOULD_LOSE_QUORUM,
-            words,
-            "Nothing can be written while one of two voters is stopped. Add a third member first, or accept the "
+            message,
+            "Writes stop while one of two voting members is down. Add a third member first, or accept the "
             "interruption.",
             before=before,
             after=after,
             final=True,
         )
-    ill = unhealthy_words(
+    unhealthy = describe_unhealthy(
         replace(cluster, members=tuple(other for other in cluster.members if other.member_id != member.member_id))
     )
     return Refusal(
         codes.WOULD_LOSE_QUORUM,
-        f"{words} ({ill})",
+        f"{message} ({unhealthy})",
         "Bring the other members back first.",
         before=before,
         after=after,
@@ -69,16 +69,14 @@ def may_stop(cluster: Cluster, member: Member) -> Refusal | None:
 
 
 def all_run(cluster: Cluster, members: tuple[Member, ...], as_voters: bool = True) -> Refusal | None:
-    """Whether these are healthy now, and voters unless that does not matter; a member that has just been started needs
-    a moment for that.
-    """
+    """Requires the members to be healthy and, with `as_voters`, promoted. A newly started member needs a moment."""
     for member in members:
         why = unhealthy_reason(cluster, member) or ("is a learner" if as_voters and member.is_learner else "")
         if why:
             return Refusal(
                 codes.CLUSTER_UNSETTLED,
                 f"{member.label} {why}",
-                "Look at the log of its etcd (journalctl --unit etcd) and at the network between the peer URLs.",
+                "Check its log (journalctl --unit etcd) and the network between the peer URLs.",
                 before=quorum_of(cluster),
             )
     return None
@@ -89,6 +87,6 @@ def no_such_member(cluster: Cluster, identity: Identity) -> Refusal:
     return Refusal(
         codes.MEMBER_NOT_FOUND,
         f"{identity} is not a member",
-        f"{suggestion(cluster, identity)}Give the name of a member: {names}.",
+        f"{suggestion(cluster, identity)}Use the name of an existing member: {names}.",
         before=quorum_of(cluster),
     )

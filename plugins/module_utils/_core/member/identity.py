@@ -3,10 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Which member a goal means. Never by substrings: 10.0.0.2 is not 10.0.0.21, and pg1 is not pg10.
+"""Finds the member that a goal refers to. Matching is exact: 10.0.0.2 is not 10.0.0.21, and pg1 is not pg10.
 
-etcd itself tells members apart by id only: two may carry one name (server/etcdserver/api/membership/cluster.go
-knows no uniqueness of names), and a member that never started has none.
+etcd identifies members only by ID. Names need not be unique (server/etcdserver/api/membership/cluster.go), and a member
+that never started has no name.
 """
 
 from __future__ import annotations
@@ -24,30 +24,30 @@ _DECIMAL = re.compile(r"[0-9]{1,20}")
 
 
 class InvalidMemberIDError(ValueError):
-    """A text that is no member id."""
+    """The text is not a valid member ID."""
 
 
 def member_id_readings(text: str) -> tuple[int, ...]:
-    """What a member id may mean: `0x…` and anything with a letter is hexadecimal, digits alone may be either.
+    """The possible values of a member ID. Text with `0x` or a letter is hexadecimal; digits alone may also be decimal.
 
     Raises InvalidMemberIDError.
     """
     text = str(text).strip()
-    readings = []
+    values = []
     if _DECIMAL.fullmatch(text) and int(text) < 1 << 64:
-        readings.append(int(text))
+        values.append(int(text))
     if _HEXADECIMAL.fullmatch(text):
-        readings.append(int(text, 16))
-    if not readings:
+        values.append(int(text, 16))
+    if not values:
         raise InvalidMemberIDError(
-            f"{text!r} is not a member id: give it as etcdctl prints it (hexadecimal, for example "
-            "8e9e05c52164694d) or as a decimal number"
+            f"{text!r} is not a member ID: use the hexadecimal form that etcdctl prints (for example "
+            "8e9e05c52164694d) or a decimal number"
         )
-    return tuple(dict.fromkeys(readings))
+    return tuple(dict.fromkeys(values))
 
 
 class Identity(t.NamedTuple):
-    """The identity that a goal gives: any of a name, normalised peer URLs, and the readings of a member id."""
+    """Selects a member by any combination of name, normalised peer URLs and the possible values of its ID."""
 
     name: str = ""
     peer_urls: tuple[str, ...] = ()
@@ -55,40 +55,39 @@ class Identity(t.NamedTuple):
 
     def __str__(self) -> str:
         parts = [self.name] if self.name else []
-        parts += [f"id {hex_id(self.member_ids[-1])}"] if self.member_ids else []
+        parts += [f"ID {hex_id(self.member_ids[-1])}"] if self.member_ids else []
         parts += [", ".join(self.peer_urls)] if self.peer_urls and not self.name else []
         return " ".join(parts) or "member"
 
 
 def find(cluster: Cluster, identity: Identity, renames_urls: bool) -> Member | Refusal | None:
-    """The member that an identity means, None where the cluster has no such member.
+    """The member that matches the identity, or None. Refuses if the parts of the identity contradict each other.
 
-    `renames_urls` is true where the goal is to give a member these peer URLs (state present): then they need not be
-    its own yet. Everything else that was given has to agree, otherwise the answer is a refusal.
+    With `renames_urls` (state: present), the peer URLs are the desired ones and need not match yet.
     """
-    by_id = _one(identity, "id", [member for member in cluster.members if member.member_id in identity.member_ids])
-    by_name = _one(
+    by_id = _single_match(
+        identity, "ID", [member for member in cluster.members if member.member_id in identity.member_ids]
+    )
+    by_name = _single_match(
         identity, "name", [member for member in cluster.members if identity.name and member.name == identity.name]
     )
-    by_urls = _one(identity, "peer URLs", _with_urls(cluster, identity.peer_urls))
+    by_urls = _single_match(identity, "peer URLs", _with_urls(cluster, identity.peer_urls))
     if isinstance(by_id, Refusal):
         return by_id
     if isinstance(by_urls, Refusal):
         return by_urls
     if isinstance(by_name, Refusal):
-        # A name that two members share says nothing by itself, and contradicts nothing either.
+        # A duplicate name neither selects a member nor contradicts the ID or peer URLs.
         if by_id is None and by_urls is None:
             return by_name
         by_name = None
-    found = _agreed(identity, by_id, by_name, by_urls, renames_urls)
-    return found if found is not None or renames_urls else _part_of_the_urls(cluster, identity)
+    found = _reconcile(identity, by_id, by_name, by_urls, renames_urls)
+    return found if found is not None or renames_urls else _check_partial_url_match(cluster, identity)
 
 
-def _part_of_the_urls(cluster: Cluster, identity: Identity) -> Refusal | None:
-    """Not a member by its peer URLs, but a member has one of these addresses: to say that it is absent would be a
-    lie.
-    """
-    owner = owner_of_any(cluster, identity.peer_urls)
+def _check_partial_url_match(cluster: Cluster, identity: Identity) -> Refusal | None:
+    """Refuses a partial match of peer URLs, because reporting that member as absent would be misleading."""
+    owner = address_owner(cluster, identity.peer_urls)
     if owner is None:
         return None
     return _ambiguous(
@@ -102,23 +101,21 @@ def _with_urls(cluster: Cluster, peer_urls: tuple[str, ...]) -> list[Member]:
     return [member for member in cluster.members if wanted and comparable(member.peer_urls) == wanted]
 
 
-def _one(identity: Identity, what: str, found: list[Member]) -> Member | Refusal | None:
+def _single_match(identity: Identity, what: str, found: list[Member]) -> Member | Refusal | None:
     if len(found) < 2:
         return found[0] if found else None
     listing = "; ".join("{} ({})".format(hex_id(member.member_id), ", ".join(member.peer_urls)) for member in found)
-    return _ambiguous(f"{identity}: the {what} means {len(found)} members: {listing}")
+    return _ambiguous(f"{identity}: {len(found)} members match the {what}: {listing}")
 
 
-def _agreed(
+def _reconcile(
     identity: Identity, by_id: Member | None, by_name: Member | None, by_urls: Member | None, renames_urls: bool
 ) -> Member | Refusal | None:
     if identity.member_ids and by_id is None:
         other = by_name or by_urls
         if other is None:
             return None
-        return _ambiguous(
-            f"{identity}: no member has this id, but {other.label} is the member {hex_id(other.member_id)}"
-        )
+        return _ambiguous(f"{identity}: no member has this ID, but {other.label} has the ID {hex_id(other.member_id)}")
     anchor = by_id or by_name
     if anchor is None:
         if by_urls and identity.name and by_urls.is_started and by_urls.name != identity.name:
@@ -128,16 +125,16 @@ def _agreed(
             )
         return by_urls
     if identity.name and anchor.is_started and anchor.name != identity.name:
-        return _ambiguous(f"the member {hex_id(anchor.member_id)} is named {anchor.name}, not {identity.name}")
+        return _ambiguous(f"member {hex_id(anchor.member_id)} is named {anchor.name}, not {identity.name}")
     if by_id and by_name and by_id is not by_name:
         return _ambiguous(
-            f"the id {hex_id(by_id.member_id)} and the name {identity.name} mean two members: {by_id.label} and "
+            f"the ID {hex_id(by_id.member_id)} and the name {identity.name} match different members: {by_id.label} and "
             f"{by_name.label}"
         )
     if identity.peer_urls and by_urls is not anchor and not renames_urls:
-        owner = f"{by_urls.label}'s" if by_urls else "no member's"
+        owner = by_urls.label if by_urls else "no member"
         return _ambiguous(
-            "{} has the peer URLs {}; {} are {}".format(
+            "{} has the peer URLs {}; {} belong to {}".format(
                 anchor.label, ", ".join(anchor.peer_urls), _urls(identity), owner
             )
         )
@@ -152,13 +149,13 @@ def _ambiguous(message: str) -> Refusal:
     return Refusal(
         codes.AMBIGUOUS_IDENTITY,
         message,
-        "Look at the member list (quorum.etcd.etcd_cluster_info) and give the member_id of the member you mean, "
-        "with nothing that contradicts it.",
+        "Check the member list (quorum.etcd.etcd_cluster_info), set member_id to the intended member, and omit any "
+        "conflicting name or peer_urls.",
     )
 
 
-def owner_of_any(cluster: Cluster, peer_urls: tuple[str, ...], but: int = 0) -> Member | None:
-    """A member, other than the one with the id `but`, that already has one of the addresses in these peer URLs."""
+def address_owner(cluster: Cluster, peer_urls: tuple[str, ...], but: int = 0) -> Member | None:
+    """A member that already uses one of these addresses, ignoring the member with the ID `but`."""
     wanted = addresses(peer_urls)
     return next(
         (member for member in cluster.members if member.member_id != but and wanted & addresses(member.peer_urls)), None

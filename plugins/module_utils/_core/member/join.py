@@ -3,10 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What a member that joins has to be started with, computed from the live list.
+"""Computes the initial cluster settings of a joining member from the live member list.
 
-etcd compares a joiner's initial cluster with the list by count and by URL sets, and wants the names to differ
-(server/etcdserver/api/membership/cluster.go ValidateClusterAndAssignIDs). So it may name only who is a member now.
+etcd compares the initial cluster with the member list by count and URL sets, and requires distinct names
+(server/etcdserver/api/membership/cluster.go ValidateClusterAndAssignIDs). It must list exactly the current members.
 """
 
 from __future__ import annotations
@@ -18,23 +18,22 @@ from ..state.model import Cluster, Member, hex_id
 EXISTING = "existing"
 
 # client/pkg/types/urlsmap.go NewURLsMap splits the initial cluster at commas and equals signs.
-_UNREADABLE = re.compile(r"[,=\s]")
+_SEPARATORS = re.compile(r"[,=\s]")
 
 
 def is_readable(name: str) -> bool:
-    """Whether etcd can read this name back from an initial cluster."""
-    return not _UNREADABLE.search(name)
+    """Whether etcd can parse this name in ETCD_INITIAL_CLUSTER."""
+    return not _SEPARATORS.search(name)
 
 
 def names_for_joining(cluster: Cluster, joiner: Member | None = None, joiner_name: str = "") -> dict[int, str]:
-    """A name for each member, all different: the joiner's own first, then the others' as recorded.
+    """A unique name for each member ID. The joining member's name takes precedence.
 
-    A member without a name, or with one that is taken or that etcd could not read back, is named after its id; etcd
-    does not compare these names.
+    A missing, duplicate or unparsable name is replaced with one based on the ID; etcd does not compare these names.
     """
     names: dict[int, str] = {}
     if joiner is not None:
-        names[joiner.member_id] = joiner.name or joiner_name or _name_after_id(joiner, names)
+        names[joiner.member_id] = joiner.name or joiner_name or _name_from_id(joiner, names)
     others = sorted(
         (member for member in cluster.members if member.member_id not in names), key=lambda member: member.member_id
     )
@@ -42,7 +41,7 @@ def names_for_joining(cluster: Cluster, joiner: Member | None = None, joiner_nam
         if member.name and member.name not in names.values() and is_readable(member.name):
             names[member.member_id] = member.name
     for member in others:
-        names.setdefault(member.member_id, _name_after_id(member, names))
+        names.setdefault(member.member_id, _name_from_id(member, names))
     return names
 
 
@@ -57,7 +56,7 @@ def initial_cluster(cluster: Cluster, names: dict[int, str]) -> str:
 
 
 def environment(cluster: Cluster, joiner: Member, joiner_name: str = "") -> dict[str, str]:
-    """The ETCD_* variables that the joiner's first start needs. Its listen and client addresses are its own affair."""
+    """The ETCD_* variables for the joining member's first start, excluding its listen and client URLs."""
     names = names_for_joining(cluster, joiner, joiner_name)
     return {
         "ETCD_NAME": names[joiner.member_id],
@@ -67,7 +66,7 @@ def environment(cluster: Cluster, joiner: Member, joiner_name: str = "") -> dict
     }
 
 
-def _name_after_id(member: Member, names: dict[int, str]) -> str:
+def _name_from_id(member: Member, names: dict[int, str]) -> str:
     name = f"member-{hex_id(member.member_id)}"
     while name in names.values():
         name += "x"

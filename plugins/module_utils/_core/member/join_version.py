@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Whether a new member of this release would survive its first start. None means yes."""
+"""Checks that a new member's etcd version can join the cluster. Each returns None if it passes."""
 
 from __future__ import annotations
 
@@ -14,29 +14,33 @@ from ..state.model import Cluster
 from ..state.steps import Step
 
 
-def joiner_fits(cluster: Cluster, step: Step, release: str) -> Refusal | None:
-    """A joiner judges itself whether it fits, after it was added (3.6.16 server/etcdserver/cluster_util.go
-    isCompatibleWithCluster): one that is too old ends, and its record stays.
+def version_compatible(cluster: Cluster, step: Step, release: str) -> Refusal | None:
+    """Requires the cluster's minor version or the next one.
+
+    etcd checks this only when the new member starts (3.6.16 server/etcdserver/cluster_util.go isCompatibleWithCluster).
+    A member that is too old exits and stays in the member list.
     """
     if not release:
         return None
-    joiner, present = versions.minor_of(release), versions.oldest_minor(cluster.versions)
-    if joiner is None or present is None:
-        what = f"{release!r} is not a release of etcd" if joiner is None else "no member tells its release"
-        return Refusal(codes.VERSION_UNSUPPORTED, f"cannot {step}: {what}", "Give the release as etcd --version does.")
-    if present <= joiner <= (present[0], present[1] + 1):
+    joiner, oldest = versions.minor_of(release), versions.oldest_minor(cluster.versions)
+    if joiner is None or oldest is None:
+        what = f"{release!r} is not an etcd version" if joiner is None else "no member reports its version"
+        return Refusal(
+            codes.VERSION_UNSUPPORTED, f"cannot {step}: {what}", "Specify the version as etcd --version prints it."
+        )
+    if oldest <= joiner <= (oldest[0], oldest[1] + 1):
         return None
-    words = versions.minor_words(present)
-    why = f"its etcd {release} is {'older than' if joiner < present else 'more than one minor release above'} {words}"
+    minor = versions.minor_words(oldest)
+    why = f"its etcd {release} is {'older than' if joiner < oldest else 'more than one minor version above'} {minor}"
     return Refusal(
         codes.VERSION_UNSUPPORTED,
-        f"cannot {step}: {why}, the release that the cluster works as",
-        f"Install etcd {words} on its host first.",
+        f"cannot {step}: {why}, the cluster version",
+        f"Install etcd {minor} on its host first.",
     )
 
 
-def joiner_is_sound(cluster: Cluster, step: Step, release: str) -> Refusal | None:
-    """Whoever runs such a release already may add another member of it."""
+def no_critical_bug(cluster: Cluster, step: Step, release: str) -> Refusal | None:
+    """Refuses a version with a critical bug, unless the cluster already runs it."""
     if not release or release in cluster.versions:
         return None
     broken = [rule.summary for rule in versions.UNSOUND if versions.affected(rule, (release,))]
@@ -44,29 +48,30 @@ def joiner_is_sound(cluster: Cluster, step: Step, release: str) -> Refusal | Non
         return None
     return Refusal(
         codes.VERSION_BUG,
-        f"cannot {step}: on its etcd {release} {'; '.join(broken)}",
-        "Install the release of the other members on its host first.",
+        f"cannot {step}: on etcd {release} {'; '.join(broken)}",
+        "Install the etcd version that the other members run on its host first.",
     )
 
 
-def joiner_can_read_the_log(cluster: Cluster, step: Step, release: str, is_log_clean: bool | None) -> Refusal | None:
-    """A member sends a joiner all entries after its newest snapshot (3.6.16 server/etcdserver/server.go
-    compactRaftLog), and at what 3.5 has left there 3.7 panics, at some of it 3.6.
+def log_compatible(cluster: Cluster, step: Step, release: str, is_log_clean: bool | None) -> Refusal | None:
+    """Refuses if the new member would panic on log entries written by 3.5, as 3.7 does, and 3.6 for some entries.
+
+    It receives all entries after the sender's latest snapshot (3.6.16 server/etcdserver/server.go compactRaftLog).
     """
-    present = versions.oldest_minor(cluster.versions)
+    oldest = versions.oldest_minor(cluster.versions)
     joiner = versions.minor_of(release)
-    if present is None or joiner is None or is_log_clean:
+    if oldest is None or joiner is None or is_log_clean:
         return None
     unreadable = versions.crossing_to(joiner).unreadable
-    if joiner <= present or not unreadable:
+    if joiner <= oldest or not unreadable:
         return None
-    words = versions.minor_words(present)
-    why = f"cannot {step}: its etcd {release} panics at {unreadable}"
-    way_out = f"Install etcd {words} on its host first, and upgrade it together with the others."
+    minor = versions.minor_words(oldest)
+    why = f"cannot {step}: its etcd {release} panics on {unreadable}"
+    next_step = f"Install etcd {minor} on its host first, and upgrade it together with the others."
     if is_log_clean is None:
         return Refusal(
             codes.RAFT_FILES_UNREAD,
-            f"{why}, and it is not known whether the members of {words} would send it one",
-            f"{way_out} Accept this if the cluster began with {words}.",
+            f"{why}, and it is unknown whether the {minor} members would send it any",
+            f"{next_step} Accept this refusal if the cluster was created with {minor}.",
         )
-    return Refusal(codes.V2_REQUESTS_IN_LOG, f"{why}, and the members of {words} would send it one", way_out)
+    return Refusal(codes.V2_REQUESTS_IN_LOG, f"{why}, which the {minor} members would send it", next_step)

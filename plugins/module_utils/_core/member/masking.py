@@ -3,11 +3,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What Ansible masks in the result of a task: wherever the value of a secret option occurs, it puts asterisks.
+"""Detects results that Ansible's no_log masking would corrupt.
 
-A member that was started with such a result would get them for its name or its peer URLs, so the task is refused before
-anything is changed. The rule is that of ansible-core, lib/ansible/module_utils/common/parameters.py remove_values: any
-part of a text, whatever its length and before it is written as JSON, and numbers, but no keys, truth values and nulls.
+Ansible replaces every occurrence of a secret in a task result with asterisks. A member started from such a result would
+get a corrupt name or peer URL, so the task is refused before it changes anything.
+
+This mirrors remove_values in lib/ansible/module_utils/common/parameters.py: substrings of any length are masked in
+strings and numbers, before JSON encoding. Keys, booleans and nulls are not masked.
 """
 
 from __future__ import annotations
@@ -21,12 +23,12 @@ from ..refusals.refusal import Refusal
 from ..state.model import Cluster, Member
 from .join import environment
 
-# An id that etcd gives a new member, as a part of a name.
-_MAY_BE_IN_AN_ID = re.compile(r"[0-9a-f]{1,16}")
+# A secret of this form could occur in the ID that etcd assigns, and so in a name based on that ID.
+_ID_FRAGMENT = re.compile(r"[0-9a-f]{1,16}")
 
 
 def is_masked(value: t.Any, secret: str) -> bool:
-    """Whether Ansible would mask a part of this value, since the secret occurs in it."""
+    """Whether Ansible would mask part of this value."""
     if not secret or value is None or isinstance(value, bool):
         return False
     if isinstance(value, t.Mapping):
@@ -36,25 +38,27 @@ def is_masked(value: t.Any, secret: str) -> bool:
     return secret in str(value)
 
 
-def masks_first_start(
+def check_join_settings_unmasked(
     cluster: Cluster, joiner: Member | None, name: str, peer_urls: tuple[str, ...], secret: str
 ) -> Refusal | None:
-    """Whether the first start of a member would be told with asterisks. Without a `joiner` it is yet to be added."""
+    """Refuses if the member's initial settings would be masked. `joiner` is None if it has not been added yet."""
     if not secret or (joiner is not None and joiner.is_started):
         return None
-    starts = joiner or Member(0, name, peer_urls)
-    members = cluster.members if joiner is not None else (*cluster.members, starts)
-    told = environment(replace(cluster, members=members), starts, name)
+    member = joiner or Member(0, name, peer_urls)
+    members = cluster.members if joiner is not None else (*cluster.members, member)
+    settings = environment(replace(cluster, members=members), member, name)
     is_named_after_its_id = joiner is None and not name
-    if not is_masked(told, secret) and not (is_named_after_its_id and _MAY_BE_IN_AN_ID.fullmatch(secret)):
+    if not is_masked(settings, secret) and not (is_named_after_its_id and _ID_FRAGMENT.fullmatch(secret)):
         return None
-    return masked_result(f"cannot tell {name or 'a new member'} what to start with", "initial_cluster and environment")
+    return masked_result(
+        f"cannot return the initial settings for {name or 'a new member'}", "initial_cluster and environment"
+    )
 
 
 def masked_result(attempt: str, results: str) -> Refusal:
     return Refusal(
         codes.MASKED_RESULT,
-        f"{attempt}: the password occurs in a name, an address or another word of {results}, where Ansible replaces it "
+        f"{attempt}: the password occurs in a name, address or other value in {results}, where Ansible replaces it "
         "with asterisks",
-        "Give the user another password, one that is no part of a name or an address (etcdctl user passwd).",
+        "Change the password to one that is not part of a name or address (etcdctl user passwd).",
     )

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What a user wants of a member, and what has to be done for it: the values that every plan is made of."""
+"""The planner's input (Goal) and output (Plan or Refusal)."""
 
 from __future__ import annotations
 
@@ -18,23 +18,24 @@ from .identity import Identity
 PRESENT = "present"
 PROMOTED = "promoted"
 ABSENT = "absent"
-# What a rolling change waits for between its steps.
+# States that a rolling operation waits for between steps.
 STOPPABLE = "stoppable"
 RUNNING = "running"
 STARTED = "started"
-# Where leadership is to be.
+# Leadership states.
 LEADER = "leader"
 FOLLOWER = "follower"
 
 
 @dataclass(frozen=True)
 class Goal:
-    """What a user wants of one member. Peer URLs are normalised; `accept` holds refusal codes to override.
+    """The desired state of one member.
 
-    `release` is that of the program that a new member will run, empty where it is not known. `is_log_clean` says
-    whether a member of 3.7 can read every entry that the others would send it, None where that is not known.
-    `runs_here` is the id of the member that the host runs which is about to restart one, 0 where it is not known. The
-    `password` of the task is masked in whatever the task returns.
+    accept: refusal codes to override.
+    release: the etcd version that a new member will run; empty if unknown.
+    is_log_clean: whether etcd 3.7 can read every entry that the other members would send it; None if unknown.
+    runs_here: the ID of the member on the host that is about to restart etcd; 0 if unknown.
+    password: the task's password, which Ansible masks in the result.
     """
 
     state: str
@@ -50,10 +51,7 @@ class Goal:
 
 
 class Plan(t.NamedTuple):
-    """Steps from a cluster to a goal, none where it is reached.
-
-    `target` is the member that the goal means, as it is now.
-    """
+    """The steps that reach a goal; none if it is already reached. `target` is the matching member before the change."""
 
     steps: tuple[Step, ...] = ()
     target: Member | None = None

@@ -3,9 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""From a goal that is not reached to its steps, state by state; loaded only then, since most tasks find nothing to
-do.
-"""
+"""One planner per goal state. Imported only when a goal is not yet reached, because most tasks change nothing."""
 
 from __future__ import annotations
 
@@ -26,12 +24,12 @@ def _plan_present(cluster: Cluster, goal: Goal, target: Member | None) -> Verdic
     if target is None:
         return _plan_add(cluster, goal)
     step = Step(UPDATE_PEER_URLS, target.member_id, target.name or goal.identity.name, urls)
-    return _settle(
+    return _checked_plan(
         goal,
         Plan((step,), target),
         (
             lambda: checks.peer_url_free(cluster, step),
-            lambda: checks.peer_urls_lead_to_each_other(cluster, step),
+            lambda: checks.peer_urls_routable(cluster, step),
             lambda: checks.update_keeps_learner(cluster, target),
             lambda: checks.nothing_pending(cluster, step, target),
             lambda: checks.new_peer_urls_reachable(cluster, step, target),
@@ -42,41 +40,41 @@ def _plan_present(cluster: Cluster, goal: Goal, target: Member | None) -> Verdic
 
 def _plan_add(cluster: Cluster, goal: Goal) -> Verdict:
     if not goal.identity.peer_urls or goal.identity.member_ids:
-        return checks.nothing_to_add(cluster, goal.identity)
+        return checks.add_target_not_found(cluster, goal.identity)
     step = Step(ADD_LEARNER if goal.learner else ADD_VOTER, 0, goal.identity.name, goal.identity.peer_urls)
-    return _settle(
+    return _checked_plan(
         goal,
         Plan((step,), warnings=plan_warnings.joining_warnings(cluster, goal.release)),
         (
             *joiner_checks(cluster, step, goal),
             lambda: checks.peer_url_free(cluster, step),
-            lambda: checks.peer_urls_lead_to_each_other(cluster, step),
-            lambda: checks.learners_known(cluster, step),
+            lambda: checks.peer_urls_routable(cluster, step),
+            lambda: checks.learners_supported(cluster, step),
             lambda: checks.nothing_pending(cluster, step, None),
             lambda: checks.add_keeps_quorum(cluster, step),
-            lambda: checks.nobody_corrupt(cluster, step),
-            lambda: checks.release_allows_add(cluster, step),
+            lambda: checks.no_corrupt_alarm(cluster, step),
+            lambda: checks.version_allows_add(cluster, step),
         ),
     )
 
 
 def joiner_checks(cluster: Cluster, step: Step, goal: Goal) -> tuple[Check, ...]:
-    """Whether a new member would survive its first start: etcd itself finds that out only after it was added."""
+    """Checks that a new member can start. etcd itself detects these problems only after the member has been added."""
     return (
         lambda: checks.no_downgrade(cluster, step),
-        lambda: join_version.joiner_fits(cluster, step, goal.release),
-        lambda: join_version.joiner_is_sound(cluster, step, goal.release),
-        lambda: join_version.joiner_can_read_the_log(cluster, step, goal.release, goal.is_log_clean),
+        lambda: join_version.version_compatible(cluster, step, goal.release),
+        lambda: join_version.no_critical_bug(cluster, step, goal.release),
+        lambda: join_version.log_compatible(cluster, step, goal.release, goal.is_log_clean),
     )
 
 
 def _plan_promoted(cluster: Cluster, goal: Goal, target: Member | None) -> Verdict:
     if target is None:
-        return checks.nothing_to_promote(cluster, goal.identity)
+        return checks.promote_target_not_found(cluster, goal.identity)
     if target.is_voter:
-        return _settle(goal, Plan(target=target), (lambda: checks.voter_started(cluster, target),))
+        return _checked_plan(goal, Plan(target=target), (lambda: checks.voter_started(cluster, target),))
     step = Step(PROMOTE, target.member_id, target.name or goal.identity.name, target.peer_urls)
-    return _settle(
+    return _checked_plan(
         goal,
         Plan((step,), target, plan_warnings.promotion_warnings(cluster.versions)),
         (
@@ -98,11 +96,11 @@ def _plan_absent(cluster: Cluster, goal: Goal, target: Member | None) -> Verdict
         *plan_warnings.removal_warnings(cluster, remove, target),
         *(plan_warnings.leadership_warnings(cluster, target) if goal.move_leader else ()),
     )
-    return _settle(
+    return _checked_plan(
         goal,
-        Plan((*_leadership_first(cluster, goal, target), remove), target, warnings),
+        Plan((*_transfer_steps(cluster, goal, target), remove), target, warnings),
         (
-            lambda: checks.not_the_last(cluster, target),
+            lambda: checks.not_last_voter(cluster, target),
             lambda: checks.nothing_pending(cluster, remove, target),
             lambda: checks.removal_keeps_quorum(cluster, remove, target),
             lambda: checks.removal_keeps_tolerance(cluster, remove, target, goal.min_fault_tolerance),
@@ -113,11 +111,11 @@ def _plan_absent(cluster: Cluster, goal: Goal, target: Member | None) -> Verdict
 def _plan_stoppable(cluster: Cluster, goal: Goal, target: Member | None) -> Verdict:
     if target is None:
         return gate.no_such_member(cluster, goal.identity)
-    # A full member votes, and a larger quota, which ends that, takes a restart.
+    # Ignore NOSPACE: the member still votes, and raising its quota requires a restart.
     cluster = without_nospace(cluster)
-    return _settle(
+    return _checked_plan(
         goal,
-        Plan(_leadership_first(cluster, goal, target), target),
+        Plan(_transfer_steps(cluster, goal, target), target),
         (lambda: gate.runs_on_host(cluster, target, goal.runs_here), lambda: gate.may_stop(cluster, target)),
     )
 
@@ -127,20 +125,20 @@ def _plan_running(cluster: Cluster, goal: Goal, target: Member | None) -> Verdic
         return gate.no_such_member(cluster, goal.identity)
     members = (target,) if target else cluster.members
     cluster = without_nospace(cluster)
-    return _settle(
+    return _checked_plan(
         goal, Plan(target=target), (lambda: gate.all_run(cluster, members, as_voters=goal.state == RUNNING),)
     )
 
 
-def _leadership_first(cluster: Cluster, goal: Goal, target: Member) -> tuple[Step, ...]:
+def _transfer_steps(cluster: Cluster, goal: Goal, target: Member) -> tuple[Step, ...]:
     if not goal.move_leader or cluster.leader_id != target.member_id or cluster.status_of(target.member_id) is None:
         return ()
-    heir = most_caught_up(cluster, tuple(voter for voter in cluster.voters if voter is not target))
-    return (Step(MOVE_LEADER, heir.member_id, heir.name, heir.peer_urls),) if heir else ()
+    successor = most_caught_up(cluster, tuple(voter for voter in cluster.voters if voter is not target))
+    return (Step(MOVE_LEADER, successor.member_id, successor.name, successor.peer_urls),) if successor else ()
 
 
-def _settle(goal: Goal, plan_: Plan, tests: tuple[Check, ...]) -> Verdict:
-    """The plan, if every check passes or its refusal was knowingly accepted; else the first refusal."""
+def _checked_plan(goal: Goal, plan_: Plan, tests: tuple[Check, ...]) -> Verdict:
+    """The plan if every check passes or is accepted; otherwise the first refusal."""
     found = judge(tests, goal.accept)
     return found if isinstance(found, Refusal) else Plan(plan_.steps, plan_.target, (*plan_.warnings, *found))
 

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""A deployment as lines of text, for people, at most 80 columns where names and URLs allow it."""
+"""Renders a deployment plan as text, within 80 columns if names and URLs allow."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from ..state.hosts import Host
 from ..state.model import Cluster, hex_id
 from ..state.quorum import Quorum
 from ..state.steps import ADD_LEARNER, ADD_VOTER, ENABLE_DOWNGRADE, MOVE_LEADER, PROMOTE, REMOVE, UPDATE_PEER_URLS
-from .report import picture
+from .report import cluster_text
 
 _SIGNS: t.Mapping[str, tuple[str, str]] = {
     ADD_LEARNER: ("+", "add as a learner"),
@@ -39,7 +39,7 @@ _SIGNS: t.Mapping[str, tuple[str, str]] = {
 
 
 class DueCertificate(t.NamedTuple):
-    """A file of a member's host that is renewed, and why."""
+    """A certificate file that is due for renewal on the host `name`."""
 
     name: str
     file: str
@@ -49,14 +49,14 @@ class DueCertificate(t.NamedTuple):
 def plan_text(
     cluster: Cluster | None, hosts: t.Sequence[Host], deployment: Deployment, due: t.Sequence[DueCertificate] = ()
 ) -> str:
-    """The cluster as it is, the moves, the certificates that are due, and what comes of them."""
-    lines = _now(cluster, hosts)
+    """The current cluster, the planned moves, certificate renewals, checks and the expected result."""
+    lines = _current_state(cluster, hosts)
     lines += [
-        f"Not in the group, and left alone: {member.label} ({' '.join(member.peer_urls)})"
+        f"Not in the group, left unchanged: {member.label} ({' '.join(member.peer_urls)})"
         for member in deployment.unlisted
     ]
     moves = [] if due and not deployment.moves else ["", *_moves(cluster, deployment, hosts)]
-    lines += [*moves, *_certificates(due), *_checks(deployment), "", *_afterwards(deployment, hosts)]
+    lines += [*moves, *_certificates(due), *_checks(deployment), "", *_expected_result(deployment, hosts)]
     return "\n".join(lines) + "\n"
 
 
@@ -64,17 +64,17 @@ def _checks(deployment: Deployment) -> list[str]:
     return ["", checks_text(deployment.findings)] if deployment.findings else []
 
 
-def _now(cluster: Cluster | None, hosts: t.Sequence[Host]) -> list[str]:
+def _current_state(cluster: Cluster | None, hosts: t.Sequence[Host]) -> list[str]:
     if cluster is not None:
         return [
             f"The etcd cluster {hex_id(cluster.cluster_id)}:",
-            *(f"    {line}" for line in picture(cluster).splitlines()),
+            *(f"    {line}" for line in cluster_text(cluster).splitlines()),
         ]
     found = [host for host in hosts if not host.data_dir.is_vacant]
     if not found:
-        return ["No etcd answers, and no host has data of etcd."]
+        return ["No member responds, and no host has etcd data."]
     held = ", ".join(host.name for host in found)
-    return [f"No etcd answers. Data of the cluster {hex_id(found[0].data_dir.cluster_id)}: {held}"]
+    return [f"No member responds. Hosts with data of cluster {hex_id(found[0].data_dir.cluster_id)}: {held}"]
 
 
 def _moves(cluster: Cluster | None, deployment: Deployment, hosts: t.Sequence[Host]) -> list[str]:
@@ -85,7 +85,7 @@ def _moves(cluster: Cluster | None, deployment: Deployment, hosts: t.Sequence[Ho
     count = len(deployment.moves)
     head = "The plan has one move:" if count == 1 else f"The plan has {count} moves:"
     lines = (
-        f"    {_SIGNS[move.action][0]} {_name(move):<{width}}  {_words(cluster, deployment, move):<20}  "
+        f"    {_SIGNS[move.action][0]} {_name(move):<{width}}  {_action_text(cluster, deployment, move):<20}  "
         f"{_detail(move, outdated.get(move.name, ()))}"
         for move in deployment.moves
     )
@@ -104,10 +104,10 @@ def _name(move: Move) -> str:
     return "(all)" if move.action == ENABLE_DOWNGRADE else move.name or "(no name)"
 
 
-def _words(cluster: Cluster | None, deployment: Deployment, move: Move) -> str:
-    words = _SIGNS[move.action][1]
+def _action_text(cluster: Cluster | None, deployment: Deployment, move: Move) -> str:
+    text = _SIGNS[move.action][1]
     status = cluster.status_of(move.member_id) if cluster and move.action in (UPGRADE, DOWNGRADE) else None
-    return f"{words} {status.version} -> {deployment.release}" if status else words
+    return f"{text} {status.version} -> {deployment.release}" if status else text
 
 
 def _detail(move: Move, outdated: tuple[str, ...]) -> str:
@@ -121,9 +121,9 @@ def _shortened(names: tuple[str, ...]) -> str:
     return f"({listed} and {len(names) - 2} more)" if len(names) > 2 else f"({listed})"
 
 
-def _afterwards(deployment: Deployment, hosts: t.Sequence[Host]) -> list[str]:
+def _expected_result(deployment: Deployment, hosts: t.Sequence[Host]) -> list[str]:
     if not deployment.is_complete:
-        return ["Further moves are planned once they answer."]
+        return ["Further moves are planned once the members respond."]
     if deployment.release:
         return [f"{'Afterwards: every' if deployment.moves else 'Every'} member runs etcd {deployment.release}"]
     voters = len(hosts) + sum(1 for member in deployment.unlisted if member.is_voter)

@@ -3,9 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""The members of a cluster as hosts of an inventory: what each is called, where it is, and the groups that it is in.
+"""Maps cluster members to inventory hosts, with their names, addresses and groups.
 
-It works on members as `report.member_status_data` renders them, so that those of a cache serve as well.
+The input has the format of `report.member_status_data`, so it can come from the inventory cache.
 """
 
 from __future__ import annotations
@@ -23,14 +23,13 @@ PEER_URL = "peer_url"
 CLIENT_URL = "client_url"
 NONE = "none"
 
-# What Ansible takes for something else than a host of ours (ansible.constants.LOCALHOST, and the groups that always
-# are).
-_TAKEN_BY_ANSIBLE = ("all", "ungrouped", "localhost", "127.0.0.1", "::1")
-# What would have a meaning in a host pattern such as that of --limit.
-_NO_PART_OF_A_NAME = re.compile(r"[^\w.-]")
-_NO_PART_OF_AN_ADDRESS = re.compile(r"[^\w.:-]")
+# ansible.constants.LOCALHOST and the implicit groups.
+_RESERVED_NAMES = ("all", "ungrouped", "localhost", "127.0.0.1", "::1")
+# Characters that could have a meaning in a host pattern, as in --limit.
+_UNSAFE_NAME_CHARS = re.compile(r"[^\w.-]")
+_UNSAFE_ADDRESS_CHARS = re.compile(r"[^\w.:-]")
 
-_IS_IN: dict[str, t.Callable[[Data], bool]] = {
+_GROUP_FILTERS: dict[str, t.Callable[[Data], bool]] = {
     "": lambda _member: True,
     "_leader": lambda member: member["role"] == "leader",
     "_learners": lambda member: member["role"] == "learner",
@@ -40,8 +39,12 @@ _IS_IN: dict[str, t.Callable[[Data], bool]] = {
 
 @dataclass(frozen=True)
 class Naming:
-    """How members become hosts. `hostname_from` is NAME, PEER_URL or CLIENT_URL; `ansible_host_from` PEER_URL,
-    CLIENT_URL or NONE; `group` the name of the group of all members and the beginning of the others' names."""
+    """The naming options of the inventory plugin.
+
+    hostname_from: NAME, PEER_URL or CLIENT_URL.
+    ansible_host_from: PEER_URL, CLIENT_URL or NONE.
+    group: the group of all members, and the prefix of the other groups.
+    """
 
     hostname_from: str = NAME
     ansible_host_from: str = PEER_URL
@@ -49,21 +52,19 @@ class Naming:
 
     @property
     def groups(self) -> tuple[str, ...]:
-        """Every group that there is, whether a member is in it or not."""
-        return tuple(self.group + ending for ending in _IS_IN)
+        """All group names, including empty groups."""
+        return tuple(self.group + suffix for suffix in _GROUP_FILTERS)
 
 
 @dataclass(frozen=True)
 class InventoryHost:
-    """A member as a host of an inventory."""
-
     name: str
     groups: tuple[str, ...]
     variables: Data
 
 
 def hosts_of(cluster: Data, naming: Naming) -> tuple[InventoryHost, ...]:
-    """One host for every member, in the order of the members. No two hosts have one name."""
+    """One uniquely named host per member, in member order."""
     names = _host_names(cluster["members"], naming)
     shared = {
         "etcd_cluster_id": cluster["cluster_id"],
@@ -73,7 +74,7 @@ def hosts_of(cluster: Data, naming: Naming) -> tuple[InventoryHost, ...]:
     return tuple(
         InventoryHost(
             name=names[member["id"]],
-            groups=tuple(naming.group + ending for ending, is_in in _IS_IN.items() if is_in(member)),
+            groups=tuple(naming.group + suffix for suffix, is_in in _GROUP_FILTERS.items() if is_in(member)),
             variables={
                 **{f"etcd_{key}": value for key, value in member.items()},
                 **shared,
@@ -85,18 +86,21 @@ def hosts_of(cluster: Data, naming: Naming) -> tuple[InventoryHost, ...]:
 
 
 def _host_names(members: list[Data], naming: Naming) -> dict[str, str]:
-    """A name for each member id. Members that would share one get their id behind it, each of them; so does one whose
-    name means something to Ansible. A member that has never started does not take a name away from one that has."""
-    taken = {*_TAKEN_BY_ANSIBLE, *naming.groups}
+    """Maps member IDs to unique host names.
+
+    Every duplicate or reserved name gets the member ID as a suffix. Started members take precedence over unstarted
+    ones.
+    """
+    taken = {*_RESERVED_NAMES, *naming.groups}
     names: dict[str, str] = {}
     for started in (True, False):
         labels = {member["id"]: _label(member, naming) for member in members if member["started"] is started}
         wanted = list(labels.values())
-        alone = {number: label for number, label in labels.items() if wanted.count(label) == 1 and label not in taken}
-        names.update(alone)
-        taken.update(alone.values())
+        unique = {number: label for number, label in labels.items() if wanted.count(label) == 1 and label not in taken}
+        names.update(unique)
+        taken.update(unique.values())
         for number, label in sorted(labels.items()):
-            if number not in alone:
+            if number not in unique:
                 names[number] = _first_free(label, number, taken)
                 taken.add(names[number])
     return names
@@ -109,12 +113,10 @@ def _first_free(label: str, member_id: str, taken: set[str]) -> str:
 
 
 def _label(member: Data, naming: Naming) -> str:
-    """What a member would be called if it were the only one: its name or an address of it, its id where it has
-    neither.
-    """
+    """The preferred host name: the member's name or address, or its ID if it has neither."""
     if naming.hostname_from == NAME and member["name"]:
-        return _NO_PART_OF_A_NAME.sub("_", member["name"])
-    return _NO_PART_OF_AN_ADDRESS.sub("_", _address(member, naming.hostname_from)) or member["id"]
+        return _UNSAFE_NAME_CHARS.sub("_", member["name"])
+    return _UNSAFE_ADDRESS_CHARS.sub("_", _address(member, naming.hostname_from)) or member["id"]
 
 
 def _ansible_host(member: Data, naming: Naming) -> Data:
@@ -123,9 +125,7 @@ def _ansible_host(member: Data, naming: Naming) -> Data:
 
 
 def _address(member: Data, source: str) -> str:
-    """The host of a URL of the member: of a client URL where that is the source and it has one, else of a peer URL;
-    empty without any.
-    """
+    """The host in the member's first usable URL, preferring the URL type `source`; empty if there is none."""
     urls = (
         [*member["client_urls"], *member["peer_urls"]]
         if source == CLIENT_URL
@@ -135,7 +135,7 @@ def _address(member: Data, source: str) -> str:
 
 
 def _host_in(url: str) -> str:
-    """The host that others reach under a URL; empty where it names none, such as one to listen on."""
+    """The host part of a URL; empty for an invalid URL or a wildcard address."""
     try:
         address = normalise_one(url)
     except InvalidPeerURLError:

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Where Prometheus finds the metrics of each member."""
+"""Builds Prometheus scrape targets for the members."""
 
 from __future__ import annotations
 
@@ -11,14 +11,14 @@ import re
 import typing as t
 from dataclasses import dataclass
 
-from ..state.peer_urls import EVERY_ADDRESS
+from ..state.peer_urls import WILDCARD_ADDRESSES
 
 _LOOPBACK = re.compile(r"127[.]|localhost$|\[::1\]$")
 
 
 @dataclass(frozen=True)
 class ScrapedMember:
-    """A member as the inventory has it. `address` is where others reach its host, IPv6 in brackets."""
+    """A member from the inventory. `address` is its host's advertised address, with IPv6 in brackets."""
 
     name: str
     address: str
@@ -27,9 +27,9 @@ class ScrapedMember:
 
 
 def scrape_targets(cluster: str, members: t.Iterable[ScrapedMember]) -> list[dict[str, t.Any]]:
-    """The content of a file for Prometheus' file_sd_configs, with the labels that the alert rules go by.
+    """The content of a Prometheus file_sd_configs file, with the labels that the alert rules use.
 
-    A scheme given there counts more than that of the scrape configuration (prometheus scrape/target.go PopulateLabels).
+    `__scheme__` overrides the scheme in the scrape configuration (prometheus scrape/target.go PopulateLabels).
     """
     return [
         {
@@ -42,12 +42,13 @@ def scrape_targets(cluster: str, members: t.Iterable[ScrapedMember]) -> list[dic
 
 
 def _scraped_url(member: ScrapedMember) -> tuple[str, str]:
-    """Scheme and address of the first metrics URL that other hosts reach, or of the first client URL. If all are
-    of the loopback interface, Prometheus runs on the host itself.
+    """The scheme and address of the first non-loopback URL, preferring metrics URLs to client URLs.
+
+    If all are loopback URLs, Prometheus is assumed to run on the member's host.
     """
     split = [_parts(url) for url in (*member.metrics_urls, *member.client_urls)]
     scheme, host, port = next((parts for parts in split if not _LOOPBACK.match(parts[1])), split[0])
-    return scheme, f"{member.address if host in EVERY_ADDRESS else host}:{port}"
+    return scheme, f"{member.address if host in WILDCARD_ADDRESSES else host}:{port}"
 
 
 def _parts(url: str) -> tuple[str, str, str]:

@@ -3,9 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What is left of a cluster on its hosts, and what a recovery would lose, for people, at most 80 columns where names
-allow it.
-"""
+"""Renders a recovery assessment as text, within 80 columns if names allow."""
 
 from __future__ import annotations
 
@@ -22,19 +20,19 @@ _UNKNOWN = "-"
 
 
 def recovery_text(hosts: t.Sequence[Remains], unreachable: t.Sequence[str], survivor: str = "") -> str:
-    """What each host has, whose data go furthest, and what may be missing in them."""
+    """The surviving data on each host, the most up-to-date host, and the writes that may be lost."""
     rows = [_HEAD, *map(_row, hosts), *((name, "unreachable", *[_UNKNOWN] * 5) for name in unreachable)]
     widths = [max(map(len, column)) for column in zip(*rows)]
     lines = [_GAP.join(cell.ljust(width) for cell, width in zip(row, widths)).rstrip() for row in rows]
     damage = [f"{host.name}: {why}" for host in hosts if not host.is_vacant for why in host.directory.damaged]
     damage += [
-        f"{host.name}: the last write to its log is incomplete, and is ignored: {host.directory.torn}"
+        f"{host.name}: the last write to its WAL is incomplete and is ignored: {host.directory.torn}"
         for host in hosts
         if host.has_data and host.directory.torn
     ]
     found = assess(hosts, survivor)
-    judged = [] if isinstance(found, Refusal) else _outcome(found, survivor)
-    for paragraph in (*damage, *judged):
+    outcome = [] if isinstance(found, Refusal) else _outcome(found, survivor)
+    for paragraph in (*damage, *outcome):
         lines += ["", *textwrap.wrap(paragraph, _COLUMNS, break_long_words=False, break_on_hyphens=False)]
     return "\n".join(lines) + "\n"
 
@@ -65,23 +63,20 @@ def _outcome(found: Assessment, survivor: str) -> list[str]:
 
 def _choice(found: Assessment) -> str:
     term, index = found.best.position
-    level = [host.name for host in found.candidates if host.has_data and host.position == found.best.position]
-    whose = f"The log of {level[0]} goes" if len(level) == 1 else f"The logs of {', '.join(level)} go"
-    return f"{whose} furthest: to entry {index} of term {term}."
+    tied = [host.name for host in found.candidates if host.has_data and host.position == found.best.position]
+    subject = f"{tied[0]} has" if len(tied) == 1 else f"{', '.join(tied)} have"
+    return f"{subject} the most recent log: entry {index} of term {term}."
 
 
 def _loss(loss: Loss, survivor: str) -> str:
     quorum = loss.quorum
     rule = f"A write was acknowledged once {quorum.size} of {quorum.voters} voters had it in their logs."
     if not loss.unread:
-        return f"{rule} All of these logs can be read, so none is lost."
+        return f"{rule} All of these logs are readable, so no acknowledged write is lost."
     unread = ", ".join(voter.label for voter in loss.unread)
     if loss.is_possible:
         return (
-            f"{rule} The logs of {unread} cannot be read. Writes that only they had are lost: usually those of the "
-            f"last moment, and more if {survivor} was cut off or stopped before."
+            f"{rule} The logs of {unread} cannot be read. Writes stored only there are lost: usually just the latest "
+            f"ones, but more if {survivor} was disconnected or stopped earlier."
         )
-    return (
-        f"{rule} Only {len(loss.unread)} of them cannot be read ({unread}), so the others have each such write, and "
-        "none is lost."
-    )
+    return f"{rule} Only {len(loss.unread)} of these logs cannot be read ({unread}), so no acknowledged write is lost."

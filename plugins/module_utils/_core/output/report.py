@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Values of the core as plain data for JSON, and as text for a diff."""
+"""Converts core values to module results and diff text."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ def quorum_data(quorum: Quorum) -> Data:
 
 
 def member_data(cluster: Cluster, member: Member) -> Data:
-    """A member as its record says, and whether it is healthy."""
+    """A member's record and health."""
     return {
         "id": hex_id(member.member_id) if member.member_id else None,
         "name": member.name,
@@ -53,13 +53,13 @@ def member_data(cluster: Cluster, member: Member) -> Data:
 
 
 def member_status_data(cluster: Cluster, member: Member) -> Data:
-    """A member with all that it answered about itself; the figures are None where it did not."""
+    """A member's record, health and status. The status fields are None if it did not respond."""
     data = member_data(cluster, member)
     status = cluster.status_of(member.member_id)
-    silence = cluster.silence_of(member.member_id)
+    error = cluster.silence_of(member.member_id)
     data.update(
         reachable=status is not None,
-        error={"code": silence.code, "message": silence.message} if silence else None,
+        error={"code": error.code, "message": error.message} if error else None,
         version=status.version if status else None,
         storage_version=status.storage_version or None if status else None,
         leader=hex_id(status.leader_id) if status and status.leader_id else None,
@@ -80,7 +80,7 @@ def member_status_data(cluster: Cluster, member: Member) -> Data:
 
 
 def _quota_used(status: Status) -> int | None:
-    """How much of its quota a database takes, in per cent; None where the quota is not known, or there is none."""
+    """Quota usage as a percentage; None if the quota is unknown or disabled."""
     return 100 * status.db_size // status.db_size_quota if status.db_size_quota > 0 else None
 
 
@@ -89,7 +89,6 @@ def _names(gates: tuple[str, ...] | None) -> list[str] | None:
 
 
 def health_data(health: OpenHealth) -> Data:
-    """What an endpoint told without a login."""
     return {
         "endpoint": health.url,
         "answers": not health.silence,
@@ -102,7 +101,7 @@ def health_data(health: OpenHealth) -> Data:
 
 
 def _progress(cluster: Cluster, member: Member) -> int | None:
-    """How far a learner has caught up, in per cent of the leader's raft index."""
+    """A learner's raft index as a percentage of the leader's."""
     status = cluster.status_of(member.member_id)
     if status is None or not member.is_learner:
         return None
@@ -122,7 +121,7 @@ def step_data(step: Step) -> Data:
 
 
 def move_data(move: Move) -> Data:
-    """A move on the way to the desired members, in the form of a step."""
+    """A deployment move, in the same format as a step."""
     return step_data(Step(move.action, move.member_id, move.name, move.peer_urls))
 
 
@@ -157,7 +156,7 @@ def cluster_data(cluster: Cluster) -> Data:
 
 
 def joining_data(cluster: Cluster, joiner: Member | None, joiner_name: str) -> Data:
-    """What a member's first start needs; without a joiner the cluster's list alone."""
+    """The settings for a member's first start. Without a joining member, `environment` is empty."""
     return {
         "initial_cluster": initial_cluster(cluster, names_for_joining(cluster, joiner, joiner_name)),
         "initial_cluster_state": EXISTING,
@@ -166,23 +165,23 @@ def joining_data(cluster: Cluster, joiner: Member | None, joiner_name: str) -> D
 
 
 def diff_data(before: Cluster, after: Cluster) -> Data:
-    return {"before": picture(before), "after": picture(after)}
+    return {"before": cluster_text(before), "after": cluster_text(after)}
 
 
-def picture(cluster: Cluster) -> str:
-    """Membership and quorum as lines of text, for diffs and for people."""
+def cluster_text(cluster: Cluster) -> str:
+    """The members and the quorum as text, for diffs and plans."""
     lines = [_line(cluster, member) for member in in_order(cluster)]
     return "\n".join([*lines, f"quorum: {quorum_of(cluster)}", ""])
 
 
 def _line(cluster: Cluster, member: Member) -> str:
-    ill = unhealthy_reason(cluster, member)
-    state = "healthy" if not ill else "unhealthy" if member.is_started else "not started"
+    reason = unhealthy_reason(cluster, member)
+    state = "healthy" if not reason else "unhealthy" if member.is_started else "not started"
     return f"{member.name or '(no name)'}: {role_of(cluster, member)}, {state}, {' '.join(member.peer_urls)}"
 
 
 def in_order(cluster: Cluster) -> list[Member]:
-    """The members as people want to read them: voters, then learners, each by name, those without a name last."""
+    """Display order: voting members, then learners, each sorted by name with unstarted members last."""
     return sorted(
         cluster.members, key=lambda member: (member.is_learner, not member.is_started, member.name, member.member_id)
     )

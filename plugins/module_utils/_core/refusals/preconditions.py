@@ -3,9 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Whether a cluster is one, and can be changed at all: asked before every plan, so apart from the checks of the
-changes.
-"""
+"""Preconditions for any change. They run before every plan, so they are separate from the per-change checks."""
 
 from __future__ import annotations
 
@@ -16,49 +14,50 @@ from .refusal import Refusal
 
 
 def can_be_changed(cluster: Cluster) -> Refusal | None:
-    """Whether the cluster can be changed at all: it is one, and it has a quorum."""
-    return is_one_cluster(cluster) or _quorum_present(cluster)
+    """Requires a single cluster that has quorum."""
+    return is_one_cluster(cluster) or _check_quorum(cluster)
 
 
 def is_one_cluster(cluster: Cluster) -> Refusal | None:
-    """Whether all endpoints belong to one cluster, and that is not split."""
+    """Requires all endpoints to belong to one cluster, without a split brain."""
     if cluster.foreign_cluster_ids:
         ids = ", ".join(hex_id(number) for number in (cluster.cluster_id, *cluster.foreign_cluster_ids))
         return Refusal(
             codes.CLUSTER_ID_MISMATCH,
             f"the endpoints belong to different clusters: {ids}",
-            "Give only endpoints of the cluster that is to be changed.",
+            "List only the endpoints of the cluster that you want to change.",
         )
     if cluster.rival_leader_ids:
         ids = ", ".join(hex_id(number) for number in cluster.rival_leader_ids)
         return Refusal(
             codes.SPLIT_BRAIN,
-            f"the cluster {hex_id(cluster.cluster_id)} is split in two halves, which both accept writes; their "
-            f"leaders are {ids}",
-            "Stop the half that you give up, delete its data directories, and add its members again one at a time.",
+            f"cluster {hex_id(cluster.cluster_id)} is split in two halves that both accept writes; their leaders are "
+            f"{ids}",
+            "Choose the half to discard, stop it, delete its data directories, and add its members again one at a "
+            "time.",
         )
     return None
 
 
-def _quorum_present(cluster: Cluster) -> Refusal | None:
+def _check_quorum(cluster: Cluster) -> Refusal | None:
     quorum = quorum_of(cluster)
     if cluster.has_quorum and cluster.leader_id:
         return None
-    answering = sum(1 for voter in cluster.voters if cluster.status_of(voter.member_id))
-    if answering >= quorum.size:
+    responding = sum(1 for voter in cluster.voters if cluster.status_of(voter.member_id))
+    if responding >= quorum.size:
         return Refusal(
             codes.NO_QUORUM,
-            f"the cluster has no leader that a quorum follows, although {answering} of {quorum.voters} voters answer",
-            "Look at the members' logs and at the network between their peer URLs.",
+            f"the cluster has no leader with quorum, although {responding} of {quorum.voters} voters respond",
+            "Check the member logs and the network between the peer URLs.",
             before=quorum,
         )
-    # Only here: most clusters have a quorum, and every import is paid at each task.
-    from .quorum import unhealthy_words  # pylint: disable=import-outside-toplevel
+    # Imported lazily: most clusters have quorum, and every import slows down each task.
+    from .quorum import describe_unhealthy  # pylint: disable=import-outside-toplevel
 
     return Refusal(
         codes.NO_QUORUM,
-        f"the cluster has lost its quorum: {answering} of {quorum.voters} voters answer, {quorum.size} are needed "
-        f"({unhealthy_words(cluster)})",
-        "Start the stopped members again. If they are lost for good, recover the cluster (quorum.etcd.recover).",
+        f"the cluster has lost quorum: {responding} of {quorum.voters} voters respond, {quorum.size} are needed "
+        f"({describe_unhealthy(cluster)})",
+        "Start the stopped members. If they are permanently lost, recover the cluster (quorum.etcd.recover).",
         before=quorum,
     )

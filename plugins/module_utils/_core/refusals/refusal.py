@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""A refusal: a goal that is not reached, with its code, its arithmetic and the way out."""
+"""Refusals: the reasons for not making a change, each with a stable code and a next step."""
 
 from __future__ import annotations
 
@@ -81,21 +81,21 @@ PATH_UNUSABLE = "path_unusable"
 FORMAT_TOO_NEW = "format_too_new"
 RECORD_UNREADABLE = "record_unreadable"
 
-# How long a refusal may be waited out.
-FINAL = "final"  # waiting changes nothing
-ELECTION = "election"  # passes within a few election timeouts or not at all
-WAIT = "wait"  # passes by itself, within the user's wait_timeout
+# Wait policies: how long to retry after a refusal.
+FINAL = "final"  # waiting does not help
+ELECTION = "election"  # clears within a few election timeouts or not at all
+WAIT = "wait"  # may clear by itself within the user's wait_timeout
 
 
 class CodeRule(t.NamedTuple):
-    """What a refusal code allows: `acceptable` by the user's `accept`, and how long it may be waited out."""
+    """Whether the `accept` option can override a refusal code, and the code's wait policy."""
 
     acceptable: bool
     patience: str = FINAL
 
 
-# Only what the user can judge better than we can is acceptable. The rest either ends clusters, or etcd itself turns it
-# down.
+# A code is acceptable only if the user can judge the risk better than the collection can. Overriding any other code
+# would destroy the cluster or be rejected by etcd.
 CODES: t.Mapping[str, CodeRule] = {
     WOULD_LOSE_QUORUM: CodeRule(acceptable=True),
     NO_QUORUM: CodeRule(acceptable=False, patience=ELECTION),
@@ -170,13 +170,14 @@ ACCEPTABLE: tuple[str, ...] = tuple(sorted(code for code, rule in CODES.items() 
 
 
 class Refusal(t.NamedTuple):
-    """Why a goal is not reached. `message` says what was attempted, on what, and why not; `next_step` what makes it
-    possible.
+    """The reason why a change is not made.
 
-    `before` and `after` are the quorum as it is and as it would be. `final` and `passing` override the patience of the
-    code: nothing can change it, or its cause goes away by itself. One that is `binding` cannot be accepted, although
-    others of its code can. `findings` are those of all checks of the same kind,
-    also of the ones that passed.
+    message: the attempted change and the cause of the refusal.
+    next_step: how to resolve it, as an imperative.
+    before, after: the current quorum, and the quorum that the change would leave.
+    final, passing: override the code's wait policy, for a permanent or a transient cause.
+    binding: `accept` cannot override this refusal, even if its code is acceptable.
+    findings: the results of all related checks, including those that passed.
     """
 
     code: str
@@ -200,7 +201,7 @@ Check = t.Callable[[], t.Optional[Refusal]]
 
 
 def judge(checks: t.Iterable[Check], accept: t.Container[str]) -> Refusal | tuple[str, ...]:
-    """The first refusal that is not knowingly accepted; else a warning for each that is."""
+    """Runs the checks in order. Returns the first unaccepted refusal, or else a warning for each accepted one."""
     warnings: list[str] = []
     for check in checks:
         refusal = check()

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What the data directory of a member says of its cluster, while its etcd is stopped."""
+"""Cluster state read from the data directory of a stopped member."""
 
 from __future__ import annotations
 
@@ -14,19 +14,18 @@ from .model import Member
 
 @dataclass(frozen=True)
 class DataDirectory:
-    """Of all that is None nothing is known; `damaged` says what cannot be read, and why.
+    """The contents of a data directory. None means unknown; `damaged` lists the read errors.
 
-    From the write-ahead log and the newest snapshot in it: `term`, `vote` and `commit_index` are raft's state,
-    `last_index` and `last_term` those of the last entry, `torn` says of the last record that it was being written when
-    the host stopped. `members` and `removed` are those that the member knows; `members_at_last_index` those that it
-    knows if all of its log is committed.
+    From the WAL and its latest snapshot: `term`, `vote` and `commit_index` are the raft hard state. `last_index` and
+    `last_term` identify the last entry. `torn` describes a last record that was only partly written. `members` and
+    `removed` are the membership known to this member; `members_at_last_index` assumes its whole log is committed.
 
-    From the database: `consistent_index` is that of the last entry that is in it, `stored_members` and `stored_removed`
-    are its buckets, which etcd before 3.6 only writes and does not read. Sizes are in bytes. `database_keys` and
-    `database_in_use` are None unless they were asked for. `alarms` are ids of members, each with its alarm.
-    `database_readable` says that nothing in `damaged` concerns the database.
+    From the database: `consistent_index` is the last applied entry. `stored_members` and `stored_removed` are the
+    membership buckets, which etcd before 3.6 writes but never reads. Sizes are in bytes. `database_keys` and
+    `database_in_use` are read only on request. `alarms` holds (member ID, alarm) pairs. `database_readable` means that
+    no error in `damaged` concerns the database.
 
-    `in_use` says that an etcd has the database open: then all of this is true of a moment.
+    `in_use` means that etcd has the database open, so the values may already be stale.
     """
 
     in_use: bool = False
@@ -63,13 +62,13 @@ class DataDirectory:
 
     @property
     def known_commit(self) -> int | None:
-        """The highest index of which this member says that it is committed.
+        """The highest index that this member knows to be committed.
 
-        The log may say less than the database: etcd writes down what is committed only with the next entry.
+        The WAL can lag behind the database, because etcd persists the commit index only with the next entry.
         """
         return known_commit(self.commit_index, self.consistent_index)
 
 
 def known_commit(*indexes: int | None) -> int | None:
-    """The highest of those indexes that are known."""
+    """The highest index that is not None."""
     return max((index for index in indexes if index is not None), default=None)

@@ -3,15 +3,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What was found on the hosts that are to be an etcd cluster: their data, their process, what they were told to start
-with.
-"""
+"""Observed host state: data directory, etcd process and initial cluster configuration."""
 
 from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-# What a data directory can be.
+# Data directory states.
 ABSENT = "absent"
 EMPTY = "empty"
 DATA = "data"
@@ -25,12 +23,11 @@ NEW = "new"
 
 @dataclass(frozen=True)
 class DataDir:
-    """What a data directory holds. The ids are those of its write-ahead log.
+    """The state of a data directory. The IDs come from its WAL.
 
-    It is INCOMPLETE where the log is there without the database, or the database without the log; `reason` says so, and
-    why it is UNREADABLE. `path` is the directory, and `wal_dir` the one of the log, below it or apart from it.
-    `storage_version` and `cluster_version` are those in its database, such as 3.6.0; empty where they are not known, as
-    while etcd runs.
+    INCOMPLETE means a WAL without a database, or the reverse. `reason` explains INCOMPLETE and UNREADABLE. `wal_dir`
+    may be inside or outside `path`. `storage_version` and `cluster_version` (such as 3.6.0) come from the database and
+    are empty if unknown, for example while etcd is running.
     """
 
     state: str
@@ -44,23 +41,26 @@ class DataDir:
 
     @property
     def is_vacant(self) -> bool:
-        """Whether etcd would start in it as a member that has no past."""
+        """Whether etcd would start here as a new member."""
         return self.state in (ABSENT, EMPTY)
 
 
 @dataclass(frozen=True)
 class RaftFiles:
-    """What a member's snapshots and write-ahead log on disk hold.
+    """A summary of a member's raft snapshots and WAL.
 
-    They are read while the member runs, so this is true of a moment. All indexes are those of raft's log; 0 says that
-    there is none. `snapshot_index` is that of the newest snapshot that etcd would start from, `last_index` that of the
-    last entry. `last_v2_request_index` is that of the last entry after the snapshot that etcd 3.7 cannot read
-    (etcd 3.7.3 server/etcdserver/server.go applyEntryNormal), `last_v2_read_index` that of the last one with a read of
-    etcd's version 2, at which 3.6 panics. `v2_keys` are the first few keys of version 2, in snapshot or log, with which
-    3.6 does not start. `reason` says why the files cannot be read.
+    The files are read while the member runs, so the values may be stale. Indexes are raft indexes; 0 means none.
 
-    `last_change_index` is that of the last change of members after the newest snapshot, `stored_index` that of the last
-    entry that is in the database, and `removed` are the ids of the members that the database holds for removed.
+    snapshot_index: the latest snapshot that etcd would start from.
+    last_v2_request_index: the last entry after the snapshot that etcd 3.7 cannot read (etcd 3.7.3
+        server/etcdserver/server.go applyEntryNormal).
+    last_v2_read_index: the last v2 API read after the snapshot, on which 3.6 panics.
+    v2_keys: the first few v2 keys in the snapshot or WAL. They prevent 3.6 from starting.
+    last_index: the last entry.
+    last_change_index: the last membership change after the snapshot.
+    stored_index: the last entry applied to the database.
+    removed: the member IDs that the database marks as removed.
+    reason: the error, if the files cannot be read.
     """
 
     snapshot_index: int = 0
@@ -76,7 +76,7 @@ class RaftFiles:
 
 @dataclass(frozen=True)
 class FirstStart:
-    """What a member was told to start with for the first time, and has not used up yet: it never got ready since."""
+    """The initial cluster settings of a member that has not become ready since they were written."""
 
     initial_cluster: str
     state: str
@@ -84,13 +84,13 @@ class FirstStart:
 
 @dataclass(frozen=True)
 class Past:
-    """What shows that a host was configured as a member before.
+    """Evidence that a host was previously configured as a member.
 
-    `files` are those of a member that exist: settings, unit, certificates. `data_dir` is the data directory that the
-    settings name, `process_data_dir` the one that the running process was started with; empty where unknown. So are
-    `wal_dir` and `process_wal_dir` of the write-ahead log. `holds_data` says whether there is anything in `data_dir`,
-    and `holds_log` whether there is a log in `wal_dir`. While a host `is_unfinished` it has yet to become a member, for
-    the first time or again, so no data is missing.
+    files: the existing configuration, unit and certificate files.
+    data_dir, wal_dir: the configured directories; empty if unknown.
+    process_data_dir, process_wal_dir: the directories that the running process uses; empty if unknown.
+    holds_data, holds_log: whether `data_dir` is non-empty, and whether `wal_dir` contains a WAL.
+    is_unfinished: the host has yet to join or rejoin, so it is not expected to have data.
     """
 
     files: tuple[str, ...] = ()
@@ -105,12 +105,12 @@ class Past:
 
 @dataclass(frozen=True)
 class Host:
-    """A host as it was found, and the member that it is to be. Peer URLs are normalised.
+    """An observed host, with the name and normalised peer URLs that its member should have.
 
-    `is_running` says whether its service has a process, `outdated` names the settings that this process was started
-    without and that a restart would bring. `raft_files` is None where they were not read. `release` is
-    that of the program on the host, such as 3.6.16, which may be another than the one that runs; empty where there is
-    none.
+    is_running: whether the service has a process.
+    outdated: the settings that need a restart to take effect.
+    raft_files: None if they were not read.
+    release: the version of the installed binary, which may differ from the running one; empty if none is installed.
     """
 
     name: str
@@ -125,14 +125,12 @@ class Host:
 
     @property
     def has_yet_to_begin(self) -> bool:
-        """Whether it was told to become a member, and never got ready since."""
+        """Whether the host was configured as a new member and has not become ready since."""
         return self.past.is_unfinished or self.first_start is not None
 
     @property
     def has_lost_data(self) -> bool:
-        """Whether it was a member, and its data, or a part of them, are not there: a disk that is gone, or not
-        mounted.
-        """
+        """Whether the host was a member and some or all of its data is missing, as with a lost or unmounted disk."""
         if self.has_yet_to_begin:
             return False
         return self.data_dir.state == INCOMPLETE or (self.data_dir.is_vacant and bool(self.past.files))
@@ -140,11 +138,12 @@ class Host:
 
 @dataclass(frozen=True)
 class Consents:
-    """What the user agrees to beforehand. `accept` holds refusal codes to override.
+    """Destructive or risky actions that the user has allowed.
 
-    `rebuild` names the host whose member is to be removed, healthy or not, and to join again without its data.
-    `forget` names the cluster whose data may be gone: it has to be the `cluster_name`. `ca_dir` is where its private
-    CAs are; empty where there are none yet.
+    accept: refusal codes to override.
+    rebuild: the host whose member is removed, even if healthy, and rejoins without its data.
+    forget: confirms that the cluster's data may be lost; must equal `cluster_name`.
+    ca_dir: the directory of the cluster's private CAs; empty if there are none yet.
     """
 
     remove_unlisted: bool = False

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""The values that describe an etcd cluster: what is recorded, what its members answered, what is missing."""
+"""Immutable model of an observed etcd cluster: its member list, member statuses and failed requests."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ CORRUPT = "CORRUPT"
 
 
 def hex_id(number: int) -> str:
-    """A cluster or member id the way etcdctl prints it: lower-case hexadecimal, no prefix, no padding."""
+    """Formats a cluster or member ID like etcdctl: lower-case hexadecimal without prefix or padding."""
     return f"{number:x}"
 
 
@@ -43,12 +43,12 @@ class Member:
 
     @property
     def label(self) -> str:
-        """How messages call this member: its name, or its peer URLs while it has none."""
+        """The name to use in messages; the ID and peer URLs for an unstarted member."""
         return self.name or "unstarted member {} ({})".format(hex_id(self.member_id), ", ".join(self.peer_urls))
 
 
 class MemberList(t.NamedTuple):
-    """A member list as the member `answered_by` gave it."""
+    """A member list, as returned by the member with the ID `answered_by`."""
 
     cluster_id: int
     answered_by: int
@@ -58,10 +58,10 @@ class MemberList(t.NamedTuple):
 
 @dataclass(frozen=True)
 class Status:
-    """One member's own answer to Maintenance/Status. Sizes in bytes; `leader_id` 0 means it sees no leader.
+    """A member's Maintenance/Status response. Sizes are in bytes; `leader_id` is 0 if it has no leader.
 
-    From 3.6: `storage_version` is the release that the data on disk fit, such as 3.6.0, and `downgrade_target` the
-    release that the cluster goes down to, empty while no downgrade is on. Both are empty before 3.6.
+    `storage_version` is the on-disk schema version, such as 3.6.0. `downgrade_target` is empty unless a downgrade is in
+    progress. Both are always empty before etcd 3.6.
     """
 
     cluster_id: int
@@ -82,11 +82,12 @@ class Status:
 
 
 class OpenHealth(t.NamedTuple):
-    """What a member tells of itself to anyone, without a login (etcd server/etcdserver/api/etcdhttp).
+    """A member's health according to its unauthenticated endpoints (etcd server/etcdserver/api/etcdhttp).
 
-    `trouble` is etcd's own word for why it is not healthy, such as `RAFT NO LEADER`; `failed_checks` are those of
-    /readyz, such as `non_learner`; `known_members` is how many members it knows, 0 where its release does not tell
-    (before 3.6). `silence` says why it told nothing.
+    trouble: etcd's reason for being unhealthy, such as `RAFT NO LEADER`.
+    failed_checks: the failed /readyz checks, such as `non_learner`.
+    known_members: the member count; 0 before 3.6, which does not report it.
+    silence: the error, if the member did not respond.
     """
 
     url: str
@@ -100,8 +101,9 @@ class OpenHealth(t.NamedTuple):
 
 
 class OpenFigures(t.NamedTuple):
-    """What a member tells without a login, and its status lacks. `quota` in bytes, 0 where it is not known;
-    `feature_gates` are the names of those that are on, None before 3.6, which has none.
+    """Values from a member's unauthenticated endpoints that its status lacks.
+
+    `quota` is in bytes, 0 if unknown. `feature_gates` lists the enabled gates; None before 3.6, which has none.
     """
 
     cluster_version: str = ""
@@ -110,21 +112,21 @@ class OpenFigures(t.NamedTuple):
 
 
 class FeatureGates(t.NamedTuple):
-    """The feature gates of one member that are on."""
+    """The feature gates enabled on one member."""
 
     member_id: int
     enabled: tuple[str, ...]
 
 
 class Alarm(t.NamedTuple):
-    """An alarm that is on: `kind` is `NOSPACE` or `CORRUPT`, raised by the member `member_id`."""
+    """An active alarm: `kind` is `NOSPACE` or `CORRUPT`, raised by the member `member_id`."""
 
     member_id: int
     kind: str
 
 
 class Silence(t.NamedTuple):
-    """Why a member's status is not known: the error code of the attempt and its words."""
+    """The error from a member's failed status request."""
 
     member_id: int
     code: str
@@ -132,7 +134,7 @@ class Silence(t.NamedTuple):
 
 
 class Probe(t.NamedTuple):
-    """What happened when a peer URL was tried out: `reason` is empty when it is `reachable`."""
+    """The result of probing a peer URL. `reason` explains a failed or only partly verified probe."""
 
     url: str
     reachable: bool
@@ -141,16 +143,17 @@ class Probe(t.NamedTuple):
 
 @dataclass(frozen=True)
 class Cluster:
-    """What was observed of a cluster at one moment.
+    """A point-in-time observation of a cluster.
 
-    `members` is the list as the quorum has it; `statuses` and `silences` hold one entry per member,
-    in one of the two. `has_quorum` says whether the list was confirmed by a linearizable read.
-    `live_learner_ids` are learners that were seen to follow a raft entry made after they were asked to.
-    `unheard_ids` are voters that follow the leader, but whose own requests do not get to it.
-    `foreign_cluster_ids` are ids of other clusters that the given endpoints answered for, `rival_leader_ids`
-    the leaders that each proved a quorum of their own, `removed_ids` members that answer but are in the list no more.
-    `cluster_version` is the release that the cluster as a whole behaves as, such as 3.6.0; it and `feature_gates` are
-    empty where nobody asked for them.
+    members: the member list according to the quorum.
+    statuses, silences: status responses and failed status requests. Each member appears in one of the two.
+    has_quorum: whether a linearizable read confirmed the member list.
+    foreign_cluster_ids: other clusters that some of the endpoints belong to.
+    rival_leader_ids: leaders that each have a verified quorum of their own (split brain).
+    live_learner_ids: learners that replicated a raft entry written during the liveness check.
+    unheard_ids: voting members that follow the leader but whose own requests do not reach it.
+    removed_ids: members that respond but are no longer in the member list.
+    cluster_version, feature_gates: empty unless requested. The version has the form 3.6.0.
     """
 
     cluster_id: int
@@ -180,12 +183,12 @@ class Cluster:
 
     @property
     def versions(self) -> tuple[str, ...]:
-        """The releases that the cluster's own members answered with."""
+        """The etcd versions reported by this cluster's members."""
         return tuple(status.version for status in self.statuses if status.cluster_id == self.cluster_id)
 
     @property
     def downgrade_target(self) -> str:
-        """The release that the cluster goes down to, as any of its members says; empty while no downgrade is on."""
+        """The downgrade target reported by any member; empty unless a downgrade is in progress."""
         return next((status.downgrade_target for status in self.statuses if status.downgrade_target), "")
 
     @property
@@ -199,7 +202,7 @@ class Cluster:
         return next((status for status in self.statuses if status.member_id == member_id), None)
 
     def feature_gates_of(self, member_id: int) -> tuple[str, ...] | None:
-        """None where they are not known."""
+        """None if unknown."""
         return next((gates.enabled for gates in self.feature_gates if gates.member_id == member_id), None)
 
     def silence_of(self, member_id: int) -> Silence | None:

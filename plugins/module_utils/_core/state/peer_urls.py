@@ -3,11 +3,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Peer URLs: what may be sent to etcd, and when two of them mean the same address.
+"""Validates, normalises and compares peer URLs.
 
-Stricter than etcd, whose member update checks nothing: a malformed URL in it makes every other member panic at each
-start (etcd server/etcdserver/api/rafthttp/transport.go UpdatePeer; 3.4 to 3.7). Everything that reaches a client
-adapter went through `normalise`.
+etcd does not validate a member update, and a malformed URL makes every other member panic on each start (etcd
+server/etcdserver/api/rafthttp/transport.go UpdatePeer; 3.4 to 3.7). Every URL therefore passes through `normalise`
+before it reaches a client adapter.
 """
 
 from __future__ import annotations
@@ -24,26 +24,26 @@ _HOST_NAME = re.compile(
     r"(?=.{1,253}\.?$)([a-z0-9_]([a-z0-9_-]{0,61}[a-z0-9_])?)(\.[a-z0-9_]([a-z0-9_-]{0,61}[a-z0-9_])?)*\.?"
 )
 _ANY_IPV4 = ".".join("0000")
-# What a member listens on for all addresses of its host, and nobody can reach under this name.
-EVERY_ADDRESS = (_ANY_IPV4, "[::]")
+# Valid for listening, but not for advertising.
+WILDCARD_ADDRESSES = (_ANY_IPV4, "[::]")
 _LOOPBACK = re.compile(r"(localhost|127\.[0-9.]+|\[::1\])(:|$)")
 _IPV6 = re.compile(r"[0-9a-f:.]+", re.IGNORECASE)
 _ZONE = re.compile(r"[A-Za-z0-9_.~-]+")
 _PORT = re.compile(r"[0-9]{1,5}")
-_SHAPE = "use scheme://host:port with http or https, for example https://10.0.0.4:2380"
+_FORMAT_HINT = "use scheme://host:port with http or https, for example https://10.0.0.4:2380"
 
 
 class InvalidPeerURLError(ValueError):
-    """A peer URL, or a list of them, that must not reach etcd. The text says what is wrong and what was seen."""
+    """A peer URL, or a list of them, that must not be sent to etcd."""
 
 
 def normalise(peer_urls: list[str] | tuple[str, ...]) -> tuple[str, ...]:
-    """The one form of a list of peer URLs: each normalised, sorted, without repetition in the input.
+    """Returns the URLs normalised and sorted.
 
-    Raises InvalidPeerURLError for an empty list, for a URL that cannot be a peer's address, and for one given twice.
+    Raises InvalidPeerURLError for an empty list, an invalid URL or a duplicate.
     """
     if not peer_urls:
-        raise InvalidPeerURLError(f"the list of peer URLs is empty; {_SHAPE}")
+        raise InvalidPeerURLError(f"the list of peer URLs is empty; {_FORMAT_HINT}")
     urls = sorted(normalise_one(url) for url in peer_urls)
     for one, following in zip(urls, urls[1:]):
         if one == following:
@@ -56,44 +56,44 @@ def normalise_one(url: str) -> str:
     text = str(url).strip()
     match = _URL.fullmatch(text)
     if not match:
-        raise InvalidPeerURLError(f"{url!r} is not a peer URL: {_why_no_url(text)}; {_SHAPE}")
-    problem = _problem_of(match)
+        raise InvalidPeerURLError(f"{url!r} is not a peer URL: {_syntax_error(text)}; {_FORMAT_HINT}")
+    problem = _parts_error(match)
     if problem:
-        raise InvalidPeerURLError(f"{url!r} is not a peer URL: {problem}; {_SHAPE}")
-    return f"{match['scheme'].lower()}://{_host(match['host'])}:{int(match['port'])}"
+        raise InvalidPeerURLError(f"{url!r} is not a peer URL: {problem}; {_FORMAT_HINT}")
+    return f"{match['scheme'].lower()}://{_normalise_host(match['host'])}:{int(match['port'])}"
 
 
 def problem_of(url: str, to_listen: bool = False) -> str:
-    """Why this is not the URL of a member, or an empty text. One `to_listen` on has an address, also that of all
-    interfaces, and not a name.
+    """The reason why a member URL is invalid, or an empty string.
+
+    A listen URL (`to_listen`) needs an IP address, which may be a wildcard, instead of a host name.
     """
     text = url.strip()
     match = _URL.fullmatch(text)
     if not match:
-        return f"{_why_no_url(text)}; {_SHAPE}"
+        return f"{_syntax_error(text)}; {_FORMAT_HINT}"
     host = match["host"]
-    if to_listen and host in EVERY_ADDRESS:
+    if to_listen and host in WILDCARD_ADDRESSES:
         match = _URL.fullmatch(text.replace(host, "127.0.0.1", 1)) or match
-    problem = _problem_of(match)
+    problem = _parts_error(match)
     if problem:
-        return f"{problem}; {_SHAPE}"
-    # The one name that etcd listens at (server/embed/config.go checkBindURLs).
+        return f"{problem}; {_FORMAT_HINT}"
+    # localhost is the only host name that etcd binds to (server/embed/config.go checkBindURLs).
     is_address = host.startswith("[") or host.lower() == "localhost" or re.fullmatch(r"[0-9.]+", host)
     if is_address or not to_listen:
         return ""
     return (
-        f"etcd listens on addresses, and {host!r} is a name; give an address of the host, or 0.0.0.0 or [::] for all "
-        "of its addresses"
+        f"etcd listens only on IP addresses, but {host!r} is a host name; use one of the host's addresses, or 0.0.0.0 "
+        "or [::] for all of them"
     )
 
 
 def comparable(peer_urls: list[str] | tuple[str, ...]) -> frozenset[str]:
-    """A set for comparing what a cluster has stored, which may be anything, with a normalised goal."""
+    """The URLs as a set, normalised where possible: a cluster may have stored invalid ones."""
     return frozenset(_comparable_one(url) for url in peer_urls)
 
 
 def are_loopback(peer_urls: t.Sequence[str]) -> bool:
-    """Whether none of these leads to another host than that on which it is used."""
     return bool(peer_urls) and all(_LOOPBACK.match(address) for address in addresses(tuple(peer_urls)))
 
 
@@ -109,7 +109,7 @@ def _comparable_one(url: str) -> str:
         return url.strip()
 
 
-def _why_no_url(text: str) -> str:
+def _syntax_error(text: str) -> str:
     if not text:
         return "it is empty"
     if "://" not in text:
@@ -117,27 +117,26 @@ def _why_no_url(text: str) -> str:
     return "the scheme is {!r}".format(text.split("://", 1)[0])
 
 
-def _problem_of(match: re.Match[str]) -> str:
-    """What is wrong with the parts of a URL, or an empty text."""
+def _parts_error(match: re.Match[str]) -> str:
     host, port, rest = match["host"], match["port"], match["rest"]
     if "@" in rest:
-        return "it carries user information"
+        return "it contains user information"
     if rest.startswith(":"):
-        return "it has too many colons (an IPv6 address stands in brackets)"
+        return "it has too many colons (an IPv6 address must be in brackets)"
     if not host:
         return "it has no host"
     if port is None and rest in ("", "/"):
         return "it has no port"
     if rest not in ("", "/"):
-        return f"nothing may follow the port, but {rest!r} does"
+        return f"it has unexpected text {rest!r} after the port"
     if not _PORT.fullmatch(port or "") or not 1 <= int(port) <= 65535:
         return f"the port {port!r} is not a number from 1 to 65535"
-    return _problem_of_host(host)
+    return _host_error(host)
 
 
-def _problem_of_host(host: str) -> str:
+def _host_error(host: str) -> str:
     if host.startswith("["):
-        return _problem_of_ipv6(host[1:-1])
+        return _ipv6_error(host[1:-1])
     if not _HOST_NAME.fullmatch(host.lower()):
         return f"the host {host!r} is neither a host name nor an address"
     if re.fullmatch(r"[0-9.]+", host):
@@ -145,24 +144,24 @@ def _problem_of_host(host: str) -> str:
         if len(parts) != 4 or any(not part or int(part) > 255 or (len(part) > 1 and part[0] == "0") for part in parts):
             return f"the host {host!r} is not an IPv4 address"
         if host == _ANY_IPV4:
-            return "0.0.0.0 is an address to listen on, not one that other members can reach"
+            return "0.0.0.0 is a wildcard listen address, which other members cannot reach"
     return ""
 
 
-def _problem_of_ipv6(text: str) -> str:
+def _ipv6_error(text: str) -> str:
     address, _percent, zone = text.partition("%25")
     if _percent and not _ZONE.fullmatch(zone):
-        return f"the zone {zone!r} of the IPv6 address cannot be read"
+        return f"the IPv6 zone {zone!r} is invalid"
     parsed = _ipv6(address)
     if parsed is None:
         return f"{text!r} is not an IPv6 address"
     if parsed == "::":
-        return "[::] is an address to listen on, not one that other members can reach"
+        return "[::] is a wildcard listen address, which other members cannot reach"
     return ""
 
 
 def _ipv6(address: str) -> str | None:
-    # From 3.9 on Python reads `fe80::1%eth0`. Go does not: in a URL the zone follows %25.
+    # Python 3.9 and later accept `fe80::1%eth0`. Go does not: in a URL, the zone follows %25.
     if not _IPV6.fullmatch(address):
         return None
     try:
@@ -171,7 +170,7 @@ def _ipv6(address: str) -> str | None:
         return None
 
 
-def _host(host: str) -> str:
+def _normalise_host(host: str) -> str:
     if not host.startswith("["):
         return host.lower()
     address, percent, zone = host[1:-1].partition("%25")

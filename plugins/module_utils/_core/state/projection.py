@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What a step leads to: the cluster as it will leave it, and whether it is so already."""
+"""Predicts the effect of a step on a cluster, and detects whether it has already been applied."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from .steps import ADD_LEARNER, ADD_VOTER, MOVE_LEADER, PROMOTE, REMOVE, UPDATE_
 
 
 def is_done(cluster: Cluster, step: Step) -> bool:
-    """Whether the cluster is as the step leaves it, whoever did it."""
+    """Whether the cluster already reflects the step, regardless of which run applied it."""
     member = cluster.member(step.member_id)
     wanted = comparable(step.peer_urls)
     return {
@@ -30,7 +30,7 @@ def is_done(cluster: Cluster, step: Step) -> bool:
 
 
 def project(cluster: Cluster, step: Step) -> Cluster:
-    """The cluster as a step will leave it, before anything else happens: an added member has not started yet."""
+    """The cluster immediately after the step. An added member has not started yet."""
     return _EFFECTS[step.action](cluster, step)
 
 
@@ -41,8 +41,8 @@ def project_all(cluster: Cluster, steps: tuple[Step, ...]) -> Cluster:
 
 
 def _added(cluster: Cluster, step: Step) -> Cluster:
-    newcomer = Member(member_id=step.member_id, peer_urls=step.peer_urls, is_learner=step.action == ADD_LEARNER)
-    return replace(cluster, members=(*cluster.members, newcomer))
+    added = Member(member_id=step.member_id, peer_urls=step.peer_urls, is_learner=step.action == ADD_LEARNER)
+    return replace(cluster, members=(*cluster.members, added))
 
 
 def _updated(cluster: Cluster, step: Step) -> Cluster:

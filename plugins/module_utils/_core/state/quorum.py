@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Health of members and the arithmetic of quorum."""
+"""Member health and quorum arithmetic."""
 
 from __future__ import annotations
 
@@ -12,32 +12,31 @@ import typing as t
 
 from .model import Alarm, Cluster, Member, Status
 
-# A voter further behind the leader than this is refused requests by etcd itself
-# (server/etcdserver/v3_server.go maxGapBetweenApplyAndCommitIndex) and is no use for a quorum.
+# A member that lags by more entries does not count towards quorum. etcd itself rejects requests at this gap
+# (server/etcdserver/v3_server.go maxGapBetweenApplyAndCommitIndex).
 LAG_LIMIT = 5000
 
-# A learner further behind than this is not promoted: the entries have to reach it before its vote counts for anything.
-# etcd's own rule (server.go isLearnerReady: 90 per cent of the leader's index) lets a learner pass that lacks most of a
-# small log.
+# A learner that lags by more entries is not promoted, because its vote is useless until it has caught up. etcd's own
+# rule (server.go isLearnerReady: 90% of the leader's index) accepts a learner that lacks most of a small log.
 READY_LAG = 1000
 
 _ALARM = re.compile(r"memberID:(\d+)\s+alarm:(NOSPACE|CORRUPT)")
 
 
 class Quorum(t.NamedTuple):
-    """A number of voters and how many of them are healthy."""
+    """The number of voting members, and how many of them are healthy."""
 
     voters: int
     healthy: int
 
     @property
     def size(self) -> int:
-        """How many voters must agree: more than half."""
+        """The number of votes in a majority."""
         return self.voters // 2 + 1
 
     @property
     def fault_tolerance(self) -> int:
-        """How many more healthy voters may fail before writes stop; 0 also when they have stopped already."""
+        """How many more voting members can fail before writes stop; 0 if quorum is already lost."""
         return max(self.healthy - self.size, 0)
 
     @property
@@ -57,7 +56,7 @@ def is_healthy(cluster: Cluster, member: Member) -> bool:
 
 
 def is_healthy_cluster(cluster: Cluster) -> bool:
-    """Whether the cluster has a quorum, and all of its members are healthy, learners included."""
+    """Whether the cluster has quorum and every member, including learners, is healthy."""
     return (
         cluster.has_quorum
         and quorum_of(cluster).holds
@@ -65,19 +64,20 @@ def is_healthy_cluster(cluster: Cluster) -> bool:
     )
 
 
-def is_partly_out_of_reach(cluster: Cluster) -> bool:
-    """Whether some of the voters that do not answer must run: etcd has just proven a quorum, and those that answer are
-    none. One that is only counted as lost, to be replaced, has a silence without a code.
+def has_unreachable_live_voters(cluster: Cluster) -> bool:
+    """Whether some unresponsive voting members must be running: etcd has quorum, but too few respond to form one.
+
+    A status error without a code marks a member that is only treated as lost so that it gets replaced.
     """
     voters = {voter.member_id for voter in cluster.voters}
     answering = voters & {status.member_id for status in cluster.statuses}
-    answering |= voters & {silence.member_id for silence in cluster.silences if not silence.code}
+    answering |= voters & {error.member_id for error in cluster.silences if not error.code}
     return cluster.has_quorum and not Quorum(len(voters), len(answering)).holds
 
 
-# What can be wrong with a member.
+# Diagnosis kinds.
 UNSTARTED = "unstarted"
-SILENT = "silent"
+UNRESPONSIVE = "silent"
 FOREIGN = "foreign"
 NOT_FOLLOWING = "not_following"
 ALARMED = "alarmed"
@@ -85,32 +85,31 @@ LAGGING = "lagging"
 
 
 class Diagnosis(t.NamedTuple):
-    """Why a member cannot be counted on: the kind of its trouble, and words that follow its name in a sentence."""
+    """The reason why a member is unhealthy. `words` follows the member's name in a sentence."""
 
     kind: str
     words: str
 
 
 def diagnosis(cluster: Cluster, member: Member) -> Diagnosis | None:
-    """What is wrong with a member; None for a healthy one.
+    """Returns None for a healthy member.
 
-    A member is healthy when it has started, answers, follows the cluster's leader and is heard by it, raised no alarm
-    and is not far behind.
+    A healthy member has started, responds, follows the leader and can reach it, has no alarm and is within LAG_LIMIT.
     """
     if not member.is_started:
         return Diagnosis(UNSTARTED, "never started")
     status = cluster.status_of(member.member_id)
     if status is None:
-        silence = cluster.silence_of(member.member_id)
-        return Diagnosis(SILENT, silence.message if silence else "was not asked")
+        error = cluster.silence_of(member.member_id)
+        return Diagnosis(UNRESPONSIVE, error.message if error else "was not queried")
     if status.cluster_id != cluster.cluster_id:
-        return Diagnosis(FOREIGN, f"answers for another cluster ({status.cluster_id:x})")
+        return Diagnosis(FOREIGN, f"belongs to another cluster ({status.cluster_id:x})")
     if not status.leader_id:
         return Diagnosis(NOT_FOLLOWING, "sees no leader")
     if cluster.leader_id and status.leader_id != cluster.leader_id:
         return Diagnosis(NOT_FOLLOWING, f"follows another leader ({status.leader_id:x})")
     if member.member_id in cluster.unheard_ids:
-        return Diagnosis(NOT_FOLLOWING, "hears the leader, but is not heard by it")
+        return Diagnosis(NOT_FOLLOWING, "follows the leader but cannot send requests to it")
     kinds = [alarm.kind for alarm in alarms_of(cluster) if alarm.member_id == member.member_id]
     if kinds:
         return Diagnosis(ALARMED, "raised the alarm {}".format(" and ".join(kinds)))
@@ -119,24 +118,22 @@ def diagnosis(cluster: Cluster, member: Member) -> Diagnosis | None:
 
 
 def unhealthy_reason(cluster: Cluster, member: Member) -> str:
-    """The words of a member's diagnosis; empty for a healthy one."""
+    """The diagnosis text; empty for a healthy member."""
     found = diagnosis(cluster, member)
     return found.words if found else ""
 
 
 def is_settled(cluster: Cluster) -> bool:
-    """Whether all members that answer follow one leader.
+    """Whether all responding members follow the same leader.
 
-    Around an election they do not, and pass for unhealthy for a moment.
+    During an election they do not, and briefly appear unhealthy.
     """
     leaders = {status.leader_id for status in cluster.statuses}
     return len(leaders) <= 1 and 0 not in leaders
 
 
 def alarms_of(cluster: Cluster) -> tuple[Alarm, ...]:
-    """The alarms that are on, as the members' own status texts name them (etcd
-    server/etcdserver/api/v3rpc/maintenance.go Status).
-    """
+    """The active alarms, including those in status errors (etcd server/etcdserver/api/v3rpc/maintenance.go Status)."""
     found = set(cluster.alarms)
     for status in cluster.statuses:
         for text in status.errors:
@@ -149,7 +146,7 @@ def has_alarm(cluster: Cluster, kind: str) -> bool:
 
 
 def raft_index_of_leader(cluster: Cluster) -> int:
-    """The newest raft index known: the leader's, or the highest that any voter answered."""
+    """The leader's raft index, or the highest reported one if the leader did not respond."""
     leader = cluster.status_of(cluster.leader_id)
     if leader:
         return leader.raft_index
@@ -162,12 +159,12 @@ def lag_of(cluster: Cluster, status: Status) -> int:
 
 
 def most_caught_up(cluster: Cluster, candidates: tuple[Member, ...]) -> Member | None:
-    """The healthy voter among `candidates` with the highest applied index; the lower id where two are level."""
-    fit = [voter for voter in candidates if voter.is_voter and is_healthy(cluster, voter)]
-    return min(fit, key=lambda voter: (-applied_index(cluster, voter), voter.member_id), default=None)
+    """The healthy voting member in `candidates` with the highest applied index. The lower ID wins a tie."""
+    eligible = [voter for voter in candidates if voter.is_voter and is_healthy(cluster, voter)]
+    return min(eligible, key=lambda voter: (-applied_index(cluster, voter), voter.member_id), default=None)
 
 
 def applied_index(cluster: Cluster, member: Member) -> int:
-    """How far a member has applied the log; 0 where it did not answer."""
+    """The member's applied index; 0 if it did not respond."""
     status = cluster.status_of(member.member_id)
     return status.raft_applied_index or status.raft_index if status else 0

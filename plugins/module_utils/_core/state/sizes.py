@@ -13,7 +13,7 @@ _UNITS = ("B", "kB", "MB", "GB", "TB")
 
 
 def size_text(number: int) -> str:
-    """A number of bytes in four characters and a unit."""
+    """Formats a byte count as at most four characters and a decimal unit."""
     size, unit = float(number), 0
     while size >= 999.5 and unit < len(_UNITS) - 1:
         size, unit = size / 1000, unit + 1

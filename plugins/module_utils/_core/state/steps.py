@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Steps: what is requested of a cluster, one after the other."""
+"""The steps that make up a plan."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ DISARM_CORRUPT = "disarm_corrupt"
 
 
 class Step(t.NamedTuple):
-    """One mutating request to etcd. `member_id` is 0 for a member that etcd has yet to give an id."""
+    """One mutating request to etcd. `member_id` is 0 until etcd has assigned an ID."""
 
     action: str
     member_id: int = 0
@@ -35,15 +35,15 @@ class Step(t.NamedTuple):
 
     @property
     def label(self) -> str:
-        """How messages call the member that the step is about."""
+        """The name to use for the member in messages."""
         return self.name or (hex_id(self.member_id) if self.member_id else ", ".join(self.peer_urls))
 
     def __str__(self) -> str:
-        """The step in words that follow `cannot` in a sentence; other actions, such as `upgrade`, are words already."""
-        return _WORDS.get(self.action, f"{self.action} {{}}").format(self.label)
+        """A verb phrase that can follow `cannot`. Unlisted actions, such as `upgrade`, are used as the verb."""
+        return _DESCRIPTIONS.get(self.action, f"{self.action} {{}}").format(self.label)
 
 
-_WORDS: t.Mapping[str, str] = {
+_DESCRIPTIONS: t.Mapping[str, str] = {
     ADD_LEARNER: "add {} as a learner",
     ADD_VOTER: "add {} as a voter",
     UPDATE_PEER_URLS: "update the peer URLs of {}",
@@ -51,6 +51,6 @@ _WORDS: t.Mapping[str, str] = {
     MOVE_LEADER: "move leadership to {}",
     REMOVE: "remove {}",
     COMPACT: "compact the keyspace",
-    DISARM_NOSPACE: "disarm the alarm NOSPACE of {}",
-    DISARM_CORRUPT: "disarm the alarm CORRUPT of {}",
+    DISARM_NOSPACE: "disarm the NOSPACE alarm on {}",
+    DISARM_CORRUPT: "disarm the CORRUPT alarm on {}",
 }

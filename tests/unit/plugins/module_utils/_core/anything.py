@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Any cluster, any goal: what Hypothesis draws them from."""
+"""Hypothesis strategies for clusters and goals."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ from tests.unit.plugins.module_utils._core.clusters import (
 )
 
 RELEASES = ("3.3.25", "3.4.45", "3.5.16", "3.5.19", "3.5.29", "3.5.30", "3.5.33", "3.6.10", "3.6.14", "3.7.1")
-# One letter a member, so that an example is a word, is drawn at once and shrinks well.
+# One letter per member, so that a cluster is a short string that is quick to draw and shrinks well.
 MAKERS: dict[str, Callable[[str], Host]] = {
     "h": healthy,
     "d": dead,
@@ -52,9 +52,9 @@ PROBES = ((), reached(url(77)), unreached(url(77)))
 
 
 @st.composite
-def words(draw: st.DrawFn) -> str:
-    """Voters and learners. Mostly with a quorum, since without one there is little to decide."""
-    size, ill, kinds, learners = draw(
+def member_letters(draw: st.DrawFn) -> str:
+    """A string of member letters. Most have quorum, because the planner refuses everything without it."""
+    size, unhealthy, kinds, learners = draw(
         st.tuples(
             st.integers(1, 8),
             st.integers(0, 7),
@@ -63,31 +63,29 @@ def words(draw: st.DrawFn) -> str:
         )
     )
     spare = (size - 1) // 2
-    faults = spare + 1 if ill == 7 else min(ill, spare) if ill < 4 else 0
+    faults = spare + 1 if unhealthy == 7 else min(unhealthy, spare) if unhealthy < 4 else 0
     return "h" * (size - faults) + "".join(kinds[:faults]) + learners
 
 
 @st.composite
 def clusters(draw: st.DrawFn) -> Cluster:
-    """1 to 8 voters and 0 to 2 learners in any state, of any release, with anybody leading; sometimes two share a
-    name.
-    """
-    hosts = [MAKERS[letter](f"m{n}") for n, letter in enumerate(draw(words()), 1)]
-    oddity, leader, release, probes = draw(
+    """1 to 8 voting members and 0 to 2 learners, with any state, version and leader. Two may share a name."""
+    hosts = [MAKERS[letter](f"m{n}") for n, letter in enumerate(draw(member_letters()), 1)]
+    variant, leader, release, probes = draw(
         st.tuples(st.integers(0, 9), st.integers(0, 7), st.sampled_from(RELEASES), st.sampled_from(PROBES))
     )
-    if oddity == 9:
-        hosts[-1] = namesake(hosts[-1], hosts[0].record.name)
-    if oddity % 4 == 1:
+    if variant == 9:
+        hosts[-1] = with_name(hosts[-1], hosts[0].record.name)
+    if variant % 4 == 1:
         hosts[0] = with_second_url(hosts[0])
-    observed = cluster(*hosts, version=release, authenticated=oddity % 2 == 0, probes=probes)
+    observed = cluster(*hosts, version=release, authenticated=variant % 2 == 0, probes=probes)
     followers = [
         voter for voter in observed.voters if (status := observed.status_of(voter.member_id)) and status.leader_id
     ]
     return led_by(observed, followers[leader % len(followers)].member_id) if observed.leader_id else observed
 
 
-def namesake(host: Host, name: str) -> Host:
+def with_name(host: Host, name: str) -> Host:
     return replace(host, record=replace(host.record, name=name)) if host.record.name else host
 
 
@@ -96,7 +94,7 @@ def with_second_url(host: Host) -> Host:
 
 
 def led_by(observed: Cluster, leader_id: int) -> Cluster:
-    """Nobody is ahead of a leader: it was elected for having all that is committed."""
+    """Makes a member the leader and catches it up, because a leader has every committed entry."""
     newest = max(status.raft_index for status in observed.statuses)
     statuses = [replace(status, leader_id=leader_id) if status.leader_id else status for status in observed.statuses]
     caught_up = (
@@ -106,29 +104,29 @@ def led_by(observed: Cluster, leader_id: int) -> Cluster:
     return replace(observed, leader_id=leader_id, statuses=tuple(caught_up))
 
 
-STRANGER = Member(0xDEAD, "m77", (url(77),))
-# Which parts of an identity are given: of the member that is meant (n, u, i), or of somebody else (N, U, I); w is an
-# address that nobody has.
+NON_MEMBER = Member(0xDEAD, "m77", (url(77),))
+# The parts of an identity: the target's name, URLs and ID (n, u, i), another member's (N, U, I), or an unused address
+# (w).
 PARTS = ("n", "u", "i", "nu", "ni", "ui", "nui", "nw", "iw", "w", "niw", "nU", "nI", "N", "NI", "uI")
-# What people goal most, and then anything: state, who is meant, the parts that are given.
-TOPICS = (
-    (PRESENT, "stranger", ("nu", "u")),
+# (state, target, identity parts): common goals first, then arbitrary ones.
+GOAL_SHAPES = (
+    (PRESENT, "non_member", ("nu", "u")),
     (PROMOTED, "learner", ("n", "nu", "u", "i")),
-    (ABSENT, "anybody", ("n", "nu", "u", "i")),
+    (ABSENT, "any", ("n", "nu", "u", "i")),
     (ABSENT, "leader", ("n", "nu", "u", "i")),
-    (PRESENT, "anybody", ("nw", "iw")),
-    (PRESENT, "anybody", PARTS),
-    (PROMOTED, "anybody", PARTS),
-    (ABSENT, "anybody", PARTS),
+    (PRESENT, "any", ("nw", "iw")),
+    (PRESENT, "any", PARTS),
+    (PROMOTED, "any", PARTS),
+    (ABSENT, "any", PARTS),
 )
 
 
 @st.composite
 def goals(draw: st.DrawFn, observed: Cluster) -> Goal:
-    """Any state of a member of the cluster or of a stranger, known by any part of its identity; nothing is accepted."""
+    """A goal for a member or non-member, selected by any part of its identity. It accepts no refusal codes."""
     topic, who, other, part, option = draw(
         st.tuples(
-            st.sampled_from(TOPICS),
+            st.sampled_from(GOAL_SHAPES),
             st.integers(0, 9),
             st.integers(0, 9),
             st.integers(0, len(PARTS) - 1),
@@ -136,16 +134,18 @@ def goals(draw: st.DrawFn, observed: Cluster) -> Goal:
         )
     )
     state, kind, choice = topic
-    anybody = (*observed.members, STRANGER)
-    meant = {"stranger": STRANGER, "learner": next(iter(observed.learners), STRANGER), "leader": observed.leader}.get(
-        kind
-    ) or anybody[who % len(anybody)]
-    another, parts = anybody[other % len(anybody)], choice[part % len(choice)]
-    name = meant.name if "n" in parts else another.name if "N" in parts else ""
+    candidates = (*observed.members, NON_MEMBER)
+    target = {
+        "non_member": NON_MEMBER,
+        "learner": next(iter(observed.learners), NON_MEMBER),
+        "leader": observed.leader,
+    }.get(kind) or candidates[who % len(candidates)]
+    another, parts = candidates[other % len(candidates)], choice[part % len(choice)]
+    name = target.name if "n" in parts else another.name if "N" in parts else ""
     urls = (
-        meant.peer_urls if "u" in parts else another.peer_urls if "U" in parts else (url(77),) if "w" in parts else ()
+        target.peer_urls if "u" in parts else another.peer_urls if "U" in parts else (url(77),) if "w" in parts else ()
     )
-    ids = (meant.member_id,) if "i" in parts else (another.member_id,) if "I" in parts else ()
+    ids = (target.member_id,) if "i" in parts else (another.member_id,) if "I" in parts else ()
     return Goal(
         state,
         Identity(name or ("" if urls or ids else "m77"), tuple(sorted(urls)), ids),
@@ -157,14 +157,14 @@ def goals(draw: st.DrawFn, observed: Cluster) -> Goal:
 
 @st.composite
 def situations(draw: st.DrawFn) -> tuple[Cluster, Goal]:
-    """A cluster and a goal about it."""
+    """A cluster and a goal for it."""
     observed = draw(clusters())
     return observed, draw(goals(observed))
 
 
 @st.composite
 def healthy_clusters(draw: st.DrawFn) -> Cluster:
-    """1 to 7 healthy voters, perhaps with somebody on the way in, of any release that knows learners."""
+    """1 to 7 healthy voting members and an optional learner, on any version that supports learners."""
     size, leader, pending, release = draw(
         st.tuples(st.integers(1, 7), st.integers(0, 6), st.sampled_from("--LBDU"), st.sampled_from(RELEASES[1:]))
     )
@@ -180,7 +180,7 @@ NEW = [(f"m{n}", n) for n in range(20, 26)]
 
 @st.composite
 def clean_desired_sets(draw: st.DrawFn) -> tuple[DesiredMember, ...]:
-    """1 to 7 members, each as it is, under its name at a new address, or new altogether."""
+    """1 to 7 desired members, each unchanged, moved to a new address, or new."""
     pairs = draw(
         st.lists(st.sampled_from(KEPT + KEPT + MOVED + NEW), min_size=1, max_size=7, unique_by=lambda pair: pair[0])
     )

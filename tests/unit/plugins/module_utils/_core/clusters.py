@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Clusters and goals in the words of the cases: `cluster(healthy("m1"), healthy("m2"), dead("m3"))`."""
+"""Builders for test clusters and goals: `cluster(healthy("m1"), healthy("m2"), dead("m3"))`."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ NEWEST = "3.6.14"
 
 @dataclass(frozen=True)
 class Host:
-    """A member as the tests speak of it: its record, and what it would answer (None: nothing)."""
+    """A member's record and its status response (None if it does not respond)."""
 
     record: Member
     status: Status | None
@@ -40,12 +40,12 @@ class Host:
 
 
 def url(place: str | int) -> str:
-    """A peer URL: m3 and 3 live at http://10.0.0.3:2380."""
+    """The peer URL for a name or number: both m3 and 3 give http://10.0.0.3:2380."""
     return "http://10.0.0.{}:2380".format(str(place).lstrip("m"))
 
 
 def id_of(name: str) -> int:
-    """The id of the member that is called so, or lives there: 64 bits, in no order that follows from the name."""
+    """A stable member ID for a name. IDs do not sort in the same order as names."""
     return (zlib.crc32(name.encode()) << 24) | 0xA00000 | len(name)
 
 
@@ -63,13 +63,13 @@ def dead(name: str, peer_urls: list[str] | None = None, member_id: int | None = 
 
 
 def unstarted(place: str | int, peer_urls: list[str] | None = None) -> Host:
-    """A voter that was registered and never started."""
+    """A voting member that was added but never started."""
     urls = tuple(peer_urls or [url(place)])
     return Host(Member(id_of(f"unstarted {place}"), "", urls), None)
 
 
 def learner(name: str, lag: int = 0, live: bool = True, peer_urls: list[str] | None = None) -> Host:
-    """A started learner; `live` when it was seen to follow."""
+    """A started learner; `live` if it passed the liveness check."""
     return _as_learner(replace(healthy(name, peer_urls, lag=lag), live_learner=live))
 
 
@@ -95,7 +95,7 @@ def lagging(name: str, lag: int = 6000) -> Host:
 
 
 def leaderless(name: str) -> Host:
-    """It answers, and sees no leader."""
+    """A member that responds but has no leader."""
     return replace(healthy(name), follows=False)
 
 
@@ -106,10 +106,7 @@ def cluster(
     versions: dict[str, str] | None = None,
     **facts: object,
 ) -> Cluster:
-    """The cluster of these members as it would be observed.
-
-    The first voter that follows is the leader, unless one is named.
-    """
+    """An observed cluster of these members. `leader` defaults to the first voting member that sees a leader."""
     following = [host.record for host in hosts if host.status and host.follows and host.record.is_voter]
     voters = [host.record for host in hosts if host.record.is_voter]
     has_quorum = len(following) > len(voters) // 2
@@ -145,12 +142,12 @@ def cluster(
 
 
 def downgrading(observed: Cluster, target: str = "3.5.0") -> Cluster:
-    """The same, while a downgrade to this release is on."""
+    """The cluster with a downgrade to `target` in progress."""
     return replace(observed, statuses=tuple(replace(status, downgrade_target=target) for status in observed.statuses))
 
 
 def voters(count: int, dead_ones: int = 0) -> list[Host]:
-    """m1 to m<count>; the last `dead_ones` of them do not answer."""
+    """m1 to m<count>; the last `dead_ones` of them do not respond."""
     alive = count - dead_ones
     return [healthy(f"m{n}") if n <= alive else dead(f"m{n}") for n in range(1, count + 1)]
 
@@ -164,7 +161,7 @@ def unreached(*urls: str) -> tuple[Probe, ...]:
 
 
 def identity(name: str = "", peer_urls: list[str] | None = None, member_id: str | int = "") -> Identity:
-    """As a user writes it."""
+    """An Identity from module option values."""
     return Identity(
         name, normalise(peer_urls) if peer_urls else (), member_id_readings(str(member_id)) if member_id else ()
     )
@@ -198,9 +195,7 @@ def absent(
 
 
 def verdict(observed: Cluster, goal: Goal) -> str:
-    """What comes of a goal, as text: the code of the refusal, the steps of the plan (`move_leader m2, remove m1`), or
-    `nothing to do`.
-    """
+    """The planner's result as text: a refusal code, the steps (`move_leader m2, remove m1`) or `nothing to do`."""
     found = plan(observed, goal)
     if isinstance(found, Refusal):
         return found.code

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Concerns: what an operator should know about a cluster that works, each with its code."""
+"""Health concerns and their codes."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ def with_status(observed, name, **changes):
 
 
 @pytest.mark.parametrize("observed", [cluster(*voters(1)), cluster(*voters(3)), cluster(*voters(5))])
-def test_a_cluster_in_order_gives_no_concern(observed):
+def test_healthy_cluster_has_no_concerns(observed):
     assert codes(observed) == []
 
 
@@ -70,18 +70,18 @@ def test_a_cluster_in_order_gives_no_concern(observed):
         (with_status(cluster(*voters(3)), "m2", db_size=50 << 20, db_size_in_use=1), []),
     ],
 )
-def test_what_gives_which_concern(observed, expected):
+def test_concern_codes(observed, expected):
     assert codes(observed) == expected
 
 
-def test_a_cluster_that_works_beyond_our_reach():
-    """Its quorum confirmed the list, and only one voter can be asked from here."""
+def test_quorum_with_unreachable_members():
+    """The cluster has quorum, but this host can reach only one voting member."""
     observed = cluster(healthy("m1"), dead("m2"), dead("m3"), has_quorum=True, leader_id=id_of("m1"))
     observed = with_status(observed, "m1", leader_id=id_of("m1"))
     assert codes(observed)[0] == "too_few_healthy"
 
 
-def test_the_gravest_comes_first():
+def test_concerns_are_sorted_by_severity():
     observed = cluster(
         alarmed("m1"), healthy("m2"), healthy("m3"), dead("m4"), versions={"m2": "3.4.23"}, foreign_cluster_ids=(0xC2,)
     )

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Events: what is told of a cluster that is watched, and how often."""
+"""Event detection across successive polls."""
 
 from __future__ import annotations
 
@@ -27,15 +27,15 @@ from tests.unit.plugins.module_utils._core.clusters import (
     voters,
 )
 
-WHOLE = cluster(*voters(3))
+HEALTHY = cluster(*voters(3))
 ONE_DOWN = cluster(*voters(3, 1))
 EXPIRES = Expiring("m1", "server.crt", 7)
 
 
-def told(*looks):
-    """The events of one look after the other, by kind and subject."""
+def reported_events(*polls):
+    """The (kind, subject) pairs reported after each poll."""
     known, events = Known(), []
-    for observed in looks:
+    for observed in polls:
         leader = observed.leader
         leads = (observed.leader_id, leader.label if leader else "")
         known, new = happened(known, states_of(observed), leads, {member.label for member in observed.members})
@@ -46,7 +46,7 @@ def told(*looks):
 @pytest.mark.parametrize(
     ("observed", "expected"),
     [
-        (WHOLE, []),
+        (HEALTHY, []),
         (cluster(*voters(1)), []),
         (cluster(*voters(5, 1)), ["member_down"]),
         (ONE_DOWN, ["quorum_at_risk", "member_down"]),
@@ -58,48 +58,48 @@ def told(*looks):
         (cluster(*voters(3), versions={"m1": "3.5.2", "m2": "3.5.2", "m3": "3.5.2"}), ["version_rule"] * 3),
     ],
 )
-def test_what_a_cluster_has_to_tell(observed, expected):
+def test_conditions(observed, expected):
     assert [state.kind for state in states_of(observed)] == expected
 
 
-def test_a_certificate_that_expires_is_told_by_its_host_and_file():
-    (state,) = states_of(WHOLE, [EXPIRES])
+def test_certificate_event_names_the_host_and_file():
+    (state,) = states_of(HEALTHY, [EXPIRES])
     assert (state.kind, state.subject) == ("certificate_expires", "m1: server.crt")
     assert state.message == "The certificate server.crt on m1 expires in 7 days."
 
 
-def test_a_state_is_told_once_when_two_looks_agree():
+def test_condition_is_reported_once_after_two_polls():
     down = [("quorum_at_risk", ""), ("member_down", "m3")]
-    assert told(WHOLE, ONE_DOWN, ONE_DOWN, ONE_DOWN) == [[], [], down, []]
+    assert reported_events(HEALTHY, ONE_DOWN, ONE_DOWN, ONE_DOWN) == [[], [], down, []]
 
 
-def test_a_moment_is_not_told():
-    assert told(WHOLE, ONE_DOWN, WHOLE, ONE_DOWN, WHOLE) == [[]] * 5
+def test_transient_condition_is_not_reported():
+    assert reported_events(HEALTHY, ONE_DOWN, HEALTHY, ONE_DOWN, HEALTHY) == [[]] * 5
 
 
-def test_a_member_that_is_back_is_told_and_told_again_when_it_is_gone_again():
-    kinds = [[kind for kind, _subject in look] for look in told(*(ONE_DOWN, ONE_DOWN, WHOLE, WHOLE) * 2)]
+def test_repeated_failure_and_recovery_are_reported():
+    kinds = [[kind for kind, _subject in poll] for poll in reported_events(*(ONE_DOWN, ONE_DOWN, HEALTHY, HEALTHY) * 2)]
     assert kinds == [[], ["quorum_at_risk", "member_down"], [], ["member_back"]] * 2
 
 
-def test_a_dead_member_that_was_removed_is_not_back():
+def test_removed_member_is_not_reported_as_recovered():
     without = cluster(*voters(2))
-    assert told(ONE_DOWN, ONE_DOWN, without, without, without)[2:] == [[], [], []]
+    assert reported_events(ONE_DOWN, ONE_DOWN, without, without, without)[2:] == [[], [], []]
 
 
-def test_another_leader_is_told_at_once_and_the_first_one_is_not():
-    followers = tuple(replace(status, leader_id=id_of("m2")) for status in WHOLE.statuses)
-    other = replace(WHOLE, leader_id=id_of("m2"), statuses=followers)
-    without = replace(WHOLE, leader_id=0)
-    assert told(WHOLE, without, other, other) == [[], [], [("leader_changed", "m2")], []]
+def test_leader_change_is_reported_immediately():
+    followers = tuple(replace(status, leader_id=id_of("m2")) for status in HEALTHY.statuses)
+    other = replace(HEALTHY, leader_id=id_of("m2"), statuses=followers)
+    without = replace(HEALTHY, leader_id=0)
+    assert reported_events(HEALTHY, without, other, other) == [[], [], [("leader_changed", "m2")], []]
 
 
-def test_the_arithmetic_is_in_the_words():
+def test_message_includes_the_quorum():
     messages = [state.message for state in states_of(ONE_DOWN)]
     assert messages[0] == "One more failure stops all writes: 2 of 3 voters healthy, quorum 2, tolerates 0."
 
 
-def test_where_nobody_answers_members_stay_as_they_were_told():
+def test_unreachable_cluster_keeps_its_member_conditions():
     known, _events = happened(Known(), states_of(ONE_DOWN))
     known, _events = happened(known, states_of(ONE_DOWN))
     for expected in ([], ["quorum_lost"], []):
@@ -107,12 +107,12 @@ def test_where_nobody_answers_members_stay_as_they_were_told():
         assert [event.kind for event in events] == expected
 
 
-def test_every_kind_has_a_name_of_its_own():
+def test_event_kinds_are_distinct():
     assert len(set(KINDS)) == 10
 
 
-def test_a_quorum_that_only_others_can_see_is_told_as_such():
-    """Its list was confirmed, though most members cannot be reached from here."""
+def test_quorum_with_unreachable_members_is_at_risk():
+    """The cluster has quorum, but this host cannot reach most members."""
     (state, *_members) = states_of(replace(cluster(*voters(5, 3)), has_quorum=True))
     assert state.kind == "quorum_at_risk"
     assert state.message.startswith("Too few members can be reached from here: ")

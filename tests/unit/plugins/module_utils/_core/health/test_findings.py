@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""For what a monitor calls somebody, and for what it does not."""
+"""Classification of health check results as failures or warnings."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ def of(observed) -> Findings:
     return findings_of(Seen(concerns=concerns(observed)))
 
 
-def test_of_a_healthy_cluster_there_is_nothing_to_say():
+def test_healthy_cluster_has_no_findings():
     assert of(cluster(*voters(3))) == Findings((), ())
 
 
@@ -31,7 +31,7 @@ def test_of_a_healthy_cluster_there_is_nothing_to_say():
         (cluster(*voters(3), foreign_cluster_ids=(0xC2,)), "Some endpoints belong to other clusters"),
     ],
 )
-def test_somebody_is_called(observed, words):
+def test_failures(observed, words):
     assert any(words in failure for failure in of(observed).failures)
 
 
@@ -43,18 +43,18 @@ def test_somebody_is_called(observed, words):
         (cluster(*voters(4)), "4 voters tolerate no more failures than 3 would"),
     ],
 )
-def test_nobody_is_called(observed, words):
+def test_warnings(observed, words):
     found = of(observed)
     assert found.failures == ()
     assert any(words in warning for warning in found.warnings)
 
 
-def test_a_certificate_that_expires_is_a_concern_after_all_others():
+def test_certificate_expiry_is_the_last_concern():
     expiring = [Expiring("n1", "served at https://n1:2379", 3)]
     assert [one.code for one in concerns(cluster(*voters(2)), expiring)] == ["even_size", "certificate_expires"]
 
 
-def test_a_concern_that_is_not_known_here_is_a_failure():
+def test_unknown_concern_is_a_failure():
     assert findings_of(Seen(concerns=(Concern("new", "Something is wrong."),))).failures == ("Something is wrong.",)
 
 
@@ -65,11 +65,11 @@ def test_a_concern_that_is_not_known_here_is_a_failure():
         (Seen(unreachable=("n3",)), "The host n3 cannot be reached."),
         (
             Seen(differences=(("add_learner", "n4"), ("start", "n4"))),
-            "n4 is a host of the group, but not a member. Run quorum.etcd.deploy.",
+            "n4 is in the inventory group but is not a member. Run quorum.etcd.deploy.",
         ),
         (
             Seen(differences=(("update_peer_urls", "n2"),)),
-            "n2 has other peer URLs than in the inventory. Run quorum.etcd.deploy.",
+            "n2 has peer URLs that differ from the inventory. Run quorum.etcd.deploy.",
         ),
         (Seen(handshakes=("https://10.0.0.2:2380 refuses.",) * 2), "https://10.0.0.2:2380 refuses."),
         (Seen(expiring=(Expiring("n1", "ca.crt", 3, True),)), "A CA in ca.crt on n1 expires in 3 days."),
@@ -79,10 +79,10 @@ def test_each_kind_of_failure_is_named_once(seen, failure):
     assert findings_of(seen) == Findings((failure,), ())
 
 
-def test_why_a_host_cannot_join_is_said_beside_what_has_nothing_to_do_with_it():
+def test_blocked_plan_is_reported_unless_a_member_problem_explains_it():
     seen = Seen(blocked="n4 has etcd 3.4", handshakes=("https://10.0.0.2:2380 refuses.",))
     assert findings_of(seen).failures == (
-        "The cluster and its group differ: n4 has etcd 3.4.",
+        "The cluster and its inventory group differ: n4 has etcd 3.4.",
         "https://10.0.0.2:2380 refuses.",
     )
     assert findings_of(Seen(blocked="n3 is silent", unreachable=("n3",))).failures == (
@@ -90,11 +90,11 @@ def test_why_a_host_cannot_join_is_said_beside_what_has_nothing_to_do_with_it():
     )
 
 
-def test_a_member_without_a_host_may_stay():
+def test_unlisted_member_is_a_warning():
     seen = Seen(differences=(("remove", "n9"), ("move_leader", "n1")))
-    assert findings_of(seen) == Findings((), ("n9 is a member, but has no host in the group.",))
+    assert findings_of(seen) == Findings((), ("n9 is a member but is not in the inventory group.",))
 
 
-def test_the_member_of_a_host_that_cannot_be_reached_is_not_called_one_without_a_host():
+def test_member_on_an_unreachable_host_is_not_reported_as_unlisted():
     seen = Seen(differences=(("remove", "n3"),), unreachable=("n3",))
     assert findings_of(seen) == Findings(("The host n3 cannot be reached.",), ())

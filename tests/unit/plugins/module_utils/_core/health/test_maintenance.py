@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who may lead, whom to defragment and in which order, and when an alarm may be disarmed."""
+"""Planning of leadership transfers, defragmentation and alarm disarming."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ def follows(name: str) -> Goal:
 
 
 def sized(observed: Cluster, size: int = 100, used: int = 20, quota: int = 200, **of: tuple[int, int]) -> Cluster:
-    """The same, with databases of that size; those of single members by their names."""
+    """Sets the database sizes. Keyword arguments override (size, used) by member name."""
     names = {member.member_id: member.name for member in observed.members}
 
     def of_member(number: int) -> tuple[int, int]:
@@ -67,7 +67,7 @@ def sized(observed: Cluster, size: int = 100, used: int = 20, quota: int = 200, 
     )
 
 
-def words(found: Verdict) -> str:
+def summary(found: Verdict) -> str:
     if isinstance(found, Refusal):
         return found.code
     return ", ".join(f"{step.action} {step.label}".strip() for step in found.steps) or "nothing to do"
@@ -106,7 +106,7 @@ def test_leadership_goes_to_a_healthy_voter(observed, goal, expected):
     assert verdict(observed, goal) == expected
 
 
-def test_a_voter_that_is_catching_up_is_waited_for_and_one_that_is_gone_only_for_an_election():
+def test_wait_policy_for_lagging_and_dead_transfer_targets():
     assert refusal(cluster(healthy("m1"), healthy("m2"), lagging("m3")), leads("m3")).patience == WAIT
     gone = refusal(cluster(*voters(3, dead_ones=1)), leads("m3"))
     assert gone.patience == ELECTION
@@ -141,38 +141,38 @@ def test_a_voter_that_is_catching_up_is_waited_for_and_one_that_is_gone_only_for
     ],
 )
 def test_members_are_defragmented_while_every_other_one_is_healthy(observed, names, expected):
-    assert words(plan_defragmentation(observed, names, Threshold(50, 0))) == expected
+    assert summary(plan_defragmentation(observed, names, Threshold(50, 0))) == expected
 
 
-def test_small_databases_are_left_alone():
+def test_small_databases_are_skipped():
     observed = sized(THREE, size=MIB, used=0)
-    assert words(plan_defragmentation(observed, (), Threshold())) == "nothing to do"
-    assert "has 1048576 of 1048576 bytes free (100 per cent)" in left_alone(observed, (), Threshold(), ())[0].reason
+    assert summary(plan_defragmentation(observed, (), Threshold())) == "nothing to do"
+    assert "has 1048576 of 1048576 bytes free (100%)" in left_alone(observed, (), Threshold(), ())[0].reason
 
 
-def test_nobody_is_defragmented_twice_in_a_run():
+def test_no_member_is_defragmented_twice_in_a_run():
     done = [Step(DEFRAGMENT, id_of(name), name) for name in ("m2", "m3")]
-    assert words(plan_defragmentation(sized(THREE), (), ALWAYS, done=done)) == "move_leader m3, defragment m1"
+    assert summary(plan_defragmentation(sized(THREE), (), ALWAYS, done=done)) == "move_leader m3, defragment m1"
 
 
-def test_the_only_voter_is_defragmented_with_consent():
+def test_defragmenting_the_only_voter_can_be_accepted():
     found = plan_defragmentation(sized(cluster(healthy("m1"))), (), ALWAYS, accept=("would_stop_writes",))
-    assert words(found) == "defragment m1"
+    assert summary(found) == "defragment m1"
     assert found.warnings
 
 
-def test_who_is_skipped_and_why():
+def test_skip_reasons():
     observed = sized(cluster(healthy("m1"), healthy("m2"), dead("m3"), learner("m4")), m1=(100, 90), m2=(0, 0))
     found = {skip.member.name: skip.reason for skip in left_alone(observed, (), ALWAYS._replace(percent=50), ())}
-    assert found["m1"].startswith("has 10 of 100 bytes free (10 per cent)")
-    assert found["m2"].startswith("has 0 of 0 bytes free (0 per cent)")
-    assert found["m3"] == "does not answer"
+    assert found["m1"].startswith("has 10 of 100 bytes free (10%)")
+    assert found["m2"].startswith("has 0 of 0 bytes free (0%)")
+    assert found["m3"] == "does not respond"
     assert "learner" in found["m4"]
 
 
 def test_a_member_that_is_catching_up_is_waited_for():
     observed = sized(cluster(healthy("m1"), lagging("m2")))
-    assert words(plan_defragmentation(observed, ("m1",), ALWAYS)) == "member_unhealthy"
+    assert summary(plan_defragmentation(observed, ("m1",), ALWAYS)) == "member_unhealthy"
     assert refused(plan_defragmentation(observed, ("m1",), ALWAYS)).patience == WAIT
 
 
@@ -214,25 +214,25 @@ def defragmented(*names: str) -> list[Step]:
         ),
     ],
 )
-def test_nospace_is_disarmed_once_every_member_has_room(observed, compact, done, expected):
-    assert words(plan_disarming(observed, Allowed(compact), (), done)) == expected
+def test_nospace_is_disarmed_once_every_member_is_below_the_limit(observed, compact, done, expected):
+    assert summary(plan_disarming(observed, Allowed(compact), (), done)) == expected
 
 
 def test_the_alarm_of_a_member_that_was_removed_is_disarmed_too():
     observed = replace(sized(THREE), alarms=(Alarm(0xABC, "NOSPACE"),))
-    assert words(plan_disarming(observed, Allowed())) == "disarm_nospace abc"
+    assert summary(plan_disarming(observed, Allowed())) == "disarm_nospace abc"
     assert "NOSPACE raised by abc" in alarms_text(observed)
 
 
-def test_a_quota_that_is_not_known_may_be_accepted():
+def test_unknown_quota_can_be_accepted():
     found = plan_disarming(sized(FULL, quota=0), Allowed(accept=("quota_unknown",)))
-    assert words(found) == "disarm_nospace m1"
+    assert summary(found) == "disarm_nospace m1"
     assert "Accepted quota_unknown" in found.warnings[0]
 
 
-def test_a_refusal_says_what_helps():
+def test_space_refusal_has_a_next_step():
     full = refused(plan_disarming(sized(FULL, m2=(200, 180)), Allowed()))
-    assert "m2 has 200 bytes, 180 in use, 100 per cent of a quota of 200" in full.message
+    assert "m2 has 200 bytes, 180 in use, 100% of a quota of 200" in full.message
     assert "compact: true" in full.next_step
     of_learner = sized(cluster(alarmed("m1"), learner("m2")), m2=(200, 20))
     assert "m2 is a learner" in refused(plan_disarming(of_learner, Allowed(True))).next_step
@@ -240,7 +240,7 @@ def test_a_refusal_says_what_helps():
 
 def test_alarms_as_text():
     assert alarms_text(sized(cluster(healthy("m1")), quota=0)) == (
-        "no alarm is on\nm1 has 100 bytes, 20 in use, quota unknown\n"
+        "no active alarms\nm1 has 100 bytes, 20 in use, quota unknown\n"
     )
 
 
@@ -269,17 +269,17 @@ def hashes(*values: int, compacted: tuple[int, ...] = ()) -> list[Hash]:
         (cluster(alarmed("m1", "CORRUPT")), hashes(7), "corruption_undecided"),
     ],
 )
-def test_corrupt_is_kept_until_it_is_known_whose_data_are_right(observed, found, expected):
-    assert words(plan_disarming(sized(observed), Allowed(), found)) == expected
+def test_corrupt_stays_active_until_the_data_is_verified(observed, found, expected):
+    assert summary(plan_disarming(sized(observed), Allowed(), found)) == expected
     if expected != "corruption_passed":
-        assert words(plan_disarming(sized(observed), Allowed(accept=("corruption_passed",)), found)) == expected
+        assert summary(plan_disarming(sized(observed), Allowed(accept=("corruption_passed",)), found)) == expected
 
 
-def test_where_all_agree_corrupt_may_be_disarmed_with_consent():
+def test_corrupt_with_matching_hashes_can_be_accepted():
     found = plan_disarming(sized(CORRUPT), Allowed(accept=("corruption_passed",)), hashes(7, 7, 7))
     assert not isinstance(found, Refusal)
     assert found.steps == (Step(DISARM_CORRUPT, id_of("m3"), "m3"),)
 
 
-def test_the_member_with_other_data_is_named():
+def test_refusal_names_the_corrupt_member():
     assert "Remove m3" in refused(plan_disarming(sized(CORRUPT), Allowed(), hashes(7, 7, 8))).next_step

@@ -1,10 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whole cases of operators, as far as the plan decides them: start, operation, expected.
-
-The numbers are those of the case list.
-"""
+"""Operator scenarios for the member planner: initial cluster, operation and expected result."""
 
 from __future__ import annotations
 
@@ -50,24 +47,24 @@ JOIN_M4 = present("m4", [url(4)])
 # Adding
 
 
-def test_1_a_cluster_of_one_grows_by_a_learner_that_is_promoted():
+def test_single_member_cluster_grows_through_a_learner():
     assert verdict(cluster(healthy("m1")), present("m2", [url(2)])) == "add_learner m2"
     assert verdict(cluster(healthy("m1"), learner("m2")), promoted("m2")) == "promote m2"
     assert verdict(cluster(healthy("m1"), healthy("m2")), promoted("m2")) == "nothing to do"
 
 
-def test_2_a_direct_voter_beside_a_single_one_is_refused_unless_the_user_knows():
+def test_adding_a_second_voter_directly_needs_accept():
     one = cluster(healthy("m1"))
     assert verdict(one, present("m2", [url(2)], learner=False)) == "would_lose_quorum"
     assert "learner: true" in refusal(one, present("m2", [url(2)], learner=False)).next_step
     assert verdict(one, present("m2", [url(2)], learner=False, accept=("would_lose_quorum",))) == "add_voter m2"
 
 
-def test_3_three_healthy_voters_take_a_fourth():
+def test_add_to_three_healthy_voters():
     assert verdict(cluster(*voters(3)), JOIN_M4) == "add_learner m4"
 
 
-def test_4_a_fourth_beside_a_dead_third_is_refused_and_the_dead_one_named():
+def test_add_with_one_of_three_down_names_the_dead_member():
     found = refusal(cluster(*voters(3, 1)), JOIN_M4)
     assert found.code == "would_lose_quorum"
     assert "Remove m3 first" in found.next_step
@@ -76,7 +73,7 @@ def test_4_a_fourth_beside_a_dead_third_is_refused_and_the_dead_one_named():
 
 
 @pytest.mark.parametrize(("version", "fixed"), [("3.5.29", "3.5.30"), ("3.6.10", "3.6.11")])
-def test_5_four_voters_with_one_dead_depend_on_the_release_and_both_are_named(version, fixed):
+def test_add_with_one_of_four_down_depends_on_the_version(version, fixed):
     found = refusal(cluster(*voters(4, 1), version=version), present("m5", [url(5)]))
     assert found.code == "remove_unhealthy_first"
     assert version in found.message
@@ -88,36 +85,36 @@ def test_5_four_voters_with_one_dead_depend_on_the_release_and_both_are_named(ve
 @pytest.mark.parametrize(
     "goal", [JOIN_M4, present("m2", [url(9)]), promoted("m1"), absent("m1"), absent("m2"), present("m1", [url(1)])]
 )
-def test_7_without_a_quorum_nothing_is_decided_and_the_way_to_recover_is_named(goal):
+def test_quorum_loss_refuses_every_goal_and_suggests_recovery(goal):
     found = refusal(cluster(healthy("m1"), dead("m2")), goal)
     assert found.code == "no_quorum"
-    assert "1 of 2 voters answer, 2 are needed" in found.message
+    assert "1 of 2 voters respond, 2 are needed" in found.message
     assert "recover" in found.next_step
     assert found.patience == ELECTION
 
 
-def test_7_a_quorum_that_answers_without_a_leader_is_told_from_one_that_is_gone():
+def test_leaderless_majority_is_distinguished_from_quorum_loss():
     found = refusal(cluster(leaderless("m1"), leaderless("m2"), dead("m3")), JOIN_M4)
     assert found.code == "no_quorum"
-    assert "2 of 3 voters answer" in found.message
+    assert "2 of 3 voters respond" in found.message
     assert "--force-new-cluster" not in found.next_step
 
 
-def test_9_who_is_a_member_already_is_left_alone():
+def test_existing_member_is_unchanged():
     assert verdict(cluster(*voters(3)), present("m2", [url(2)])) == "nothing to do"
     assert verdict(cluster(*voters(3, 1)), present("m3", [url(3)])) == "nothing to do"
 
 
 @pytest.mark.parametrize("waiting", [unstarted_learner(4), unstarted(4)])
-def test_11_a_registration_that_a_crashed_run_left_is_adopted(waiting):
+def test_member_added_by_an_interrupted_run_is_reused(waiting):
     assert verdict(cluster(*voters(3), waiting), JOIN_M4) == "nothing to do"
 
 
-def test_11_it_is_adopted_from_a_single_voter_too():
+def test_unstarted_learner_is_reused_with_a_single_voter():
     assert verdict(cluster(healthy("m1"), unstarted_learner(4)), JOIN_M4) == "nothing to do"
 
 
-def test_14_a_second_learner_waits_for_the_first():
+def test_a_second_learner_waits_for_the_first():
     observed = cluster(*voters(3), learner("m4"))
     found = refusal(observed, present("m5", [url(5)]))
     assert found.code == "another_learner"
@@ -126,10 +123,10 @@ def test_14_a_second_learner_waits_for_the_first():
     assert verdict(cluster(*voters(4)), present("m5", [url(5)])) == "add_learner m5"
 
 
-def test_16_a_learner_that_catches_up_is_waited_for_with_its_progress():
+def test_lagging_learner_is_awaited_and_reports_progress():
     found = refusal(cluster(*voters(3), learner("m4", lag=250_000, live=False)), promoted("m4"))
     assert found.code == "learner_not_ready"
-    assert "750000 of 1000000 raft entries (75 per cent)" in found.message
+    assert "750000 of 1000000 raft entries (75%)" in found.message
     assert found.patience == WAIT
 
 
@@ -137,14 +134,14 @@ def test_16_a_learner_that_catches_up_is_waited_for_with_its_progress():
     ("lag", "expected"),
     [(0, "promote m4"), (1000, "promote m4"), (1001, "learner_not_ready"), (5001, "learner_not_ready")],
 )
-def test_16_how_close_is_close_enough(lag, expected):
+def test_promotion_lag_limit(lag, expected):
     assert verdict(cluster(*voters(3), learner("m4", lag=lag)), promoted("m4")) == expected
 
 
 @pytest.mark.parametrize(
     "goal", [promoted("m4", [url(4)]), promoted(peer_urls=[url(4)]), promoted(member_id=f"{id_of('unstarted 4'):x}")]
 )
-def test_17_a_learner_that_never_started_has_a_reason_of_its_own(goal):
+def test_unstarted_learner_is_not_promoted(goal):
     found = refusal(cluster(*voters(3), unstarted_learner(4)), goal)
     assert found.code == "learner_not_started"
     assert "never started" in found.message
@@ -152,23 +149,23 @@ def test_17_a_learner_that_never_started_has_a_reason_of_its_own(goal):
 
 
 @pytest.mark.parametrize(("size", "down"), [(1, 0), (3, 0), (3, 1), (5, 2)])
-def test_18_a_learner_that_was_in_sync_and_died_is_not_promoted(size, down):
-    """etcd would: it looks at the index that the leader remembers. With a voter down that ends the cluster."""
+def test_a_learner_that_was_in_sync_and_died_is_not_promoted(size, down):
+    """etcd would promote it, based on the leader's last known index. With a voting member down, that loses quorum."""
     assert verdict(cluster(*voters(size, down), dead_learner("m9")), promoted("m9")) == "learner_not_live"
 
 
-def test_18_a_learner_that_answers_and_does_not_follow_is_not_promoted_either():
+def test_disconnected_learner_is_not_promoted():
     found = refusal(cluster(*voters(3), learner("m4", live=False)), promoted("m4"))
     assert found.code == "learner_not_live"
-    assert "does not move" in found.message
+    assert "is not advancing" in found.message
 
 
-def test_18_whoever_accepts_a_dead_learner_still_does_not_lose_the_quorum():
+def test_accepting_a_dead_learner_still_checks_quorum():
     accepted = promoted("m4", accept=("learner_not_live",))
     assert verdict(cluster(*voters(3), dead_learner("m4")), accepted) == "promote m4"
     assert verdict(cluster(*voters(3, 1), dead_learner("m4")), accepted) == "would_lose_quorum"
     assert verdict(cluster(healthy("m1"), dead_learner("m4")), accepted) == "would_lose_quorum"
-    # It answers, and was not seen to follow.
+    # The learner responds but failed the liveness check.
     assert verdict(cluster(*voters(3, 1), learner("m4", live=False)), accepted) == "would_lose_quorum"
 
 
@@ -176,13 +173,13 @@ def test_18_whoever_accepts_a_dead_learner_still_does_not_lose_the_quorum():
     ("trouble", "alarm"),
     [({}, "CORRUPT"), ({"leader_id": 0}, ""), ({"leader_id": 0xBAD}, ""), ({"cluster_id": 0xC2}, "")],
 )
-def test_18_a_learner_in_trouble_is_not_live_however_far_behind_it_is(trouble, alarm):
+def test_unhealthy_learner_is_not_live_regardless_of_lag(trouble, alarm):
     observed = cluster(*voters(3), replace(learner("m4", lag=90_000), alarm=alarm))
     observed = replace(observed, statuses=(*observed.statuses[:-1], replace(observed.statuses[-1], **trouble)))
     assert verdict(observed, promoted("m4")) == "learner_not_live"
 
 
-def test_19_a_voter_is_promoted_already_and_a_stranger_is_not_found():
+def test_promoting_a_voter_or_an_unknown_member():
     assert verdict(cluster(*voters(3)), promoted("m2")) == "nothing to do"
     assert verdict(cluster(*voters(3, 1)), promoted("m3")) == "nothing to do"
     found = refusal(cluster(*voters(3)), promoted("m9"))
@@ -200,14 +197,14 @@ def test_a_voter_that_never_started_is_not_promoted_yet():
     )
 
 
-def test_a_name_that_nobody_has_needs_an_address_to_be_added_with():
+def test_new_member_needs_peer_urls():
     found = refusal(cluster(*voters(3)), present("m9"))
     assert found.code == "member_not_found"
     assert "peer URLs" in found.message
     assert verdict(cluster(*voters(3)), present("m2")) == "nothing to do"
 
 
-def test_a_second_unstarted_member_is_never_made():
+def test_second_unstarted_member_is_refused():
     assert verdict(cluster(*voters(4), unstarted(5)), present("m6", [url(6)])) == "member_unstarted"
     assert verdict(cluster(*voters(4), unstarted_learner(5)), present("m6", [url(6)])) == "another_learner"
 
@@ -215,68 +212,68 @@ def test_a_second_unstarted_member_is_never_made():
 # Removing
 
 
-def test_22_a_follower_leaves_and_stays_away():
+def test_follower_removal_is_idempotent():
     assert verdict(cluster(*voters(3)), absent("m3")) == "remove m3"
     assert "tolerates no failure: 2 of 2 voters healthy" in " ".join(warnings(cluster(*voters(3)), absent("m3")))
     assert verdict(cluster(*voters(2)), absent("m3")) == "nothing to do"
 
 
-def test_22_enough_left_to_spare_is_no_warning():
+def test_removal_that_keeps_fault_tolerance_does_not_warn():
     assert warnings(cluster(*voters(4)), absent("m4")) == ()
 
 
-@pytest.mark.parametrize("heir", ["m2", "m3", "m4"])
-def test_23_the_leader_hands_over_to_the_voter_that_has_caught_up_most_before_it_leaves(heir):
-    others = [healthy(name, lag=3 if name == heir else 7) for name in ("m2", "m3", "m4")]
+@pytest.mark.parametrize("successor", ["m2", "m3", "m4"])
+def test_leader_removal_transfers_to_the_most_caught_up_voter(successor):
+    others = [healthy(name, lag=3 if name == successor else 7) for name in ("m2", "m3", "m4")]
     observed = cluster(healthy("m1"), *others, leader="m1")
-    assert verdict(observed, absent("m1")) == f"move_leader {heir}, remove m1"
+    assert verdict(observed, absent("m1")) == f"move_leader {successor}, remove m1"
     assert verdict(observed, absent("m1", move_leader=False)) == "remove m1"
 
 
 @pytest.mark.parametrize("unfit", [dead("m2"), lagging("m2"), alarmed("m2"), leaderless("m2")])
-def test_23_leadership_never_goes_to_one_who_cannot_be_counted_on(unfit):
+def test_leadership_never_goes_to_an_unhealthy_member(unfit):
     observed = cluster(healthy("m1"), unfit, healthy("m3", lag=900), healthy("m4", lag=901), leader="m1")
     assert verdict(observed, absent("m1")) == "move_leader m3, remove m1"
 
 
-def test_23_leadership_never_goes_to_a_learner():
+def test_leadership_never_goes_to_a_learner():
     observed = cluster(healthy("m1"), healthy("m2", lag=3), learner("m3"), leader="m1")
     assert verdict(observed, absent("m1", accept=("another_learner",))) == "move_leader m2, remove m1"
 
 
-def test_23_of_two_who_are_level_the_lower_id_leads_whatever_the_order():
+def test_lower_id_wins_a_leadership_tie():
     a, b = healthy("m2", member_id=7), healthy("m3", member_id=8)
     for others in ((a, b), (b, a)):
         assert verdict(cluster(healthy("m1"), *others, leader="m1"), absent("m1")) == "move_leader m2, remove m1"
 
 
-def test_a_leader_that_does_not_answer_here_cannot_be_asked_to_hand_over():
+def test_unreachable_leader_is_removed_without_a_transfer():
     observed = cluster(dead("m1"), healthy("m2"), healthy("m3"), leader="m1")
     assert verdict(observed, absent("m1")) == "remove m1"
     assert "leadership cannot be moved" in " ".join(warnings(observed, absent("m1")))
     assert "leadership" not in " ".join(warnings(observed, absent("m1", move_leader=False)))
 
 
-def test_a_leader_in_trouble_hands_over_and_leaves():
+def test_alarmed_leader_transfers_leadership_before_removal():
     observed = cluster(alarmed("m1"), healthy("m2"), healthy("m3"), leader="m1")
     assert verdict(observed, absent("m1")) == "move_leader {}, remove m1".format(min(("m2", "m3"), key=id_of))
 
 
-def test_of_two_the_one_with_an_alarm_leaves_also_when_it_leads():
-    """Its removal is what brings one of one healthy back from one of two."""
+def test_alarmed_leader_of_two_can_be_removed():
+    """The removal turns 1 healthy member of 2 into 1 of 1."""
     assert verdict(cluster(healthy("m1"), alarmed("m2"), leader="m2"), absent("m2")) == "move_leader m1, remove m2"
     assert verdict(cluster(healthy("m1"), alarmed("m2"), leader="m2"), absent("m1")) == "would_lose_quorum"
 
 
-def test_24_a_dead_one_of_three_leaves_and_a_healthy_one_stays():
+def test_only_the_dead_member_of_three_can_be_removed():
     assert verdict(cluster(*voters(3, 1)), absent("m3")) == "remove m3"
     found = refusal(cluster(*voters(3, 1)), absent("m2"))
     assert found.code == "would_lose_quorum"
     assert "m3" in found.next_step
 
 
-def test_voters_that_are_only_out_of_reach_are_not_to_be_removed():
-    """etcd has just confirmed the list, so one of the two runs: this host reaches the client port of m1 alone."""
+def test_refusal_advises_against_removing_unreachable_live_voters():
+    """etcd has quorum, so m2 or m3 is running, but this host can reach only the client port of m1."""
     observed = cluster(healthy("m1"), dead("m2"), dead("m3"), has_quorum=True, leader_id=id_of("m2"))
     found = refusal(observed, JOIN_M4)
     assert found.code == "would_lose_quorum"
@@ -284,20 +281,20 @@ def test_voters_that_are_only_out_of_reach_are_not_to_be_removed():
 
 
 @pytest.mark.parametrize("second", [alarmed("m2"), lagging("m2")])
-def test_a_dead_voter_is_removable_whatever_else_the_others_have(second):
+def test_refusal_advises_removing_the_dead_voter_despite_other_problems(second):
     assert "Remove m3 first" in refusal(cluster(healthy("m1"), second, dead("m3")), JOIN_M4).next_step
 
 
-def test_nobody_is_told_to_remove_first_what_is_to_be_removed():
+def test_next_step_omits_the_removal_target():
     found = refusal(cluster(alarmed("m1", "CORRUPT"), dead("m2"), alarmed("m3", "CORRUPT")), absent("m2"))
     assert found.code == "would_lose_quorum"
-    assert found.next_step.startswith("Remove the cause of the alarm of m1 and m3 first")
+    assert found.next_step.startswith("Fix the cause of the alarm on m1 and m3 first")
     assert "m2" not in found.next_step
 
 
 @pytest.mark.parametrize(("of_another", "expected"), [("", "peer_url_unreachable"), ("so", "update_peer_urls m2")])
-def test_a_new_address_has_to_prove_what_another_member_proves(of_another, expected):
-    """`of_another` is what could not be proven of m1."""
+def test_new_address_is_verified_as_fully_as_existing_ones(of_another, expected):
+    """`of_another` is the reason why m1 was only partly verified."""
     probes = (Probe(url(22), True, "its certificate is not known"), Probe(url(1), True, of_another))
     assert verdict(cluster(*voters(3), probes=probes), present("m2", [url(22)])) == expected
 
@@ -305,16 +302,16 @@ def test_a_new_address_has_to_prove_what_another_member_proves(of_another, expec
 LOCAL = "http://localhost:2380"
 
 
-def test_members_on_several_hosts_have_no_address_that_leads_to_the_host_itself():
+def test_loopback_url_is_refused_in_a_multi_host_cluster():
     found = refusal(cluster(*voters(3)), present("m4", [LOCAL]))
     assert found.code == "peer_url_unreachable"
-    assert found.next_step.startswith("Give peer_urls that the host of m")
+    assert found.next_step.startswith("Use peer_urls that m")
     assert verdict(cluster(*voters(3), probes=reached(LOCAL)), present("m2", [LOCAL])) == "peer_url_unreachable"
     assert verdict(cluster(*voters(3)), present("m4", [LOCAL], accept=("peer_url_unreachable",))) == "add_learner m4"
 
 
 @pytest.mark.parametrize("local", [LOCAL, "http://127.0.0.1:2380", "http://[::1]:2380"])
-def test_a_member_at_etcd_s_default_address_gets_another_one_before_the_next_joins(local):
+def test_loopback_member_needs_a_routable_url_before_another_joins(local):
     alone = cluster(healthy("m1"))
     (only,) = alone.members
     alone = replace(alone, members=(replace(only, peer_urls=(local,)),), probes=reached(url(1)))
@@ -325,7 +322,7 @@ def test_a_member_at_etcd_s_default_address_gets_another_one_before_the_next_joi
     assert verdict(alone, present("m2", ["http://127.0.0.1:2381"])) == "add_learner m2"
 
 
-def test_another_member_that_answers_is_there_to_compare():
+def test_baseline_url_comes_from_another_responding_voter():
     observed = cluster(dead("m1"), healthy("m2"), healthy("m3"))
     assert peer_url_to_compare(observed, id_of("m2"), (url(22),)) == url(3)
     assert peer_url_to_compare(observed, id_of("m2"), (url(22).replace("http:", "https:"),)) == ""
@@ -334,14 +331,14 @@ def test_another_member_that_answers_is_there_to_compare():
 
 
 @pytest.mark.parametrize("goal", [present("m3", [url(3)]), promoted("m3")])
-def test_a_voter_whose_host_may_have_lost_its_data_is_no_success_without_a_word(goal):
+def test_unresponsive_voter_warns_about_data_loss(goal):
     (warning,) = warnings(cluster(*voters(3, 1)), goal)
-    assert warning.startswith("m3 is a voter, and refuses connections. If its host has lost the data, remove")
+    assert warning.startswith("m3 is a voting member and refuses connections. If its data is lost, remove")
     assert warnings(cluster(*voters(3)), goal) == ()
     assert warnings(cluster(*voters(2), dead_learner("m3")), present("m3", [url(3)])) == ()
 
 
-def test_25_five_with_two_dead_lose_both_and_no_other():
+def test_only_dead_members_of_five_with_two_down_can_be_removed():
     assert verdict(cluster(*voters(5, 2)), absent("m3")) == "would_lose_quorum"
     assert verdict(cluster(*voters(5, 2)), absent("m5")) == "remove m5"
     assert verdict(cluster(*voters(4, 1)), absent("m4")) == "remove m4"
@@ -356,7 +353,7 @@ def test_25_five_with_two_dead_lose_both_and_no_other():
         (5, 0, 2, "below_min_fault_tolerance"),
         (4, 0, 1, "remove m2"),  # 3 of 3: tolerates one, as before
         (3, 0, 1, "below_min_fault_tolerance"),
-        (2, 0, 1, "below_min_fault_tolerance"),  # neither two nor one tolerate any, and one is to be tolerated
+        (2, 0, 1, "below_min_fault_tolerance"),  # already below the minimum
         (2, 0, 0, "remove m2"),
         (6, 1, 1, "remove m2"),  # 4 of 5
         (6, 1, 2, "below_min_fault_tolerance"),
@@ -365,27 +362,27 @@ def test_25_five_with_two_dead_lose_both_and_no_other():
         (7, 3, 0, "would_lose_quorum"),
     ],
 )
-def test_26_a_wanted_fault_tolerance_holds(size, down, minimum, expected):
+def test_min_fault_tolerance_is_enforced(size, down, minimum, expected):
     assert verdict(cluster(*voters(size, down)), absent("m2", min_fault_tolerance=minimum)) == expected
 
 
 @pytest.mark.parametrize(("size", "down"), [(3, 1), (5, 2), (4, 1), (7, 3)])
-def test_26_the_dead_may_always_leave_since_that_never_costs_tolerance(size, down):
+def test_min_fault_tolerance_allows_removing_dead_members(size, down):
     assert verdict(cluster(*voters(size, down)), absent(f"m{size}", min_fault_tolerance=3)) == f"remove m{size}"
 
 
-def test_26_a_learner_may_always_leave_since_it_has_no_vote():
+def test_min_fault_tolerance_allows_removing_learners():
     assert verdict(cluster(*voters(3), learner("m4")), absent("m4", min_fault_tolerance=3)) == "remove m4"
 
 
-def test_27_the_second_leaves_with_a_warning_and_the_last_never():
+def test_second_last_removal_warns_and_last_is_refused():
     assert verdict(cluster(*voters(2)), absent("m2")) == "remove m2"
     assert "tolerates no failure" in " ".join(warnings(cluster(*voters(2)), absent("m2")))
     for accept in ((), ("last_member",), ("last_member", "would_lose_quorum", "below_min_fault_tolerance")):
         assert verdict(cluster(healthy("m1")), absent("m1", accept=accept)) == "last_member"
 
 
-def test_27_the_last_voter_is_the_last_member_although_learners_are_there():
+def test_last_voter_cannot_be_removed_despite_learners():
     assert verdict(cluster(healthy("m1"), learner("m2")), absent("m1", accept=("another_learner",))) == "last_member"
 
 
@@ -394,7 +391,7 @@ def test_27_the_last_voter_is_the_last_member_although_learners_are_there():
     [voters(1), voters(3), voters(3, 1), [healthy("m1"), alarmed("m2"), alarmed("m3")], [healthy("m1"), lagging("m2")]],
 )
 @pytest.mark.parametrize("leaving", [learner("m9"), learner("m9", lag=90_000, live=False), dead_learner("m9")])
-def test_28_a_learner_leaves_whatever_the_voters_health(others, leaving):
+def test_learner_removal_ignores_voter_health(others, leaving):
     assert verdict(cluster(*others, leaving), absent("m9")) == "remove m9"
 
 
@@ -408,18 +405,18 @@ def test_28_a_learner_leaves_whatever_the_voters_health(others, leaving):
         (unstarted(9), "member_unstarted"),
     ],
 )
-def test_29_no_voter_leaves_before_whoever_is_joining_has_arrived(pending, code, down):
+def test_pending_join_blocks_voter_removal(pending, code, down):
     assert verdict(cluster(*voters(5, down), pending), absent("m5")) == code
 
 
-def test_30_an_unhealthy_voter_is_named_before_a_healthy_one_may_leave():
+def test_removal_refusal_names_the_unhealthy_voter():
     observed = cluster(healthy("m1"), healthy("m2"), alarmed("m3"))
     found = refusal(observed, absent("m2"))
     assert found.code == "would_lose_quorum"
     assert "m3 raised the alarm NOSPACE" in found.message
 
 
-def test_32_a_host_that_is_offline_is_removed_like_any_dead_one():
+def test_offline_member_can_be_removed():
     assert verdict(cluster(dead("m1"), healthy("m2"), healthy("m3")), absent("m1", [url(1)])) == "remove m1"
 
 
@@ -427,11 +424,11 @@ def test_32_a_host_that_is_offline_is_removed_like_any_dead_one():
     "goal", [absent(peer_urls=[url(4)]), absent("m4", [url(4)]), absent(member_id=f"{id_of('unstarted 4'):x}")]
 )
 @pytest.mark.parametrize("waiting", [unstarted(4), unstarted_learner(4)])
-def test_34_a_member_that_never_started_is_removed_by_its_address_or_id(goal, waiting):
+def test_a_member_that_never_started_is_removed_by_its_address_or_id(goal, waiting):
     assert verdict(cluster(*voters(3), waiting), goal) == f"remove {id_of('unstarted 4'):x}"
 
 
-def test_34_beside_a_single_voter_an_unstarted_voter_cannot_be_removed_any_more():
+def test_unstarted_second_voter_cannot_be_removed():
     assert verdict(cluster(healthy("m1"), unstarted(2)), absent(peer_urls=[url(2)])) == "no_quorum"
     assert verdict(cluster(healthy("m1"), unstarted_learner(2)), absent(peer_urls=[url(2)])).startswith("remove ")
 
@@ -439,7 +436,7 @@ def test_34_beside_a_single_voter_an_unstarted_voter_cannot_be_removed_any_more(
 # Replacing
 
 
-def test_36_a_dead_third_is_replaced_by_removing_it_first():
+def test_dead_member_of_three_is_replaced_by_removing_it_first():
     assert verdict(cluster(*voters(3, 1)), JOIN_M4) == "would_lose_quorum"
     assert verdict(cluster(*voters(3, 1)), absent("m3")) == "remove m3"
     assert verdict(cluster(*voters(2)), JOIN_M4) == "add_learner m4"
@@ -447,34 +444,31 @@ def test_36_a_dead_third_is_replaced_by_removing_it_first():
 
 
 @pytest.mark.parametrize("version", ["3.4.45", "3.5.16", "3.5.30", "3.7.0"])
-def test_37_a_dead_fifth_is_replaced_on_every_release(version):
+def test_dead_member_of_five_is_replaced_on_every_version(version):
     assert verdict(cluster(*voters(5, 1), version=version), absent("m5")) == "remove m5"
     assert verdict(cluster(*voters(4), version=version), present("m6", [url(6)])) == "add_learner m6"
 
 
-def test_38_a_wiped_host_keeps_its_old_record_until_that_is_removed():
-    """Same name, same address: etcd cannot start on the old record, and the goal looks reached."""
+def test_a_wiped_host_keeps_its_old_record_until_that_is_removed():
+    """With the same name and address the goal appears reached, although etcd cannot start as the old member."""
     assert verdict(cluster(*voters(3, 1)), present("m3", [url(3)])) == "nothing to do"
     assert verdict(cluster(*voters(3, 1)), absent("m3")) == "remove m3"
     assert verdict(cluster(*voters(2)), present("m3", [url(3)])) == "add_learner m3"
 
 
-def test_the_name_of_a_dead_member_at_a_new_address_is_not_taken_for_a_mere_move():
-    """An update would leave a voter that nobody can reach.
-
-    Nothing listens there, since the new host has yet to join.
-    """
+def test_replaced_host_is_not_treated_as_a_url_update():
+    """The new host has not joined and is not listening, so an update would leave an unreachable voting member."""
     found = refusal(cluster(*voters(3, 1), probes=unreached(url(9))), present("m3", [url(9)]))
     assert found.code == "peer_url_unreachable"
     assert "remove the old member" in found.next_step
     assert f"{id_of('m3'):x}" in found.next_step
 
 
-def test_a_dead_voter_that_listens_at_a_new_address_already_moves_there():
+def test_dead_voter_listening_at_a_new_address_is_updated():
     assert verdict(cluster(*voters(3, 1), probes=reached(url(9))), present("m3", [url(9)])) == "update_peer_urls m3"
 
 
-def test_43_two_removals_are_judged_one_after_the_other():
+def test_second_removal_is_checked_against_the_result_of_the_first():
     assert verdict(cluster(*voters(4, 1)), absent("m2")) == "remove m2"
     after_that = cluster(healthy("m1"), healthy("m3"), dead("m4"))
     assert verdict(after_that, absent("m3")) == "would_lose_quorum"
@@ -483,27 +477,27 @@ def test_43_two_removals_are_judged_one_after_the_other():
 # Updating
 
 
-def test_44_http_becomes_https_one_member_at_a_time():
+def test_http_becomes_https_one_member_at_a_time():
     https = ["https://10.0.0.1:2380"]
     assert verdict(cluster(*voters(3), probes=reached(*https)), present("m1", https)) == "update_peer_urls m1"
 
 
-def test_45_an_address_that_cannot_be_reached_is_refused_although_etcd_would_take_it():
+def test_unreachable_peer_url_is_refused():
     found = refusal(cluster(*voters(3), probes=unreached(url(22))), present("m2", [url(22)]))
     assert found.code == "peer_url_unreachable"
     assert "refuses connections" in found.message
 
 
-def test_45_an_address_that_was_not_tried_out_is_not_proven():
+def test_unprobed_peer_url_is_refused():
     found = refusal(cluster(*voters(3)), present("m2", [url(22)]))
     assert found.code == "peer_url_unreachable"
-    assert "not tried out" in found.message
+    assert "not probed" in found.message
 
 
-@pytest.mark.parametrize("proven", [[], [url(2)], [url(22)]])
-def test_45_every_address_has_to_be_proven_also_one_that_the_member_has_already(proven):
+@pytest.mark.parametrize("verified", [[], [url(2)], [url(22)]])
+def test_unchanged_peer_urls_must_also_be_verified(verified):
     assert (
-        verdict(cluster(*voters(3), probes=reached(*proven)), present("m2", [url(2), url(22)]))
+        verdict(cluster(*voters(3), probes=reached(*verified)), present("m2", [url(2), url(22)]))
         == "peer_url_unreachable"
     )
     assert (
@@ -512,14 +506,14 @@ def test_45_every_address_has_to_be_proven_also_one_that_the_member_has_already(
     )
 
 
-def test_45_an_address_that_is_given_up_may_be_all_that_a_member_is_reached_by():
-    """m2 lives at .2 and .22, and .2 is dead: without .22 it would be cut off."""
+def test_dropping_the_only_working_peer_url_is_refused():
+    """m2 advertises .2 and .22. If .2 is dead, dropping .22 disconnects it."""
     observed = cluster(healthy("m1"), healthy("m2", [url(2), url(22)]), healthy("m3"))
     assert peer_urls_to_prove(observed, present("m2", [url(2)])) == (url(2),)
     assert verdict(observed, present("m2", [url(2)])) == "peer_url_unreachable"
 
 
-def test_45_nothing_is_tried_out_where_nothing_changes_or_nobody_listens_yet():
+def test_only_updates_of_started_members_are_probed():
     observed = cluster(*voters(3), unstarted_learner(4))
     assert peer_urls_to_prove(observed, present("m2", [url(2)])) == ()
     assert peer_urls_to_prove(observed, present("m9", [url(9)])) == ()
@@ -528,7 +522,7 @@ def test_45_nothing_is_tried_out_where_nothing_changes_or_nobody_listens_yet():
     assert peer_urls_to_prove(observed, present("m2", [url(22)])) == (url(22),)
 
 
-def test_a_registration_with_a_wrong_address_is_corrected_before_the_start():
+def test_unstarted_member_url_can_be_corrected():
     observed = cluster(*voters(3), unstarted_learner(4))
     assert verdict(observed, present(peer_urls=[url(44)], member_id=f"{id_of('unstarted 4'):x}")).startswith(
         "update_peer_urls "
@@ -537,12 +531,12 @@ def test_a_registration_with_a_wrong_address_is_corrected_before_the_start():
 
 def test_the_only_voter_gets_a_new_address():
     assert verdict(cluster(healthy("m1"), probes=reached(url(11))), present("m1", [url(11)])) == "update_peer_urls m1"
-    unproven = cluster(healthy("m1"), probes=unreached(url(11)))
-    assert verdict(unproven, present("m1", [url(11)])) == "peer_url_unreachable"
-    assert verdict(unproven, present("m1", [url(11)], accept=("peer_url_unreachable",))) == "update_peer_urls m1"
+    unverified = cluster(healthy("m1"), probes=unreached(url(11)))
+    assert verdict(unverified, present("m1", [url(11)])) == "peer_url_unreachable"
+    assert verdict(unverified, present("m1", [url(11)], accept=("peer_url_unreachable",))) == "update_peer_urls m1"
 
 
-def test_46_a_learners_address_is_not_updated_where_that_would_end_it():
+def test_learner_update_is_refused_on_affected_versions():
     found = refusal(
         cluster(*voters(3), learner("m4"), version="3.5.30", probes=reached(url(44))), present("m4", [url(44)])
     )
@@ -550,7 +544,7 @@ def test_46_a_learners_address_is_not_updated_where_that_would_end_it():
     assert "3.5.31 and 3.6.12" in found.next_step
 
 
-def test_an_update_waits_for_whoever_is_joining():
+def test_pending_join_blocks_an_update():
     observed = cluster(*voters(3), learner("m4"), probes=reached(url(22)))
     assert verdict(observed, present("m2", [url(22)])) == "another_learner"
 
@@ -559,29 +553,29 @@ def test_an_update_waits_for_whoever_is_joining():
 
 
 @pytest.mark.parametrize("kind", ["NOSPACE", "CORRUPT"])
-def test_55_a_single_voter_with_an_alarm_is_to_lose_the_alarm_not_the_voter(kind):
+def test_single_alarmed_voter_is_advised_to_disarm(kind):
     found = refusal(cluster(alarmed("m1", kind)), present("m2", [url(2)]))
     assert found.code == "would_lose_quorum"
-    assert found.next_step == "Remove the cause of the alarm of m1 first, then disarm it (quorum.etcd.etcd_alarm)."
+    assert found.next_step == "Fix the cause of the alarm on m1 first, then disarm it (quorum.etcd.etcd_alarm)."
     assert found.patience == FINAL
 
 
-def test_55_the_dead_leave_a_full_cluster_since_it_cannot_be_freed_before():
+def test_nospace_allows_removing_dead_members():
     full = cluster(alarmed("m1"), alarmed("m2"), dead("m3"))
     assert verdict(full, absent("m3")) == "remove m3"
     assert verdict(cluster(alarmed("m1"), alarmed("m2"), healthy("m3")), absent("m3")) == "would_lose_quorum"
     assert verdict(cluster(alarmed("m1"), dead("m2"), dead("m3")), absent("m3")) == "no_quorum"
 
 
-def test_55_beside_wrong_data_even_the_dead_stay():
+def test_corrupt_alarm_blocks_removing_dead_members():
     observed = cluster(healthy("m1"), alarmed("m2", "CORRUPT"), dead("m3"))
     found = refusal(observed, absent("m3"))
     assert found.code == "would_lose_quorum"
-    assert "alarm of m2" in found.next_step
+    assert "alarm on m2" in found.next_step
     assert verdict(observed, absent("m3", accept=("would_lose_quorum",))) == "remove m3"
 
 
-def test_a_corrupt_cluster_does_not_grow_although_etcd_would_let_it():
+def test_corrupt_alarm_blocks_adding():
     observed = cluster(*voters(4), alarmed("m5", "CORRUPT"))
     found = refusal(observed, present("m6", [url(6)]))
     assert found.code == "remove_unhealthy_first"
@@ -591,9 +585,9 @@ def test_a_corrupt_cluster_does_not_grow_although_etcd_would_let_it():
     assert verdict(cluster(*voters(4), alarmed("m5", "NOSPACE")), present("m6", [url(6)])) == "add_learner m6"
 
 
-def test_an_alarm_that_a_removed_member_left_still_tells_of_data_that_differ():
+def test_corrupt_alarm_of_a_removed_member_blocks_adding():
     observed = cluster(*voters(4), alarms=(Alarm(0xAB, "CORRUPT"),))
-    assert "alarm CORRUPT of ab" in refusal(observed, present("m6", [url(6)])).message
+    assert "CORRUPT alarm on ab" in refusal(observed, present("m6", [url(6)])).message
 
 
 def test_a_voter_that_lags_counts_as_down_and_is_waited_for():
@@ -604,7 +598,7 @@ def test_a_voter_that_lags_counts_as_down_and_is_waited_for():
     assert found.next_step == "Wait until m3 has caught up."
 
 
-def test_a_lag_is_not_waited_out_where_somebody_dead_stands_in_the_way_as_well():
+def test_lag_is_awaited_only_if_catching_up_is_enough():
     assert refusal(cluster(*voters(3), lagging("m4"), dead("m5")), present("m6", [url(6)])).patience == WAIT
     assert (
         refusal(
@@ -616,30 +610,30 @@ def test_a_lag_is_not_waited_out_where_somebody_dead_stands_in_the_way_as_well()
 
 
 @pytest.mark.parametrize(("lag", "expected"), [(5000, "add_learner m4"), (5001, "would_lose_quorum")])
-def test_how_far_behind_is_too_far(lag, expected):
+def test_voter_lag_limit(lag, expected):
     assert verdict(cluster(*voters(2), lagging("m3", lag)), JOIN_M4) == expected
 
 
-def test_a_voter_that_answers_and_is_cut_off_from_the_leader_counts_for_etcds_own_rule():
+def test_leaderless_voter_counts_as_disconnected():
     four = (*voters(3), leaderless("m4"))
     assert verdict(cluster(*four, version="3.5.29"), present("m5", [url(5)])) == "remove_unhealthy_first"
     assert verdict(cluster(*four, version="3.5.30"), present("m5", [url(5)])) == "add_learner m5"
 
 
-def test_a_voter_with_an_alarm_is_connected_and_does_not_count_for_etcds_own_rule():
+def test_alarmed_voter_counts_as_connected():
     assert verdict(cluster(*voters(3), alarmed("m4"), version="3.4.45"), present("m5", [url(5)])) == "add_learner m5"
 
 
-def test_a_voter_that_never_started_counts_for_etcds_own_rule():
+def test_unstarted_voter_counts_as_disconnected():
     goal = present("m6", [url(6)], accept=("member_unstarted",))
     assert verdict(cluster(*voters(4), unstarted(5), version="3.5.29"), goal) == "remove_unhealthy_first"
     assert verdict(cluster(*voters(4), unstarted(5), version="3.5.30"), goal) == "add_learner m6"
 
 
-# One cluster
+# Cluster identity
 
 
-def test_endpoints_of_two_clusters_are_no_cluster():
+def test_endpoints_of_two_clusters_are_refused():
     observed = cluster(*voters(3), foreign_cluster_ids=(0xC2,))
     for goal in (JOIN_M4, absent("m1"), promoted("m1"), present("m1", [url(1)])):
         found = refusal(observed, goal)
@@ -648,7 +642,7 @@ def test_endpoints_of_two_clusters_are_no_cluster():
         assert "c2" in found.message
 
 
-def test_two_halves_with_a_leader_each_are_no_cluster():
+def test_split_brain_is_refused():
     found = refusal(cluster(*voters(3), rival_leader_ids=(0xA, 0xB)), present("m1", [url(1)]))
     assert found.code == "split_brain"
     assert "a, b" in found.message
@@ -661,10 +655,10 @@ def test_a_member_whose_address_is_served_by_another_cluster_is_not_healthy():
     assert verdict(observed, absent("m3")) == "remove m3"
 
 
-# What has to be proven before a decision
+# Verification before planning
 
 
-def test_a_learner_is_proven_once_it_is_close_enough():
+def test_caught_up_learner_gets_a_liveness_check():
     observed = cluster(*voters(3), learner("m4", live=False))
     assert learner_to_prove(observed, promoted("m4")) == observed.learners[0]
 
@@ -681,15 +675,15 @@ def test_a_learner_is_proven_once_it_is_close_enough():
         (cluster(healthy("m1"), dead("m2"), learner("m4")), promoted("m4")),
     ],
 )
-def test_no_entry_is_written_where_no_promotion_depends_on_it(observed, goal):
+def test_liveness_check_is_skipped_unless_a_promotion_needs_it(observed, goal):
     assert learner_to_prove(observed, goal) is None
 
 
 @pytest.mark.parametrize("version", ["3.5.1", "3.5.16", "3.5.19"])
-def test_a_promotion_that_is_not_stored_is_warned_of(version):
+def test_promotion_warns_on_versions_that_do_not_store_it(version):
     assert "3.5.20" in " ".join(warnings(cluster(*voters(1), learner("m2"), version=version), promoted("m2")))
 
 
 @pytest.mark.parametrize("version", ["3.4.45", "3.5.0", "3.5.20", "3.6.0", "3.7.0"])
-def test_a_promotion_that_is_stored_is_not(version):
+def test_promotion_does_not_warn_on_other_versions(version):
     assert warnings(cluster(*voters(1), learner("m2"), version=version), promoted("m2")) == ()

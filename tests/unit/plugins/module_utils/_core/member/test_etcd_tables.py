@@ -1,10 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""etcd's own tables, replayed through the planner.
+"""etcd's own test tables, run through the planner.
 
-What etcd refuses we never plan. Where etcd would agree and we do not, the row says why: members that have not arrived
-yet, and clusters whose quorum is gone, on which etcd's check passes and the call then hangs.
+The planner refuses everything that etcd rejects. Where it is stricter, the row gives the reason: a pending join, or
+lost quorum, where etcd's check passes and the call then hangs.
 """
 
 from __future__ import annotations
@@ -47,7 +47,7 @@ REMOVE_UNSTARTED = absent(peer_urls=[url(20)])
 PROMOTE = promoted("l1")
 
 # cluster_test.go TestIsReadyToAddVotingMember (A), TestIsReadyToRemoveVotingMember (R), TestIsReadyToPromoteMember (P):
-# voters started + unstarted, learners started + unstarted, operation, what etcd says, what we say
+# voters started + unstarted, learners started + unstarted, operation, etcd's result, the planner's result
 STARTED_ARITHMETIC = {
     "A1": ((0, 3), (0, 0), ADD, STARTED, "no_quorum"),
     "A2": ((1, 1), (0, 0), ADD, STARTED, "no_quorum"),
@@ -55,16 +55,16 @@ STARTED_ARITHMETIC = {
     "A4": ((1, 0), (0, 0), ADD, OK, "would_lose_quorum"),  # a second voter that never starts stops the cluster
     "A5": ((2, 1), (0, 0), ADD, STARTED, "member_unstarted"),
     "A6": ((3, 0), (0, 0), ADD, OK, "add_voter new"),
-    "A7": ((3, 1), (0, 0), ADD, OK, "member_unstarted"),  # a second unstarted voter would leave no failure to spare
+    "A7": ((3, 1), (0, 0), ADD, OK, "member_unstarted"),  # a second unstarted voter would leave no fault tolerance
     "A8": ((0, 0), (0, 0), ADD, STARTED, "no_quorum"),
-    "A9": ((2, 0), (0, 2), ADD, OK, "another_learner"),  # whoever joins arrives first
+    "A9": ((2, 0), (0, 2), ADD, OK, "another_learner"),  # a join is pending
     "A10": ((1, 1), (2, 0), ADD, STARTED, "no_quorum"),
     "R1": ((1, 0), (0, 0), REMOVE_STARTED, STARTED, "last_member"),
     "R2": ((0, 3), (0, 0), REMOVE_UNSTARTED, STARTED, "no_quorum"),
     "R3": ((1, 1), (0, 0), REMOVE_UNSTARTED, OK, "no_quorum"),  # etcd's call hangs: 1 of 2 is no quorum
     "R4": ((2, 1), (0, 0), REMOVE_STARTED, STARTED, "member_unstarted"),
     "R5": ((3, 0), (0, 0), REMOVE_STARTED, OK, "remove v1"),
-    "R6": ((3, 1), (0, 0), REMOVE_STARTED, OK, "member_unstarted"),  # whoever joins arrives first
+    "R6": ((3, 1), (0, 0), REMOVE_STARTED, OK, "member_unstarted"),  # a join is pending
     "R7": ((3, 1), (0, 0), REMOVE_UNSTARTED, OK, "remove unstarted"),
     "R8": ((1, 0), (1, 0), REMOVE_STARTED, STARTED, "last_member"),
     "R9": ((1, 1), (1, 0), REMOVE_STARTED, STARTED, "no_quorum"),
@@ -75,7 +75,7 @@ STARTED_ARITHMETIC = {
     "P3": ((2, 0), (1, 0), PROMOTE, OK, "promote l1"),
     "P4": ((1, 1), (1, 0), PROMOTE, OK, "no_quorum"),  # hangs
     "P5": ((1, 2), (1, 0), PROMOTE, STARTED, "no_quorum"),
-    "P6": ((2, 1), (1, 0), PROMOTE, OK, "member_unstarted"),  # whoever joins arrives first
+    "P6": ((2, 1), (1, 0), PROMOTE, OK, "member_unstarted"),  # a join is pending
     "P7": ((2, 2), (1, 0), PROMOTE, OK, "no_quorum"),  # hangs
 }
 
@@ -119,17 +119,15 @@ CONNECTIONS = {
 
 
 @pytest.mark.parametrize(("count", "connected"), CONNECTIONS)
-def test_connections_decide_as_etcd_does_and_before_it_is_asked(count, connected):
+def test_connectivity_rules_match_etcd(count, connected):
     old, new, remove_connected, remove_disconnected = CONNECTIONS[count, connected]
     down = count - connected
     add, victim = present("new", [url(99)]), f"m{connected}"
-    in_etcds_words = {"add_learner new": OK, f"remove {victim}": OK, f"remove m{count}": OK, "last_member": STARTED}
+    etcd_results = {"add_learner new": OK, f"remove {victim}": OK, f"remove m{count}": OK, "last_member": STARTED}
 
     def ours(version, goal):
         found = verdict(cluster(*voters(count, down), version=version), goal)
-        return in_etcds_words.get(
-            found, UNHEALTHY if found in ("would_lose_quorum", "remove_unhealthy_first") else found
-        )
+        return etcd_results.get(found, UNHEALTHY if found in ("would_lose_quorum", "remove_unhealthy_first") else found)
 
     for version in ("3.4.45", "3.5.29", "3.6.10"):
         assert ours(version, add) == old
@@ -140,8 +138,7 @@ def test_connections_decide_as_etcd_does_and_before_it_is_asked(count, connected
         assert ours("3.5.30", absent(f"m{count}")) == remove_disconnected
 
 
-# cli (size, down): a learner is added or not, by etcd's ctl_v3_member_test.go
-# TestCtlV3MemberAddAsLearnerWithOneMemberDown
+# From etcd's ctl_v3_member_test.go TestCtlV3MemberAddAsLearnerWithOneMemberDown.
 @pytest.mark.parametrize(
     ("size", "down", "agreed"), [(1, 0, True), (3, 1, False), (4, 1, True), (5, 1, True), (5, 2, False)]
 )
@@ -161,7 +158,7 @@ def validated(version="3.6.14", **facts):
 
 
 def settled(**facts):
-    """The same with the learner promoted."""
+    """The same cluster with the learner promoted."""
     return cluster(healthy("m1", place(1)), healthy("m2", place(2)), healthy("m3", place(3)), **facts)
 
 
@@ -174,21 +171,21 @@ def test_c2_a_removed_id_cannot_be_added_again():
     assert verdict(settled(), present(peer_urls=place(4), member_id="4")) == "member_not_found"
 
 
-def test_c3_removing_what_is_removed_changes_nothing():
+def test_c3_removing_a_removed_member_changes_nothing():
     assert verdict(settled(), absent(member_id="4")) == "nothing to do"
 
 
-def test_c4_adding_what_is_there_changes_nothing():
+def test_c4_adding_an_existing_member_changes_nothing():
     assert verdict(validated(), present("m1", place(1))) == "nothing to do"
     assert verdict(validated(), present(peer_urls=place(1))) == "nothing to do"
 
 
-def test_c5_another_name_on_a_members_address_is_no_new_member():
+def test_c5_adding_with_a_used_address_is_refused():
     assert verdict(validated(), present("m5", place(1))) == "ambiguous_identity"
     assert verdict(settled(), present("m5", [*place(1), *place(5)])) == "peer_url_in_use"
 
 
-def test_c6_removing_what_never_was_changes_nothing():
+def test_c6_removing_an_unknown_member_changes_nothing():
     assert verdict(settled(), absent(member_id="5")) == "nothing to do"
 
 
@@ -197,7 +194,7 @@ def test_c7_adding_with_a_free_address_waits_for_the_learner_and_is_fine_without
     assert verdict(settled(), present("m5", place(5), learner=False)) == "add_voter m5"
 
 
-def test_c8_updating_what_never_was():
+def test_c8_updating_an_unknown_member():
     assert verdict(settled(), present(peer_urls=place(5), member_id="5")) == "member_not_found"
 
 
@@ -217,11 +214,11 @@ def test_c12_promoting_a_voter_changes_nothing():
     assert verdict(settled(), promoted("m3")) == "nothing to do"
 
 
-def test_c13_promoting_what_never_was():
+def test_c13_promoting_an_unknown_member():
     assert verdict(settled(), promoted(member_id="6")) == "member_not_found"
 
 
-def test_c14_promoting_what_is_removed():
+def test_c14_promoting_a_removed_member():
     assert verdict(settled(), promoted(member_id="4")) == "member_not_found"
 
 
@@ -233,12 +230,12 @@ def test_c16_promoting_a_learner_in_sync():
     assert verdict(validated(), promoted("m1")) == "promote m1"
 
 
-def test_c17_updating_what_is_removed():
+def test_c17_updating_a_removed_member():
     assert verdict(settled(), present(peer_urls=place(9), member_id="4")) == "member_not_found"
 
 
 @pytest.mark.parametrize("version", ["3.4.23", "3.4.45", "3.5.0", "3.5.16", "3.5.30", "3.6.0", "3.6.11"])
-def test_c18_updating_a_learner_ends_it_on_older_releases(version):
+def test_c18_updating_a_learner_is_refused_on_older_versions(version):
     observed = validated(version, probes=reached(*place(8)))
     assert verdict(observed, present("m1", place(8))) == "version_bug"
 
@@ -250,7 +247,7 @@ def test_c18_updating_a_learner_is_fixed(version):
 
 
 @pytest.mark.parametrize("version", ["3.4.23", "3.5.30", "3.7.0"])
-def test_i15_a_voter_beside_a_learner_waits_although_etcd_would_add_it(version):
+def test_i15_pending_learner_blocks_adding_a_voter(version):
     assert (
         verdict(cluster(*voters(3), learner("m4"), version=version), present("m5", [url(5)], learner=False))
         == "another_learner"
@@ -262,7 +259,7 @@ def test_i16_promoting_a_learner_that_never_started():
 
 
 @pytest.mark.parametrize("version", ["3.4.23", "3.5.16", "3.5.27", "3.6.5"])
-def test_i20_a_promotion_with_authentication_has_to_reach_the_leader_on_older_releases(version):
+def test_i20_authenticated_promotion_needs_the_leader_on_older_versions(version):
     observed = cluster(
         dead("m1"), healthy("m2"), healthy("m3"), learner("m4"), leader="m1", version=version, authenticated=True
     )
@@ -285,28 +282,26 @@ def test_i20_a_promotion_through_a_follower_is_fine(version, authenticated):
     assert verdict(observed, promoted("m4")) == "promote m4"
 
 
-def test_i21_with_authentication_a_promotion_through_the_leader_is_fine_on_every_release():
+def test_i21_authenticated_promotion_through_the_leader_works_on_every_version():
     assert (
         verdict(cluster(*voters(2), learner("m3"), version="3.4.23", authenticated=True), promoted("m3"))
         == "promote m3"
     )
 
 
-def test_i29_i30_five_voters_with_two_down_lose_the_dead_one_by_one():
+def test_i29_i30_removing_two_dead_voters_of_five():
     five = voters(5, 2)
     assert verdict(cluster(*five), absent("m1")) == "would_lose_quorum"
     assert verdict(cluster(*five), absent("m5")) == "remove m5"
     assert verdict(cluster(*five[:4]), absent("m4")) == "remove m4"
 
 
-def test_i31_four_healthy_voters_lose_one():
+def test_i31_removing_one_of_four_healthy_voters():
     assert verdict(cluster(*voters(4)), absent("m4")) == "remove m4"
 
 
 def test_i59_an_alarm_counts_as_one_down():
-    """etcd itself lets alarms pass; an alarmed voter cannot be counted on, so that three with one are like three with
-    one dead.
-    """
+    """etcd ignores alarms here. The planner treats a member with an alarm like a dead one."""
     three = (healthy("m1"), healthy("m2"), alarmed("m3"))
     assert verdict(cluster(*three), present("m4", [url(4)])) == "would_lose_quorum"
     assert verdict(cluster(*three), absent("m3")) == "remove m3"

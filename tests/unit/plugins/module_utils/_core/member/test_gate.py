@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The gates of a rolling change: when a member may be stopped, and when it has come back."""
+"""Checks between the steps of a rolling operation."""
 
 from __future__ import annotations
 
@@ -56,7 +56,7 @@ def running(name: str = "") -> Goal:
         (cluster(*voters(3)), "m9", "member_not_found"),
     ],
 )
-def test_a_member_may_be_stopped_while_the_others_have_the_quorum(observed, name, expected):
+def test_member_can_stop_if_the_others_keep_quorum(observed, name, expected):
     assert verdict(observed, stoppable(name)) == expected
 
 
@@ -64,17 +64,17 @@ def test_a_member_may_be_stopped_while_the_others_have_the_quorum(observed, name
     ("runs_here", "says"),
     [
         ("m2", ""),
-        ("m3", "cannot restart m2 on this host, whose etcd is m3"),
-        ("m9", f"whose etcd is a member that is not in this cluster ({id_of('m9'):x})"),
+        ("m3", "cannot restart m2 on this host, which runs m3"),
+        ("m9", f"which runs a member that is not in this cluster ({id_of('m9'):x})"),
     ],
 )
-def test_a_member_is_restarted_on_its_own_host_alone(runs_here, says):
+def test_restart_requires_the_members_own_host(runs_here, says):
     found = plan(cluster(*voters(3)), replace(stoppable("m2"), runs_here=id_of(runs_here)))
     assert says in (found.message if isinstance(found, Refusal) else "")
     assert isinstance(found, Refusal) == bool(says)
 
 
-def test_members_that_are_coming_back_are_waited_for_and_a_cluster_of_two_is_not():
+def test_stop_waits_for_recovering_members_except_in_a_cluster_of_two():
     assert refusal(cluster(*voters(3, dead_ones=1)), stoppable("m2")).patience == WAIT
     assert refusal(cluster(*voters(2)), stoppable("m2")).patience == FINAL
 
@@ -83,8 +83,8 @@ def test_the_interruption_of_a_cluster_of_two_can_be_accepted():
     assert verdict(cluster(*voters(2)), stoppable("m1", "would_lose_quorum")) == "move_leader m2"
 
 
-def test_whoever_accepted_that_is_still_waited_for_where_the_others_may_come_back():
-    """The consent for a cluster of two may have stayed in the inventory."""
+def test_accept_does_not_apply_to_larger_clusters():
+    """The setting may be left in the inventory from when the cluster had two members."""
     assert verdict(cluster(*voters(3, dead_ones=1)), stoppable("m2", "would_lose_quorum")) == "would_lose_quorum"
 
 
@@ -103,7 +103,7 @@ def test_whoever_accepted_that_is_still_waited_for_where_the_others_may_come_bac
         (cluster(*voters(3)), "m9", "member_not_found"),
     ],
 )
-def test_a_member_is_back_when_it_is_a_healthy_voter(observed, name, expected):
+def test_running_requires_a_healthy_voter(observed, name, expected):
     assert verdict(observed, running(name)) == expected
 
 
@@ -118,9 +118,9 @@ def test_a_member_is_back_when_it_is_a_healthy_voter(observed, name, expected):
         (cluster(*voters(3)), "m3", "nothing to do"),
     ],
 )
-def test_a_member_has_started_when_it_is_healthy_also_as_a_learner(observed, name, expected):
+def test_started_allows_a_healthy_learner(observed, name, expected):
     assert verdict(observed, Goal(STARTED, Identity(name))) == expected
 
 
-def test_what_is_waited_for_is_said():
+def test_refusal_names_the_awaited_member():
     assert refusal(cluster(*voters(3, dead_ones=1)), running()).message == "m3 refuses connections"

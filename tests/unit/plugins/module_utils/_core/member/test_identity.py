@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which member a goal means: never a neighbour whose name or address merely looks alike."""
+"""Member lookup is exact and never matches a similar name or address."""
 
 from __future__ import annotations
 
@@ -31,8 +31,8 @@ from tests.unit.plugins.module_utils._core.clusters import (
 )
 
 
-def meant(observed, renames_urls=False, **goal):
-    """The name of the member that is meant (its first peer URL while it has none), the code of a refusal, or None."""
+def lookup(observed, renames_urls=False, **goal):
+    """The matching member's name (its first peer URL if unstarted), a refusal code, or None."""
     found = find(observed, identity(**goal), renames_urls)
     if isinstance(found, Refusal):
         return found.code
@@ -43,8 +43,8 @@ THREE = cluster(healthy("m1"), healthy("m2"), healthy("m3"))
 
 
 @pytest.mark.parametrize("name", ["m1", "m2", "m3"])
-def test_a_name(name):
-    assert meant(THREE, name=name) == name
+def test_lookup_by_name(name):
+    assert lookup(THREE, name=name) == name
 
 
 @pytest.mark.parametrize(
@@ -52,14 +52,14 @@ def test_a_name(name):
     [("pg1", ["pg10", "pg11"]), ("pg10", ["pg1", "pg100"]), ("etcd", ["etcd-1", "my-etcd"]), ("m", ["m1", "mm"])],
 )
 def test_a_name_that_is_part_of_others(name, others):
-    assert meant(cluster(*(healthy(other, [url(n)]) for n, other in enumerate(others, 1))), name=name) is None
+    assert lookup(cluster(*(healthy(other, [url(n)]) for n, other in enumerate(others, 1))), name=name) is None
     with_it = cluster(*(healthy(other, [url(n)]) for n, other in enumerate([*others, name], 1)))
-    assert meant(with_it, name=name) == name
+    assert lookup(with_it, name=name) == name
 
 
 @pytest.mark.parametrize("name", ["M1", " m1", "m1 ", "m1."])
-def test_a_name_is_compared_as_it_is(name):
-    assert meant(THREE, name=name) is None
+def test_name_comparison_is_exact(name):
+    assert lookup(THREE, name=name) is None
 
 
 @pytest.mark.parametrize(
@@ -76,8 +76,8 @@ def test_a_name_is_compared_as_it_is(name):
     ],
 )
 def test_an_address_that_is_part_of_another(mine, other):
-    assert meant(cluster(healthy("other", [other])), peer_urls=[mine]) is None
-    assert meant(cluster(healthy("other", [other]), healthy("mine", [mine])), peer_urls=[mine]) == "mine"
+    assert lookup(cluster(healthy("other", [other])), peer_urls=[mine]) is None
+    assert lookup(cluster(healthy("other", [other]), healthy("mine", [mine])), peer_urls=[mine]) == "mine"
 
 
 @pytest.mark.parametrize(
@@ -91,79 +91,79 @@ def test_an_address_that_is_part_of_another(mine, other):
     ],
 )
 def test_two_spellings_of_one_address(stored, given):
-    assert meant(cluster(healthy("m1", [stored]), healthy("m2")), peer_urls=[given]) == "m1"
+    assert lookup(cluster(healthy("m1", [stored]), healthy("m2")), peer_urls=[given]) == "m1"
 
 
 def test_several_peer_urls_are_a_set():
     two = cluster(healthy("m1", [url(1), url(11)]), healthy("m2", [url(2), url(22)]))
-    assert meant(two, peer_urls=[url(11), url(1)]) == "m1"
-    assert meant(two, peer_urls=[url(22), url(2)]) == "m2"
+    assert lookup(two, peer_urls=[url(11), url(1)]) == "m1"
+    assert lookup(two, peer_urls=[url(22), url(2)]) == "m2"
 
 
 @pytest.mark.parametrize("state", [absent, promoted])
 @pytest.mark.parametrize("urls", [[url(1)], [url(1), url(11), url(111)], ["https://10.0.0.1:2380"], [url(9), url(11)]])
-def test_some_of_a_members_peer_urls_are_not_the_member_and_not_nobody(urls, state):
-    """To answer "absent, nothing to do" while a member has that address would be a lie."""
+def test_partial_peer_url_match_is_ambiguous(urls, state):
+    """Reporting the member as absent would be misleading while one has that address."""
     two = cluster(healthy("m1", [url(1), url(11)]), healthy("m2"))
     assert verdict(two, state(peer_urls=urls)) == "ambiguous_identity"
     assert "m1" in refusal(two, state(peer_urls=urls)).message
 
 
-def test_some_of_a_members_peer_urls_are_no_new_members():
+def test_new_member_cannot_share_a_peer_address():
     two = cluster(healthy("m1", [url(1), url(11)]), healthy("m2"))
     assert verdict(two, present("m3", [url(11), url(3)])) == "peer_url_in_use"
     assert verdict(two, present("m3", ["https://10.0.0.11:2380"])) == "peer_url_in_use"
 
 
-def test_peer_urls_of_two_members_together_are_neither():
+def test_peer_urls_of_two_members_are_refused():
     assert verdict(THREE, absent(peer_urls=[url(1), url(2)])) == "ambiguous_identity"
     assert verdict(THREE, present("m4", [url(1), url(2)])) == "peer_url_in_use"
 
 
-def test_a_member_that_never_started_is_known_by_its_peer_urls_whatever_name_it_is_to_have():
+def test_unstarted_member_is_found_by_peer_urls():
     waiting = cluster(healthy("m1"), healthy("m2"), unstarted(3))
-    assert meant(waiting, peer_urls=[url(3)]) == url(3)
-    assert meant(waiting, name="m3", peer_urls=[url(3)]) == url(3)
-    assert meant(waiting, name="m3", peer_urls=[url(3)], renames_urls=True) == url(3)
+    assert lookup(waiting, peer_urls=[url(3)]) == url(3)
+    assert lookup(waiting, name="m3", peer_urls=[url(3)]) == url(3)
+    assert lookup(waiting, name="m3", peer_urls=[url(3)], renames_urls=True) == url(3)
 
 
-def test_a_member_that_never_started_has_no_name_to_be_known_by():
+def test_unstarted_member_is_not_found_by_name():
     waiting = cluster(healthy("m1"), healthy("m2"), unstarted(3))
-    assert meant(waiting, name="m3") is None
+    assert lookup(waiting, name="m3") is None
     assert verdict(waiting, absent("m3")) == "nothing to do"
     assert "10.0.0.3" in " ".join(warnings(waiting, absent("m3")))
 
 
-def test_an_absence_that_is_proven_needs_no_warning():
+def test_absence_by_url_or_id_does_not_warn():
     waiting = cluster(healthy("m1"), healthy("m2"), unstarted(3))
     assert warnings(waiting, absent("m4", [url(4)])) == ()
     assert warnings(waiting, absent(member_id="4444")) == ()
 
 
-def test_an_empty_name_means_nobody():
+def test_empty_name_matches_no_member():
     waiting = cluster(healthy("m1"), healthy("m2"), unstarted(3), unstarted_learner(4))
-    assert meant(waiting, name="", peer_urls=[url(5)]) is None
+    assert lookup(waiting, name="", peer_urls=[url(5)]) is None
 
 
-NAMESAKES = cluster(healthy("m1"), healthy("m1", [url(2)], member_id=0xB2), healthy("m3"))
+DUPLICATE_NAMES = cluster(healthy("m1"), healthy("m1", [url(2)], member_id=0xB2), healthy("m3"))
 
 
-def test_a_name_of_two_members_means_neither():
-    assert verdict(NAMESAKES, absent("m1")) == "ambiguous_identity"
-    assert verdict(NAMESAKES, present("m1", [url(9)])) == "ambiguous_identity"
-    assert "2 members" in refusal(NAMESAKES, absent("m1")).message
+def test_duplicate_name_is_ambiguous():
+    assert verdict(DUPLICATE_NAMES, absent("m1")) == "ambiguous_identity"
+    assert verdict(DUPLICATE_NAMES, present("m1", [url(9)])) == "ambiguous_identity"
+    assert "2 members" in refusal(DUPLICATE_NAMES, absent("m1")).message
 
 
 @pytest.mark.parametrize(
     "more", [{"member_id": "b2"}, {"peer_urls": [url(2)]}, {"member_id": "b2", "peer_urls": [url(2)]}]
 )
-def test_a_name_of_two_members_with_something_that_tells_them_apart(more):
-    found = find(NAMESAKES, identity("m1", **more), renames_urls=False)
+def test_id_or_url_resolves_a_duplicate_name(more):
+    found = find(DUPLICATE_NAMES, identity("m1", **more), renames_urls=False)
     assert getattr(found, "member_id", None) == 0xB2
 
 
-def test_a_name_of_two_members_beside_the_id_of_a_third():
-    assert verdict(NAMESAKES, absent("m1", member_id=f"{id_of('m3'):x}")) == "ambiguous_identity"
+def test_duplicate_name_with_another_members_id_is_ambiguous():
+    assert verdict(DUPLICATE_NAMES, absent("m1", member_id=f"{id_of('m3'):x}")) == "ambiguous_identity"
 
 
 @pytest.mark.parametrize(
@@ -177,7 +177,7 @@ def test_a_name_of_two_members_beside_the_id_of_a_third():
 )
 @pytest.mark.parametrize("renames_urls", [False, True])
 def test_parts_that_agree(agreeing, renames_urls):
-    assert meant(THREE, renames_urls, **agreeing) == "m2"
+    assert lookup(THREE, renames_urls, **agreeing) == "m2"
 
 
 @pytest.mark.parametrize(
@@ -206,42 +206,40 @@ def test_parts_that_contradict_each_other(contradiction, state):
     ],
 )
 @pytest.mark.parametrize("state", [absent, promoted])
-def test_peer_urls_have_to_agree_where_they_are_not_what_is_wanted(contradiction, state):
+def test_peer_urls_must_match_for_absent_and_promoted(contradiction, state):
     assert verdict(THREE, state(**contradiction)) == "ambiguous_identity"
 
 
-def test_the_name_of_a_started_member_beside_the_id_of_one_that_has_not_started():
+def test_started_name_with_an_unstarted_id_is_ambiguous():
     both = cluster(healthy("m1"), healthy("m2"), unstarted(3))
     (number,) = (member.member_id for member in both.members if not member.name)
-    assert meant(both, name="m1", member_id=f"{number:x}") == "ambiguous_identity"
+    assert lookup(both, name="m1", member_id=f"{number:x}") == "ambiguous_identity"
 
 
-def test_peer_urls_that_two_members_have():
-    assert meant(cluster(healthy("m1", [url(9)]), healthy("m2", [url(9)])), peer_urls=[url(9)]) == "ambiguous_identity"
+def test_duplicate_peer_urls_are_ambiguous():
+    assert lookup(cluster(healthy("m1", [url(9)]), healthy("m2", [url(9)])), peer_urls=[url(9)]) == "ambiguous_identity"
 
 
-def test_an_id_that_is_one_members_in_decimal_and_anothers_in_hexadecimal():
+def test_hex_prefix_resolves_an_ambiguous_id():
     both = cluster(healthy("m1", member_id=12345), healthy("m2", member_id=0x12345), healthy("m3"))
-    assert meant(both, member_id="12345") == "ambiguous_identity"
-    assert meant(both, member_id="0x12345") == "m2"
+    assert lookup(both, member_id="12345") == "ambiguous_identity"
+    assert lookup(both, member_id="0x12345") == "m2"
 
 
-def test_a_new_address_for_a_name_is_what_present_is_for():
-    assert meant(THREE, renames_urls=True, name="m1", peer_urls=[url(9)]) == "m1"
+def test_present_allows_new_peer_urls():
+    assert lookup(THREE, renames_urls=True, name="m1", peer_urls=[url(9)]) == "m1"
     assert verdict(THREE, present("m1", [url(2)])) == "peer_url_in_use"
 
 
-def test_the_name_that_a_dead_members_successor_took_does_not_mean_the_dead_one():
-    """After a replacement the id of the old member is gone: whoever still asks for it by name and id is not answered
-    with the new one.
-    """
+def test_old_id_does_not_match_a_replacement_member():
+    """The replacement has the same name but a new ID."""
     assert verdict(THREE, absent("m3", member_id="abc123")) == "ambiguous_identity"
 
 
-def test_an_unstarted_member_beside_the_dead_one_whose_name_it_is_to_take():
+def test_dead_members_name_with_its_replacements_url_is_ambiguous():
     both = cluster(healthy("m1"), healthy("m2"), healthy("m4"), dead("m3"), unstarted_learner(9))
-    assert meant(both, name="m3", peer_urls=[url(9)]) == "ambiguous_identity"
-    assert meant(both, peer_urls=[url(9)]) == url(9)
+    assert lookup(both, name="m3", peer_urls=[url(9)]) == "ambiguous_identity"
+    assert lookup(both, peer_urls=[url(9)]) == url(9)
 
 
 @pytest.mark.parametrize(
@@ -259,7 +257,7 @@ def test_an_unstarted_member_beside_the_dead_one_whose_name_it_is_to_take():
         "ffffffffffffffff": ((1 << 64) - 1,),
     }.items(),
 )
-def test_readings_of_an_id(text, readings):
+def test_member_id_parsing(text, readings):
     assert member_id_readings(text) == readings
 
 
@@ -281,19 +279,19 @@ def test_readings_of_an_id(text, readings):
         "9" * 5000,
     ],
 )
-def test_what_is_no_id(text):
+def test_invalid_member_id_is_rejected(text):
     with pytest.raises(InvalidMemberIDError) as caught:
         member_id_readings(text)
-    assert "is not a member id" in str(caught.value)
+    assert "is not a member ID" in str(caught.value)
 
 
 @pytest.mark.parametrize("spelling", [str(0xAB12), "ab12", "0xab12", "AB12", "000000000000ab12"])
-def test_an_id_in_every_spelling_means_one_member(spelling):
-    assert meant(cluster(healthy("m1", member_id=0xAB12), healthy("m2")), member_id=spelling) == "m1"
+def test_every_id_format_matches_the_member(spelling):
+    assert lookup(cluster(healthy("m1", member_id=0xAB12), healthy("m2")), member_id=spelling) == "m1"
 
 
-def test_an_id_that_can_be_read_as_that_of_two_members():
-    """1234 in decimal is one, in hexadecimal the other."""
+def test_id_matching_two_members_is_ambiguous():
+    """1234 matches one member as decimal and another as hexadecimal."""
     assert (
         verdict(
             cluster(healthy("m1", member_id=1234), healthy("m2", member_id=0x1234), healthy("m3")),
@@ -303,8 +301,8 @@ def test_an_id_that_can_be_read_as_that_of_two_members():
     )
 
 
-def test_a_part_of_an_id_is_no_id():
-    assert meant(cluster(healthy("m1", member_id=0xAB12), healthy("m2")), member_id="ab1") is None
+def test_id_prefix_does_not_match():
+    assert lookup(cluster(healthy("m1", member_id=0xAB12), healthy("m2")), member_id="ab1") is None
 
 
 @pytest.mark.parametrize(
@@ -313,9 +311,9 @@ def test_a_part_of_an_id_is_no_id():
         ({"name": "m1"}, "m1"),
         ({"name": "m1", "peer_urls": [url(1)]}, "m1"),
         ({"peer_urls": [url(1), url(2)]}, f"{url(1)}, {url(2)}"),
-        ({"member_id": "0xab12"}, "id ab12"),
-        ({"name": "m1", "member_id": "ab12"}, "m1 id ab12"),
+        ({"member_id": "0xab12"}, "ID ab12"),
+        ({"name": "m1", "member_id": "ab12"}, "m1 ID ab12"),
     ],
 )
-def test_how_messages_call_an_identity(given, words):
+def test_identity_description(given, words):
     assert str(identity(**given)) == words

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a joiner is started with: the live list, in which it and everybody else has a name of its own."""
+"""The initial cluster settings of a joining member."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from tests.unit.plugins.module_utils._core.clusters import (
 
 
 def joining(observed, place, name):
-    """The environment of the member that is to start at a place under a name."""
+    """The environment for the member at `url(place)`, started as `name`."""
     joiner = next(member for member in observed.members if url(place) in member.peer_urls)
     return environment(observed, joiner, name)
 
@@ -45,7 +45,7 @@ def test_several_peer_urls_are_listed_one_by_one():
     assert joining(observed, 4, "m4")["ETCD_INITIAL_CLUSTER"] == f"m1={url(1)},m1={url(2)},m4={url(4)}"
 
 
-def test_the_joiner_names_all_of_its_own_addresses():
+def test_joiner_advertises_all_its_peer_urls():
     observed = cluster(healthy("m1"), unstarted(4, [url(4), url(44)]))
     assert joining(observed, 4, "m4")["ETCD_INITIAL_ADVERTISE_PEER_URLS"] == f"{url(4)},{url(44)}"
 
@@ -56,7 +56,7 @@ def test_another_member_that_has_not_started_is_named_after_its_id():
     assert joining(observed, 4, "m4")["ETCD_INITIAL_CLUSTER"] == f"m1={url(1)},m2={url(2)},m4={url(4)},{other}={url(3)}"
 
 
-def test_a_joiner_without_a_wanted_name_is_named_after_its_id():
+def test_unnamed_joiner_is_named_after_its_id():
     observed = cluster(healthy("m1"), unstarted_learner(4))
     assert joining(observed, 4, "")["ETCD_NAME"] == f"member-{id_of('unstarted 4'):x}"
 
@@ -66,15 +66,15 @@ def test_a_member_that_has_started_keeps_its_own_name():
     assert joining(observed, 4, "other")["ETCD_NAME"] == "m4"
 
 
-def test_a_name_that_the_joiner_shares_stays_with_the_joiner():
-    """etcd wants the names to differ, and compares only the joiner's own with what it is started as."""
+def test_joiner_keeps_a_duplicate_name():
+    """etcd requires distinct names, but compares only the joining member's name with its configuration."""
     observed = cluster(healthy("m1"), healthy("m3"), unstarted_learner(4))
     settings = joining(observed, 4, "m3")
     assert settings["ETCD_NAME"] == "m3"
     assert settings["ETCD_INITIAL_CLUSTER"] == f"m1={url(1)},m3={url(4)},member-{id_of('m3'):x}={url(3)}"
 
 
-def test_two_members_of_one_name_get_two():
+def test_duplicate_names_are_made_unique():
     observed = cluster(healthy("m1"), healthy("m1", [url(2)], member_id=0xB2), unstarted_learner(4))
     names = names_for_joining(observed)
     assert names[0xB2] == "m1"
@@ -82,7 +82,7 @@ def test_two_members_of_one_name_get_two():
 
 
 @pytest.mark.parametrize("swapped", [False, True])
-def test_even_a_name_that_looks_like_anothers_substitute_is_used_once(swapped):
+def test_generated_name_avoids_existing_names(swapped):
     one, other = (
         unstarted(3),
         healthy(f"member-{id_of('unstarted 3'):x}", [url(2)], member_id=1 if swapped else 1 << 63),
@@ -92,14 +92,14 @@ def test_even_a_name_that_looks_like_anothers_substitute_is_used_once(swapped):
     assert len(set(names)) == len(names) == 4
 
 
-def test_a_joiner_that_is_called_like_anothers_substitute():
+def test_generated_name_avoids_the_joiners_name():
     observed = cluster(healthy("m1"), healthy("m2"), unstarted(3), unstarted_learner(4))
     names = names_for_joining(observed, observed.learners[0], f"member-{id_of('unstarted 3'):x}")
     assert len(set(names.values())) == 4
 
 
 @pytest.mark.parametrize("name", ["a,b", "a=b", "a b"])
-def test_a_name_that_etcd_could_not_read_back_is_replaced(name):
+def test_unparsable_name_is_replaced(name):
     observed = cluster(healthy("m1"), healthy(name, [url(2)], member_id=0xB2), unstarted_learner(4))
     assert joining(observed, 4, "m4")["ETCD_INITIAL_CLUSTER"] == f"m1={url(1)},m4={url(4)},member-b2={url(2)}"
 

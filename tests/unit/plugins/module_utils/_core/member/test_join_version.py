@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The release of a member that is to join: judged before it is added, since etcd itself judges it afterwards."""
+"""A new member's etcd version is checked before it is added, because etcd checks it only afterwards."""
 
 from __future__ import annotations
 
@@ -49,14 +49,14 @@ def of(version: str, *, size: int = 3) -> Cluster:
     [
         ("3.6.16", "3.5.34", "its etcd 3.5.34 is older than 3.6"),
         ("3.5.34", "3.4.45", "is older than 3.5"),
-        ("3.5.34", "3.7.3", "more than one minor release above 3.5"),
-        ("3.4.45", "3.6.16", "more than one minor release above 3.4"),
-        ("3.7.3", "4.0.0", "more than one minor release above 3.7"),
-        ("3.6.16", "three", "is not a release of etcd"),
-        ("", "3.6.16", "no member tells its release"),
+        ("3.5.34", "3.7.3", "more than one minor version above 3.5"),
+        ("3.4.45", "3.6.16", "more than one minor version above 3.4"),
+        ("3.7.3", "4.0.0", "more than one minor version above 3.7"),
+        ("3.6.16", "three", "is not an etcd version"),
+        ("", "3.6.16", "no member reports its version"),
     ],
 )
-def test_a_joiner_whose_release_does_not_fit_is_refused_before_it_is_added(running, release, words):
+def test_incompatible_version_is_refused_before_adding(running, release, words):
     found = refusal(of(running), present("m4", [url(4)], release=release))
     assert found.code == "version_unsupported"
     assert words in found.message
@@ -99,37 +99,37 @@ def test_3_6_joins_3_5_only_where_the_logs_are_known_to_be_clean(is_log_clean, e
     assert verdict(of("3.5.34"), present("m4", [url(4)], release="3.6.16", is_log_clean=is_log_clean)) == expected
 
 
-def test_a_joiner_with_a_bad_release_is_refused_unless_a_member_runs_it_too():
+def test_critical_bug_is_refused_unless_the_cluster_runs_that_version():
     assert refusal(of("3.6.16"), present("m4", [url(4)], release="3.6.2")).code == "version_bug"
     accepted = present("m4", [url(4)], release="3.6.2", accept=("version_bug",))
     assert verdict(of("3.6.16"), accepted) == "add_learner m4"
     assert verdict(of("3.6.2"), present("m4", [url(4)], release="3.6.2")) == "add_learner m4"
 
 
-def test_a_minor_release_that_is_not_known_yet_is_named():
+def test_untested_minor_version_warns():
     (warning,) = warnings(of("3.7.3"), present("m4", [url(4)], release="3.8.0"))
     assert "etcd 3.8.0 is untested" in warning
     assert "etcd 3.8.1 is untested" in warnings(of("3.8.1"), present("m4", [url(4)]))[0]
 
 
-def test_while_a_joiner_gets_a_snapshot_some_releases_must_not_be_defragmented():
+def test_join_warns_against_defragmenting_on_affected_versions():
     (warning,) = warnings(of("3.5.16"), present("m4", [url(4)]))
-    assert "defragment no member until the new one is a voter" in warning
+    assert "do not defragment until the new member is promoted" in warning
 
 
 @pytest.mark.parametrize("release", ["", "3.6.16", "3.5.34", "3.7.3"])
-def test_nobody_joins_while_a_downgrade_is_on(release):
+def test_downgrade_blocks_adding(release):
     found = refusal(downgrading(of("3.6.16")), present("m4", [url(4)], release=release))
     assert found.code == "downgrade_in_progress"
-    assert "a downgrade to 3.5.0 is on" in found.message
+    assert "a downgrade to 3.5.0 is in progress" in found.message
 
 
-def test_who_has_joined_already_may_get_its_vote_while_a_downgrade_is_on():
+def test_downgrade_allows_promotion():
     observed = downgrading(cluster(*voters(3), learner("m4"), version="3.6.16"))
     assert verdict(observed, promoted("m4")) == "promote m4"
 
 
-# Hosts of a group
+# Deployment plans
 
 
 def member(name: str, **facts: Any) -> Host:
@@ -140,13 +140,13 @@ def newcomer(release: str) -> Host:
     return Host("m4", (url(4),), release=release)
 
 
-def judged(observed: Cluster, *hosts: Host, **consents: Any) -> Deployment | Refusal:
+def planned(observed: Cluster, *hosts: Host, **consents: Any) -> Deployment | Refusal:
     return deploy(observed, hosts, Consents(**consents))
 
 
 def moves(observed: Cluster, *hosts: Host, **consents: Any) -> str:
     """The moves, or the code of the refusal."""
-    found = judged(observed, *hosts, **consents)
+    found = planned(observed, *hosts, **consents)
     return found.code if isinstance(found, Refusal) else ", ".join(f"{one.action} {one.name}" for one in found.moves)
 
 
@@ -158,19 +158,19 @@ def three(*files: RaftFiles | None) -> list[Host]:
     return [member(f"m{number}", raft_files=one) for number, one in enumerate(files or (None,) * 3, 1)]
 
 
-def test_a_host_whose_program_is_too_old_stops_the_plan_and_is_named_in_the_table():
-    found = judged(of("3.6.16"), *three(), newcomer("3.5.34"))
+def test_old_binary_is_refused_and_listed_in_the_checks():
+    found = planned(of("3.6.16"), *three(), newcomer("3.5.34"))
     assert isinstance(found, Refusal)
     assert found.findings == (Finding("m4", "joins with etcd 3.5.34", IN_THE_WAY, "version_unsupported"),)
 
 
-def test_a_host_whose_program_fits_is_named_in_the_table_as_well():
-    found = judged(of("3.6.16"), *three(), newcomer("3.6.16"))
+def test_compatible_binary_is_listed_in_the_checks():
+    found = planned(of("3.6.16"), *three(), newcomer("3.6.16"))
     assert isinstance(found, Deployment)
     assert found.findings == (Finding("m4", "joins with etcd 3.6.16", PASSES),)
 
 
-def test_a_dead_member_is_not_removed_for_a_host_that_could_not_take_its_place():
+def test_dead_member_is_kept_if_its_replacement_is_incompatible():
     observed = cluster(healthy("m1"), healthy("m2"), dead("m3"), version="3.6.16")
     hosts = [*three()[:2], Host("m3", (url(3),), release="3.5.34")]
     assert moves(observed, *hosts) == "version_unsupported"
@@ -187,28 +187,28 @@ def test_a_dead_member_is_not_removed_for_a_host_that_could_not_take_its_place()
         ((CLEAN, CLEAN, RaftFiles(reason="the log is torn")), "raft_files_unread"),
     ],
 )
-def test_what_the_hosts_files_say_decides_whether_3_7_joins_3_6(files, expected):
+def test_raft_files_decide_whether_3_7_joins_3_6(files, expected):
     assert moves(of("3.6.16"), *three(*files), newcomer("3.7.3")) == expected
 
 
 @pytest.mark.parametrize(
     ("second", "expected"),
     [
-        # What 3.5 writes of its own is nothing to 3.6.
+        # 3.6 can read the v2 requests that 3.5 writes internally.
         (DIRTY, JOINS),
         (RaftFiles(last_v2_request_index=8, last_v2_read_index=8, last_index=9), "v2_requests_in_log"),
         (RaftFiles(v2_keys=("/foo",), last_index=9), "v2_requests_in_log"),
     ],
 )
-def test_what_the_hosts_files_say_decides_whether_3_6_joins_3_5(second, expected):
+def test_raft_files_decide_whether_3_6_joins_3_5(second, expected):
     assert moves(of("3.5.34"), *three(CLEAN, second, CLEAN), newcomer("3.6.16")) == expected
 
 
-def test_what_is_not_known_of_the_files_can_be_accepted():
+def test_unread_raft_files_can_be_accepted():
     assert moves(of("3.6.16"), *three(), newcomer("3.7.3"), accept=frozenset(("raft_files_unread",))) == JOINS
 
 
-def test_a_member_that_was_registered_and_never_ran_has_to_fit_before_it_is_started():
+def test_unstarted_member_is_checked_before_it_starts():
     observed = cluster(*voters(3), unstarted_learner(4), version="3.6.16")
     assert moves(observed, *three(), newcomer("3.6.16")) == "start m4, promote m4"
     assert moves(observed, *three(), newcomer("3.5.34")) == "version_unsupported"
@@ -216,23 +216,23 @@ def test_a_member_that_was_registered_and_never_ran_has_to_fit_before_it_is_star
     assert moves(downgrading(voter), *three(), newcomer("3.6.16")) == "downgrade_in_progress"
 
 
-def test_a_restart_with_a_program_of_the_next_minor_is_pointed_to_the_upgrade():
+def test_restart_with_a_newer_minor_binary_suggests_the_upgrade():
     hosts = [member("m1"), member("m2", outdated=("ETCD_NAME",), release="3.7.3+vendor"), member("m3")]
-    found = judged(of("3.6.16"), *hosts)
+    found = planned(of("3.6.16"), *hosts)
     assert isinstance(found, Refusal)
     assert found.code == "version_unsupported"
-    assert "it runs etcd 3.6.16, and its program is etcd 3.7.3+vendor" in found.message
-    # As the variable takes it.
+    assert found.message.index("3.6.16") < found.message.index("3.7.3+vendor")
+    # The variable takes the version without a vendor suffix.
     assert "quorum.etcd.upgrade with etcd_cluster_upgrade_to: 3.7.3)" in found.next_step
 
 
 @pytest.mark.parametrize("release", ["3.6.16", "3.6.12", ""])
-def test_a_restart_with_the_same_minor_is_made(release):
+def test_restart_with_the_same_minor_is_allowed(release):
     hosts = [member("m1"), member("m2", outdated=("ETCD_NAME",), release=release), member("m3")]
     assert moves(of("3.6.16"), *hosts) == "restart m2"
 
 
-def test_a_plan_for_an_etcd_that_is_newer_than_all_that_is_known_says_so():
-    found = judged(of("3.8.0"), *three())
+def test_deployment_warns_about_an_untested_version():
+    found = planned(of("3.8.0"), *three())
     assert isinstance(found, Deployment)
     assert "etcd 3.8.0 is untested" in found.warnings[0]

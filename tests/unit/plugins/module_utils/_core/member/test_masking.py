@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What Ansible masks in a result, and which members would be told to start with asterisks."""
+"""Detection of initial member settings that no_log masking would corrupt."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ VALUES = st.recursive(
 
 
 @given(VALUES, LETTERS)
-def test_a_value_is_masked_exactly_where_ansible_does_it(value, secret):
+def test_masking_matches_ansible(value, secret):
     assert is_masked(value, secret) == (remove_values(value, {secret} if secret else set()) != value)
 
 
@@ -41,7 +41,7 @@ MASKED = [
 
 
 @pytest.mark.parametrize("goal", [goal for goal, _secret in MASKED], ids=[secret for _goal, secret in MASKED])
-def test_a_member_that_would_start_with_asterisks_is_not_added(goal):
+def test_member_with_masked_settings_is_not_added(goal):
     found = plan(cluster(*voters(3)), goal)
     assert isinstance(found, Refusal)
     assert found.code == codes.MASKED_RESULT
@@ -55,16 +55,16 @@ def test_a_member_that_would_start_with_asterisks_is_not_added(goal):
         present("m4", [url(4)], password="M4"),
         present("m4", [url(4)], password="beef"),
         present("", [url(4)], password="beer"),
-        present("m3", [url(3)], password="m3"),  # runs already
+        present("m3", [url(3)], password="m3"),  # already started
         absent("m3"),
     ],
     ids=["none", "longer", "other case", "no id", "no digits of an id", "started", "removal"],
 )
-def test_any_other_password_is_no_hindrance(goal):
+def test_other_passwords_are_allowed(goal):
     assert isinstance(plan(cluster(*voters(3)), goal), Plan)
 
 
-def test_a_registered_member_that_was_not_started_yet_is_told_the_same():
+def test_masking_is_checked_for_an_unstarted_member():
     observed = cluster(*voters(3), unstarted_learner(4))
     found = plan(observed, present("m4", [url(4)], password="m4"))
     assert isinstance(found, Refusal)
@@ -72,5 +72,5 @@ def test_a_registered_member_that_was_not_started_yet_is_told_the_same():
     assert isinstance(plan(observed, present("m4", [url(4)], password="other")), Plan)
 
 
-def test_a_password_is_not_shown_with_the_goal():
+def test_goal_repr_omits_the_password():
     assert "hunter2" not in repr(present("m4", [url(4)], password="hunter2"))

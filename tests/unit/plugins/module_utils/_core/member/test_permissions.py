@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The whole permission table: 1 to 7 voters, every number of dead ones, every change, and each release's own rule."""
+"""Every membership change for 1 to 7 voting members, with any number of them down, on each etcd version."""
 
 from __future__ import annotations
 
@@ -29,8 +29,8 @@ FIRST = "remove_unhealthy_first"
 NONE = "no_quorum"
 LAST = "last_member"
 
-# Old: no addition while any voter is down (to 3.5.29, 3.6.10 and all of 3.4). New: a quorum of the larger cluster has
-# to be up.
+# Old rule (3.4, and up to 3.5.29 and 3.6.10): no member can be added while a voting member is down. New rule: a quorum
+# of the enlarged cluster must be up.
 OLD = ("3.4.0", "3.4.23", "3.4.45", "3.5.0", "3.5.16", "3.5.29", "3.6.0", "3.6.10")
 NEW = ("3.5.30", "3.5.33", "3.6.11", "3.6.14", "3.7.0", "3.7.1")
 
@@ -85,9 +85,7 @@ def outcome(found, step):
 
 
 def outcomes(number, start, goal, step):
-    """What comes of the same goal for every row of the table: `start`, `goal` and `step` of the numbers of voters and
-    dead ones.
-    """
+    """The planner's result for each table row. `start`, `goal` and `step` are functions of (size, down)."""
     return {
         (size, down): outcome(verdict(start(size, down), goal(size, down)), step(size, down))
         for size, down in column(number)
@@ -147,7 +145,7 @@ def test_promoting_a_learner_that_died():
 
 @pytest.mark.parametrize("version", ["3.3.25", *OLD, *NEW])
 def test_removing_a_healthy_voter(version):
-    """The last healthy one in the list, which is the leader only in a cluster of one."""
+    """Removes the last healthy member, which is the leader only in a single-member cluster."""
     found = outcomes(
         5,
         start=lambda size, down: cluster(*voters(size, down), version=version),
@@ -189,8 +187,8 @@ def test_updating_a_healthy_voter_that_does_not_listen_there():
     assert found == {key: NONE if expected == NONE else "peer_url_unreachable" for key, expected in column(7).items()}
 
 
-# With the unreachable address accepted, the voter counts as down from then on; the only voter needs nobody to reach it.
-UPDATE_UNPROVEN = {
+# After an unreachable address is accepted, the voting member counts as down, unless it is the only one.
+UPDATE_UNVERIFIED = {
     (1, 0): OK,
     (2, 0): LOSES,
     (3, 0): OK,
@@ -203,18 +201,18 @@ UPDATE_UNPROVEN = {
 }
 
 
-def test_an_unproven_address_costs_a_vote():
+def test_unverified_address_counts_as_down():
     goal = present("m1", [NEWCOMER], accept=("peer_url_unreachable",))
     found = {
         (n, down): outcome(verdict(cluster(*voters(n, down), probes=unreached(NEWCOMER)), goal), "update_peer_urls m1")
-        for n, down in UPDATE_UNPROVEN
+        for n, down in UPDATE_UNVERIFIED
     }
-    assert found == UPDATE_UNPROVEN
+    assert found == UPDATE_UNVERIFIED
 
 
 @pytest.mark.parametrize("version", ["3.0.17", "3.2.32", "3.3.0", "3.3.27"])
-def test_a_release_that_knows_no_learners_is_not_asked_for_one(version):
-    """It would ignore the field and add a voter, which stops a cluster of one."""
+def test_learner_is_refused_on_versions_without_learners(version):
+    """etcd would ignore the field and add a voting member, so a single-member cluster would lose quorum."""
     assert verdict(cluster(*voters(1), version=version), present("m9", [NEWCOMER])) == "version_unsupported"
     assert (
         verdict(cluster(*voters(3), version=version), present("m9", [NEWCOMER], accept=("version_unsupported",)))
@@ -222,12 +220,12 @@ def test_a_release_that_knows_no_learners_is_not_asked_for_one(version):
     )
 
 
-def test_one_member_of_an_old_release_is_enough_to_apply_its_rule():
+def test_one_old_member_is_enough_for_a_version_rule():
     observed = cluster(*voters(4, 1), versions={"m3": "3.5.29"}, version="3.5.30")
     assert verdict(observed, present("m9", [NEWCOMER])) == FIRST
 
 
-def test_a_voter_has_arrived_once_it_has_started():
+def test_voter_started_check():
     observed = cluster(*voters(3), unstarted(4))
     (waiting,) = (member for member in observed.members if not member.name)
     assert checks.voter_started(observed, observed.members[0]) is None

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What holds for any cluster and any goal."""
+"""Properties of the planner for arbitrary clusters and goals."""
 
 from __future__ import annotations
 
@@ -63,23 +63,22 @@ def steps_of(observed: Cluster, goal) -> tuple[Step, ...]:
 
 
 def each_step(observed: Cluster, steps: tuple[Step, ...]):
-    """Each step with the cluster before and after it; a newcomer gets an id."""
+    """Each step with the cluster before and after it; a new member gets NEW_ID."""
     for step in steps:
         before, observed = observed, project(observed, step._replace(member_id=step.member_id or NEW_ID))
         yield step, before, observed
 
 
-def promised(step: Step, after: Cluster) -> Quorum:
-    """The quorum after a step, with a newcomer counted as the voter that it is to become."""
+def projected_quorum(step: Step, after: Cluster) -> Quorum:
+    """The quorum after a step, counting a new learner as a voting member."""
     quorum = quorum_of(after)
     return Quorum(quorum.voters + 1, quorum.healthy) if step.action == ADD_LEARNER else quorum
 
 
 def leaves_enough_healthy_voters(step: Step, before: Cluster, after: Cluster) -> bool:
-    """But for a learner beside a single voter, which gets its vote only once it runs, and where no vote changes: a
-    learner leaves, another leads.
+    """Exempts adding a learner to a single member, removing a learner and transferring leadership: no vote changes.
 
-    When an unreachable member is removed, a voter with a NOSPACE alarm counts as healthy: it still votes.
+    When an unreachable member is removed, a member with a NOSPACE alarm counts as healthy because it still votes.
     """
     if step.action == REMOVE and before.status_of(step.member_id) is None:
         after = without_nospace(after)
@@ -87,10 +86,10 @@ def leaves_enough_healthy_voters(step: Step, before: Cluster, after: Cluster) ->
         return quorum_of(after) == quorum_of(before)
     is_second_member = step.action == ADD_LEARNER and quorum_of(before) == Quorum(1, 1)
     is_a_learners_removal = step.action == REMOVE and step.member_id in [member.member_id for member in before.learners]
-    return is_second_member or is_a_learners_removal or promised(step, after).holds
+    return is_second_member or is_a_learners_removal or projected_quorum(step, after).holds
 
 
-def makes_no_second_newcomer(step: Step, before: Cluster, after: Cluster) -> bool:
+def adds_one_member_at_a_time(step: Step, before: Cluster, after: Cluster) -> bool:
     waiting = [member for member in after.members if not member.is_started]
     if step.action in (ADD_LEARNER, ADD_VOTER):
         return waiting == [after.members[-1]] and not before.learners
@@ -101,24 +100,26 @@ def keeps_a_voter(step: Step, before: Cluster, after: Cluster) -> bool:
     return len(after.voters) > 0
 
 
-def gives_no_address_to_two_members(step: Step, before: Cluster, after: Cluster) -> bool:
+def keeps_peer_urls_unique(step: Step, before: Cluster, after: Cluster) -> bool:
     urls = [url for member in after.members for url in comparable(member.peer_urls)]
     return len(urls) == len(set(urls))
 
 
-def leads_by_a_healthy_voter(step: Step, before: Cluster, after: Cluster) -> bool:
-    heir = before.member(step.member_id)
-    return step.action != MOVE_LEADER or (heir is not None and heir.is_voter and is_healthy(before, heir))
+def transfers_to_a_healthy_voter(step: Step, before: Cluster, after: Cluster) -> bool:
+    successor = before.member(step.member_id)
+    return step.action != MOVE_LEADER or (
+        successor is not None and successor.is_voter and is_healthy(before, successor)
+    )
 
 
-def sends_no_voter_where_nobody_got(step: Step, before: Cluster, after: Cluster) -> bool:
+def updates_only_to_probed_urls(step: Step, before: Cluster, after: Cluster) -> bool:
     target = before.member(step.member_id)
     if step.action != UPDATE_PEER_URLS or target is None or not target.is_started:
         return True
     return all(any(probe.reachable and probe.url == url for probe in before.probes) for url in step.peer_urls)
 
 
-def changes_no_learner_where_that_ends_it(step: Step, before: Cluster, after: Cluster) -> bool:
+def avoids_the_learner_update_bug(step: Step, before: Cluster, after: Cluster) -> bool:
     target = before.member(step.member_id)
     is_learner = target is not None and target.is_learner
     return (
@@ -128,16 +129,16 @@ def changes_no_learner_where_that_ends_it(step: Step, before: Cluster, after: Cl
 
 SAFE = (
     leaves_enough_healthy_voters,
-    makes_no_second_newcomer,
+    adds_one_member_at_a_time,
     keeps_a_voter,
-    gives_no_address_to_two_members,
-    leads_by_a_healthy_voter,
-    sends_no_voter_where_nobody_got,
-    changes_no_learner_where_that_ends_it,
+    keeps_peer_urls_unique,
+    transfers_to_a_healthy_voter,
+    updates_only_to_probed_urls,
+    avoids_the_learner_update_bug,
 )
 
 
-# One situation for each step, so that none goes untried however the search goes.
+# One explicit example per action, so that coverage does not depend on the random search.
 SITUATIONS = {
     ADD_LEARNER: (cluster(*voters(3)), present("m4", [url(4)])),
     ADD_VOTER: (cluster(*voters(3)), present("m4", [url(4)], learner=False)),
@@ -164,7 +165,7 @@ def test_every_step_of_every_plan_is_safe(situation):
 
 
 @pytest.mark.parametrize("action", SITUATIONS)
-def test_every_step_is_planned_somewhere(action):
+def test_examples_cover_every_action(action):
     assert f"{action} " in verdict(*SITUATIONS[action])
 
 
@@ -180,9 +181,7 @@ def test_leadership_moves_only_before_the_leader_leaves(situation):
 @settings(max_examples=2 * settings().max_examples)
 @given(situations())
 def test_planning_again_after_a_plan_is_applied_finds_nothing_to_do(situation):
-    """Only a name that a second member bears can make a part of the goal ambiguous, once the member it meant is
-    gone.
-    """
+    """The exception is a duplicate name, which can make the goal ambiguous after its target is removed."""
     observed, goal = situation
     steps = steps_of(observed, goal)
     if not steps:
@@ -197,14 +196,12 @@ def test_planning_again_after_a_plan_is_applied_finds_nothing_to_do(situation):
 
 
 @given(situations(), st.randoms(use_true_random=False))
-def test_a_verdict_is_complete_and_the_same_every_time_and_in_every_order(situation, dice: random.Random):
+def test_plan_is_complete_deterministic_and_order_independent(situation, rng: random.Random):
     observed, goal = situation
     untouched = copy.deepcopy(observed)
     found = plan(observed, goal)
     shuffled = {
-        name: tuple(dice.sample(value, len(value)))
-        for name, value in vars(observed).items()
-        if isinstance(value, tuple)
+        name: tuple(rng.sample(value, len(value))) for name, value in vars(observed).items() if isinstance(value, tuple)
     }
     assert plan(replace(observed, **shuffled), goal) == found
     assert observed == untouched
@@ -215,7 +212,7 @@ def test_a_verdict_is_complete_and_the_same_every_time_and_in_every_order(situat
 
 
 @given(situations(), st.sets(st.sampled_from(sorted(CODES))))
-def test_accepting_never_overrides_what_cannot_be(situation, codes):
+def test_accept_overrides_only_acceptable_codes(situation, codes):
     observed, goal = situation
     found = plan(observed, replace(goal, accept=frozenset(codes)))
     if isinstance(found, Refusal):
@@ -251,7 +248,7 @@ def look_alikes(draw: st.DrawFn) -> Cluster:
     )
 
 
-def is_meant_by(member: Member, identity: Identity) -> bool:
+def matches(member: Member, identity: Identity) -> bool:
     same_urls = {normalise_one(url) for url in member.peer_urls} == {normalise_one(url) for url in identity.peer_urls}
     return member.member_id in identity.member_ids or member.name == identity.name or same_urls
 
@@ -263,13 +260,13 @@ def is_meant_by(member: Member, identity: Identity) -> bool:
     st.sets(st.integers(1, 0x1111), max_size=2),
     st.booleans(),
 )
-def test_nobody_is_meant_by_a_part_of_a_name_an_address_or_an_id(observed, name, urls, ids, renames_urls):
+def test_lookup_never_matches_partially(observed, name, urls, ids, renames_urls):
     identity = Identity(name, tuple(sorted({normalise_one(url) for url in urls})), tuple(sorted(ids)))
     found = find(observed, identity, renames_urls)
-    exact = [member for member in observed.members if is_meant_by(member, identity)]
+    exact = [member for member in observed.members if matches(member, identity)]
     if isinstance(found, Member):
         assert found in exact
-        # Whatever was given is not somebody else's.
+        # The given ID and name do not belong to another member.
         assert not identity.member_ids or found.member_id in identity.member_ids
         assert not identity.name or not found.name or found.name == identity.name
     elif found is None:
@@ -286,14 +283,14 @@ def test_every_member_is_found_by_its_id(observed):
 
 
 @given(URLS)
-def test_a_normalised_url_stays_as_it_is(url):
+def test_normalisation_is_idempotent(url):
     once = normalise_one(url)
     assert normalise_one(once) == once
     assert comparable([url]) == comparable([once])
 
 
 @given(st.text(st.characters(codec="utf-8"), max_size=30), st.booleans())
-def test_any_text_is_a_url_that_etcd_takes_or_one_clear_error(text, with_scheme):
+def test_any_text_gives_a_valid_url_or_a_clear_error(text, with_scheme):
     given_text = f"http://{text}" if with_scheme else text
     try:
         (url,) = normalise([given_text])

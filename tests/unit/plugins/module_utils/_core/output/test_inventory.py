@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Members as hosts: each has one name of its own, an address that can be reached, and the groups that fit it."""
+"""Inventory host names, addresses, groups and variables."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ def described(*hosts: Host, leader: str = "m1") -> dict:
 
 
 def data_of(observed) -> dict:
-    """A cluster as the cache gives it back."""
+    """The cluster data after a round trip through the inventory cache."""
     members = [member_status_data(observed, member) for member in in_order(observed)]
     return json.loads(json.dumps({**cluster_data(observed), "members": members, "has_quorum": observed.has_quorum}))
 
@@ -75,7 +75,7 @@ def names(*hosts: Host, leader: str = "m1", naming: Naming | None = None) -> set
 # -- groups ------------------------------------------------------------------------------------------------------------
 
 
-def test_each_member_is_in_the_groups_that_fit_it():
+def test_group_membership():
     assert {host.name: host.groups for host in hosts_of(data_of(MIXED), Naming())} == {
         "m1": ("etcd",),
         "m2": ("etcd", "etcd_leader"),
@@ -85,7 +85,7 @@ def test_each_member_is_in_the_groups_that_fit_it():
     }
 
 
-def test_another_name_for_the_group_of_all_is_the_beginning_of_the_others():
+def test_group_option_sets_the_prefix():
     naming = Naming(group="events")
     assert naming.groups == ("events", "events_leader", "events_learners", "events_unhealthy")
     assert only(hosts_of(described(healthy("m1")), naming)).groups == ("events", "events_leader")
@@ -94,13 +94,13 @@ def test_another_name_for_the_group_of_all_is_the_beginning_of_the_others():
 # -- names -------------------------------------------------------------------------------------------------------------
 
 
-def test_members_of_one_name_keep_apart_by_their_id_each_of_them():
+def test_duplicate_names_get_an_id_suffix():
     twins = names(healthy("m1"), healthy("default", member_id=0xA1), healthy("default", member_id=0xA2))
     assert twins == {"m1", "default-a1", "default-a2"}
 
 
 @pytest.mark.parametrize("name", ["etcd", "etcd_leader", "etcd_unhealthy", "all", "ungrouped", "localhost"])
-def test_a_name_that_means_something_else_to_ansible_gets_the_id(name):
+def test_reserved_name_gets_an_id_suffix(name):
     assert only(hosts_of(one_named(name), Naming())).name == f"{name}-a1"
 
 
@@ -118,17 +118,17 @@ def test_with_another_group_a_member_may_be_called_etcd():
         ("{{ lookup('pipe', 'id') }}", "___lookup__pipe____id_____"),
     ],
 )
-def test_characters_that_mean_something_in_a_host_pattern_become_underscores(name, expected):
+def test_host_pattern_characters_become_underscores(name, expected):
     host = only(hosts_of(one_named(name), Naming()))
     assert host.name == expected
     assert host.variables["etcd_name"] == name
 
 
-def test_a_member_that_never_started_is_called_by_its_address():
+def test_unstarted_member_is_named_after_its_address():
     assert names(healthy("m1"), unstarted(7)) == {"m1", "10.0.0.7"}
 
 
-def test_a_member_that_never_started_takes_the_name_of_no_other():
+def test_started_member_wins_a_name_conflict():
     replaced, new = dead("m2", ["http://m2.example.com:2380"]), unstarted(7, ["http://m2.example.com:2381"])
     assert names(healthy("m1"), replaced, new) == {"m1", "m2", "m2.example.com"}
     namesake = healthy("m2.example.com")
@@ -139,13 +139,13 @@ def test_a_member_that_never_started_takes_the_name_of_no_other():
     }
 
 
-def test_a_name_made_from_an_id_takes_the_name_of_no_other():
+def test_suffixed_name_avoids_existing_names():
     trap = healthy("twin-a1", member_id=0xA3)
     found = names(healthy("m1"), healthy("twin", member_id=0xA1), healthy("twin", member_id=0xA2), trap)
     assert found == {"m1", "twin-a1-a1", "twin-a2", "twin-a1"}
 
 
-def test_members_are_called_by_their_addresses_where_that_is_wanted():
+def test_host_names_from_urls():
     hosts = (healthy("m1", ["https://etcd-1.example.com:2380"]), healthy("m2", ["https://[fd00::2]:2380"]))
     assert names(*hosts, naming=Naming(hostname_from=PEER_URL)) == {"etcd-1.example.com", "fd00::2"}
     assert names(*hosts, naming=Naming(hostname_from=CLIENT_URL)) == {"m1", "m2"}
@@ -160,7 +160,7 @@ NAMES = st.one_of(
     st.lists(st.tuples(NAMES, st.sampled_from([1, 2])), min_size=1, max_size=6),
     st.sampled_from(["name", PEER_URL, CLIENT_URL]),
 )
-def test_no_two_members_are_ever_one_host_and_none_is_called_like_a_group(members, source):
+def test_host_names_are_unique_and_differ_from_groups(members, source):
     found = [
         {**one_named(name, 0xA0 + number, (f"http://10.0.0.{place}:2380",))["members"][0]}
         for number, (name, place) in enumerate(members)
@@ -203,14 +203,14 @@ def test_ansible_connects_to_the_host_of_a_url(source, peer_urls, client_urls, e
     assert host.variables.get("ansible_host") == expected
 
 
-def test_a_member_without_name_and_address_is_called_by_its_id():
+def test_host_name_falls_back_to_the_id():
     assert only(hosts_of(one_named("", urls=("nonsense",)), Naming())).name == "a1"
 
 
 # -- variables ---------------------------------------------------------------------------------------------------------
 
 
-def test_a_host_has_all_that_is_known_of_its_member_and_of_the_cluster():
+def test_host_variables_cover_the_member_and_cluster():
     data = data_of(MIXED)
     for member, host in zip(data["members"], hosts_of(data, Naming(ansible_host_from=NONE)), strict=True):
         assert host.variables == {
@@ -221,7 +221,7 @@ def test_a_host_has_all_that_is_known_of_its_member_and_of_the_cluster():
         }
 
 
-def test_no_variable_of_a_host_is_an_option_of_the_role():
-    """The role's variables begin with etcd_cluster_, and those of a host would go before its defaults."""
+def test_host_variables_do_not_shadow_role_options():
+    """Role variables start with etcd_cluster_, and host variables would override their defaults."""
     (host,) = hosts_of(described(healthy("m1")), Naming())
     assert {name for name in host.variables if name.startswith("etcd_cluster_")} == {"etcd_cluster_id"}

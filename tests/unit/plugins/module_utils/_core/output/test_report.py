@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What users get: plain data that JSON can carry, ids as etcdctl prints them, every key always there."""
+"""Module results: JSON-serialisable, with every key always present and IDs in etcdctl's format."""
 
 from __future__ import annotations
 
@@ -104,7 +104,7 @@ def test_a_voter_with_an_alarm():
     )
 
 
-def test_a_dead_voter_has_an_error_and_no_figures():
+def test_dead_voter_has_an_error_and_no_status():
     data = described("m5")
     assert (data["reachable"], data["healthy"], data["started"]) == (False, False, True)
     assert data["error"] == {"code": "connection_refused", "message": "refuses connections"}
@@ -127,7 +127,7 @@ def test_a_dead_voter_has_an_error_and_no_figures():
     } == {None}
 
 
-def test_a_learner_tells_how_far_it_has_come():
+def test_learner_reports_progress():
     data = described("m4")
     assert (data["role"], data["is_learner"], data["progress"], data["raft_lag"]) == ("learner", True, 75, 250_000)
 
@@ -233,16 +233,16 @@ def test_a_refusal_with_its_arithmetic():
     assert json.loads(json.dumps(data)) == data
 
 
-def test_a_refusal_without_arithmetic_has_the_keys_all_the_same():
+def test_refusal_without_arithmetic_keeps_the_keys():
     assert report.refusal_data(Refusal("ambiguous_identity", "m", "n"))["arithmetic"] == {"before": None, "after": None}
 
 
-def test_a_refusal_of_half_an_arithmetic():
+def test_refusal_with_only_the_current_quorum():
     data = report.refusal_data(Refusal("no_quorum", "m", "n", before=Quorum(3, 1)))
     assert data["arithmetic"] == {"before": {"voters": 3, "size": 2, "healthy": 1, "fault_tolerance": 0}, "after": None}
 
 
-def test_a_diff_reads_like_the_cluster():
+def test_diff_lists_members_and_quorum():
     before = cluster(*voters(3, 1))
     after = project(before, Step("remove", id_of("m3")))
     diff = report.diff_data(before, after)
@@ -257,11 +257,13 @@ def test_a_diff_reads_like_the_cluster():
     ]
 
 
-def test_a_picture_names_who_has_no_name():
-    assert f"(no name): learner, not started, {url(4)}" in report.picture(cluster(healthy("m1"), unstarted_learner(4)))
+def test_unstarted_member_has_a_placeholder_name():
+    assert f"(no name): learner, not started, {url(4)}" in report.cluster_text(
+        cluster(healthy("m1"), unstarted_learner(4))
+    )
 
 
-def test_what_a_joiner_needs():
+def test_join_settings():
     observed = cluster(healthy("m1"), unstarted_learner(4))
     data = report.joining_data(observed, observed.learners[0], "m4")
     assert data["initial_cluster"] == f"m1={url(1)},m4={url(4)}"
@@ -269,7 +271,7 @@ def test_what_a_joiner_needs():
     assert data["environment"]["ETCD_NAME"] == "m4"
 
 
-def test_without_a_joiner_there_is_the_list_alone():
+def test_environment_is_empty_without_a_joiner():
     data = report.joining_data(cluster(healthy("m1")), None, "")
     assert data == {"initial_cluster": f"m1={url(1)}", "initial_cluster_state": "existing", "environment": {}}
 
@@ -280,7 +282,7 @@ def test_ids_are_lower_case_hexadecimal_without_prefix():
     assert refusal(high, absent("m1")).message.startswith("cannot remove m1")
 
 
-def test_what_was_checked_names_its_host_or_none_for_the_cluster():
+def test_check_result_has_a_host_or_none_for_the_cluster():
     passed, stopped = Finding("m1", "is a healthy voter"), Finding("", "no downgrade is on", IN_THE_WAY, "some_code")
     assert report.finding_data(passed) == {
         "host": "m1",

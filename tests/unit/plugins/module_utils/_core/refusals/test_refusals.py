@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Refusal codes: all of them, what they carry, which may be accepted, and which wait."""
+"""Refusal codes: their content, which can be accepted, and their wait policies."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ from tests.unit.plugins.module_utils._core.clusters import (
     warnings,
 )
 
-# Every code of the interface that the plan produces: a cluster and a goal that it is the answer to.
+# For each code that the member planner returns, a cluster and goal that produce it.
 PRODUCED = {
     "would_lose_quorum": (cluster(*voters(3, 1)), present("m4", [url(4)])),
     "no_quorum": (cluster(*voters(3, 2)), absent("m3")),
@@ -77,8 +77,7 @@ PRODUCED = {
     "not_a_voter": (cluster(*voters(3), learner("m4")), Goal(LEADER, Identity("m4"))),
     "member_unhealthy": (cluster(*voters(3, dead_ones=1)), Goal(LEADER, Identity("m3"))),
 }
-# What only time, the arguments, a host's data, users or etcd itself can tell, so that the plan never says it; and what
-# only maintenance and snapshots say, which have plans of their own.
+# Codes that depend on timing, arguments, host data, users or etcd's response, or that come from other planners.
 FROM_ELSEWHERE = {
     "learner_stalled",
     "cluster_unsettled",
@@ -124,7 +123,7 @@ FROM_ELSEWHERE = {
     "data_in_use",
     "data_damaged",
 }
-# By the interface these can never be overridden.
+# The public interface guarantees that these cannot be overridden.
 NEVER = ("last_member", "no_quorum", "ambiguous_identity", "split_brain", "cluster_id_mismatch")
 
 INTERFACE = """would_lose_quorum no_quorum last_member below_min_fault_tolerance remove_unhealthy_first member_unstarted
@@ -133,13 +132,13 @@ ambiguous_identity peer_url_in_use invalid_peer_url peer_url_unreachable not_a_l
 cluster_id_mismatch split_brain version_unsupported version_bug"""
 
 
-def test_the_codes_are_those_of_the_interface_and_each_has_a_source():
+def test_every_public_code_exists_and_has_a_source():
     assert set(INTERFACE.split()) <= set(CODES)
     assert set(CODES) == set(PRODUCED) | FROM_ELSEWHERE
 
 
 @pytest.mark.parametrize("code", PRODUCED)
-def test_a_refusal_says_what_why_and_what_to_do_next(code):
+def test_refusal_has_a_message_and_a_next_step(code):
     found = refusal(*PRODUCED[code])
     assert found.code == code
     assert len(found.message) > 20
@@ -151,7 +150,7 @@ def test_a_refusal_says_what_why_and_what_to_do_next(code):
 @pytest.mark.parametrize(
     "code", ["would_lose_quorum", "last_member", "below_min_fault_tolerance", "remove_unhealthy_first"]
 )
-def test_what_is_refused_for_its_arithmetic_shows_it_before_and_after(code):
+def test_quorum_refusal_includes_quorum_before_and_after(code):
     found = refusal(*PRODUCED[code])
     assert isinstance(found.before, Quorum)
     assert isinstance(found.after, Quorum)
@@ -159,7 +158,7 @@ def test_what_is_refused_for_its_arithmetic_shows_it_before_and_after(code):
 
 
 @pytest.mark.parametrize("code", PRODUCED)
-def test_accepting_everything_overrides_only_what_may_be(code):
+def test_accept_overrides_only_acceptable_codes(code):
     observed, goal = PRODUCED[code]
     everything = replace(goal, accept=frozenset(CODES))
     if code in ACCEPTABLE:
@@ -170,18 +169,18 @@ def test_accepting_everything_overrides_only_what_may_be(code):
 
 
 @pytest.mark.parametrize("code", NEVER)
-def test_what_ends_clusters_cannot_be_accepted(code):
+def test_fatal_codes_cannot_be_accepted(code):
     assert code not in ACCEPTABLE
 
 
 def test_accepting_one_code_accepts_no_other():
-    """A fourth beside a dead third, on a release with a rule of its own."""
+    """Adding to three members with one down triggers two refusals on 3.5.16."""
     observed = cluster(*voters(3, 1), version="3.5.16")
     assert refusal(observed, present("m4", [url(4)], accept=("remove_unhealthy_first",))).code == "would_lose_quorum"
     assert refusal(observed, present("m4", [url(4)], accept=("would_lose_quorum",))).code == "remove_unhealthy_first"
 
 
-def test_a_single_voter_beside_a_dead_learner_is_not_removed_whatever_is_accepted():
+def test_last_voter_removal_cannot_be_accepted():
     observed = cluster(healthy("m1"), dead_learner("m2"))
     assert refusal(observed, absent("m1", accept=tuple(CODES))).code == "last_member"
 
@@ -194,11 +193,11 @@ def test_a_single_voter_beside_a_dead_learner_is_not_removed_whatever_is_accepte
         promoted("m3", accept=tuple(CODES)),
     ],
 )
-def test_nothing_is_done_without_a_quorum_whatever_is_accepted(goal):
+def test_quorum_loss_cannot_be_accepted(goal):
     assert refusal(cluster(healthy("m1"), dead("m2"), dead("m3")), goal).code == "no_quorum"
 
 
-def test_how_long_a_code_may_be_waited_out():
+def test_wait_policies():
     patient = {code for code, rule in CODES.items() if rule.patience == WAIT}
     assert patient == {
         "member_unstarted",
@@ -211,12 +210,12 @@ def test_how_long_a_code_may_be_waited_out():
     assert {code for code, rule in CODES.items() if rule.patience == ELECTION} == {"no_quorum", "member_unhealthy"}
 
 
-def test_a_refusal_may_be_final_or_passing_whatever_its_code():
+def test_refusal_can_override_the_wait_policy():
     assert Refusal(codes.ANOTHER_LEARNER, "m", "n").patience == WAIT
     assert Refusal(codes.ANOTHER_LEARNER, "m", "n", final=True).patience == FINAL
     assert Refusal(codes.WOULD_LOSE_QUORUM, "m", "n").patience == FINAL
     assert Refusal(codes.WOULD_LOSE_QUORUM, "m", "n", passing=True).patience == WAIT
 
 
-def test_the_states_are_those_of_the_interface():
+def test_public_state_values():
     assert (PRESENT, PROMOTED, ABSENT) == ("present", "promoted", "absent")

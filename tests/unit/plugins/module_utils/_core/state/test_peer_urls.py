@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Peer URLs: what etcd would take, what it would refuse, what kills clusters, and which of them are one address."""
+"""Validation, normalisation and comparison of peer URLs."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.peer_urls 
     normalise_one,
 )
 
-# What etcd accepts (measured through member add, 3.5.30), and so do we: in this form.
+# URLs that etcd accepts (tested with member add on 3.5.30), and their normalised forms.
 ACCEPTED = {
     "http://127.0.0.1:2380": "http://127.0.0.1:2380",
     "https://h:2380": "https://h:2380",
@@ -31,8 +31,7 @@ ACCEPTED = {
     "http://[2001:DB8:0:0:0:0:0:7]:2380": "http://[2001:db8::7]:2380",
 }
 
-# What etcd accepts and we do not: it could be no other member's way to this one, or would be stored otherwise than
-# given.
+# etcd accepts these, but other members could not reach them, or etcd would store them in a different form.
 STRICTER = [
     "http://h:",
     "http://:2380",
@@ -63,7 +62,7 @@ STRICTER = [
     "http://" + ".".join(["h" * 60] * 5) + ":2380",
 ]
 
-# What etcd's member add refuses. Its member update takes it, and then every other member panics at each start.
+# etcd's member add rejects these. Its member update accepts them, and then every other member panics on each start.
 REFUSED = [
     "",
     "   ",
@@ -121,17 +120,17 @@ ONLY_PYTHON = [
 
 
 @pytest.mark.parametrize(("given", "form"), ACCEPTED.items())
-def test_a_url_that_other_members_can_use_gets_its_one_form(given, form):
+def test_valid_url_is_normalised(given, form):
     assert normalise_one(given) == form
     assert normalise_one(form) == form
 
 
 @pytest.mark.parametrize("given", [*REFUSED, *STRICTER, *ONLY_PYTHON])
-def test_a_url_that_is_no_peers_address_never_gets_to_etcd(given):
+def test_invalid_url_is_rejected(given):
     with pytest.raises(InvalidPeerURLError) as caught:
         normalise([given])
-    assert repr(given) in str(caught.value), "what was seen"
-    assert "https://10.0.0.4:2380" in str(caught.value), "what to do instead"
+    assert repr(given) in str(caught.value), "the rejected value"
+    assert "https://10.0.0.4:2380" in str(caught.value), "a valid example"
 
 
 @pytest.mark.parametrize(
@@ -150,26 +149,26 @@ def test_a_url_that_is_no_peers_address_never_gets_to_etcd(given):
         "http://h:99999": "'99999' is not a number from 1 to 65535",
         "http://10.0.0.300:1": "not an IPv4 address",
         "http://h%41:1": "neither a host name nor an address",
-        "http://0.0.0.0:1": "an address to listen on",
-        "http://[::]:1": "an address to listen on",
+        "http://0.0.0.0:1": "wildcard listen address",
+        "http://[::]:1": "wildcard listen address",
         "http://[::g]:1": "not an IPv6 address",
-        "http://::1:2380": "stands in brackets",
-        "http://fe80::1:2380": "stands in brackets",
+        "http://::1:2380": "must be in brackets",
+        "http://fe80::1:2380": "must be in brackets",
     }.items(),
 )
-def test_the_message_says_what_is_wrong(given, reason):
+def test_error_names_the_cause(given, reason):
     with pytest.raises(InvalidPeerURLError) as caught:
         normalise_one(given)
     assert reason in str(caught.value)
 
 
 @pytest.mark.parametrize("given", [None, 2380, ["http://h:1"], {"url": "http://h:1"}, b"http://h:1"])
-def test_what_is_no_text_is_no_url(given):
+def test_non_string_is_rejected(given):
     with pytest.raises(InvalidPeerURLError):
         normalise([given])
 
 
-def test_an_empty_list_never_gets_to_etcd():
+def test_empty_list_is_rejected():
     with pytest.raises(InvalidPeerURLError) as caught:
         normalise([])
     assert "empty" in str(caught.value)
@@ -184,7 +183,7 @@ def test_an_empty_list_never_gets_to_etcd():
         ["http://[::1]:1", "http://[0:0:0:0:0:0:0:1]:1"],
     ],
 )
-def test_an_address_that_is_given_twice(twice):
+def test_duplicate_url_is_rejected(twice):
     with pytest.raises(InvalidPeerURLError) as caught:
         normalise(twice)
     assert "twice" in str(caught.value)
@@ -198,9 +197,9 @@ SAME = [
     (["http://h:1"], ["HTTP://H:1/"]),
     (["http://h:1", "http://i:1"], ["http://i:1", "http://h:1"]),
     (["http://[2001:db8::1]:1"], ["http://[2001:DB8:0:0::0:1]:1"]),
-    (["http://h:1", "http://h:1"], ["http://h:1"]),  # etcd stores what it was given twice
+    (["http://h:1", "http://h:1"], ["http://h:1"]),  # etcd stores duplicates
     ([" http://h:1"], ["http://h:1"]),  # a member update stores spaces
-    (["unix://x"], ["unix://x "]),  # what is no URL of ours still equals itself
+    (["unix://x"], ["unix://x "]),  # an invalid URL still equals itself
 ]
 DIFFERENT = [
     (["http://10.0.0.2:2380"], ["http://10.0.0.21:2380"]),
@@ -217,12 +216,12 @@ DIFFERENT = [
 
 
 @pytest.mark.parametrize(("one", "other"), SAME)
-def test_urls_that_are_one_address(one, other):
+def test_equivalent_urls_compare_equal(one, other):
     assert comparable(one) == comparable(other)
 
 
 @pytest.mark.parametrize(("one", "other"), DIFFERENT)
-def test_urls_that_are_not(one, other):
+def test_different_urls_compare_unequal(one, other):
     assert comparable(one) != comparable(other)
 
 

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Health and arithmetic: who counts, how many are needed, how many may fail."""
+"""Member health and quorum arithmetic."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ from tests.unit.plugins.module_utils._core.clusters import (
 )
 
 
-# voters, healthy: quorum, fault tolerance, holds (etcd's own table of cluster sizes, and below it)
+# etcd's table of cluster sizes, extended with degraded clusters.
 @pytest.mark.parametrize(
     ("count", "healthy_ones", "size", "tolerance", "holds"),
     [
@@ -62,7 +62,7 @@ from tests.unit.plugins.module_utils._core.clusters import (
         (9, 9, 5, 4, True),
     ],
 )
-def test_the_arithmetic(count, healthy_ones, size, tolerance, holds):
+def test_quorum_arithmetic(count, healthy_ones, size, tolerance, holds):
     quorum = Quorum(count, healthy_ones)
     assert (quorum.size, quorum.fault_tolerance, quorum.holds) == (size, tolerance, holds)
 
@@ -90,7 +90,7 @@ def test_unstarted_voters_count_and_are_not_healthy():
         (alarmed("m3", "CORRUPT"), "raised the alarm CORRUPT"),
     ],
 )
-def test_what_ails_a_member(host, words):
+def test_unhealthy_reason(host, words):
     assert unhealthy_reason(cluster(healthy("m1"), healthy("m2"), host), host.record) == words
 
 
@@ -101,17 +101,17 @@ def with_status(observed, name, **changes):
     )
 
 
-def test_who_follows_another_leader_is_not_healthy():
+def test_member_following_another_leader_is_unhealthy():
     observed = with_status(cluster(*voters(3)), "m3", leader_id=0xBAD)
     assert unhealthy_reason(observed, observed.members[2]) == "follows another leader (bad)"
 
 
-def test_who_answers_for_another_cluster_is_not_healthy():
+def test_member_of_another_cluster_is_unhealthy():
     observed = with_status(cluster(*voters(3)), "m3", cluster_id=0xBAD)
-    assert unhealthy_reason(observed, observed.members[2]) == "answers for another cluster (bad)"
+    assert unhealthy_reason(observed, observed.members[2]) == "belongs to another cluster (bad)"
 
 
-def test_an_alarm_ails_only_who_raised_it():
+def test_alarm_affects_only_the_member_that_raised_it():
     observed = cluster(healthy("m1"), alarmed("m2"), healthy("m3"))
     assert [bool(unhealthy_reason(observed, member)) for member in observed.members] == [False, True, False]
 
@@ -123,9 +123,9 @@ def test_both_alarms_of_one_member():
     assert unhealthy_reason(observed, observed.members[1]) == "raised the alarm CORRUPT and NOSPACE"
 
 
-def test_who_was_not_asked_is_not_taken_for_healthy():
+def test_unqueried_member_is_unhealthy():
     observed = replace(cluster(*voters(3)), statuses=(), silences=())
-    assert unhealthy_reason(observed, observed.members[0]) == "was not asked"
+    assert unhealthy_reason(observed, observed.members[0]) == "was not queried"
 
 
 def test_alarms_are_read_from_the_status_texts_of_all_members():
@@ -138,7 +138,7 @@ def test_alarms_are_read_from_the_status_texts_of_all_members():
     assert unhealthy_reason(observed, observed.members[1]) == "raised the alarm NOSPACE"
 
 
-def test_a_part_of_an_id_in_a_status_text_is_no_alarm_of_its_owner():
+def test_alarm_does_not_match_an_id_prefix():
     observed = cluster(healthy("m1", member_id=12), healthy("m2", member_id=123))
     observed = replace(
         observed, statuses=tuple(replace(one, errors=("memberID:123 alarm:NOSPACE",)) for one in observed.statuses)
@@ -152,19 +152,19 @@ def test_the_lag_is_measured_from_the_leader():
     assert [lag_of(observed, status) for status in observed.statuses] == [0, 0, 15]
 
 
-def test_the_lag_is_measured_from_the_newest_where_the_leader_does_not_answer():
+def test_lag_uses_the_highest_index_if_the_leader_is_unreachable():
     observed = cluster(dead("m1"), healthy("m2"), healthy("m3", lag=25), leader="m1")
     assert raft_index_of_leader(observed) == NEWEST_INDEX
 
 
-def test_another_clusters_index_is_no_measure():
+def test_raft_index_of_another_cluster_is_ignored():
     observed = with_status(
         cluster(dead("m1"), healthy("m2", lag=5), healthy("m3"), leader="m1"), "m3", cluster_id=CLUSTER_ID + 1
     )
     assert raft_index_of_leader(observed) == NEWEST_INDEX - 5
 
 
-def test_nobody_is_behind_where_nobody_answers():
+def test_leader_index_is_zero_without_responses():
     assert raft_index_of_leader(replace(cluster(*voters(3)), statuses=())) == 0
 
 
@@ -183,12 +183,12 @@ def test_the_most_caught_up_voter(hosts, chosen):
     assert (found.name if found else None) == chosen
 
 
-def test_what_was_applied_counts_more_than_what_was_received():
+def test_most_caught_up_uses_the_applied_index():
     observed = with_status(cluster(*voters(3)), "m2", raft_applied_index=NEWEST_INDEX - 40)
     assert most_caught_up(observed, observed.members[1:]) == observed.members[2]
 
 
-def test_a_cluster_is_settled_when_all_who_answer_follow_one_leader():
+def test_cluster_is_settled_when_responding_members_share_a_leader():
     assert is_settled(cluster(*voters(3)))
     assert is_settled(cluster(*voters(3, 1)))
     assert not is_settled(cluster(healthy("m1"), healthy("m2"), leaderless("m3")))
@@ -207,17 +207,17 @@ def test_a_cluster_is_settled_when_all_who_answer_follow_one_leader():
     ],
     ids=["voters", "and a learner", "and a dead learner", "a dead voter", "an unstarted voter", "no leader"],
 )
-def test_a_cluster_is_healthy_if_it_has_a_quorum_and_every_member_is(observed, is_whole):
+def test_healthy_cluster_needs_quorum_and_healthy_members(observed, is_whole):
     assert is_healthy_cluster(observed) is is_whole
 
 
-def test_who_answers_and_has_not_told_its_name_yet_has_not_started():
+def test_responding_member_without_a_name_is_unstarted():
     early = healthy("m3")
     observed = cluster(*voters(2), replace(early, record=replace(early.record, name="")))
     assert quorum_of(observed) == Quorum(3, 2)
 
 
-def test_who_hears_the_leader_and_is_not_heard_does_not_count():
+def test_member_that_cannot_reach_the_leader_is_unhealthy():
     observed = replace(cluster(*voters(3)), unheard_ids=(id_of("m3"),))
     assert quorum_of(observed) == Quorum(3, 2)
-    assert unhealthy_reason(observed, observed.members[2]) == "hears the leader, but is not heard by it"
+    assert unhealthy_reason(observed, observed.members[2]) == "follows the leader but cannot send requests to it"

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Steps: what each leaves behind, and whether somebody has done it already."""
+"""Projecting steps and detecting applied steps."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def test_an_added_member_has_not_started(action, voters_after, learners_after, q
     assert (newcomer.member_id, newcomer.name, newcomer.peer_urls) == (0xA, "", (url(4),))
 
 
-def test_a_removed_member_is_forgotten():
+def test_removal_drops_the_member_and_its_status():
     after = project(cluster(*voters(3, 1)), Step("remove", id_of("m3")))
     assert [member.name for member in after.members] == ["m1", "m2"]
     assert after.silences == ()
@@ -38,7 +38,7 @@ def test_a_promoted_member_has_a_vote():
     assert quorum_of(after) == Quorum(4, 4)
 
 
-def test_an_updated_member_is_the_same_elsewhere():
+def test_update_changes_only_the_peer_urls():
     after = project(THREE, Step("update_peer_urls", id_of("m2"), "m2", (url(22),)))
     assert [member.peer_urls for member in after.members] == [(url(1),), (url(22),), (url(3),)]
     assert quorum_of(after) == Quorum(3, 3)
@@ -66,7 +66,7 @@ DONE = {
 
 
 @pytest.mark.parametrize("action", DONE)
-def test_whether_a_step_is_done_whoever_did_it(action):
+def test_applied_step_is_detected(action):
     step, undone, done = DONE[action]
     assert not is_done(undone, step)
     assert is_done(done, step)
@@ -91,5 +91,5 @@ def test_a_step_on_a_member_that_is_gone_is_not_done(action):
         (Step("upgrade", 0xAB, "m3", (url(3),)), "upgrade m3"),
     ],
 )
-def test_how_messages_call_a_step(step, words):
+def test_step_description(step, words):
     assert str(step) == words

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where a cluster stands between two releases."""
+"""Reporting of mixed-version clusters."""
 
 from __future__ import annotations
 
@@ -10,9 +10,9 @@ from dataclasses import replace
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import concerns
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.version_skew import (
+    describe_skew,
     minor_text,
-    releases_of,
-    where_it_stands,
+    version_counts,
 )
 
 from ..clusters import cluster, dead, healthy, id_of, voters
@@ -31,9 +31,9 @@ def stored(observed, downgrade="", **storage_versions):
     )
 
 
-def test_a_cluster_of_one_release_stands_nowhere_between():
-    assert where_it_stands(cluster(*voters(3))) == ""
-    assert releases_of(cluster(*voters(3), version="3.7.3")) == (("3.7.3", 3),)
+def test_single_version_cluster_has_no_skew():
+    assert describe_skew(cluster(*voters(3))) == ""
+    assert version_counts(cluster(*voters(3), version="3.7.3")) == (("3.7.3", 3),)
 
 
 @pytest.mark.parametrize(
@@ -50,12 +50,12 @@ def test_a_cluster_of_one_release_stands_nowhere_between():
         ),
     ],
 )
-def test_a_mixed_cluster_tells_how_far_it_has_come(observed, words):
-    assert where_it_stands(observed) == words
+def test_mixed_cluster_reports_its_versions(observed, words):
+    assert describe_skew(observed) == words
 
 
 @pytest.mark.parametrize(("version", "minor"), [("3.6.16", "3.6"), ("3.7", "3.7"), ("no version", "no version")])
-def test_the_minor_text_a_release(version, minor):
+def test_minor_text(version, minor):
     assert minor_text(version) == minor
 
 
@@ -70,11 +70,11 @@ def test_the_minor_text_a_release(version, minor):
         (stored(cluster(*voters(3), version="3.7.3"), "3.6.0", m1="3.6.0", m2="3.6.0", m3="3.6.0"), ["downgrade"]),
     ],
 )
-def test_mixed_releases_and_downgrades_are_concerns(observed, codes):
-    """Storage that is behind is none: it follows within seconds, also in a new cluster, and an upgrade waits for it."""
+def test_mixed_versions_and_downgrades_are_concerns(observed, codes):
+    """A lagging storage version is not a concern: it catches up within seconds, and an upgrade waits for it."""
     assert [concern.code for concern in concerns(observed)] == codes
 
 
-def test_the_words_of_a_downgrade():
+def test_downgrade_message():
     going_down = stored(cluster(healthy("m1"), version="3.7.3"), "3.6.0", m1="3.7.0")
-    assert concerns(going_down)[0].message == "A downgrade to 3.6 is on. No member can join until it has ended."
+    assert concerns(going_down)[0].message == "A downgrade to 3.6 is in progress. No member can join until it ends."
