@@ -3,10 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Enabling authentication: observe, plan, take the steps, and observe again.
+"""Enables authentication: observe, plan, execute the steps, and verify.
 
-A run that is killed between the steps leaves a cluster that the next run observes and finishes. Two runs at once end in
-the same state: whoever is overtaken observes again.
+If a run is killed between steps, the next run finishes. Concurrent runs converge, because a run replans after a
+conflict.
 """
 
 from __future__ import annotations
@@ -26,25 +26,25 @@ from ..._core.state.steps import Step
 from ..cluster.endpoint_pool import EndpointPool
 from ..cluster.exceptions import ApplyFailed, Refused
 from ..cluster.observe import observe
-from ..cluster.waiting import NOBODY, Clock, Waiting
+from ..cluster.waiting import UNKNOWN_CLUSTER, Clock, Waiting
 
 if t.TYPE_CHECKING:
     from ..._client.endpoint import Endpoint
 
-# Another run was faster, or an answer was lost: what became of it, only another look can tell.
-_LOOK_AGAIN = errors.UNCERTAIN | {
+# After a concurrent change or a lost response, the state must be read again.
+_RETRYABLE = errors.UNCERTAIN | {
     errors.USER_EXISTS,
     errors.ROLE_EXISTS,
     errors.ROLE_NOT_FOUND,
     errors.AUTH_REQUIRED,
 }
-MOST_ATTEMPTS = 3
-SECONDS_BEFORE_ANOTHER_LOOK = 0.2
+MAX_ATTEMPTS = 3
+RETRY_DELAY_SECONDS = 0.2
 
 
 @dataclass(frozen=True)
-class Enabled:
-    """What came of it: users before and after (in check mode: as they would be), and the plan."""
+class AuthenticationResult:
+    """The authentication state before and after (predicted in check mode), and the plan."""
 
     before: Authentication
     after: Authentication
@@ -53,84 +53,85 @@ class Enabled:
 
 def enable_authentication(
     pool: EndpointPool, accept: t.Container[str], wait_timeout: float, check_mode: bool, clock: Clock = time
-) -> Enabled:
-    """Enables authentication for a root with the password of the pool's connection. Raises ApplyFailed, and without
-    having changed anything Refused or EtcdError.
+) -> AuthenticationResult:
+    """Enables authentication, using the connection's password for root.
+
+    Raises Refused or EtcdError if no step was completed, and ApplyFailed otherwise.
     """
     return _Run(pool, accept, Waiting(clock, wait_timeout, wait_timeout), clock).run(check_mode)
 
 
 class _Run:
-    def __init__(self, pool: EndpointPool, accept: t.Container[str], waiting: Waiting, clock: Clock) -> None:
+    def __init__(self, pool: EndpointPool, accept: t.Container[str], waiter: Waiting, clock: Clock) -> None:
         self._pool = pool
         self._accept = accept
-        self._waiting = waiting
+        self._waiter = waiter
         self._clock = clock
         self._done: list[Step] = []
         self._cluster: Cluster | None = None
 
-    def run(self, check_mode: bool) -> Enabled:
+    def run(self, check_mode: bool) -> AuthenticationResult:
         try:
             return self._run(check_mode)
         except (Refused, EtcdError) as cause:
             if not self._done:
                 raise
-            raise ApplyFailed(cause, tuple(self._done), tuple(self._waiting.waits), self._cluster) from cause
+            raise ApplyFailed(cause, tuple(self._done), tuple(self._waiter.waits), self._cluster) from cause
 
-    def _run(self, check_mode: bool) -> Enabled:
-        before, plan, endpoint = self._planned()
+    def _run(self, check_mode: bool) -> AuthenticationResult:
+        before, plan, endpoint = self._plan()
         if check_mode or not plan.steps:
-            return Enabled(before, authentication.enabled(before), plan)
+            return AuthenticationResult(before, authentication.enabled(before), plan)
         first = plan
-        for attempt in range(1, MOST_ATTEMPTS + 1):
+        for attempt in range(1, MAX_ATTEMPTS + 1):
             try:
-                self._take(endpoint, plan)
+                self._execute(endpoint, plan)
             except EtcdError as error:
-                if error.code not in _LOOK_AGAIN or attempt == MOST_ATTEMPTS:
+                if error.code not in _RETRYABLE or attempt == MAX_ATTEMPTS:
                     raise
-                self._clock.sleep(SECONDS_BEFORE_ANOTHER_LOOK * attempt)
-            after, plan, endpoint = self._planned()
+                self._clock.sleep(RETRY_DELAY_SECONDS * attempt)
+            after, plan, endpoint = self._plan()
             if not plan.steps:
-                return Enabled(before, after, first)
+                return AuthenticationResult(before, after, first)
         raise EtcdError(
             errors.SERVER_ERROR,
-            f"tried {MOST_ATTEMPTS} times to enable authentication, and some steps are left: {', '.join(plan.steps)}",
-            next_step="Look for another run, or a person, that changes users and roles; then run this again.",
+            f"tried {MAX_ATTEMPTS} times to enable authentication, but these steps remain: {', '.join(plan.steps)}",
+            next_step="Check whether another run or an administrator is changing users and roles, then retry.",
         )
 
-    def _planned(self) -> tuple[Authentication, AuthenticationPlan, Endpoint]:
-        """What is there, what is to be done, and the voter to ask for it. Raises Refused, EtcdError."""
+    def _plan(self) -> tuple[Authentication, AuthenticationPlan, Endpoint]:
+        """The current state, the plan and the endpoint to send it to. Raises Refused, EtcdError."""
         endpoint = self._voter()
-        seen = _seen(endpoint, self._revision())
-        verdict = plan_authentication(seen, self._accept)
+        state = _read_state(endpoint, self._revision())
+        verdict = plan_authentication(state, self._accept)
         if isinstance(verdict, Refusal):
             raise Refused(verdict)
-        return seen, verdict, endpoint
+        return state, verdict, endpoint
 
     def _voter(self) -> Endpoint:
         while True:
             try:
                 self._cluster = cluster = observe(self._pool)
             except Refused as refused:
-                self._waiting.wait_out(refused.refusal, self._cluster or NOBODY)
+                self._waiter.wait_out(refused.refusal, self._cluster or UNKNOWN_CLUSTER)
                 continue
             refusal = can_be_changed(cluster)
             if refusal is None:
-                return t.cast("Endpoint", self._pool.voter_of(cluster))  # where there is a quorum, some voter answers
-            self._waiting.wait_out(refusal, cluster)
+                return t.cast("Endpoint", self._pool.voter_of(cluster))  # with quorum, a voting member responds
+            self._waiter.wait_out(refusal, cluster)
 
     def _revision(self) -> int:
         statuses = self._cluster.statuses if self._cluster else ()
         return max((status.revision for status in statuses), default=authentication.FIRST_REVISION)
 
-    def _take(self, endpoint: Endpoint, plan: AuthenticationPlan) -> None:
+    def _execute(self, endpoint: Endpoint, plan: AuthenticationPlan) -> None:
         password = self._pool.connection.password or ""
         for step in plan.steps:
             _REQUESTS[step](endpoint, password)
             self._done.append(Step(step))
 
 
-def _seen(endpoint: Endpoint, revision: int) -> Authentication:
+def _read_state(endpoint: Endpoint, revision: int) -> Authentication:
     is_enabled = endpoint.requires_users()
     users = endpoint.user_list()
     root_roles = endpoint.user_roles(authentication.ROOT) if authentication.ROOT in users else ()

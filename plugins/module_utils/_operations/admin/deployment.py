@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Deciding what makes hosts a cluster: who answers is observed, and what passes by itself is waited out."""
+"""Observes the cluster and plans a deployment, waiting for transient refusals to clear."""
 
 from __future__ import annotations
 
@@ -21,59 +21,54 @@ from ..._core.state.model import Cluster
 from ..cluster.endpoint_pool import EndpointPool
 from ..cluster.exceptions import Refused
 from ..cluster.observe import observe
-from ..cluster.waiting import NOBODY, Clock, Waiting
+from ..cluster.waiting import UNKNOWN_CLUSTER, Clock, Waiting
 
-# What is to be done where this cluster answers, or none.
+# Receives None if no cluster responds.
 Planner = t.Callable[[t.Optional[Cluster]], Verdict]
 
 
 @dataclass(frozen=True)
 class Decision:
-    """A deployment, and the cluster that it was decided on; None where none answers."""
+    """A deployment plan and the cluster that it is based on, which is None if no member responds."""
 
     cluster: Cluster | None
     deployment: Deployment
 
 
 def decide(pool: EndpointPool, planner: Planner, wait_timeout: float, clock: Clock = time) -> Decision:
-    """What is to be done. Waits up to `wait_timeout` seconds for what passes by itself. Raises Refused, EtcdError,
-    InvalidEndpoint.
-    """
-    waiting = Waiting(clock, wait_timeout, wait_timeout)
+    """Waits up to `wait_timeout` seconds for a plan. Raises Refused, EtcdError, InvalidEndpoint."""
+    waiter = Waiting(clock, wait_timeout, wait_timeout)
     while True:
         try:
-            cluster, silence = _observed(pool)
+            cluster, error = _try_observe(pool)
         except Refused as refused:
-            waiting.wait_out(refused.refusal, NOBODY)
+            waiter.wait_out(refused.refusal, UNKNOWN_CLUSTER)
             continue
         verdict = planner(cluster)
         if isinstance(verdict, Refusal):
-            # Who answers what is no answer tells more than that nobody is heard, and goes on doing so.
-            if silence is not None and silence.code != errors.TIMEOUT:
-                raise silence
-            waiting.wait_out(verdict, cluster or NOBODY)
+            # An error other than a timeout is more specific than the refusal, and will persist.
+            if error is not None and error.code != errors.TIMEOUT:
+                raise error
+            waiter.wait_out(verdict, cluster or UNKNOWN_CLUSTER)
             continue
-        if silence is not None and any(move.action == BOOTSTRAP for move in verdict.moves):
-            raise _bootstrap_ruled_out(silence)
+        if error is not None and any(move.action == BOOTSTRAP for move in verdict.moves):
+            raise _bootstrap_ruled_out(error)
         return Decision(cluster, verdict)
 
 
-def _observed(pool: EndpointPool) -> tuple[Cluster | None, EtcdError | None]:
-    """The cluster; or None, and the error unless it is certain that nobody listens."""
+def _try_observe(pool: EndpointPool) -> tuple[Cluster | None, EtcdError | None]:
+    """Returns the cluster or the error. Both are None if it is certain that nothing listens."""
     try:
         return observe(pool), None
     except EtcdError as error:
         if error.code != errors.CONNECTION_REFUSED:
             return None, error
-        doubt = _doubt(pool)
-        return None, EtcdError(errors.CONNECTION_REFUSED, doubt) if doubt else None
+        reason = _why_member_may_exist(pool)
+        return None, EtcdError(errors.CONNECTION_REFUSED, reason) if reason else None
 
 
-def _doubt(pool: EndpointPool) -> str:
-    """Why a member may be there although none answers: an address that does more, or less, than refuse a connection.
-
-    Empty if all refuse.
-    """
+def _why_member_may_exist(pool: EndpointPool) -> str:
+    """Why a member may exist although none responds. Empty if every endpoint refuses the connection."""
     for url in pool.given:
         address = parse_endpoint(url)
         try:
@@ -82,7 +77,7 @@ def _doubt(pool: EndpointPool) -> str:
             continue
         except OSError as error:
             return f"{url} cannot be reached: {unconnected_words(error, address.port)}"
-        return f"{url} takes connections, but gives no answer"
+        return f"{url} accepts connections but does not respond"
     return ""
 
 
@@ -92,6 +87,6 @@ def _bootstrap_ruled_out(error: EtcdError) -> EtcdError:
         f"{error.message}; a new cluster is only created if every endpoint refuses the connection",
         error.endpoint,
         error.server_words,
-        next_step="Check what runs at these addresses, and whether this host can reach them. A firewall has to let "
-        "through the client port and the peer port of each host (2379 and 2380, unless they were changed).",
+        next_step="Check what runs at these addresses, and whether this host can reach them. Firewalls must allow "
+        "each host's client and peer ports (2379 and 2380 by default).",
     )

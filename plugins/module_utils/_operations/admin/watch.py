@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Watching a cluster: one look after the other, and what happened between them."""
+"""Polls a cluster and reports changes as events."""
 
 from __future__ import annotations
 
@@ -27,17 +27,17 @@ if t.TYPE_CHECKING:
 
 Data = t.Dict[str, t.Any]
 
-# Nobody is down: somebody has to correct how the cluster is reached. A handshake that fails proves nothing of the kind:
-# a load balancer ends it, too, when all members behind it are dead.
-_WRONG_CONNECTION = frozenset(
+# These indicate wrong connection settings, not an outage. A failed TLS handshake is ambiguous: a load balancer also
+# aborts it when all members are down.
+_CLIENT_ERRORS = frozenset(
     (errors.AUTH_FAILED, errors.AUTH_REQUIRED, errors.PERMISSION_DENIED, errors.TRANSPORT_UNAVAILABLE)
 )
 
 
 class Watch:
-    """Knows from look to look where the members were met, so it goes on when those at the given endpoints are gone.
+    """Remembers discovered members, so that polling continues after the configured endpoints are gone.
 
-    Raises InvalidEndpoint, and TlsSettingsError for files that cannot be used.
+    Raises InvalidEndpoint, and TlsSettingsError for unusable files.
     """
 
     def __init__(self, connection: Connection, expires_within_days: float) -> None:
@@ -49,32 +49,32 @@ class Watch:
         self._was_seen = False
 
     def next_events(self) -> list[Data]:
-        """What happened since the last look, as plain data. Takes at most a few request time-outs.
+        """The events since the last poll, as plain data. Takes at most a few request timeouts.
 
-        Raises EtcdError for a connection that cannot work, as long as the cluster was never seen.
+        Raises EtcdError for wrong connection settings, unless an earlier poll succeeded.
         """
         try:
             cluster = observe(self._pool)
         except (EtcdError, Refused) as reason:
-            is_ours = isinstance(reason, EtcdError) and reason.code in _WRONG_CONNECTION
-            if is_ours and not self._was_seen:
+            is_client_error = isinstance(reason, EtcdError) and reason.code in _CLIENT_ERRORS
+            if is_client_error and not self._was_seen:
                 raise
-            kind = ACCESS_LOST if is_ours else QUORUM_LOST
+            kind = ACCESS_LOST if is_client_error else QUORUM_LOST
             self._known, events = happened(self._known, unseen(self._known, kind, str(reason)))
-            return [_data(event, None) for event in events]
+            return [_event_data(event, None) for event in events]
         self._was_seen = True
         expiring = expiring_certificates(self._connection, cluster, self._within_days)
         leader = (cluster.leader_id, cluster.leader.label if cluster.leader else "")
         labels = {member.label for member in cluster.members}
         self._known, events = happened(self._known, states_of(cluster, expiring), leader, labels)
-        return [_data(event, cluster) for event in events]
+        return [_event_data(event, cluster) for event in events]
 
     def close(self) -> None:
         self._pool.__exit__()
 
 
-def _data(event: Event, cluster: Cluster | None) -> Data:
-    """An event with the cluster as it is; without it where nobody answers."""
+def _event_data(event: Event, cluster: Cluster | None) -> Data:
+    """Serializes an event, with the cluster state if any member responds."""
     seen: Data = {"cluster_id": None, "leader": None, "quorum": None, "members": []}
     if cluster is not None:
         seen = {

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Directories of backups: snapshots named after their time, of which old ones are removed."""
+"""Backup directories: timestamped snapshot files and their retention."""
 
 from __future__ import annotations
 
@@ -26,12 +26,12 @@ from ..host.host_files import sync_directory
 from .snapshot import require_room
 from .snapshot_records import (
     SUFFIX,
-    abandoned_beside,
     differs_from_record,
-    kept_beside,
+    list_abandoned,
+    list_backups,
+    list_recorded_paths,
     mismatch_warning,
     record_warnings,
-    recorded_beside,
     remove,
     require_replaceable,
     time_text,
@@ -39,25 +39,26 @@ from .snapshot_records import (
 )
 from .verification import read_snapshot, unusable
 
-# What a snapshot is called while it is on its way.
+# The name of a snapshot during its transfer.
 ON_ITS_WAY = "etcd-backup.db"
-_ARRIVALS = ".arriving-"
-_NOT_IN_THE_FILE = ("hash", "cluster_id", "member", "taken_at")
+_STAGING_PREFIX = ".arriving-"
+_METADATA_FIELDS = ("hash", "cluster_id", "member", "taken_at")
 
 
 @contextlib.contextmanager
 def arrival(directory: str, size: int) -> t.Iterator[str]:
-    """Where a file of that size can be brought to, out of sight, before it is known to be whole; raises Refused where
-    there is too little room for it, and OSError.
+    """Yields a hidden temporary path for an unverified file of `size` bytes.
+
+    Raises Refused if disk space is insufficient, and OSError.
     """
     os.makedirs(directory, mode=0o700, exist_ok=True)
-    remove_leftovers(os.path.join(directory, f"{_ARRIVALS}*"))
+    remove_leftovers(os.path.join(directory, f"{_STAGING_PREFIX}*"))
     require_room(os.path.join(directory, ON_ITS_WAY), size)
-    folder = tempfile.mkdtemp(prefix=_ARRIVALS, dir=directory)
+    staging = tempfile.mkdtemp(prefix=_STAGING_PREFIX, dir=directory)
     try:
-        yield os.path.join(folder, ON_ITS_WAY)
+        yield os.path.join(staging, ON_ITS_WAY)
     finally:
-        shutil.rmtree(folder, ignore_errors=True)
+        shutil.rmtree(staging, ignore_errors=True)
 
 
 @contextlib.contextmanager
@@ -76,9 +77,9 @@ def replacement(path: str) -> t.Iterator[str]:
         raise unusable(path, error) from error
 
 
-def remove_leftovers(folders: str) -> None:
-    """What killed runs have left in directories of this pattern. Who still needs one has used it within a day."""
-    for path in glob.glob(os.path.join(folders, f"{ON_ITS_WAY}*")):
+def remove_leftovers(pattern: str) -> None:
+    """Removes the staging directories of killed runs: those that match the pattern and were unused for a day."""
+    for path in glob.glob(os.path.join(pattern, f"{ON_ITS_WAY}*")):
         with contextlib.suppress(FileNotFoundError):
             if time.time() - os.path.getmtime(path) > SECONDS_PER_DAY:
                 shutil.rmtree(os.path.dirname(path), ignore_errors=True)
@@ -94,20 +95,18 @@ def staging_path(directory: str) -> str:
     return path
 
 
-def accept(arrived: str, directory: str, told: t.Mapping[str, t.Any]) -> Snapshot:
-    """Gives a snapshot that has arrived its place, once every byte of it was looked at. `told` is what the host said of
-    it. Raises Refused, OSError.
-    """
-    os.chmod(arrived, 0o600)
-    found = read_snapshot(arrived)
-    with open(arrived, "rb") as file:
+def accept(fetched: str, directory: str, metadata: t.Mapping[str, t.Any]) -> Snapshot:
+    """Verifies a fetched snapshot and stores it with the `metadata` from its host. Raises Refused, OSError."""
+    os.chmod(fetched, 0o600)
+    found = read_snapshot(fetched)
+    with open(fetched, "rb") as file:
         os.fsync(file.fileno())
-    return place(found._replace(**{name: told[name] for name in _NOT_IN_THE_FILE}), directory)
+    return place(found._replace(**{name: metadata[name] for name in _METADATA_FIELDS}), directory)
 
 
 def place(snapshot: Snapshot, directory: str) -> Snapshot:
-    """Names a snapshot after its time, in a directory of the same file system. Raises OSError."""
-    placed = snapshot._replace(path=_claimed(directory, snapshot.taken_at or ""))
+    """Moves a snapshot to a timestamped name in a directory on the same file system. Raises OSError."""
+    placed = snapshot._replace(path=_reserve_path(directory, snapshot.taken_at or ""))
     try:
         write_record(placed)
         os.rename(snapshot.path, placed.path)
@@ -120,11 +119,12 @@ def place(snapshot: Snapshot, directory: str) -> Snapshot:
     return placed
 
 
-def _claimed(directory: str, taken_at: str) -> str:
-    """A path named after this time, with a number if there is a backup of the same second, such as of another cluster.
-    Its record is there from now on, so that nobody else takes the path meanwhile.
+def _reserve_path(directory: str, taken_at: str) -> str:
+    """Reserves a timestamped path by creating its record file.
+
+    A number is appended if a backup from the same second exists, for example of another cluster.
     """
-    # Not every file system takes a colon.
+    # Some file systems do not allow colons.
     name = os.path.join(directory, taken_at.replace(":", "-"))
     for number in itertools.count(1):
         path = f"{name}.db" if number == 1 else f"{name}_{number}.db"
@@ -155,10 +155,10 @@ def remove_outdated(
     newest = Kept(path, cluster_id or "", 0, revision)
     try:
         expired, replaced = _expired(newest, retention)
-        paths = [*expired, *abandoned_beside(path)]
+        paths = [*expired, *list_abandoned(path)]
         for one in () if check_mode else paths:
             remove(one)
-        others = (one for one in recorded_beside(path) if one != path)
+        others = (one for one in list_recorded_paths(path) if one != path)
         return Pruned(paths, [*map(mismatch_warning, replaced), *record_warnings(*others)])
     except OSError as error:
         raise unusable(path, error) from error
@@ -169,7 +169,7 @@ def _expired(newest: Kept, retention: Retention) -> tuple[tuple[str, ...], list[
 
     Only files that the result depends on are hashed: those to be removed, and those that indicate a rebuild.
     """
-    kept, differs = kept_beside(newest.path, time.time()), functools.lru_cache(maxsize=None)(differs_from_record)
+    kept, differs = list_backups(newest.path, time.time()), functools.lru_cache(maxsize=None)(differs_from_record)
     replaced: list[str] = []
     evidence: list[str] = []
 

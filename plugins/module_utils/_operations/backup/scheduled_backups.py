@@ -32,11 +32,11 @@ _FORMAT = StoredFormat(
 
 
 def find_schedule(run: Runner, timer_file: str, directory: str, stamp: str = _STAMP) -> dict[str, t.Any]:
-    """What the timer with this unit file does, and how its last run ended."""
+    """The state of the backup timer and the result of its last run."""
     name = os.path.basename(timer_file)
     timer = find_service(run, name)
-    began, ended = _changed_at(stamp.format(name)), _changed_at(os.path.join(directory, LAST_RUN))
-    last_run = _reported(directory)
+    began, ended = _mtime(stamp.format(name)), _mtime(os.path.join(directory, LAST_RUN))
+    last_run = _last_run_or_error(directory)
     deadline = last_run.pop("deadline", began + backup_seconds(0) if began > ended else float("inf"))
     return {
         "active": timer.state == "active" and timer.is_enabled and not timer.needs_reload,
@@ -50,17 +50,17 @@ def controller_backups(directory: str) -> list[HostBackups]:
     """The status of on-demand backups. Empty if this user sees no status file in the directory."""
     if not directory or not os.path.exists(os.path.join(directory, LAST_RUN)):
         return []
-    return [from_status("the controller", _reported(directory))]
+    return [from_status("the controller", _last_run_or_error(directory))]
 
 
-def _reported(directory: str) -> dict[str, t.Any]:
+def _last_run_or_error(directory: str) -> dict[str, t.Any]:
     try:
         return read_last_run(directory)
     except Refused as refused:
         return {"error": warning_text(refused.refusal), "newest": None}
 
 
-def _changed_at(path: str) -> float:
+def _mtime(path: str) -> float:
     try:
         return os.path.getmtime(path)
     except OSError:
@@ -68,7 +68,7 @@ def _changed_at(path: str) -> float:
 
 
 def read_last_run(directory: str) -> dict[str, t.Any]:
-    """Why the last run failed (`error`), and the `newest` backup; None for what there is not. Raises Refused."""
+    """The last run's `error` and the `newest` backup; either may be None. Raises Refused."""
     return _FORMAT.read(os.path.join(directory, LAST_RUN), _parse) or {"error": None, "newest": None}
 
 

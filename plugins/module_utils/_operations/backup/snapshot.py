@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Taking a snapshot: from a member to a file that is there in full or not at all."""
+"""Streams a snapshot from a member and writes it to a file atomically."""
 
 from __future__ import annotations
 
@@ -28,18 +28,18 @@ from ..cluster.exceptions import Refused
 from ..cluster.observe import observe
 from ..host.host_files import sync_directory
 from .snapshot_records import GROWING, require_replaceable, time_text, write_record
-from .verification import CHECKSUM_BYTES, DamagedDatabase, described, unusable
+from .verification import CHECKSUM_BYTES, DamagedDatabase, unusable, verify_contents
 
 if t.TYPE_CHECKING:
     from ..._client.endpoint import Endpoint
 
-# A member applies nothing while it makes the hash of its keys, a second or so for each GiB (server/storage/mvcc
-# kvstore.go hashByRev keeps the read transaction locked, for which each commit waits).
-_LARGEST_HASHED = 256 * 1024 * 1024
+# A member applies no entries while it hashes its keys, about one second per GiB (server/storage/mvcc kvstore.go
+# hashByRev locks the read transaction, which blocks commits).
+_MAX_HASHED_BYTES = 256 * 1024 * 1024
 # These do not indicate a fault: the revision was compacted, or the gateway has no HashKV (before etcd 3.5.2).
 _HASH_UNAVAILABLE = (errors.COMPACTED_REVISION, errors.UNIMPLEMENTED, errors.TRANSPORT_UNAVAILABLE)
 
-_PIECE = 1024 * 1024
+_CHUNK_BYTES = 1024 * 1024
 
 
 class Taken(t.NamedTuple):
@@ -55,10 +55,10 @@ class Taken(t.NamedTuple):
     damaged: tuple[str, ...] = ()
 
 
-def take_snapshot(pool: EndpointPool, path: str, silence: float, check_mode: bool) -> Taken:
-    """Writes a snapshot to `path`, in place of what is there. `silence` is how many seconds a member may send nothing.
+def take_snapshot(pool: EndpointPool, path: str, idle_timeout: float, check_mode: bool) -> Taken:
+    """Writes a snapshot to `path`, replacing any existing file. Raises Refused, EtcdError.
 
-    Raises Refused, EtcdError.
+    `idle_timeout` is the number of seconds for which a member may send no data.
     """
     require_replaceable(path)
     cluster = observe(pool)
@@ -66,13 +66,13 @@ def take_snapshot(pool: EndpointPool, path: str, silence: float, check_mode: boo
     if isinstance(sources, Refusal):
         raise Refused(sources)
     try:
-        _require_place(path)
+        _require_writable(path)
         require_room(path, max(status.db_size for status in cluster.statuses))
         if check_mode:
             return Taken(cluster, None)
-        with growing_file(path + GROWING) as descriptor:
-            taken = _take(pool, cluster, sources, _Target(path, descriptor, silence))
-            # First what is said of it: a run that is killed between the two leaves no snapshot without it.
+        with partial_file(path + GROWING) as descriptor:
+            taken = _take(pool, cluster, sources, _Target(path, descriptor, idle_timeout))
+            # Write the record before the rename, so that a killed run never leaves a snapshot without one.
             write_record(t.cast(Snapshot, taken.snapshot))
             os.rename(path + GROWING, path)
             sync_directory(os.path.dirname(path))
@@ -82,15 +82,15 @@ def take_snapshot(pool: EndpointPool, path: str, silence: float, check_mode: boo
 
 
 class _Target(t.NamedTuple):
-    """The file that is written, where it will be, and the seconds that a member may send nothing."""
+    """The final path, the open partial file and the stream's idle timeout in seconds."""
 
     path: str
     descriptor: int
-    silence: float
+    idle_timeout: float
 
 
 def _take(pool: EndpointPool, cluster: Cluster, sources: t.Sequence[Source], target: _Target) -> Taken:
-    """Asks one member after the other until one gives a whole snapshot."""
+    """Tries each member in turn until one provides an intact snapshot."""
     failures: list[EtcdError] = []
     damaged: list[Member] = []
     warnings: list[str] = []
@@ -99,7 +99,7 @@ def _take(pool: EndpointPool, cluster: Cluster, sources: t.Sequence[Source], tar
         began, taken_at = time.monotonic(), time_text(time.time())
         try:
             if cluster.has_quorum:
-                # Returns when this member has applied all that was acknowledged before.
+                # Blocks until this member has applied all previously acknowledged writes.
                 endpoint.member_list(linearizable=True)
             checksum = _receive(endpoint, target)
             seconds = time.monotonic() - began
@@ -110,7 +110,7 @@ def _take(pool: EndpointPool, cluster: Cluster, sources: t.Sequence[Source], tar
             continue
         except EtcdError as error:
             failures.append(error)
-            warnings.append(f"{source.member.label} gave no snapshot: {error}")
+            warnings.append(f"{source.member.label} did not provide a snapshot: {error}")
             continue
         warnings += [
             f"The snapshot was taken from {source.member.label} instead of {member.label}. Check the disk of "
@@ -141,40 +141,40 @@ def _sync_and_verify(target: _Target, checksum: str) -> Snapshot:
     with ThreadPoolExecutor(1) as worker:
         syncing = worker.submit(os.fsync, target.descriptor)
         try:
-            return described(target.path, target.descriptor, checksum)
+            return verify_contents(target.path, target.descriptor, checksum)
         finally:
             # A local write error takes precedence, so that it is not blamed on the member.
             syncing.result()
 
 
 def _receive(endpoint: Endpoint, target: _Target) -> str:
-    """Writes what a member sends, and returns the SHA-256 of all of it. Raises EtcdError where it is not whole."""
+    """Writes the stream to the file and returns its SHA-256. Raises EtcdError if it is incomplete or corrupt."""
     os.ftruncate(target.descriptor, 0)
     os.lseek(target.descriptor, 0, os.SEEK_SET)
     checksum, size, received, trailer = hashlib.sha256(), 0, 0, b""
-    with _Store(target.descriptor, checksum) as store:
-        for blob in endpoint.snapshot(target.silence):
+    with _ChunkWriter(target.descriptor, checksum) as writer:
+        for blob in endpoint.snapshot(target.idle_timeout):
             if not received:
                 size = len(blob.content) + blob.remaining
                 require_room(target.path, size)
-            # What comes after the database is the checksum of it.
+            # The checksum follows the database.
             data = blob.content[: size - received]
             trailer += blob.content[len(data) :]
             if not blob.content or len(trailer) > CHECKSUM_BYTES:
-                raise _broken(endpoint, f"it does not end after the {size} bytes that were announced")
-            store.add(data)
+                raise _stream_error(endpoint, f"the stream does not end after the announced {size} bytes")
+            writer.add(data)
             received += len(data)
     if received < size or len(trailer) < CHECKSUM_BYTES:
-        raise _broken(endpoint, f"it ended after {received} of {size} bytes")
+        raise _stream_error(endpoint, f"the stream ended after {received} of {size} bytes")
     if checksum.digest() != trailer:
-        raise _broken(endpoint, "the bytes that came do not have the checksum that was sent")
+        raise _stream_error(endpoint, "the received data does not match its checksum")
     _write(target.descriptor, trailer)
     checksum.update(trailer)
     return checksum.hexdigest()
 
 
-class _Store:
-    """Writes one piece, and brings the checksum up to date, while the next one arrives."""
+class _ChunkWriter:
+    """Writes and hashes one chunk while the next is received."""
 
     def __init__(self, descriptor: int, checksum: t.Any) -> None:
         self._descriptor = descriptor
@@ -184,24 +184,24 @@ class _Store:
         self._size = 0
         self._pending: Future[None] | None = None
 
-    def __enter__(self) -> _Store:
+    def __enter__(self) -> _ChunkWriter:
         return self
 
     def add(self, data: bytes) -> None:
-        """Raises OSError, also for what was added before."""
+        """Raises OSError, possibly for an earlier chunk."""
         self._parts.append(data)
         self._size += len(data)
-        if self._size >= _PIECE:
-            self._hand_over()
+        if self._size >= _CHUNK_BYTES:
+            self._submit()
 
-    def _hand_over(self) -> None:
+    def _submit(self) -> None:
         self._wait()
-        self._pending = self._worker.submit(self._keep, b"".join(self._parts))
+        self._pending = self._worker.submit(self._write_chunk, b"".join(self._parts))
         self._parts, self._size = [], 0
 
-    def _keep(self, piece: bytes) -> None:
-        self._checksum.update(piece)
-        _write(self._descriptor, piece)
+    def _write_chunk(self, chunk: bytes) -> None:
+        self._checksum.update(chunk)
+        _write(self._descriptor, chunk)
 
     def _wait(self) -> None:
         if self._pending is not None:
@@ -210,13 +210,13 @@ class _Store:
     def __exit__(self, kind: type[BaseException] | None, *_reason: object) -> None:
         try:
             if kind is None:
-                self._hand_over()
+                self._submit()
                 self._wait()
         finally:
             self._worker.shutdown()
 
 
-def _broken(endpoint: Endpoint, why: str) -> EtcdError:
+def _stream_error(endpoint: Endpoint, why: str) -> EtcdError:
     return failure(errors.SERVER_ERROR, rpcs.SNAPSHOT, endpoint.url, why)
 
 
@@ -228,15 +228,15 @@ def _write(descriptor: int, content: bytes) -> None:
 
 def _hash(endpoint: Endpoint, snapshot: Snapshot) -> int | None:
     """etcd's hash of the keys; None if the database is large or was compacted meanwhile. Raises EtcdError."""
-    if snapshot.size > _LARGEST_HASHED:
+    if snapshot.size > _MAX_HASHED_BYTES:
         return None
     found = endpoint.hash_kv(snapshot.revision or 0)
-    # Before the first compaction etcd says -1.
+    # etcd reports -1 before the first compaction.
     return found.hash if max(found.compact_revision, 0) == snapshot.compacted_revision else None
 
 
-def _require_place(path: str) -> None:
-    """Whether a file can be there. Raises OSError."""
+def _require_writable(path: str) -> None:
+    """Raises OSError if the path is a directory or its parent is not writable."""
     if os.path.isdir(path):
         raise IsADirectoryError(errno.EISDIR, os.strerror(errno.EISDIR), path)
     directory = os.path.dirname(path)
@@ -245,7 +245,7 @@ def _require_place(path: str) -> None:
 
 
 def require_room(path: str, needed: int) -> None:
-    """Whether so many bytes fit where this path is. Raises Refused, OSError."""
+    """Requires `needed` free bytes in the path's directory. Raises Refused, OSError."""
     directory = os.path.dirname(path)
     found = os.statvfs(directory)
     refusal = too_little_room(directory, needed, found.f_bavail * found.f_frsize)
@@ -254,13 +254,13 @@ def require_room(path: str, needed: int) -> None:
 
 
 @contextlib.contextmanager
-def growing_file(path: str) -> t.Iterator[int]:
-    """A file of its own for this task, which is gone afterwards unless it was renamed."""
+def partial_file(path: str) -> t.Iterator[int]:
+    """Yields an exclusively locked file, and deletes it afterwards unless it was renamed."""
     descriptor = _open_locked(path)
     try:
         yield descriptor
     finally:
-        if _is_at(path, descriptor):
+        if _is_same_file(path, descriptor):
             os.unlink(path)
         os.close(descriptor)
 
@@ -272,15 +272,15 @@ def _open_locked(path: str) -> int:
     except BlockingIOError:
         pass
     else:
-        # Who had it before may have given it its name meanwhile.
-        if _is_at(path, descriptor):
+        # The previous lock holder may have renamed the file.
+        if _is_same_file(path, descriptor):
             os.fchmod(descriptor, 0o600)
             return descriptor
     os.close(descriptor)
     raise Refused(unusable_path(path, "another task is writing it"))
 
 
-def _is_at(path: str, descriptor: int) -> bool:
+def _is_same_file(path: str, descriptor: int) -> bool:
     try:
         return os.path.samestat(os.stat(path), os.fstat(descriptor))
     except FileNotFoundError:

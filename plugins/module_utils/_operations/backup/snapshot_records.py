@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What is kept beside each snapshot, and the removal of old ones."""
+"""Backup records (the metadata file next to each snapshot) and snapshot removal."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from ..cluster.exceptions import Refused
 from ..host.stored_format import Fields, StoredFormat, field, warning_text
 
 SUFFIX = ".json"
-# What a snapshot is called until it is whole.
+# The suffix of a snapshot that is still being written.
 GROWING = ".partial"
 _TIME = "%Y-%m-%dT%H:%M:%SZ"
 _FORMAT = StoredFormat(
@@ -38,7 +38,7 @@ _FORMAT = StoredFormat(
 
 
 class Record(t.NamedTuple):
-    """Of what is kept beside a snapshot, that which the snapshot does not say itself."""
+    """The stored metadata that identifies a snapshot or cannot be read from it."""
 
     sha256: str
     size: int
@@ -49,8 +49,8 @@ class Record(t.NamedTuple):
     taken_at: str | None
     members: tuple[Member, ...] | None
 
-    def completing(self, snapshot: Snapshot) -> Snapshot:
-        """The snapshot with what is known of it here; as it is where this is the record of another one."""
+    def apply_to(self, snapshot: Snapshot) -> Snapshot:
+        """Adds this metadata to the snapshot if the checksums match."""
         if self.sha256 != snapshot.sha256:
             return snapshot
         return snapshot._replace(
@@ -63,7 +63,7 @@ class Record(t.NamedTuple):
 
 
 def snapshot_data(snapshot: Snapshot) -> dict[str, t.Any]:
-    """As the module returns it, and as it is kept."""
+    """Serializes a snapshot for the module result and the record."""
     members = snapshot.members
     return {
         **snapshot._asdict(),
@@ -82,11 +82,11 @@ def snapshot_data(snapshot: Snapshot) -> dict[str, t.Any]:
 
 
 def time_text(seconds: float) -> str:
-    """A reading of the clock as people and other programs read it."""
+    """Formats a Unix time as ISO 8601 in UTC."""
     return time.strftime(_TIME, time.gmtime(seconds))
 
 
-def _seconds(text: str) -> int:
+def _parse_time(text: str) -> int:
     return calendar.timegm(time.strptime(text, _TIME))
 
 
@@ -124,7 +124,7 @@ def mismatch_warning(path: str) -> str:
 
 
 def differs_from_record(path: str) -> bool:
-    """Whether the file has another checksum than its record states. Reads the whole file. Raises OSError."""
+    """Whether the file's checksum differs from its record. Reads the whole file. Raises OSError."""
     record, checksum = read_record(path), hashlib.sha256()
     try:
         with open(path, "rb") as file:
@@ -144,15 +144,15 @@ def _parse(fields: Fields) -> Record:
         cluster_id=field(fields, "cluster_id", str, nullable=True),
         member=field(fields, "member", str, nullable=True),
         taken_at=field(fields, "taken_at", str, nullable=True),
-        members=_members(field(fields, "members", list, nullable=True)),
+        members=_parse_members(field(fields, "members", list, nullable=True)),
     )
     if record.taken_at is not None:
-        _seconds(record.taken_at)  # Raises ValueError if retention could not use it.
+        _parse_time(record.taken_at)  # Raises ValueError if retention could not use it.
     return record
 
 
-def _members(found: t.Sequence[t.Mapping[str, t.Any]] | None) -> tuple[Member, ...] | None:
-    """Those of snapshot_data."""
+def _parse_members(found: t.Sequence[t.Mapping[str, t.Any]] | None) -> tuple[Member, ...] | None:
+    """Parses the members that `snapshot_data` serialized."""
     if found is None:
         return None
     return tuple(
@@ -170,32 +170,32 @@ def write_record(snapshot: Snapshot) -> None:
     _FORMAT.write(snapshot.path + SUFFIX, snapshot_data(snapshot), 0o600)
 
 
-def recorded_beside(path: str) -> list[str]:
+def list_recorded_paths(path: str) -> list[str]:
     """The files in the directory of a path that have a record, usable or not. Raises OSError."""
     directory = os.path.dirname(path) or "."
     paths = (os.path.join(directory, name[: -len(SUFFIX)]) for name in os.listdir(directory) if name.endswith(SUFFIX))
     return [one for one in paths if os.path.isfile(one)]
 
 
-def kept_beside(path: str, now: float) -> list[Kept]:
-    """The snapshots in the directory of a path that have a record, and the size that it says. Raises OSError."""
-    found = (_kept(one, now) for one in recorded_beside(path))
+def list_backups(path: str, now: float) -> list[Kept]:
+    """The snapshots in the path's directory that have a record with a matching size. Raises OSError."""
+    found = (_read_backup(one, now) for one in list_recorded_paths(path))
     return [one for one in found if one]
 
 
-def _kept(path: str, now: float) -> Kept | None:
+def _read_backup(path: str, now: float) -> Kept | None:
     record = read_record(path)
     try:
         if record is None or os.path.getsize(path) != record.size:
             return None
-        taken_at, written = _seconds(record.taken_at or ""), os.path.getmtime(path)
+        taken_at, written = _parse_time(record.taken_at or ""), os.path.getmtime(path)
     except (OSError, ValueError):
         return None
     return Kept(path, record.cluster_id or "", now - taken_at, record.revision, written)
 
 
-def abandoned_beside(path: str) -> list[str]:
-    """Parts of snapshots in the directory of a path whose tasks were killed: nobody has them open. Raises OSError."""
+def list_abandoned(path: str) -> list[str]:
+    """The unlocked partial snapshots that killed tasks left in the path's directory. Raises OSError."""
     directory = os.path.dirname(path)
     names = (name for name in sorted(os.listdir(directory)) if name.endswith(GROWING))
     return [found for found in (os.path.join(directory, name) for name in names) if _is_abandoned(found)]
@@ -209,8 +209,8 @@ def _is_abandoned(path: str) -> bool:
 
 
 def remove(path: str) -> None:
-    """Removes a snapshot, and then its record: one without a record would never be removed. Raises OSError."""
+    """Removes the snapshot before its record, because one without a record is never pruned. Raises OSError."""
     for one in (path, path + SUFFIX):
-        # Another task may be removing the same.
+        # Another task may remove it concurrently.
         with contextlib.suppress(FileNotFoundError):
             os.unlink(one)

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""A snapshot as a file: whether it is whole, and what it holds. Needs no etcd."""
+"""Verifies a snapshot file and reads its metadata, without etcd."""
 
 from __future__ import annotations
 
@@ -19,22 +19,22 @@ from ..._formats.database_content import read_content
 from ..._formats.database_pages import DamagedPage
 from ..._formats.database_records import verify_database
 from ..cluster.exceptions import Refused
-from ..host.offline import listed
+from ..host.offline import to_members
 from .snapshot_records import read_record
 
 # etcd appends the SHA-256 of the database, whose size is a multiple of this (server/etcdserver/api/v3rpc/maintenance.go
 # Snapshot, etcdutl/snapshot/v3_snapshot.go hasChecksum).
 CHECKSUM_BYTES = 32
 _BLOCK_BYTES = 512
-# Large, because the hashing thread competes with the walk for the interpreter lock after each piece.
-_PIECE = 8 * 1024 * 1024
+# Large, because the hashing thread competes with the walk for the interpreter lock after each chunk.
+_CHUNK_BYTES = 8 * 1024 * 1024
 
 
 class DamagedDatabase(Refused):
     """The checksum is correct, but the database is damaged. `problem` says where."""
 
     def __init__(self, path: str, problem: str) -> None:
-        why = f"its checksum is right, so the member that gave it has a damaged database: {problem}"
+        why = f"its checksum is correct, so the source member has a damaged database: {problem}"
         super().__init__(snapshot_refusals.damaged(path, why))
         self.problem = problem
 
@@ -45,7 +45,7 @@ def read_snapshot(path: str) -> Snapshot:
         with open(path, "rb") as file, ThreadPoolExecutor(1) as worker:
             size = os.fstat(file.fileno()).st_size
             _require_checksum(path, size, _meta(path, file.fileno(), size))
-            hashing = worker.submit(_verified, path, file, size)
+            hashing = worker.submit(_verify_checksum, path, file, size)
             try:
                 snapshot = _inspect(path, file.fileno())
             finally:
@@ -58,7 +58,7 @@ def read_snapshot(path: str) -> Snapshot:
         raise unusable(path, error) from error
 
 
-def described(path: str, descriptor: int, checksum: str) -> Snapshot:
+def verify_contents(path: str, descriptor: int, checksum: str) -> Snapshot:
     """Verifies every page and record of a snapshot whose checksum is known to be correct. Raises Refused."""
     return _with_record(_inspect(path, descriptor)._replace(sha256=checksum))
 
@@ -68,9 +68,9 @@ def _inspect(path: str, descriptor: int) -> Snapshot:
         keys = verify_database(_reader(descriptor)).keys
         content = read_content(_reader(descriptor))
     except (NoDatabase, DamagedPage) as error:
-        raise damaged_before(path, str(error)) from error
+        raise damaged_at_source(path, str(error)) from error
     if content.problems:
-        raise damaged_before(path, "; ".join(content.problems))
+        raise damaged_at_source(path, "; ".join(content.problems))
     return Snapshot(
         path=path,
         size=os.fstat(descriptor).st_size,
@@ -80,22 +80,22 @@ def _inspect(path: str, descriptor: int) -> Snapshot:
         keys=keys,
         cluster_version=content.cluster_version,
         storage_version=content.storage_version,
-        members=listed(content.members),
+        members=to_members(content.members),
         authentication=content.auth_enabled,
     )
 
 
 def _with_record(snapshot: Snapshot) -> Snapshot:
     record = read_record(snapshot.path)
-    return record.completing(snapshot) if record else snapshot
+    return record.apply_to(snapshot) if record else snapshot
 
 
 def unusable(path: str, error: OSError) -> Refused:
     return Refused(snapshot_refusals.unusable_path(error.filename or path, error.strerror or str(error)))
 
 
-def damaged_before(path: str, problem: str) -> Refused:
-    """Of a snapshot that is as it was taken."""
+def damaged_at_source(path: str, problem: str) -> Refused:
+    """The error for a snapshot whose database was already damaged on the member."""
     return DamagedDatabase(path, problem)
 
 
@@ -115,27 +115,27 @@ def _reader(descriptor: int) -> t.Callable[[int, int], bytes]:
 def _require_checksum(path: str, size: int, meta: Meta) -> None:
     needed = meta.pages * meta.page_size
     if size < needed:
-        why = f"it was cut off: it has {size} bytes, and its pages take {needed}"
+        why = f"it is truncated: it has {size} bytes, but its pages require {needed}"
     elif size % _BLOCK_BYTES != CHECKSUM_BYTES:
-        why = "it has no checksum at its end: it was cut off, or is a copy of the database in a data directory"
+        why = "it has no trailing checksum: it is truncated, or is a database copied from a data directory"
     else:
         return
     raise Refused(snapshot_refusals.damaged(path, why))
 
 
-def _verified(path: str, file: t.BinaryIO, size: int) -> str:
-    """The SHA-256 of the whole file, whose end is that of all before it."""
+def _verify_checksum(path: str, file: t.BinaryIO, size: int) -> str:
+    """Verifies the trailing checksum, and returns the SHA-256 of the whole file."""
     checksum = hashlib.sha256()
     left = size - CHECKSUM_BYTES
     while left:
-        piece = file.read(min(left, _PIECE))
-        if not piece:
-            raise Refused(snapshot_refusals.damaged(path, "it was cut off while it was read"))
-        checksum.update(piece)
-        left -= len(piece)
+        chunk = file.read(min(left, _CHUNK_BYTES))
+        if not chunk:
+            raise Refused(snapshot_refusals.damaged(path, "it was truncated while being read"))
+        checksum.update(chunk)
+        left -= len(chunk)
     expected, found = file.read(CHECKSUM_BYTES), checksum.digest()
     if expected != found:
-        why = f"its SHA-256 should be {expected.hex()}, and is {found.hex()}"
+        why = f"its SHA-256 should be {expected.hex()}, but is {found.hex()}"
         raise Refused(snapshot_refusals.damaged(path, why))
     checksum.update(expected)
     return checksum.hexdigest()

@@ -3,9 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""How an operation ends without having reached its goal; apart from the operations, so that who only reports an end
-need not load them.
-"""
+"""Operation failures. A separate module, so that reporting one does not require importing the operations."""
 
 from __future__ import annotations
 
@@ -19,7 +17,7 @@ if t.TYPE_CHECKING:
 
 
 class Wait(t.NamedTuple):
-    """Something that was waited for: the refusal code that held things up, its last words, and the seconds spent."""
+    """One wait: the refusal code that caused it, the latest message and the duration."""
 
     code: str
     message: str
@@ -27,7 +25,7 @@ class Wait(t.NamedTuple):
 
 
 class Freed(t.NamedTuple):
-    """What a defragmentation did to a member's database: its size before and after in bytes, and how long it took."""
+    """A member's database size in bytes before and after defragmentation, and the duration."""
 
     member_id: int
     name: str
@@ -37,8 +35,10 @@ class Freed(t.NamedTuple):
 
 
 class Refused(Exception):
-    """The goal was refused, after waiting where waiting could help. `healths` is what the endpoints told without a
-    login, where that is all that could be had. `text` shows people what the refusal was decided from.
+    """The operation was refused, after waiting if the cause could be transient.
+
+    `healths` holds the unauthenticated health results if nothing else was available. `text` shows the user the evidence
+    for the refusal.
     """
 
     def __init__(self, refusal: Refusal, healths: tuple[OpenHealth, ...] = (), text: str = "") -> None:
@@ -49,7 +49,7 @@ class Refused(Exception):
 
 
 class ApplyFailed(Exception):
-    """The goal could not be reached: `cause` is Refused or EtcdError. What was done before stays done."""
+    """The goal was not reached. Completed steps are not rolled back."""
 
     def __init__(
         self,

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Comparing the keyspaces of the members at one revision."""
+"""Compares the members' keyspaces at one revision."""
 
 from __future__ import annotations
 
@@ -20,9 +20,7 @@ from .endpoint_pool import EndpointPool
 
 @dataclass(frozen=True)
 class KeyspaceComparison:
-    """The hashes of all members that could be asked, taken at `revision`; `failures` holds the others' errors by member
-    id.
-    """
+    """The members' hashes at `revision`. `failures` holds, by member ID, the errors of those that returned none."""
 
     revision: int
     hashes: tuple[KeyspaceHash, ...]
@@ -30,9 +28,9 @@ class KeyspaceComparison:
 
     @property
     def is_consistent(self) -> bool | None:
-        """Whether all hashes that can be compared are equal; None where no two can be.
+        """Whether all comparable hashes are equal; None if no two are comparable.
 
-        Only hashes over the same range of history can be: members compact at their own pace (etcd
+        Members compact independently, and only hashes over the same revision range are comparable (etcd
         server/storage/mvcc/hash.go).
         """
         ranges: dict[int, list[int]] = {}
@@ -43,25 +41,31 @@ class KeyspaceComparison:
 
 
 def compare_keyspaces(pool: EndpointPool, cluster: Cluster) -> KeyspaceComparison:
-    """Asks every voter that answered for its hash at the newest revision that all of them have."""
+    """Requests the hash of each responding voting member at their latest common revision."""
     statuses = [status for status in cluster.statuses if not status.is_learner and pool.member(status.member_id)]
     revision = min((status.revision for status in statuses), default=0)
     endpoints = [pool.at(pool.url_of[status.member_id]) for status in statuses]
-    answers = ask_each(endpoints, lambda endpoint: endpoint.hash_kv(revision), pool.connection.request_timeout)
-    hashes = {status.member_id: answer.value for status, answer in zip(statuses, answers) if answer.value is not None}
-    failures = {status.member_id: answer.error for status, answer in zip(statuses, answers) if answer.error is not None}
-    others = {
-        member_id: _by_another(pool, member_id) for member_id, one in hashes.items() if one.member_id != member_id
+    responses = ask_each(endpoints, lambda endpoint: endpoint.hash_kv(revision), pool.connection.request_timeout)
+    hashes = {
+        status.member_id: response.value for status, response in zip(statuses, responses) if response.value is not None
+    }
+    failures = {
+        status.member_id: response.error for status, response in zip(statuses, responses) if response.error is not None
+    }
+    misrouted = {
+        member_id: _wrong_member_error(pool, member_id)
+        for member_id, one in hashes.items()
+        if one.member_id != member_id
     }
     return KeyspaceComparison(
         revision,
-        tuple(one for member_id, one in hashes.items() if member_id not in others),
-        {**failures, **others},
+        tuple(one for member_id, one in hashes.items() if member_id not in misrouted),
+        {**failures, **misrouted},
     )
 
 
-def _by_another(pool: EndpointPool, member_id: int) -> EtcdError:
-    """As behind a load balancer."""
+def _wrong_member_error(pool: EndpointPool, member_id: int) -> EtcdError:
+    """This can happen behind a load balancer."""
     url = pool.url_of[member_id]
-    words = f"another member answered at {url} than before"
-    return EtcdError(errors.SERVER_ERROR, words, url, next_step="Give the client URLs of the members themselves.")
+    message = f"a different member now responds at {url}"
+    return EtcdError(errors.SERVER_ERROR, message, url, next_step="Use the members' own client URLs.")

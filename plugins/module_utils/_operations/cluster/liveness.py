@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Proving what a member list cannot show: that a new peer URL can be reached, and that a learner truly follows."""
+"""Checks that go beyond the member list: whether a peer URL is reachable, and whether a learner replicates."""
 
 from __future__ import annotations
 
@@ -17,48 +17,47 @@ from ..._core.state.model import Cluster, Member, Probe, Status
 from .endpoint_pool import EndpointPool
 from .parallel import in_parallel
 
-# A live learner applies an entry within a heartbeat or two; one that is cut off never does.
-SECONDS_TO_FOLLOW = 1.5
+# A live learner applies an entry within one or two heartbeats; a partitioned one never does.
+REPLICATION_TIMEOUT_SECONDS = 1.5
 _POLL_SECONDS = 0.02
 
 
 def with_probes(
     pool: EndpointPool, cluster: Cluster, peer_urls: tuple[str, ...], member_id: int, to_compare: str = ""
 ) -> Cluster:
-    """The cluster with one probe for each of these peer URLs, which this member is to have, and for one of another
-    member `to_compare`; tried in parallel within one request time-out.
+    """Adds probes of the member's new peer URLs and of `to_compare`, another member's peer URL.
+
+    The probes run in parallel within one request timeout.
     """
     if not peer_urls:
         return cluster
-    # only an update of a started member pays for it
+    # Imported lazily: only needed to update a started member.
     from ..._client.peer_probe import probe_peer_url  # pylint: disable=import-outside-toplevel
 
     limit = pool.connection.request_timeout
 
     def probe(url: str) -> Probe:
         found = probe_peer_url(url, pool.connection, expected_cluster_id=cluster.cluster_id, timeout=limit)
-        owner = _other_at(url, cluster, member_id) if found.reachable and url != to_compare else None
-        return Probe(url, False, f"{owner.label} is there, under another name of its host") if owner else found
+        owner = _other_member_at(url, cluster, member_id) if found.reachable and url != to_compare else None
+        return Probe(url, False, f"{owner.label} uses this address under another host name") if owner else found
 
     urls = (*peer_urls, to_compare) if to_compare else peer_urls
     probes = in_parallel(urls, probe, limit)
     return replace(
         cluster,
-        probes=tuple(probes.get(url, Probe(url, False, f"did not answer within {limit:g} s")) for url in urls),
+        probes=tuple(probes.get(url, Probe(url, False, f"did not respond within {limit:g} s")) for url in urls),
     )
 
 
-def _other_at(url: str, cluster: Cluster, member_id: int) -> Member | None:
-    """Another member that has the address of a peer URL: a peer tells its cluster, and not who it is."""
-    wanted = _resolved(url)
+def _other_member_at(url: str, cluster: Cluster, member_id: int) -> Member | None:
+    """Finds another member with the same resolved address. A probe reveals only the cluster ID, not the member ID."""
+    wanted = _resolve(url)
     others = (member for member in cluster.members if member.member_id != member_id)
-    return next((member for member in others if any(wanted & _resolved(one) for one in member.peer_urls)), None)
+    return next((member for member in others if any(wanted & _resolve(one) for one in member.peer_urls)), None)
 
 
-def _resolved(url: str) -> frozenset[tuple[str, int]]:
-    """Every address and port of a URL; none where its host is not known here. What a cluster has stored may be
-    anything.
-    """
+def _resolve(url: str) -> frozenset[tuple[str, int]]:
+    """The URL's addresses and port. Empty if it cannot be resolved or is invalid, as a stored URL may be."""
     try:
         address = parse_endpoint(url)
         found = socket.getaddrinfo(address.host, address.port, type=socket.SOCK_STREAM)
@@ -68,11 +67,10 @@ def _resolved(url: str) -> frozenset[tuple[str, int]]:
 
 
 def with_live_learner(pool: EndpointPool, cluster: Cluster, learner: Member) -> Cluster:
-    """The cluster with the learner counted as live, if it follows a raft entry made now.
+    """Marks the learner as live if it replicates a new raft entry.
 
-    On an idle cluster a learner that is cut off looks just like one in sync. Reading the alarms passes an entry through
-    raft without touching the keyspace (etcd server/etcdserver/v3_server.go Alarm), and a live learner reaches its
-    index.
+    On an idle cluster, a partitioned learner appears to be in sync. Listing the alarms creates a raft entry without
+    changing the keyspace (etcd server/etcdserver/v3_server.go Alarm), and a live learner reaches its index.
     """
     leader = pool.voter_of(cluster)
     endpoint = pool.member(learner.member_id)
@@ -82,20 +80,23 @@ def with_live_learner(pool: EndpointPool, cluster: Cluster, learner: Member) -> 
         alarms = leader.alarms()
         newest = leader.status()
         status = endpoint.status()
-        deadline = time.monotonic() + SECONDS_TO_FOLLOW
+        deadline = time.monotonic() + REPLICATION_TIMEOUT_SECONDS
         while status.raft_index < newest.raft_index and time.monotonic() < deadline:
             time.sleep(_POLL_SECONDS)
             status = endpoint.status()
     except EtcdError:
         return cluster
-    # Behind a load balancer somebody else may have answered.
-    is_itself = (status.cluster_id, status.member_id) == (cluster.cluster_id, learner.member_id)
-    followed = is_itself and status.raft_index >= newest.raft_index
-    live = (*cluster.live_learner_ids, learner.member_id) if followed else cluster.live_learner_ids
+    # Behind a load balancer, another member may have responded.
+    is_same_member = (status.cluster_id, status.member_id) == (cluster.cluster_id, learner.member_id)
+    replicated = is_same_member and status.raft_index >= newest.raft_index
+    live = (*cluster.live_learner_ids, learner.member_id) if replicated else cluster.live_learner_ids
     return replace(
-        cluster, alarms=alarms, live_learner_ids=live, statuses=_with(_with(cluster.statuses, newest), status)
+        cluster,
+        alarms=alarms,
+        live_learner_ids=live,
+        statuses=_with_status(_with_status(cluster.statuses, newest), status),
     )
 
 
-def _with(statuses: tuple[Status, ...], newer: Status) -> tuple[Status, ...]:
+def _with_status(statuses: tuple[Status, ...], newer: Status) -> tuple[Status, ...]:
     return tuple(newer if status.member_id == newer.member_id else status for status in statuses)

@@ -3,11 +3,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""One membership change at a time, across forks and controllers.
+"""Serializes membership changes across forks and controllers.
 
-etcd drops a membership change that meets another one and lets the call hang (raft.go: "ignoring conf change").
-The lock is a lease under one well-known id: granting it is linearizable, a second grant is refused while it lives, it
-ends by itself when its holder dies, and it touches no key and no revision (etcd server/lease/lessor.go Grant).
+etcd drops a concurrent membership change and lets the call hang (raft.go: "ignoring conf change"). The lock is a lease
+with a well-known ID. The grant is linearizable, a second grant fails while the lease exists, the lease expires if its
+holder dies, and no key or revision changes (etcd server/lease/lessor.go Grant).
 """
 
 from __future__ import annotations
@@ -22,26 +22,24 @@ if t.TYPE_CHECKING:
 
 LEASE_ID = int.from_bytes(b"qrm.etcd", "big")
 
-# Long enough for two looks or changes that each use up their time-outs, and one to spare; a killed run delays the next
-# one by this.
+# The TTL in request timeouts: two observations or changes, plus one spare. A killed run delays the next one by this
+# long.
 LEASE_REQUESTS = 3
-# A grant whose answer is lost this often in a row is given up.
-MOST_UNCERTAIN_GRANTS = 3
+# Fail after this many consecutive grants with a lost response.
+MAX_UNCERTAIN_GRANTS = 3
 
 
 class MembershipLock:
-    """The right to change the membership. `clock` is a monotonic clock in seconds; `longer` is how many seconds one
-    change may take beyond a request.
-    """
+    """`clock` is monotonic, in seconds. `extra_seconds` extends the TTL for changes that outlast a request timeout."""
 
-    def __init__(self, clock: t.Callable[[], float], request_timeout: float, longer: float = 0.0) -> None:
+    def __init__(self, clock: t.Callable[[], float], request_timeout: float, extra_seconds: float = 0.0) -> None:
         self._clock = clock
-        self._ttl = max(int(LEASE_REQUESTS * request_timeout + longer), 5)
+        self._ttl = max(int(LEASE_REQUESTS * request_timeout + extra_seconds), 5)
         self._request_timeout = request_timeout
         self._granted_at: float | None = None
         self._uncertain = 0
         self.is_unavailable = False
-        self.times_taken = 0
+        self.acquisitions = 0
 
     @property
     def is_held(self) -> bool:
@@ -50,23 +48,22 @@ class MembershipLock:
 
     @property
     def may_be_our_own(self) -> bool:
-        """Whether etcd may have granted it to this very run, in an answer that was lost: then it lasts until it ends by
-        itself.
-        """
+        """Whether a grant with a lost response may have succeeded. Such a lease stays until it expires."""
         return self._uncertain > 0
 
     def acquire(self, endpoint: Endpoint) -> bool:
-        """Takes the lock; False while another run holds it, or while that is uncertain. Raises EtcdError."""
+        """Returns False if another run holds the lock or the outcome is unknown. Raises EtcdError."""
         self.release(endpoint)
         if not self._grant(endpoint):
             return False
-        self.times_taken += 1
+        self.acquisitions += 1
         return True
 
     def renew(self, endpoint: Endpoint) -> None:
-        """Takes the lock anew where too little is left of it for one more look and a change.
+        """Reacquires the lock if the remaining TTL is too short for one observation and one change.
 
-        Once it has run out it cannot be told from another run's, and would have to be waited for.
+        Once `is_held` is false, the lease is indistinguishable from another run's, and this run would have to wait for
+        it.
         """
         if self.is_held and not self.is_unavailable and self._seconds_left() <= 2 * self._request_timeout:
             self.release(endpoint)
@@ -76,35 +73,32 @@ class MembershipLock:
         return 0.0 if self._granted_at is None else self._granted_at + self._ttl - self._clock()
 
     def _grant(self, endpoint: Endpoint) -> bool:
-        asked_at = self._clock()
+        requested_at = self._clock()
         try:
             endpoint.lease_grant(LEASE_ID, self._ttl)
         except EtcdError as error:
-            return self._judge(error)
-        self._granted_at = asked_at
+            return self._handle_grant_error(error)
+        self._granted_at = requested_at
         self._uncertain = 0
         return True
 
-    def _judge(self, error: EtcdError) -> bool:
-        """Whether the membership may be changed although the grant failed.
-
-        Raises EtcdError where asking again cannot help.
-        """
+    def _handle_grant_error(self, error: EtcdError) -> bool:
+        """Whether the membership may change although the grant failed. Raises EtcdError if a retry cannot help."""
         if error.code in (errors.NO_SPACE, errors.CORRUPT_CLUSTER):
-            # Under these alarms no lease is granted, yet the membership may have to change; raft still takes one change
-            # at a time.
+            # These alarms block lease grants, but the membership may still have to change. Raft itself accepts only one
+            # change at a time.
             self.is_unavailable = True
             return True
         if error.code in errors.UNCERTAIN:
             self._uncertain += 1
-            if self._uncertain < MOST_UNCERTAIN_GRANTS:
+            if self._uncertain < MAX_UNCERTAIN_GRANTS:
                 return False
         elif error.code == errors.LEASE_EXISTS:
             return False
         raise error
 
     def release(self, endpoint: Endpoint | None) -> None:
-        """Gives the lock back, if it is still ours; a failure only means that it ends by itself a little later."""
+        """Releases the lock if this run still holds it. Errors are ignored, because the lease expires anyway."""
         is_ours = self.is_held and not self.is_unavailable
         self._granted_at = None
         if not is_ours or endpoint is None:

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Observing: from endpoints to one Cluster, with every member asked in parallel and every view compared."""
+"""Builds a Cluster by querying all members in parallel and comparing their views."""
 
 from __future__ import annotations
 
@@ -14,12 +14,12 @@ from ..._client import errors
 from ..._client.addresses import InvalidEndpoint, parse_endpoint
 from ..._client.errors import EtcdError
 from ..._core.state.model import Cluster, Member, MemberList, Silence, Status
-from .endpoint_pool import SECONDS_FOR_THE_SILENT, EndpointPool, StatusInquiry
+from .endpoint_pool import SHORT_TIMEOUT_SECONDS, EndpointPool, StatusQuery
 from .exceptions import Refused
 from .parallel import in_parallel
 
-# When no endpoint answers, the error that tells most about why stands for all.
-_MOST_TELLING = (
+# If all endpoints fail, the most informative error code is reported.
+_ERROR_PRIORITY = (
     errors.AUTH_FAILED,
     errors.AUTH_REQUIRED,
     errors.PERMISSION_DENIED,
@@ -31,55 +31,55 @@ _MOST_TELLING = (
     errors.CONNECTION_REFUSED,
 )
 
-# What keeps us from asking the quorum, and says nothing about whether there is one.
-_OURS_TO_CORRECT = (errors.AUTH_FAILED, errors.AUTH_REQUIRED, errors.PERMISSION_DENIED, errors.TRANSPORT_UNAVAILABLE)
+# Client-side problems, which do not indicate whether the cluster has quorum.
+_CLIENT_ERRORS = (errors.AUTH_FAILED, errors.AUTH_REQUIRED, errors.PERMISSION_DENIED, errors.TRANSPORT_UNAVAILABLE)
 
 
 def observe(pool: EndpointPool) -> Cluster:
-    """The cluster behind the known endpoints, as it is now.
+    """Returns the current state of the cluster.
 
-    Takes at most one request time-out for the known endpoints and, at the same time, the members that the list names.
-    Raises EtcdError when no endpoint can say anything about the cluster, and Refused (no_quorum) when some answer, but
-    authentication is on and none of them gives out a token; that takes up to one request time-out more.
+    The known endpoints and the listed members are queried in parallel, within one request timeout. Raises EtcdError if
+    no endpoint is usable. Raises Refused (no_quorum) if authentication is enabled and no responding member issues a
+    token, which takes up to one more request timeout.
     """
-    inquiry = StatusInquiry(pool)
+    query = StatusQuery(pool)
     try:
-        return _observe(pool, inquiry)
+        return _observe(pool, query)
     except EtcdError as error:
         if not error.lacks_token:
             raise
-        failures = dict(sorted({**dict.fromkeys(inquiry.statuses, error), **inquiry.errors}.items()))
-        # Only here, as most observations need none of it.
+        failures = dict(sorted({**dict.fromkeys(query.statuses, error), **query.errors}.items()))
+        # Imported lazily: rarely needed.
         from ..._core.refusals.server import nobody_can_log_in  # pylint: disable=import-outside-toplevel
-        from .unauthenticated import healths  # pylint: disable=import-outside-toplevel
+        from .unauthenticated import query_health  # pylint: disable=import-outside-toplevel
 
-        found = healths(pool, failures)
+        found = query_health(pool, failures)
         raise Refused(nobody_can_log_in(found), found) from error
 
 
-def _observe(pool: EndpointPool, inquiry: StatusInquiry) -> Cluster:
+def _observe(pool: EndpointPool, query: StatusQuery) -> Cluster:
     for url in pool.known:
-        inquiry.ask(url)
-    listing = _Listing(pool, inquiry)
-    for _url in iter(inquiry.next_answer, None):
-        if listing.confirmed is None:
-            listing.confirm()
-            _ask_the_listed(inquiry, listing.confirmed)
-    if not inquiry.statuses:
-        raise _no_answer(inquiry.errors)
-    if listing.confirmed is None:
-        if listing.error is not None and listing.error.code in _OURS_TO_CORRECT:
-            raise listing.error
-        _ask_for_unconfirmed_members(inquiry, listing)
-    return _cluster(pool, inquiry, listing)
+        query.send(url)
+    reader = _MemberListReader(pool, query)
+    for _url in iter(query.next_response, None):
+        if reader.confirmed is None:
+            reader.confirm()
+            _query_listed_members(query, reader.confirmed)
+    if not query.statuses:
+        raise _combined_error(query.errors)
+    if reader.confirmed is None:
+        if reader.error is not None and reader.error.code in _CLIENT_ERRORS:
+            raise reader.error
+        _query_unconfirmed_members(query, reader)
+    return _build_cluster(pool, query, reader)
 
 
-class _Listing:
-    """The member list: confirmed by a quorum where one of the members can do that, else as the best of them has it."""
+class _MemberListReader:
+    """Reads the member list: linearizably if possible, otherwise from the most up-to-date voting member."""
 
-    def __init__(self, pool: EndpointPool, inquiry: StatusInquiry) -> None:
+    def __init__(self, pool: EndpointPool, query: StatusQuery) -> None:
         self._pool = pool
-        self._inquiry = inquiry
+        self._inquiry = query
         self.confirmed: MemberList | None = None
         self.local: MemberList | None = None
         self.source: Status | None = None
@@ -87,12 +87,12 @@ class _Listing:
         self._tried: set[str] = set()
 
     def confirm(self) -> None:
-        """Asks those who have answered, each once, until one confirms the list; also those who answer meanwhile."""
+        """Tries a linearizable read once on each responding member, including late ones, until one succeeds."""
         while self.confirmed is None and self._try_next():
             _drain(self._inquiry)
 
     def _try_next(self) -> bool:
-        """Whether there was one left to try."""
+        """Returns False if all members have been tried."""
         url = next((url for url in self._inquiry.statuses if url not in self._tried), None)
         if url is None:
             return False
@@ -105,23 +105,20 @@ class _Listing:
         if status.is_learner or not status.leader_id:
             return
         try:
-            self.confirmed = self._pool.at(url).member_list(linearizable=True, timeout=self._patience())
+            self.confirmed = self._pool.at(url).member_list(linearizable=True, timeout=self._timeout())
             self.source = status
         except EtcdError as error:
             self.error = error
-            self._pool.remember(url, error)
+            self._pool.record_result(url, error)
 
-    def _patience(self) -> float:
-        """Seconds for one member to confirm the list.
-
-        One whole time-out is enough for all of them: who follows a quorum says so at once.
-        """
+    def _timeout(self) -> float:
+        """Only one full timeout is spent in total, because a member that has quorum responds immediately."""
         limit = self._pool.connection.request_timeout
         has_waited = self.error is not None and self.error.code == errors.TIMEOUT
-        return min(limit, SECONDS_FOR_THE_SILENT) if has_waited else limit
+        return min(limit, SHORT_TIMEOUT_SECONDS) if has_waited else limit
 
     def read_unconfirmed(self) -> MemberList:
-        """The list of the voter that has seen most, which may be stale. Raises EtcdError when no voter gives one."""
+        """The possibly stale list of the most up-to-date voting member. Raises EtcdError if none returns a list."""
         for url, status in sorted(
             self._inquiry.statuses.items(), key=lambda pair: (-pair[1].raft_term, -pair[1].raft_index)
         ):
@@ -133,31 +130,31 @@ class _Listing:
                 return self.local
             except EtcdError as error:
                 self.error = error
-        raise self.error or _only_learners(self._inquiry.statuses)
+        raise self.error or _only_learners_error(self._inquiry.statuses)
 
 
-def _drain(inquiry: StatusInquiry) -> None:
-    while inquiry.next_answer(wait=False):
+def _drain(query: StatusQuery) -> None:
+    while query.next_response(wait=False):
         pass
 
 
-def _ask_for_unconfirmed_members(inquiry: StatusInquiry, listing: _Listing) -> None:
-    """Asks also those whom only a list names that may be stale: the quorum may be with them."""
-    _ask_the_listed(inquiry, listing.read_unconfirmed())
-    for _url in iter(inquiry.next_answer, None):
-        listing.confirm()
-        _ask_the_listed(inquiry, listing.confirmed)
+def _query_unconfirmed_members(query: StatusQuery, reader: _MemberListReader) -> None:
+    """Also queries the members in a possibly stale list, because they may have quorum."""
+    _query_listed_members(query, reader.read_unconfirmed())
+    for _url in iter(query.next_response, None):
+        reader.confirm()
+        _query_listed_members(query, reader.confirmed)
 
 
-def _ask_the_listed(inquiry: StatusInquiry, listed: MemberList | None) -> None:
-    """Asks those members that no endpoint has answered for, at the client URLs that they advertise."""
+def _query_listed_members(query: StatusQuery, listed: MemberList | None) -> None:
+    """Queries the advertised client URLs of members that have not responded yet."""
     if listed is None:
         return
-    known = {status.member_id for status in inquiry.statuses.values()}
+    known = {status.member_id for status in query.statuses.values()}
     for member in listed.members:
         if member.member_id not in known:
             for url in _client_urls(member):
-                inquiry.ask(url)
+                query.send(url)
 
 
 def _client_urls(member: Member) -> t.Iterator[str]:
@@ -165,108 +162,102 @@ def _client_urls(member: Member) -> t.Iterator[str]:
         try:
             yield parse_endpoint(url).url
         except InvalidEndpoint:
-            continue  # what etcd was told to advertise may be anything; such a member is silent
+            continue  # an advertised URL may be invalid; treat it as unresponsive
 
 
-def _cluster(pool: EndpointPool, inquiry: StatusInquiry, listing: _Listing) -> Cluster:
-    listed = listing.confirmed or listing.local
-    if listed is None or listing.source is None:
-        raise _no_answer(inquiry.errors)
+def _build_cluster(pool: EndpointPool, query: StatusQuery, reader: _MemberListReader) -> Cluster:
+    listed = reader.confirmed or reader.local
+    if listed is None or reader.source is None:
+        raise _combined_error(query.errors)
     members = listed.members
     pool.found = {
-        url: status.member_id for url, status in inquiry.statuses.items() if status.cluster_id == listed.cluster_id
+        url: status.member_id for url, status in query.statuses.items() if status.cluster_id == listed.cluster_id
     }
-    own = {status.member_id: status for status in inquiry.statuses.values() if status.cluster_id == listed.cluster_id}
-    given = [inquiry.statuses[url] for url in pool.given if url in inquiry.statuses]
+    own = {status.member_id: status for status in query.statuses.values() if status.cluster_id == listed.cluster_id}
+    given = [query.statuses[url] for url in pool.given if url in query.statuses]
     ids = {member.member_id for member in members}
     cluster = Cluster(
         cluster_id=listed.cluster_id,
         members=members,
         statuses=tuple(own[member.member_id] for member in members if member.member_id in own),
         silences=tuple(
-            _silence(inquiry, member, listed.cluster_id) for member in members if member.member_id not in own
+            _unresponsive_reason(query, member, listed.cluster_id) for member in members if member.member_id not in own
         ),
-        leader_id=_leader(listing, own),
-        has_quorum=listing.confirmed is not None,
+        leader_id=_leader(reader, own),
+        has_quorum=reader.confirmed is not None,
         foreign_cluster_ids=tuple(sorted({status.cluster_id for status in given} - {listed.cluster_id})),
         removed_ids=tuple(sorted(set(own) - ids)),
         authenticated=pool.connection.username is not None,
     )
     return replace(
         cluster,
-        rival_leader_ids=_rival_leaders(pool, inquiry, cluster),
-        unheard_ids=_unheard(pool, cluster, listing.source) if cluster.has_quorum else (),
+        rival_leader_ids=_rival_leaders(pool, query, cluster),
+        unheard_ids=_one_way_partitioned(pool, cluster, reader.source) if cluster.has_quorum else (),
     )
 
 
-def _leader(listing: _Listing, own: dict[int, Status]) -> int:
-    """Whom the member that proved the quorum follows, in the newest term that was answered by a member that follows
-    somebody.
-    """
-    if listing.confirmed is None or listing.source is None:
+def _leader(reader: _MemberListReader, own: dict[int, Status]) -> int:
+    """The leader according to the member that confirmed quorum, unless another reports a leader in a later term."""
+    if reader.confirmed is None or reader.source is None:
         return 0
     newest = max(
         (status for status in own.values() if status.leader_id),
         key=lambda status: status.raft_term,
-        default=listing.source,
+        default=reader.source,
     )
-    return newest.leader_id if newest.raft_term > listing.source.raft_term else listing.source.leader_id
+    return newest.leader_id if newest.raft_term > reader.source.raft_term else reader.source.leader_id
 
 
-def _silence(inquiry: StatusInquiry, member: Member, cluster_id: int) -> Silence:
+def _unresponsive_reason(query: StatusQuery, member: Member, cluster_id: int) -> Silence:
     if not member.is_started:
         return Silence(member.member_id, errors.CONNECTION_REFUSED, "has never started")
     urls = list(_client_urls(member))
     for url in urls:
-        status = inquiry.statuses.get(url)
+        status = query.statuses.get(url)
         if status is not None:
-            who = (
-                f"the cluster {status.cluster_id:x}"
-                if status.cluster_id != cluster_id
-                else f"the member {status.member_id:x}"
+            responder = (
+                f"cluster {status.cluster_id:x}" if status.cluster_id != cluster_id else f"member {status.member_id:x}"
             )
             return Silence(
                 member.member_id,
                 errors.SERVER_ERROR,
-                f"does not answer: its advertised client URL {url} is served by {who}",
+                f"does not respond: its advertised client URL {url} is served by {responder}",
             )
     for url in urls:
-        if url in inquiry.errors:
-            return Silence(
-                member.member_id, inquiry.errors[url].code, f"does not answer: {inquiry.errors[url].message}"
-            )
-    return Silence(member.member_id, errors.CONNECTION_REFUSED, "advertises no client URL that can be asked")
+        if url in query.errors:
+            return Silence(member.member_id, query.errors[url].code, f"does not respond: {query.errors[url].message}")
+    return Silence(member.member_id, errors.CONNECTION_REFUSED, "advertises no usable client URL")
 
 
-def _unheard(pool: EndpointPool, cluster: Cluster, proven: Status) -> tuple[int, ...]:
-    """The voters that follow the leader, but whose own requests do not get to it: their votes do not either.
+def _one_way_partitioned(pool: EndpointPool, cluster: Cluster, confirmed: Status) -> tuple[int, ...]:
+    """The voting members that follow the leader but cannot send it requests, or therefore votes.
 
-    Where the network fails in one direction only, such a member knows the leader and has every entry, so nothing in its
-    status tells. A linearizable read does, as the member has to ask the leader for it.
+    In a one-way partition, such a member knows the leader and has every entry, so its status is normal. A linearizable
+    read detects the partition, because the member must contact the leader.
     """
-    asked = {
+    followers = {
         pool.url_of[voter.member_id]: voter.member_id
         for voter in cluster.voters
-        if voter.member_id != proven.member_id and _follows(cluster, voter)
+        if voter.member_id != confirmed.member_id and _follows(cluster, voter)
     }
-    limit = pool.connection.request_timeout + SECONDS_FOR_THE_SILENT
-    heard = in_parallel(tuple(asked), lambda url: _is_heard(pool, url), limit)
-    return tuple(sorted(member_id for url, member_id in asked.items() if not heard.get(url)))
+    limit = pool.connection.request_timeout + SHORT_TIMEOUT_SECONDS
+    reached = in_parallel(tuple(followers), lambda url: _reaches_leader(pool, url), limit)
+    return tuple(sorted(member_id for url, member_id in followers.items() if not reached.get(url)))
 
 
-def _is_heard(pool: EndpointPool, url: str) -> bool:
-    """Whether the leader hears this voter.
+def _reaches_leader(pool: EndpointPool, url: str) -> bool:
+    """Whether this member's requests reach the leader.
 
-    Right after an election a leader drops the question for a read, and up to 3.4 the voter then hangs in it for seconds
-    (etcd server/etcdserver/v3_server.go linearizableReadLoop). A raft entry from the voter gets there all the same.
+    A newly elected leader drops read index requests, and up to 3.4 the member then hangs for seconds (etcd
+    server/etcdserver/v3_server.go linearizableReadLoop). A raft proposal still gets through, so it is the fallback.
     """
     try:
-        pool.at(url).member_list(linearizable=True, timeout=pool.patience_with(url))
+        pool.at(url).member_list(linearizable=True, timeout=pool.timeout_for(url))
         return True
     except EtcdError as error:
-        pool.remember(url, error)
+        pool.record_result(url, error)
     try:
-        pool.at(url).alarms(timeout=SECONDS_FOR_THE_SILENT)
+        pool.at(url).alarms(timeout=SHORT_TIMEOUT_SECONDS)
         return True
     except EtcdError:
         return False
@@ -277,14 +268,14 @@ def _follows(cluster: Cluster, voter: Member) -> bool:
     return status is not None and status.leader_id == cluster.leader_id
 
 
-def _rival_leaders(pool: EndpointPool, inquiry: StatusInquiry, cluster: Cluster) -> tuple[int, ...]:
-    """The leaders of two quorums of one cluster id, each proven by a linearizable list; empty for a whole cluster.
+def _rival_leaders(pool: EndpointPool, query: StatusQuery, cluster: Cluster) -> tuple[int, ...]:
+    """The leaders in a split brain, each verified by a linearizable member list; empty otherwise.
 
-    Two halves that were both started with --force-new-cluster keep one cluster id. A deposed leader, or a view from
-    just before an election, cannot prove its list and is no rival.
+    Two halves that were both started with --force-new-cluster keep the same cluster ID. A deposed leader, or a status
+    from just before an election, cannot confirm a different list and does not count.
     """
     rivals: set[int] = set()
-    for url, status in inquiry.statuses.items():
+    for url, status in query.statuses.items():
         if (
             status.cluster_id != cluster.cluster_id
             or status.is_learner
@@ -296,14 +287,14 @@ def _rival_leaders(pool: EndpointPool, inquiry: StatusInquiry, cluster: Cluster)
         except EtcdError:
             continue
         if _ids(other.members) != _ids(cluster.members) and _ids(other.members) != _ids(
-            _read_again(pool, inquiry, cluster)
+            _reread_members(pool, query, cluster)
         ):
             rivals.add(status.leader_id)
     return (cluster.leader_id, *sorted(rivals)) if rivals else ()
 
 
-def _read_again(pool: EndpointPool, inquiry: StatusInquiry, cluster: Cluster) -> tuple[Member, ...]:
-    for url, status in inquiry.statuses.items():
+def _reread_members(pool: EndpointPool, query: StatusQuery, cluster: Cluster) -> tuple[Member, ...]:
+    for url, status in query.statuses.items():
         if status.leader_id == cluster.leader_id and not status.is_learner:
             try:
                 return pool.at(url).member_list(linearizable=True).members
@@ -316,29 +307,29 @@ def _ids(members: tuple[Member, ...]) -> set[int]:
     return {member.member_id for member in members}
 
 
-def _no_answer(failures: dict[str, EtcdError]) -> EtcdError:
+def _combined_error(failures: dict[str, EtcdError]) -> EtcdError:
     without_token = next((error for error in failures.values() if error.lacks_token), None)
-    if without_token is not None and not any(error.code in _OURS_TO_CORRECT for error in failures.values()):
+    if without_token is not None and not any(error.code in _CLIENT_ERRORS for error in failures.values()):
         return without_token
     learners = [url for url, error in failures.items() if error.code == errors.NOT_FOR_LEARNER]
     if learners:
-        return _only_learners(learners)
+        return _only_learners_error(learners)
     ranked = sorted(
-        failures.values(), key=lambda error: _MOST_TELLING.index(error.code) if error.code in _MOST_TELLING else 0
+        failures.values(), key=lambda error: _ERROR_PRIORITY.index(error.code) if error.code in _ERROR_PRIORITY else 0
     )
     if len(ranked) == 1:
         return ranked[0]
-    words = "; ".join(error.message for error in ranked)
+    details = "; ".join(error.message for error in ranked)
     return EtcdError(
         ranked[0].code,
-        f"none of the {len(ranked)} endpoints can be used: {words}",
+        f"none of the {len(ranked)} endpoints can be used: {details}",
         ranked[0].endpoint,
         ranked[0].server_words,
         next_step=ranked[0].next_step,
     )
 
 
-def _only_learners(endpoints: t.Iterable[str]) -> EtcdError:
+def _only_learners_error(endpoints: t.Iterable[str]) -> EtcdError:
     urls = ", ".join(sorted(endpoints))
-    why = f"only learners answer at {urls}, and a learner cannot list the members"
-    return EtcdError(errors.SERVER_ERROR, why, urls, next_step="Give the client URL of a voter among the endpoints.")
+    why = f"only learners respond at {urls}, and a learner cannot list the members"
+    return EtcdError(errors.SERVER_ERROR, why, urls, next_step="Add a voting member's client URL to the endpoints.")

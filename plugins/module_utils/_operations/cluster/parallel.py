@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""One question to several places at once, within one time."""
+"""Queries several URLs in parallel within one timeout."""
 
 from __future__ import annotations
 
@@ -13,22 +13,20 @@ import typing as t
 
 Value = t.TypeVar("Value")
 
-# How long after its time a question may still hand in its own answer, which tells more than that it was late.
-_GRACE = 0.5
+# Extra seconds for a query to return its own result, which is more specific than a generic timeout.
+_GRACE_SECONDS = 0.5
 
 
-def in_parallel(urls: t.Sequence[str], ask: t.Callable[[str], Value], seconds: float) -> dict[str, Value]:
-    """The answers by URL, without those that are not there in time. `ask` keeps to `seconds` itself and raises
-    nothing.
-    """
-    answers: dict[str, Value] = {}
+def in_parallel(urls: t.Sequence[str], query: t.Callable[[str], Value], seconds: float) -> dict[str, Value]:
+    """Returns the results by URL, omitting late ones. `query` must enforce the timeout itself and must not raise."""
+    results: dict[str, Value] = {}
     threads = [
-        threading.Thread(target=lambda url=url: answers.update({url: ask(url)}), daemon=True)  # type: ignore[misc]
+        threading.Thread(target=lambda url=url: results.update({url: query(url)}), daemon=True)  # type: ignore[misc]
         for url in dict.fromkeys(urls)
     ]
     for thread in threads:
         thread.start()
-    deadline = time.monotonic() + seconds + _GRACE
+    deadline = time.monotonic() + seconds + _GRACE_SECONDS
     for thread in threads:
         thread.join(max(0.0, deadline - time.monotonic()))
-    return dict(answers)
+    return dict(results)

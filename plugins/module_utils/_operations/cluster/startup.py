@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Waiting for members that have just been started to say anything at all."""
+"""Waits for newly started members to respond."""
 
 from __future__ import annotations
 
@@ -17,14 +17,14 @@ from .observe import observe
 from .waiting import Clock
 
 _POLL_SECONDS = 0.25
-# What a member that is starting looks like: it does not listen yet, or takes connections and is not ready.
+# A starting member either does not listen yet, or accepts connections before it is ready.
 _STARTING = frozenset((errors.CONNECTION_REFUSED, errors.TIMEOUT))
 
 
 def wait_for_answer(pool: EndpointPool, seconds: float, clock: Clock = time) -> None:
-    """Returns when one of the endpoints can say something about its cluster.
+    """Waits until the cluster can be observed through one of the endpoints.
 
-    Raises EtcdError, or Refused where nobody can log in, after `seconds`; EtcdError at once for what will not pass.
+    After `seconds`, raises EtcdError, or Refused if login is impossible. Permanent errors are raised immediately.
     """
     deadline = clock.monotonic() + seconds
     while True:
@@ -40,8 +40,8 @@ def wait_for_answer(pool: EndpointPool, seconds: float, clock: Clock = time) -> 
             if clock.monotonic() >= deadline:
                 raise EtcdError(
                     error.code,
-                    f"{error.message}; waited {seconds:.0f} s for a member to answer",
+                    f"{error.message}; waited {seconds:.0f} s for a member to respond",
                     error.endpoint,
-                    next_step="Look at the log of etcd on its host (journalctl --unit etcd).",
+                    next_step="Check the etcd log on the member's host (journalctl --unit etcd).",
                 ) from error
         clock.sleep(_POLL_SECONDS)

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Asking several members at once for what they tell without a login."""
+"""Queries the members' unauthenticated HTTP endpoints in parallel."""
 
 from __future__ import annotations
 
@@ -19,51 +19,49 @@ if t.TYPE_CHECKING:
     from .endpoint_pool import EndpointPool
 
 
-def healths(pool: EndpointPool, failures: t.Mapping[str, EtcdError]) -> tuple[OpenHealth, ...]:
-    """What the endpoints tell that could not be asked for their status, and why those tell nothing that are silent.
-
-    Takes at most one request time-out.
-    """
+def query_health(pool: EndpointPool, failures: t.Mapping[str, EtcdError]) -> tuple[OpenHealth, ...]:
+    """The health or error of each endpoint whose status request failed. Takes at most one request timeout."""
     connection, limit = pool.connection, pool.connection.request_timeout
 
-    def ask(url: str) -> OpenHealth:
+    def query(url: str) -> OpenHealth:
         try:
             return open_health(url, connection, limit)
         except EtcdError as error:
             return OpenHealth(url, silence=error.message)
 
     lacking = [url for url, error in failures.items() if error.lacks_token]
-    found = in_parallel(lacking, ask, limit)
+    found = in_parallel(lacking, query, limit)
     return tuple(found.get(url) or OpenHealth(url, silence=error.message) for url, error in failures.items())
 
 
 def with_figures(pool: EndpointPool, cluster: Cluster) -> Cluster:
-    """The cluster with its version, and with the quota and feature gates of every member that answered; without what
-    cannot be had. Takes at most one request time-out.
+    """Adds the cluster version and each responding member's quota and feature gates, where available.
+
+    Takes at most one request timeout.
     """
     connection, limit = pool.connection, pool.connection.request_timeout
 
-    def ask(url: str) -> OpenFigures:
+    def query(url: str) -> OpenFigures:
         try:
             return open_figures(url, connection, limit)
         except EtcdError:
             return OpenFigures()
 
-    asked = in_parallel(list(pool.found), ask, limit)
-    by_member = {pool.found[url]: figures for url, figures in asked.items()}
+    by_url = in_parallel(list(pool.found), query, limit)
+    by_member = {pool.found[url]: metrics for url, metrics in by_url.items()}
     ranked = sorted(by_member, key=lambda member_id: member_id != cluster.leader_id)
     return replace(
         cluster,
         cluster_version=next((by_member[one].cluster_version for one in ranked if by_member[one].cluster_version), ""),
         statuses=tuple(_with_quota(status, by_member.get(status.member_id)) for status in cluster.statuses),
         feature_gates=tuple(
-            FeatureGates(member_id, figures.feature_gates)
-            for member_id, figures in by_member.items()
-            if figures.feature_gates is not None
+            FeatureGates(member_id, metrics.feature_gates)
+            for member_id, metrics in by_member.items()
+            if metrics.feature_gates is not None
         ),
     )
 
 
-def _with_quota(status: Status, figures: OpenFigures | None) -> Status:
-    """Before 3.6 the status does not name the quota."""
-    return status if figures is None or status.db_size_quota else replace(status, db_size_quota=figures.quota)
+def _with_quota(status: Status, metrics: OpenFigures | None) -> Status:
+    """Before 3.6, the status does not include the quota."""
+    return status if metrics is None or status.db_size_quota else replace(status, db_size_quota=metrics.quota)

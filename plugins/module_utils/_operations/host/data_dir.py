@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Looking into a data directory, while its etcd runs or not. Reads a few kilobytes and changes nothing."""
+"""Inspects a data directory, whether or not etcd is running. Reads a few kilobytes and changes nothing."""
 
 from __future__ import annotations
 
@@ -13,8 +13,8 @@ from ..._core.state.hosts import ABSENT, DATA, EMPTY, INCOMPLETE, STAGED, UNREAD
 from ..._formats.database import NoDatabase, has_held_keys
 from ..._formats.write_ahead_log import HEAD_BYTES, NoIdentity, identity_of
 
-# A join that failed leaves a new database behind, and nothing is lost with it. One that was not even written to its end
-# takes a few pages on the disk, whatever its length.
+# A failed join leaves a new database that is safe to discard. If partially written, it occupies only a few pages on
+# disk, regardless of its apparent size.
 _FRESH_DATABASE_PAGES = 16
 _BLOCK_BYTES = 512
 
@@ -22,7 +22,7 @@ STAGED_SUFFIX = ".new"
 
 
 def examine(data_dir: str, wal_dir: str = "") -> DataDir:
-    """What a data directory holds; `wal_dir` is where the write-ahead log is kept apart from it, if it is."""
+    """The state of a data directory. `wal_dir` is the separate WAL directory, if any."""
     log = log_directory(data_dir, wal_dir)
     try:
         segments = _names(log, ".wal")
@@ -31,28 +31,26 @@ def examine(data_dir: str, wal_dir: str = "") -> DataDir:
         staged = [] if segments and has_database else _staged(data_dir, wal_dir)
         if staged:
             return DataDir(STAGED, reason=f"an interrupted restore left its data in {' and '.join(staged)}")
-        # Etcd creates the database first (server/etcdserver/bootstrap.go): only another disk has one without the other.
+        # etcd creates the database first (server/etcdserver/bootstrap.go), so only a WAL on a separate disk can exist
+        # without it.
         if segments and wal_dir and not has_database:
-            return DataDir(
-                INCOMPLETE, reason=f"the write-ahead log is in {log}, but there is no database in {data_dir}"
-            )
+            return DataDir(INCOMPLETE, reason=f"the WAL is in {log}, but there is no database in {data_dir}")
         if segments:
-            return _identified(log, segments)
+            return _read_identity(log, segments)
         leftover = _leftover(snap)
         if leftover:
-            return DataDir(INCOMPLETE, reason=f"{data_dir} holds {leftover}, but there is no write-ahead log in {log}")
+            return DataDir(INCOMPLETE, reason=f"{data_dir} contains {leftover}, but there is no WAL in {log}")
         return DataDir(EMPTY if os.path.isdir(data_dir) else ABSENT)
     except OSError as error:
         return DataDir(UNREADABLE, reason=f"{error.filename or data_dir} cannot be read: {error.strerror}")
 
 
 def holds_log(wal_dir: str) -> bool:
-    """Whether there is a write-ahead log in a directory."""
     return bool(_names(wal_dir, ".wal"))
 
 
 def log_directory(data_dir: str, wal_dir: str = "") -> str:
-    """Where etcd keeps its write-ahead log, by its flags `--data-dir` and `--wal-dir`."""
+    """The WAL directory that results from `--data-dir` and `--wal-dir`."""
     return os.path.normpath(wal_dir or os.path.join(data_dir, "member", "wal"))
 
 
@@ -72,8 +70,8 @@ def _staged(data_dir: str, wal_dir: str) -> list[str]:
     return [path for path in paths if os.path.isdir(path)]
 
 
-def _identified(log: str, segments: list[str]) -> DataDir:
-    # Each segment says the same; the newest may just be written.
+def _read_identity(log: str, segments: list[str]) -> DataDir:
+    # All segments contain the same IDs, but the newest may be incomplete.
     problem = ""
     for name in segments:
         try:
@@ -81,21 +79,21 @@ def _identified(log: str, segments: list[str]) -> DataDir:
                 member_id, cluster_id = identity_of(segment.read(HEAD_BYTES))
             return DataDir(DATA, member_id, cluster_id)
         except NoIdentity as error:
-            problem = problem or f"{os.path.join(log, name)} is not a segment of a write-ahead log: {error}"
+            problem = problem or f"{os.path.join(log, name)} is not a WAL segment: {error}"
     return DataDir(UNREADABLE, reason=problem)
 
 
 def _leftover(snap: str) -> str:
-    """What is worth keeping in a directory of snapshots without a log: its first name, or nothing."""
+    """Describes the first file worth keeping in a snap directory that has no WAL; empty if there is none."""
     database = os.path.join(snap, "db")
-    if os.path.exists(database) and _is_in_use(database):
+    if os.path.exists(database) and _has_data(database):
         return "a database"
     snapshots = _names(snap, ".snap")
     return f"the snapshot {snapshots[0]}" if snapshots else ""
 
 
-def _is_in_use(database: str) -> bool:
-    """Whether a database is more than what a join that failed leaves behind."""
+def _has_data(database: str) -> bool:
+    """Whether the database contains more than a failed join leaves behind."""
     with open(database, "rb") as file:
 
         def read_at(position: int, size: int) -> bytes:
@@ -105,8 +103,8 @@ def _is_in_use(database: str) -> bool:
         try:
             return has_held_keys(read_at)
         except NoDatabase:
-            taken = os.fstat(file.fileno()).st_blocks * _BLOCK_BYTES
-            return taken > _FRESH_DATABASE_PAGES * os.sysconf("SC_PAGE_SIZE")
+            allocated = os.fstat(file.fileno()).st_blocks * _BLOCK_BYTES
+            return allocated > _FRESH_DATABASE_PAGES * os.sysconf("SC_PAGE_SIZE")
 
 
 def _names(directory: str, suffix: str) -> list[str]:

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What is in files on this host, and whether a certificate has to be renewed."""
+"""Reads local files and determines whether a certificate needs renewal."""
 
 from __future__ import annotations
 
@@ -20,8 +20,9 @@ from ..._formats.x509 import Certificate, NoCertificate, read_certificate, read_
 
 @dataclass(frozen=True)
 class Wanted:
-    """What a certificate has to be: for these names, valid for so many days more, of this key (a path), and signed by
-    this CA (in PEM form). Of a `given` certificate (in PEM form, with the SHA-256 of its key) none of that is judged.
+    """The requirements for a certificate: names, remaining validity, key (a path) and signing CA (PEM).
+
+    They are ignored for a user-supplied certificate: `given` is its PEM, and `given_key` the SHA-256 of its key.
     """
 
     names: tuple[str, ...] = ()
@@ -33,7 +34,7 @@ class Wanted:
 
 
 def checksum(path: str) -> str | None:
-    """The SHA-256 of a file's content; None where there is no such file."""
+    """The file's SHA-256, or None if it does not exist."""
     try:
         with open(path, "rb") as file:
             return hashlib.sha256(file.read()).hexdigest()
@@ -48,7 +49,7 @@ def read_bytes(path: str) -> bytes:
 
 
 def text_of(path: str) -> str | None:
-    """A file's content, without what is no UTF-8; None where there is no such file."""
+    """The file's text without invalid UTF-8, or None if it does not exist."""
     try:
         with open(path, encoding="utf-8", errors="ignore", newline="") as file:
             return file.read()
@@ -57,7 +58,7 @@ def text_of(path: str) -> str | None:
 
 
 def signed(certificate: Certificate) -> Signed:
-    """What the core wants to know of a certificate's signer."""
+    """Converts a certificate's signer information to the core type."""
     return Signed(
         certificate.subject,
         certificate.issuer,
@@ -71,7 +72,7 @@ def signed(certificate: Certificate) -> Signed:
 
 
 def issued(certificate: Certificate) -> Issued:
-    """What the core wants to know of a certificate."""
+    """Converts a certificate to the core type."""
     return Issued(
         not_after=certificate.not_after,
         names=certificate.names,
@@ -84,7 +85,7 @@ def issued(certificate: Certificate) -> Issued:
 
 
 def expiring(name: str, path: str, within_days: float, now: float) -> list[Expiring]:
-    """The certificates in a file that expire within so many days from `now`; a file that cannot be read holds none."""
+    """The file's certificates that expire within `within_days` of `now`; empty if it is missing or invalid."""
     file = path.rpartition("/")[2]
     try:
         found = [issued(one) for one in read_certificates((text_of(path) or "").encode("utf-8"))]
@@ -98,7 +99,7 @@ def expiring(name: str, path: str, within_days: float, now: float) -> list[Expir
 
 
 def is_usable(path: str, key: str, now: float) -> bool:
-    """Whether others accept a certificate at the time `now`, and etcd can serve with it and its key."""
+    """Whether the certificate is unexpired at `now` and etcd can load it with its key."""
     try:
         with open(path, "rb") as file:
             certificate = read_certificate(file.read())
@@ -108,23 +109,20 @@ def is_usable(path: str, key: str, now: float) -> bool:
 
 
 def certificate_due(path: str, wanted: Wanted, now: float) -> str:
-    """Why a certificate has to be made anew: there is none, or it is not, at the time `now`, what is wanted.
-
-    Empty if it need not.
-    """
+    """Why the certificate must be issued or replaced at `now`; empty if it meets the requirements."""
     if wanted.given:
         return reason_to_replace(text_of(path) == wanted.given, checksum(wanted.key) == wanted.given_key)
     try:
         with open(path, "rb") as file:
             certificate = read_certificate(file.read())
     except FileNotFoundError:
-        return "there is none"
+        return "it does not exist"
     except NoCertificate as problem:
         return str(problem)
     try:
         ca = signed(read_certificate(wanted.ca.encode("utf-8"))) if wanted.ca else None
     except NoCertificate as problem:
-        return f"the CA that should sign it cannot be read: {problem}"
+        return f"the signing CA cannot be read: {problem}"
     required = Requirement(wanted.names, wanted.renew_before_days, ca)
     return reason_to_renew(issued(certificate), required, now) or _pair_problem(path, wanted.key)
 
@@ -133,7 +131,7 @@ def _pair_problem(path: str, key: str) -> str:
     """Why etcd cannot load a certificate with its key, for example after a run was killed between the two files."""
     if not key:
         return ""
-    import ssl  # pylint: disable=import-outside-toplevel  # takes longer to load than the rest of this takes to run
+    import ssl  # pylint: disable=import-outside-toplevel  # slow to import
 
     try:
         blocks = []

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Directories and files of a host, brought to what they are to be."""
+"""Converges directories and files on a host to their desired state."""
 
 from __future__ import annotations
 
@@ -17,17 +17,17 @@ import stat
 import typing as t
 from dataclasses import dataclass
 
-# Beside its place a file is written under its name with this.
-_NEW = ".new"
+# The suffix of the temporary file next to each destination.
+_TEMPORARY_SUFFIX = ".new"
 
 
 class HostFileProblem(Exception):
-    """What cannot be made as it is wanted; the message names the path, what was seen and what to do."""
+    """The desired state cannot be reached. The message states the path, the cause and the next step."""
 
 
 @dataclass(frozen=True)
 class Access:
-    """Whose a path is, by names or numbers, and its permissions."""
+    """Owner and group, as names or numeric IDs, and permissions."""
 
     owner: str
     group: str
@@ -39,7 +39,7 @@ class Access:
 
 @dataclass(frozen=True)
 class Directory:
-    """A directory; an `exclusive` one holds nothing but the files that are given with it."""
+    """If `is_exclusive`, all entries other than the listed files are removed."""
 
     path: str
     access: Access
@@ -48,7 +48,7 @@ class Directory:
 
 @dataclass(frozen=True)
 class File:
-    """A file. Of one with a `title`, such as `secret`, that alone is told, and never what it holds."""
+    """If `title` is set, for example to `secret`, diffs show it instead of the content."""
 
     path: str
     content: bytes
@@ -57,7 +57,7 @@ class File:
 
 
 class Rename(t.NamedTuple):
-    """A file that is on the host already, and where it belongs; it replaces what is there."""
+    """Moves an existing file on the host to `path`, replacing any file there."""
 
     source: str
     path: str
@@ -65,9 +65,7 @@ class Rename(t.NamedTuple):
 
 @dataclass(frozen=True)
 class Difference:
-    """What was other than wanted, in words or as the content before and after; None stands for what is not there, or
-    not told.
-    """
+    """The state before and after a change, as a description or as file content. None means absent or hidden."""
 
     path: str
     before: str | None
@@ -78,77 +76,77 @@ class Difference:
 def settle(
     directories: t.Sequence[Directory], files: t.Sequence[File], check: bool = False, renames: t.Sequence[Rename] = ()
 ) -> tuple[Difference, ...]:
-    """Makes what is missing or other than wanted, and returns what that was; with `check` it only looks.
+    """Applies the desired state and returns the differences. With `check`, changes nothing.
 
-    It looks at everything before it changes anything. Files are all written beside their places first and then renamed
-    in their order, so that nobody finds half a file, and a key and its certificate, one after the other in the list,
-    differ for no more than a moment. The renames come right before them.
+    All paths are inspected before the first change. All files are written under temporary names and then renamed in
+    order, so that readers never see a partial file, and an adjacent key and certificate mismatch only briefly.
+    `renames` are applied just before those renames.
 
     Raises HostFileProblem.
     """
     try:
-        due = [rename for rename in renames if _is_due(rename)]
-        differences = (*map(_difference_of_rename, due), *_differences(directories, files))
+        due = [rename for rename in renames if _is_pending(rename)]
+        differences = (*map(_rename_diff, due), *_differences(directories, files))
         if not check:
             _require_owners([*directories, *files])
-            _make(directories, files)
+            _ensure_directories(directories, files)
             _replace(files, due)
         return differences
     except OSError as error:
         raise HostFileProblem(
-            "{}: {}. Correct that, then run this again".format(
+            "{}: {}. Fix the error, then retry".format(
                 error.filename or "a file", os.strerror(error.errno or errno.EIO)
             )
         ) from error
 
 
-def _is_due(rename: Rename) -> bool:
+def _is_pending(rename: Rename) -> bool:
     """An earlier run may have renamed it."""
     if os.path.lexists(rename.source):
         return True
     if not os.path.lexists(rename.path):
-        raise HostFileProblem(f"there is neither {rename.source} nor {rename.path}. Put the file there first")
+        raise HostFileProblem(f"neither {rename.source} nor {rename.path} exists. Copy the file to the host first")
     return False
 
 
-def _difference_of_rename(rename: Rename) -> Difference:
+def _rename_diff(rename: Rename) -> Difference:
     return Difference(rename.path, "another file" if os.path.lexists(rename.path) else "absent", rename.source)
 
 
 def _differences(directories: t.Sequence[Directory], files: t.Sequence[File]) -> t.Iterator[Difference]:
     for directory in directories:
-        yield from _difference_of_directory(directory, files)
+        yield from _directory_diff(directory, files)
     for file in files:
         before = _content(file.path)
         if before == file.content:
-            yield from _difference_of_access(file)
+            yield from _access_diff(file)
         else:
-            yield _other_content(file, before)
+            yield _content_diff(file, before)
 
 
-def _difference_of_directory(wanted: Directory, files: t.Sequence[File]) -> t.Iterator[Difference]:
+def _directory_diff(wanted: Directory, files: t.Sequence[File]) -> t.Iterator[Difference]:
     if not os.path.isdir(wanted.path):
-        _require_room(wanted.path)
+        _require_creatable(wanted.path)
         yield Difference(wanted.path, "absent", f"directory, {wanted.access}")
         return
-    others = _others_in(wanted, files)
+    others = _extra_entries(wanted, files)
     if others:
         yield Difference(
-            wanted.path, "directory that also holds {}".format(", ".join(others)), "directory without them"
+            wanted.path, "directory that also contains {}".format(", ".join(others)), "directory without them"
         )
-    yield from _difference_of_access(wanted)
+    yield from _access_diff(wanted)
 
 
-def _require_room(path: str) -> None:
-    """Whether a directory can be made there: nothing else bears its name, or that of one above it."""
+def _require_creatable(path: str) -> None:
+    """Raises HostFileProblem if the path or one of its ancestors exists and is not a directory."""
     if os.path.lexists(path):
-        raise HostFileProblem(f"{path} exists and is not a directory. Move it away, then run this again")
-    above = os.path.dirname(path)
-    if above != path and not os.path.isdir(above):
-        _require_room(above)
+        raise HostFileProblem(f"{path} exists and is not a directory. Move it away, then retry")
+    parent = os.path.dirname(path)
+    if parent != path and not os.path.isdir(parent):
+        _require_creatable(parent)
 
 
-def _others_in(directory: Directory, files: t.Sequence[File]) -> list[str]:
+def _extra_entries(directory: Directory, files: t.Sequence[File]) -> list[str]:
     if not directory.is_exclusive:
         return []
     return sorted(
@@ -157,7 +155,7 @@ def _others_in(directory: Directory, files: t.Sequence[File]) -> list[str]:
     )
 
 
-def _difference_of_access(wanted: Directory | File) -> t.Iterator[Difference]:
+def _access_diff(wanted: Directory | File) -> t.Iterator[Difference]:
     found = os.stat(wanted.path)
     mode, access = stat.S_IMODE(found.st_mode), wanted.access
     if mode != access.mode or not _is_user(found.st_uid, access.owner) or not _is_group(found.st_gid, access.group):
@@ -172,18 +170,18 @@ def _require_owners(wanted: t.Iterable[Directory | File]) -> None:
         _group_id(access.group)
 
 
-def _make(directories: t.Sequence[Directory], files: t.Sequence[File]) -> None:
+def _ensure_directories(directories: t.Sequence[Directory], files: t.Sequence[File]) -> None:
     for directory in directories:
         if not os.path.isdir(directory.path):
             _make_parents(os.path.dirname(directory.path))
             os.mkdir(directory.path, 0o700)
-        for name in _others_in(directory, files):
+        for name in _extra_entries(directory, files):
             _remove(os.path.join(directory.path, name))
-        _give(directory.path, directory.access)
+        _set_access(directory.path, directory.access)
 
 
 def _make_parents(path: str) -> None:
-    """Readable by everybody, whatever the user that runs the module keeps to itself."""
+    """Creates world-readable directories regardless of the umask."""
     before = os.umask(0o022)
     try:
         os.makedirs(path, exist_ok=True)
@@ -195,22 +193,22 @@ def _replace(files: t.Sequence[File], renames: t.Sequence[Rename]) -> None:
     others = [file for file in files if _content(file.path) != file.content]
     try:
         for file in others:
-            _write_beside(file)
+            _write_temporary(file)
         for rename in renames:
             os.rename(rename.source, rename.path)
         for file in others:
-            os.rename(file.path + _NEW, file.path)
+            os.rename(file.path + _TEMPORARY_SUFFIX, file.path)
     finally:
         for file in files:
-            _remove_beside(file)
+            _remove_temporary(file)
     for file in files:
-        _give(file.path, file.access)
+        _set_access(file.path, file.access)
     replaced = [file.path for file in others] + [rename.path for rename in renames]
-    for folder in sorted({*map(os.path.dirname, replaced)}):
-        sync_directory(folder)
+    for directory in sorted({*map(os.path.dirname, replaced)}):
+        sync_directory(directory)
 
 
-def _other_content(wanted: File, before: bytes | None) -> Difference:
+def _content_diff(wanted: File, before: bytes | None) -> Difference:
     if wanted.title:
         return Difference(
             wanted.path,
@@ -223,9 +221,9 @@ def _other_content(wanted: File, before: bytes | None) -> Difference:
 
 def _content(path: str) -> bytes | None:
     if os.path.isdir(path):
-        raise HostFileProblem(f"{path} is a directory and not a file. Move it away, then run this again")
+        raise HostFileProblem(f"{path} is a directory and not a file. Move it away, then retry")
     if os.path.islink(path):
-        # The link is replaced, whatever it points to: that belongs to somebody else, its owner and permissions too.
+        # Replace the link itself. Its target's content, owner and permissions must not change.
         return None
     try:
         with open(path, "rb") as file:
@@ -234,25 +232,25 @@ def _content(path: str) -> bytes | None:
         return None
 
 
-def _write_beside(wanted: File) -> None:
-    beside = wanted.path + _NEW
-    _remove_beside(wanted)
-    # Nobody else can read it before it has its owner.
-    descriptor = os.open(beside, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
+def _write_temporary(wanted: File) -> None:
+    temporary = wanted.path + _TEMPORARY_SUFFIX
+    _remove_temporary(wanted)
+    # Keep the file private until its owner is set.
+    descriptor = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
     with os.fdopen(descriptor, "wb") as file:
         file.write(wanted.content)
-        _give(beside, wanted.access)
+        _set_access(temporary, wanted.access)
         file.flush()
         os.fsync(file.fileno())
 
 
-def _remove_beside(wanted: File) -> None:
-    """A run that failed, or one that was killed, may have left it behind."""
+def _remove_temporary(wanted: File) -> None:
+    """A failed or killed run may have left it behind."""
     with contextlib.suppress(FileNotFoundError, NotADirectoryError):
-        os.unlink(wanted.path + _NEW)
+        os.unlink(wanted.path + _TEMPORARY_SUFFIX)
 
 
-def _give(path: str, access: Access) -> None:
+def _set_access(path: str, access: Access) -> None:
     os.chown(path, _user_id(access.owner), _group_id(access.group))
     os.chmod(path, access.mode)
 
@@ -265,7 +263,7 @@ def _remove(path: str) -> None:
 
 
 def sync_directory(path: str) -> None:
-    """Brings the names in a directory to the disk. Raises OSError."""
+    """Flushes the directory entries to disk. Raises OSError."""
     descriptor = os.open(path, os.O_RDONLY)
     try:
         os.fsync(descriptor)

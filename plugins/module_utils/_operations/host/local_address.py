@@ -16,7 +16,7 @@ _NOT_ASSIGNED = (errno.EADDRNOTAVAIL, errno.EAFNOSUPPORT, errno.EHOSTUNREACH, er
 
 
 def is_local(address: str) -> bool:
-    """Asks the kernel, and sends no packet. Raises OSError if the kernel does not say."""
+    """Queries the kernel without sending a packet. Raises OSError if the result is inconclusive."""
     family = socket.AF_INET6 if ":" in address else socket.AF_INET
     try:
         with socket.socket(family, socket.SOCK_DGRAM) as bound, socket.socket(family, socket.SOCK_DGRAM) as unbound:

@@ -3,10 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Reading a data directory while its etcd is stopped. Changes nothing, and asks nobody.
+"""Reads a data directory without changing it or contacting etcd.
 
-It also reads that of a member that runs, whose log and database change meanwhile; what it says is then true of a
-moment.
+If the member is running, the result is valid only for the time of the read.
 """
 
 from __future__ import annotations
@@ -29,15 +28,15 @@ from ..._formats.stored_members import Members, NoMember, StoredMember, applied,
 from .data_dir import examine
 from .raft_files import Raft, Unreadable, read_raft
 
-# A member that runs commits to its database ten times in a second at most, and only if something changed.
+# A running member commits to its database at most ten times per second, and only after a change.
 _ATTEMPTS = 5
 _LOG_WRITE_SECONDS = 1.0
 
 
 def read_data_directory(data_dir: str, wal_dir: str = "", counts_keys: bool = False) -> DataDirectory:
-    """What it holds; `wal_dir` is where the write-ahead log is kept apart from it, if it is.
+    """Reads the database and the WAL. `wal_dir` is the separate WAL directory, if any.
 
-    `counts_keys` reads the head of each page of the database, and fills in `database_keys` and `database_in_use`.
+    `counts_keys` reads every page header to fill in `database_keys` and `database_in_use`.
     """
     return read_directory_and_log(data_dir, wal_dir, counts_keys)[0]
 
@@ -45,9 +44,9 @@ def read_data_directory(data_dir: str, wal_dir: str = "", counts_keys: bool = Fa
 def read_directory_and_log(
     data_dir: str, wal_dir: str = "", counts_keys: bool = False
 ) -> tuple[DataDirectory, RaftLog | None]:
-    """As `read_data_directory`, with the log as it was read; None where it cannot be read."""
+    """Like `read_data_directory`, but also returns the raft log, or None if it is unreadable."""
     found = examine(data_dir, wal_dir)
-    content, directory = _with_database(DataDirectory(), database_in(data_dir), counts_keys)
+    content, directory = _with_database(DataDirectory(), database_path(data_dir), counts_keys)
     directory = replace(
         directory,
         cluster_id=found.cluster_id or None,
@@ -58,24 +57,24 @@ def read_directory_and_log(
     try:
         raft = read_raft(data_dir, wal_dir)
         # A follower can apply committed entries while it is still writing them to its log.
-        if directory.in_use and _missing_from(raft, directory):
+        if directory.in_use and _why_incomplete(raft, directory):
             time.sleep(_LOG_WRITE_SECONDS)
             raft = read_raft(data_dir, wal_dir)
     except Unreadable as error:
         return directory if str(error) in directory.damaged else _damaged(directory, str(error)), None
-    missing = _missing_from(raft, directory)
+    missing = _why_incomplete(raft, directory)
     return _with_log(_damaged(directory, missing) if missing else directory, raft, content), raft.log
 
 
-def _missing_from(raft: Raft, directory: DataDirectory) -> str:
+def _why_incomplete(raft: Raft, directory: DataDirectory) -> str:
     """Why a log whose records are all valid is incomplete. Empty if it is complete."""
     committed = known_commit(raft.log.commit, directory.consistent_index) or 0
     if raft.log.last_index < committed:
-        return f"the write-ahead log ends with entry {raft.log.last_index}, but entry {committed} was committed"
+        return f"the WAL ends with entry {raft.log.last_index}, but entry {committed} was committed"
     minor = versions.minor_of(directory.cluster_version or "")
     # From 3.7 on, etcd starts without this file.
-    if raft.snapshot is None and not raft.is_whole and minor is not None and minor < (3, 7):
-        return "the .snap file from which the write-ahead log continues is missing or damaged"
+    if raft.snapshot is None and not raft.is_unpurged and minor is not None and minor < (3, 7):
+        return "the .snap file from which the WAL continues is missing or damaged"
     return ""
 
 
@@ -83,12 +82,12 @@ def _with_database(
     directory: DataDirectory, path: str, counts_keys: bool
 ) -> tuple[DatabaseContent | None, DataDirectory]:
     try:
-        with _opened(path) as (read_at, size, in_use):
+        with _open_database(path) as (read_at, size, in_use):
             directory = replace(directory, in_use=in_use)
             content = _stable_content(read_at, in_use)
-            directory = _of_database(directory, content)
+            directory = _with_content(directory, content)
             if content.size > size:
-                directory = _damaged(directory, f"{path} has {size} bytes, and its pages take {content.size}")
+                directory = _damaged(directory, f"{path} has {size} bytes, but its pages require {content.size}")
             if counts_keys and not in_use:
                 count = count_keys(read_at)
                 directory = replace(
@@ -98,29 +97,29 @@ def _with_database(
     except OSError as error:
         return None, _damaged(directory, f"{path} cannot be read: {error.strerror}")
     except NoDatabase as error:
-        return None, _damaged(directory, f"{path} is no database: {error}")
+        return None, _damaged(directory, f"{path} is not a database: {error}")
     except DamagedPage as error:
         return content, _damaged(directory, f"the keys in {path} cannot be counted: {error}")
 
 
 def read_database(data_dir: str) -> DatabaseContent | None:
-    """What the database of a member holds; None where it cannot be read."""
+    """The content of a member's database, or None if it is unreadable."""
     try:
-        with _opened(database_in(data_dir)) as (read_at, _size, in_use):
+        with _open_database(database_path(data_dir)) as (read_at, _size, in_use):
             return _stable_content(read_at, in_use)
     except (OSError, NoDatabase):
         return None
 
 
-def database_in(data_dir: str) -> str:
+def database_path(data_dir: str) -> str:
     return os.path.join(data_dir, "member", "snap", "db")
 
 
 @contextmanager
-def _opened(path: str) -> t.Iterator[tuple[ReadAt, int, bool]]:
-    """How to read a database, its size, and whether an etcd has it open.
+def _open_database(path: str) -> t.Iterator[tuple[ReadAt, int, bool]]:
+    """Yields a read function, the file size and whether etcd has the database open.
 
-    Etcd waits to open it meanwhile: bbolt takes the same lock on it (bbolt 1.5.0 bolt_unix.go flock).
+    A starting etcd blocks until the context exits, because bbolt locks the same file (bbolt 1.5.0 bolt_unix.go flock).
     """
     with open(path, "rb") as file:
         descriptor = file.fileno()
@@ -133,24 +132,25 @@ def _opened(path: str) -> t.Iterator[tuple[ReadAt, int, bool]]:
 
 
 def _stable_content(read_at: ReadAt, in_use: bool) -> DatabaseContent:
-    """The content after one transaction. The pages of the last one are not written again before the next one ends
-    (bbolt 1.5.0 tx.go Commit).
+    """Reads the content as of a single transaction.
+
+    A transaction's pages are not reused before the next one commits (bbolt 1.5.0 tx.go Commit).
     """
     for _attempt in range(_ATTEMPTS if in_use else 1):
         content = read_content(read_at)
         if not in_use or newest_meta(read_at).transaction == content.transaction:
             return content
-    raise NoDatabase("its etcd writes to it all the time")
+    raise NoDatabase("etcd modified it during every read attempt")
 
 
-def _of_database(directory: DataDirectory, content: DatabaseContent) -> DataDirectory:
+def _with_content(directory: DataDirectory, content: DatabaseContent) -> DataDirectory:
     return replace(
         directory,
         consistent_index=content.consistent_index,
         database_term=content.term,
         revision=content.revision,
         compacted_revision=content.compacted_revision,
-        stored_members=listed(content.members),
+        stored_members=to_members(content.members),
         stored_removed=content.removed,
         storage_version=content.storage_version,
         cluster_version=content.cluster_version,
@@ -185,26 +185,26 @@ def _with_log(directory: DataDirectory, raft: Raft, content: DatabaseContent | N
     known = applied(before, (change for change in changes if change.index <= commit))
     return replace(
         directory,
-        members=listed(known.present.values()),
+        members=to_members(known.present.values()),
         removed=tuple(sorted(known.removed)),
-        members_at_last_index=listed(applied(before, changes).present.values()),
+        members_at_last_index=to_members(applied(before, changes).present.values()),
     )
 
 
 def _members_before(raft: Raft, content: DatabaseContent | None) -> tuple[int, Members]:
-    """The members to which the changes after an index have to be applied, and this index. Raises NoMember."""
+    """The index from which to replay membership changes, and the members at that index. Raises NoMember."""
     kept = members_in_v2(raft.snapshot.v2_store) if raft.snapshot else None
     if raft.snapshot and kept:
         return raft.snapshot.index, kept
-    if raft.is_whole and not raft.log.snapshots[1:]:
+    if raft.is_unpurged and not raft.log.snapshots[1:]:
         return 0, Members({}, frozenset())
-    # Only 3.7 starts without the file of its newest snapshot; its members are those of its database.
+    # Only 3.7 starts without its newest snapshot file. It then reads the members from the database.
     if content is None or content.consistent_index is None or content.known_members is None:
-        raise NoMember("there is no snapshot of what was before the log, and the database does not say it either")
+        raise NoMember("neither a snapshot nor the database records the members at the start of the WAL")
     return content.consistent_index, content.known_members
 
 
-def listed(members: t.Iterable[StoredMember] | None) -> tuple[Member, ...] | None:
+def to_members(members: t.Iterable[StoredMember] | None) -> tuple[Member, ...] | None:
     if members is None:
         return None
     ordered = sorted(members, key=lambda member: member.member_id)

@@ -3,9 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What the snapshots and the write-ahead log of a member hold, while its etcd runs or not. Changes nothing.
+"""Reads a member's raft snapshots and WAL, whether or not etcd is running. Changes nothing.
 
-A log of 64 MB with small entries takes a few seconds.
+A 64 MB WAL with small entries takes a few seconds.
 """
 
 from __future__ import annotations
@@ -24,67 +24,65 @@ from ..._formats.wire_format import Malformed
 from .data_dir import log_directory
 
 _SEGMENT_NAME = re.compile(r"([0-9a-f]{16})-([0-9a-f]{16})\.wal")
-_PIECE_BYTES = 1 << 20
-# Etcd deletes old files while this reads, and a page that it writes may be half there.
+_CHUNK_BYTES = 1 << 20
+# A running etcd may delete old files or partially write a page during the read.
 _ATTEMPTS = 3
-_KEYS_NAMED = 5
+_MAX_REPORTED_KEYS = 5
 
 T = t.TypeVar("T")
 
 
 @dataclass(frozen=True)
 class _Segment:
-    """A file of the log; its name says its place in the row of files, and the index of the first entry in it."""
+    """A WAL file. Its name encodes the sequence number and the index of its first entry."""
 
     path: str
     sequence: int
     first_index: int
 
-    def pieces(self, start: int = 0) -> t.Iterator[bytes]:
+    def chunks(self, start: int = 0) -> t.Iterator[bytes]:
         with open(self.path, "rb") as file:
             file.seek(start)
-            yield from iter(lambda: file.read(_PIECE_BYTES), b"")
+            yield from iter(lambda: file.read(_CHUNK_BYTES), b"")
 
 
 class Raft(t.NamedTuple):
-    """A log, and the newest snapshot that it knows and whose file can be read, if there is one. `is_whole` says that
-    the log goes back to its first entry.
+    """A raft log and the newest readable snapshot that it references, if any.
+
+    `is_unpurged` means that the WAL still starts at the first entry.
     """
 
     log: RaftLog
     snapshot: SnapshotFile | None
-    is_whole: bool
+    is_unpurged: bool
 
 
 class Unreadable(Exception):
-    """The log or the snapshots cannot be read; the text says why."""
+    """The WAL or the snapshots cannot be read."""
 
 
 def read_raft(data_dir: str, wal_dir: str = "") -> Raft:
-    """What log and snapshots of a data directory hold. Raises Unreadable.
-
-    Reads every segment, as etcd does at its start (wal.go ValidSnapshotEntries).
-    """
-    return _attempted(data_dir, wal_dir, _complete)
+    """Reads every WAL segment, as etcd does at startup (wal.go ValidSnapshotEntries). Raises Unreadable."""
+    return _read_with_retries(data_dir, wal_dir, _read_all)
 
 
 def examine_raft_files(data_dir: str, wal_dir: str = "") -> RaftFiles:
-    """What they hold; `wal_dir` is where the write-ahead log is kept apart from the data directory, if it is."""
+    """Summarizes the snapshots and the WAL. `wal_dir` is the separate WAL directory, if any."""
     try:
-        return _attempted(data_dir, wal_dir, _files)
+        return _read_with_retries(data_dir, wal_dir, _summarize)
     except Unreadable as error:
         return RaftFiles(reason=str(error))
 
 
-def _attempted(data_dir: str, wal_dir: str, judge: t.Callable[[list[_Segment], str], T]) -> T:
+def _read_with_retries(data_dir: str, wal_dir: str, read: t.Callable[[list[_Segment], str], T]) -> T:
     log = log_directory(data_dir, wal_dir)
     problem = ""
     for _attempt in range(_ATTEMPTS):
         try:
             segments = _segments(log)
             if not segments:
-                raise Unreadable(f"there is no write-ahead log in {log}")
-            return judge(segments, os.path.join(data_dir, "member", "snap"))
+                raise Unreadable(f"there is no WAL in {log}")
+            return read(segments, os.path.join(data_dir, "member", "snap"))
         except (Damaged, NoStore) as error:
             if problem == str(error):
                 break
@@ -94,37 +92,37 @@ def _attempted(data_dir: str, wal_dir: str, judge: t.Callable[[list[_Segment], s
     raise Unreadable(problem)
 
 
-def _complete(segments: list[_Segment], snap: str) -> Raft:
+def _read_all(segments: list[_Segment], snap: str) -> Raft:
     """Raises OSError and Damaged."""
     log = _read(segments, -1)
-    # Etcd writes the first records of a segment before it gives the file its name (wal.go cut).
+    # etcd writes a segment's first records before it renames the file into place (wal.go cut).
     if not log.end:
-        raise Damaged(f"{segments[-1].path} holds no records")
+        raise Damaged(f"{segments[-1].path} contains no records")
     if segments[0].first_index > (log.snapshots[-1][1] if log.snapshots else 0):
         raise Damaged(f"the segment before {segments[0].path} is missing")
-    return _found(segments, snap, lambda _index: log)
+    return _with_newest_snapshot(segments, snap, lambda _index: log)
 
 
-def _found(segments: list[_Segment], snap: str, log_after: t.Callable[[int], RaftLog]) -> Raft:
+def _with_newest_snapshot(segments: list[_Segment], snap: str, log_after: t.Callable[[int], RaftLog]) -> Raft:
     """Raises OSError and Damaged."""
-    is_whole = not segments[0].first_index
-    # Up to 3.6 etcd starts from the newest file of a snapshot that its log knows; without one it reads all of its log
-    # (etcd 3.6.16 server/etcdserver/bootstrap.go recoverSnapshot).
+    is_unpurged = not segments[0].first_index
+    # Up to 3.6, etcd starts from the newest snapshot file that the WAL references, or else replays the entire WAL (etcd
+    # 3.6.16 server/etcdserver/bootstrap.go recoverSnapshot).
     for name, term, index in _snapshot_names(snap):
         found = log_after(index)
         snapshot = _snapshot(os.path.join(snap, name)) if (term, index) in found.snapshots else None
         if snapshot:
-            return Raft(found, snapshot, is_whole)
-    return Raft(log_after(0), None, is_whole)
+            return Raft(found, snapshot, is_unpurged)
+    return Raft(log_after(0), None, is_unpurged)
 
 
-def _files(segments: list[_Segment], snap: str) -> RaftFiles:
+def _summarize(segments: list[_Segment], snap: str) -> RaftFiles:
     """Raises OSError, Damaged and NoStore."""
-    raft = _found(segments, snap, lambda index: _read(segments, index))
-    if raft.snapshot is None and not raft.is_whole:
-        raise Damaged(f"there is no snapshot of what was before {segments[0].path}")
+    raft = _with_newest_snapshot(segments, snap, lambda index: _read(segments, index))
+    if raft.snapshot is None and not raft.is_unpurged:
+        raise Damaged(f"no snapshot covers the entries before {segments[0].path}")
     log, snapshot = raft.log, raft.snapshot or SnapshotFile(0, 0, b"")
-    # From 3.7 on the log alone says which snapshot is the newest; the file is not looked at (etcd 3.7.3
+    # From 3.7 on, the WAL alone determines the newest snapshot, and the file is not read (etcd 3.7.3
     # server/etcdserver/bootstrap.go recoverSnapshot).
     newest = log.snapshots[-1][1] if log.snapshots else 0
     custom = [one for one in log.v2_requests if one.index > snapshot.index and is_custom(one.method, one.path)]
@@ -136,7 +134,7 @@ def _files(segments: list[_Segment], snap: str) -> RaftFiles:
         snapshot_index=newest,
         last_v2_request_index=max((one.index for one in log.v2_requests if one.index > newest), default=0),
         last_v2_read_index=max((one.index for one in custom if only_reads(one.method)), default=0),
-        v2_keys=tuple(dict.fromkeys(keys))[:_KEYS_NAMED],
+        v2_keys=tuple(dict.fromkeys(keys))[:_MAX_REPORTED_KEYS],
         last_index=log.last_index,
         last_change_index=max(
             (change.index for change in log.changes if change.index > newest and change.kind != ATTRIBUTES), default=0
@@ -145,19 +143,19 @@ def _files(segments: list[_Segment], snap: str) -> RaftFiles:
 
 
 def _read(segments: list[_Segment], index: int) -> RaftLog:
-    """The log from the entry after this index on. Raises OSError, Damaged and Unreadable."""
+    """Reads the segments that cover the entries after `index`. Raises OSError, Damaged and Unreadable."""
     before = [segment for segment in segments if segment.first_index <= index]
     wanted = segments[max(0, len(before) - 1) :]
     for segment, following in zip(wanted, wanted[1:]):
         if following.sequence != segment.sequence + 1:
-            raise Damaged(f"the file between {segment.path} and {following.path} is missing")
-    log = read_log((segment.path, segment.pieces()) for segment in wanted)
+            raise Damaged(f"the segment between {segment.path} and {following.path} is missing")
+    log = read_log((segment.path, segment.chunks()) for segment in wanted)
     last = wanted[-1]
     # A running member may have completed the record in the meantime, so the segment is read again.
     if (
         log.torn
-        and synced_beyond(log.last_index, last.pieces(log.end))
-        and read_log([(last.path, last.pieces())]).end == log.end
+        and synced_beyond(log.last_index, last.chunks(log.end))
+        and read_log([(last.path, last.chunks())]).end == log.end
     ):
         raise Unreadable(f"{last.path} is damaged after entry {log.last_index}, and has later entries: {log.torn}")
     return log
@@ -169,13 +167,13 @@ def _segments(log: str) -> list[_Segment]:
 
 
 def _snapshot_names(snap: str) -> list[tuple[str, int, int]]:
-    """Name, term and index of each file of a snapshot, the newest first. Raises OSError."""
+    """The name, term and index of each snapshot file, newest first. Raises OSError."""
     found = [(name, named(name)) for name in sorted(os.listdir(snap), reverse=True)]
     return [(name, *parts) for name, parts in found if parts]
 
 
 def _snapshot(path: str) -> SnapshotFile | None:
-    """The snapshot in a file; None where etcd would pass over it. Raises OSError."""
+    """Reads a snapshot file. Returns None if etcd would skip it. Raises OSError."""
     with open(path, "rb") as file:
         content = file.read()
     try:

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Looking at the service that runs etcd on this host: its process, and what that was started with."""
+"""Inspects the local etcd service: its unit, process and startup settings."""
 
 from __future__ import annotations
 
@@ -15,13 +15,13 @@ from dataclasses import dataclass
 
 from .data_dir import log_directory
 
-# Runs a command and returns its exit code, output and errors.
+# Runs a command and returns its exit code, stdout and stderr.
 Runner = t.Callable[[t.List[str]], t.Tuple[int, str, str]]
 
-# What belongs to etcd in an environment. The variables of the first start count only once, and so never make a process
-# outdated.
-_MARK = "QUORUM_ETCD_"
-_PREFIXES = ("ETCD_", _MARK)
+# The environment variables that concern etcd. Bootstrap variables apply only to the first start, so they never require
+# a restart.
+_MARKER_PREFIX = "QUORUM_ETCD_"
+_PREFIXES = ("ETCD_", _MARKER_PREFIX)
 _FIRST_START_ONLY = frozenset(
     (
         "ETCD_INITIAL_CLUSTER",
@@ -32,7 +32,7 @@ _FIRST_START_ONLY = frozenset(
 )
 Value = t.TypeVar("Value")
 _DATA_DIR, _WAL_DIR = "ETCD_DATA_DIR", "ETCD_WAL_DIR"
-# The kernel's mark on the path of a program whose file was replaced while it runs.
+# The kernel appends this to the path of a running binary that was replaced.
 _REPLACED = " (deleted)"
 
 
@@ -42,9 +42,9 @@ _SYS_ADMIN = 1 << 21
 
 @dataclass(frozen=True)
 class Service:
-    """A systemd unit: whether there is one, whether it starts at boot, and its main process (0: none).
+    """The state of a systemd unit. `pid` is 0 if it has no main process.
 
-    While it `needs_reload`, its file was changed, and systemd still works with what it read before.
+    `needs_reload` means that the unit file has changed since systemd loaded it.
     """
 
     is_known: bool = False
@@ -55,7 +55,7 @@ class Service:
 
 
 def find_service(run: Runner, name: str) -> Service:
-    """The unit as systemd has it; an unknown one where there is no systemd."""
+    """Queries systemd for the unit. Without systemd, the unit is reported as unknown."""
     properties = "--property=LoadState,ActiveState,UnitFileState,MainPID,NeedDaemonReload"
     code, output, _errors = run(["systemctl", "show", properties, name])
     if code:
@@ -71,9 +71,7 @@ def find_service(run: Runner, name: str) -> Service:
 
 
 def can_sandbox() -> bool:
-    """Whether the init system may filter the system calls of a service that runs as another user; in a container
-    without privileges it may not.
-    """
+    """Whether the init system can filter a non-root service's system calls. It cannot in an unprivileged container."""
     try:
         with open("/proc/1/status", encoding="ascii") as status:
             effective = next((line for line in status if line.startswith("CapEff:")), "CapEff: 0")
@@ -83,22 +81,20 @@ def can_sandbox() -> bool:
 
 
 def outdated(pid: int, wanted: t.Mapping[str, str]) -> list[str]:
-    """What a restart would bring the process: names of settings that it was not started with, or no longer should be,
-    and `etcd` for another program.
-    """
+    """The names of the settings that a restart would change, plus `etcd` if the binary was replaced."""
     try:
         entries = _environment(pid)
     except FileNotFoundError:
-        return []  # ended since; whoever starts it will give it today's settings
-    has = {name: value for name, value in entries.items() if name.startswith(_PREFIXES)}
-    names = {name for name in {*has, *wanted} - _FIRST_START_ONLY if has.get(name) != wanted.get(name)}
+        return []  # the process has exited, and will start with the current settings
+    current = {name: value for name, value in entries.items() if name.startswith(_PREFIXES)}
+    names = {name for name in {*current, *wanted} - _FIRST_START_ONLY if current.get(name) != wanted.get(name)}
     return sorted(names) + (["etcd"] if replaced_binary(pid) else [])
 
 
 def replaced_binary(pid: int) -> str:
     """The path of a process's binary if the file there is missing or has other contents now; otherwise empty."""
     try:
-        link = _as_either(pid, lambda: os.readlink(f"/proc/{pid}/exe"))
+        link = _read_proc(pid, lambda: os.readlink(f"/proc/{pid}/exe"))
         if not link.endswith(_REPLACED):
             return ""
         path = link[: -len(_REPLACED)]
@@ -110,49 +106,49 @@ def replaced_binary(pid: int) -> str:
 
 def open_binary(pid: int) -> t.BinaryIO:
     """The binary that a process runs, even if its file was deleted."""
-    return _as_either(pid, lambda: open(f"/proc/{pid}/exe", "rb"))
+    return _read_proc(pid, lambda: open(f"/proc/{pid}/exe", "rb"))
 
 
 def marks(pid: int) -> dict[str, str]:
-    """The variables by which a role marks what it started a process with; none where the process has ended."""
+    """The marker variables that the role set in the process environment; empty if the process has exited."""
     try:
-        return {name: value for name, value in _environment(pid).items() if name.startswith(_MARK)}
+        return {name: value for name, value in _environment(pid).items() if name.startswith(_MARKER_PREFIX)}
     except FileNotFoundError:
         return {}
 
 
 @dataclass(frozen=True)
 class Places:
-    """Where an etcd keeps its data, and its write-ahead log; empty where it does not say."""
+    """The data directory and the WAL directory; empty if not configured."""
 
     data_dir: str = ""
     wal_dir: str = ""
 
 
 def places_of(pid: int) -> Places:
-    """Where an etcd process was started to keep its data. It says nothing once it has ended.
+    """The directories that an etcd process was started with; empty if it has exited.
 
-    A flag on the command line goes before the environment (etcd server/etcdmain/config.go).
+    Command-line flags take precedence over the environment (etcd server/etcdmain/config.go).
     """
     try:
         with open(f"/proc/{pid}/cmdline", "rb") as cmdline:
             words = cmdline.read().decode("utf-8", "replace").split("\0")
-        named = _environment(pid)
+        settings = _environment(pid)
     except FileNotFoundError:
         return Places()
     for word, following in zip(words, [*words[1:], ""]):
         flag, equals, value = word.partition("=")
-        variable = _PLACE_FLAGS.get(flag.lstrip("-")) if flag.startswith("-") else None
+        variable = _PATH_FLAGS.get(flag.lstrip("-")) if flag.startswith("-") else None
         if variable:
-            named[variable] = value if equals else following
-    return places_in(named)
+            settings[variable] = value if equals else following
+    return places_in(settings)
 
 
-_PLACE_FLAGS = {"data-dir": _DATA_DIR, "wal-dir": _WAL_DIR}
+_PATH_FLAGS = {"data-dir": _DATA_DIR, "wal-dir": _WAL_DIR}
 
 
 def places_in(settings: t.Mapping[str, str]) -> Places:
-    """Where an etcd with these settings keeps its data."""
+    """The directories that these environment variables configure."""
     data_dir, wal_dir = settings.get(_DATA_DIR, ""), settings.get(_WAL_DIR, "")
     return Places(
         os.path.normpath(data_dir) if data_dir else "",
@@ -161,7 +157,7 @@ def places_in(settings: t.Mapping[str, str]) -> Places:
 
 
 def _environment(pid: int) -> dict[str, str]:
-    entries = _as_either(pid, lambda: _content(f"/proc/{pid}/environ")).decode("utf-8", "replace").split("\0")
+    entries = _read_proc(pid, lambda: _content(f"/proc/{pid}/environ")).decode("utf-8", "replace").split("\0")
     return {name: value for name, _equals, value in (entry.partition("=") for entry in entries)}
 
 
@@ -170,20 +166,22 @@ def _content(path: str) -> bytes:
         return file.read()
 
 
-def _as_either(pid: int, look: t.Callable[[], Value]) -> Value:
-    """What is to be seen of a process, by this user or by its own. In a container even root may look at nobody else's
-    environment; the own user of a process with capabilities may not look at that one's.
+def _read_proc(pid: int, read: t.Callable[[], Value]) -> Value:
+    """Calls `read` as the current user, then as the process owner if permission is denied.
+
+    In a container, even root cannot read another user's process environment. If a process has capabilities, its owner
+    cannot.
     """
     try:
-        return look()
+        return read()
     except PermissionError:
-        with _in_the_place_of(pid):
-            return look()
+        with _as_process_owner(pid):
+            return read()
 
 
 @contextlib.contextmanager
-def _in_the_place_of(pid: int) -> t.Iterator[None]:
-    """For a moment with the process's own user and group."""
+def _as_process_owner(pid: int) -> t.Iterator[None]:
+    """If running as root, temporarily switches to the user and group of the process."""
     owner = os.stat(f"/proc/{pid}")
     user, group = os.geteuid(), os.getegid()
     if user != 0:
@@ -199,9 +197,7 @@ def _in_the_place_of(pid: int) -> t.Iterator[None]:
 
 
 def variables_in(path: str) -> dict[str, str]:
-    """The variables in a file for systemd, such as that for a member's first start; none where there is no such
-    file.
-    """
+    """Parses a systemd environment file; empty if it does not exist."""
     try:
         with open(path, encoding="utf-8") as file:
             lines = file.read().splitlines()
@@ -216,8 +212,8 @@ def _unquoted(value: str) -> str:
     return re.sub(r'\\(["\\])', r"\1", value[1:-1]) if is_quoted else value
 
 
-def release_of(run: Runner, program: str) -> str:
-    """The etcd release that a program is, such as 3.5.16; empty where there is no such program."""
-    code, output, _errors = run([program, "--version"])
+def release_of(run: Runner, binary: str) -> str:
+    """The etcd version of a binary, such as 3.5.16; empty if the binary does not exist."""
+    code, output, _errors = run([binary, "--version"])
     words = output.split("etcd Version:", 1)
     return words[1].split()[0] if code == 0 and len(words) == 2 and words[1].split() else ""

@@ -16,7 +16,7 @@ import time
 import typing as t
 
 # Nothing listens here. As the proxy, it keeps etcd from contacting the members that its data directory lists.
-NOWHERE = "http://127.0.0.1:1"
+UNREACHABLE_URL = "http://127.0.0.1:1"
 _PR_SET_PDEATHSIG = 1
 _POLL_SECONDS = 0.02
 _LOG_BYTES = 1024 * 1024
@@ -50,7 +50,7 @@ class Throwaway:
             if time.monotonic() > deadline:
                 raise NotReady(f"{state} in time")
             time.sleep(_POLL_SECONDS)
-        raise NotReady(f"it ended with code {self.process.returncode}")
+        raise NotReady(f"it exited with code {self.process.returncode}")
 
     def output(self) -> str:
         """The end of its standard output and standard error."""
@@ -78,7 +78,12 @@ def running(
             process = subprocess.Popen(
                 command,
                 cwd=directory,
-                env={"PATH": os.environ.get("PATH", ""), **environment, "HTTP_PROXY": NOWHERE, "HTTPS_PROXY": NOWHERE},
+                env={
+                    "PATH": os.environ.get("PATH", ""),
+                    **environment,
+                    "HTTP_PROXY": UNREACHABLE_URL,
+                    "HTTPS_PROXY": UNREACHABLE_URL,
+                },
                 stdin=subprocess.DEVNULL,
                 stdout=log,
                 stderr=log,

@@ -3,10 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Applying a goal: observe, plan, request one step, and again from the start until nothing is left to do.
+"""Applies a membership goal: observe, plan, execute one step, and repeat until no step remains.
 
-Check mode leaves the same loop right before the first step, so it cannot disagree with the real run. A run that is
-killed at any point leaves a cluster that the next run observes and finishes.
+Check mode exits the same loop just before the first step, so it cannot disagree with a real run. If a run is killed at
+any point, the next run finishes the change.
 """
 
 from __future__ import annotations
@@ -28,14 +28,14 @@ from ..._core.state.steps import Step
 from ..cluster.endpoint_pool import EndpointPool
 from ..cluster.exceptions import ApplyFailed, Refused, Wait
 from ..cluster.observe import observe
-from ..cluster.waiting import NOBODY, SECONDS_FOR_AN_ELECTION, Clock, Waiting
+from ..cluster.waiting import ELECTION_WAIT_SECONDS, UNKNOWN_CLUSTER, Clock, Waiting
 
 if t.TYPE_CHECKING:
-    from .executor import Changes
+    from .executor import Executor
 
 
 class Outcome(t.NamedTuple):
-    """What came of a goal: the cluster before and after, the plan, the steps taken, what was waited for."""
+    """The result of applying a goal."""
 
     before: Cluster
     after: Cluster
@@ -54,12 +54,12 @@ def apply(
     check_mode: bool,
     clock: Clock = time,
 ) -> Outcome:
-    """Brings about what the goal says. Times in seconds. Raises ApplyFailed."""
+    """Converges the cluster to the goal. Timeouts are in seconds. Raises ApplyFailed."""
     return _Loop(pool, goal, Waiting(clock, wait_timeout, stall_timeout), check_mode, clock).run()
 
 
-class _Record:
-    """What the run has seen and done so far. `plan` and `before` are those of the time before the first step."""
+class _Progress:
+    """The progress of a run. `plan` and `before` date from before the first step."""
 
     def __init__(self) -> None:
         self.before: Cluster | None = None
@@ -68,104 +68,101 @@ class _Record:
         self.done: list[Step] = []
         self.warnings: dict[str, None] = {}
 
-    def planned(self, cluster: Cluster, found: Plan) -> None:
+    def record_plan(self, cluster: Cluster, found: Plan) -> None:
         if found.steps or not self.done:
             self.warnings.update(dict.fromkeys(found.warnings))
         if self.plan is None or not self.done:
             self.before, self.plan = cluster, found
 
     @property
-    def has_done_all(self) -> bool:
+    def is_complete(self) -> bool:
         return self.plan is not None and set(self.plan.steps) <= set(self.done)
 
 
 class _Loop:
-    def __init__(self, pool: EndpointPool, goal: Goal, waiting: Waiting, check_mode: bool, clock: Clock) -> None:
+    def __init__(self, pool: EndpointPool, goal: Goal, waiter: Waiting, check_mode: bool, clock: Clock) -> None:
         self._pool = pool
         self._goal = goal
-        self._waiting = waiting
+        self._waiter = waiter
         self._check_mode = check_mode
         self._clock = clock
-        self._record = _Record()
-        self._changes: Changes | None = None
+        self._progress = _Progress()
+        self._executor: Executor | None = None
 
     def run(self) -> Outcome:
-        record = self._record
+        progress = self._progress
         try:
             return self._run()
         except (Refused, EtcdError) as cause:
-            end = self._changes.with_doubt(cause) if self._changes is not None else cause
-            raise ApplyFailed(end, tuple(record.done), tuple(self._waiting.waits), record.latest) from cause
+            error = self._executor.final_error(cause) if self._executor is not None else cause
+            raise ApplyFailed(error, tuple(progress.done), tuple(self._waiter.waits), progress.latest) from cause
         finally:
             self._release_lock()
 
     def _run(self) -> Outcome:
         while True:
             cluster = self._observe()
-            self._settle_on_target(cluster)
+            self._pin_target(cluster)
             verdict = plan(cluster, self._goal)
             if isinstance(verdict, Refusal):
-                if verdict.code == codes.NO_QUORUM and self._gave_up_quorum():
+                if verdict.code == codes.NO_QUORUM and self._quorum_loss_accepted():
                     return self._outcome(cluster)
                 self._wait_out(verdict, cluster)
                 continue
-            self._record.planned(cluster, verdict)
+            self._progress.record_plan(cluster, verdict)
             if not verdict.steps or self._check_mode:
                 return self._outcome(cluster)
-            changes = self._begin_changes()
-            if changes.has_lock(cluster):
-                self._take(changes, verdict.steps[0], cluster)
+            executor = self._get_executor()
+            if executor.ensure_lock(cluster):
+                self._execute(executor, verdict.steps[0], cluster)
 
-    def _settle_on_target(self, cluster: Cluster) -> None:
-        """Of a member to be removed, the id it had when it was first seen: while this run waits, somebody else may
-        replace it by one with its name and address.
+    def _pin_target(self, cluster: Cluster) -> None:
+        """Pins a removal to the member ID that was first observed.
+
+        While this run waits, another may replace the member with one that has the same name and address.
         """
         target = self._target(cluster) if self._goal.state == ABSENT else None
         if target is not None:
             self._goal = replace(self._goal, identity=Identity(member_ids=(target.member_id,)))
 
-    def _gave_up_quorum(self) -> bool:
-        """Whether all is done, and the quorum went with it, as the user accepted: it comes back when the new voter
-        starts.
-        """
-        return codes.WOULD_LOSE_QUORUM in self._goal.accept and self._record.has_done_all
+    def _quorum_loss_accepted(self) -> bool:
+        """Whether the plan is complete and the user accepted losing quorum until the new voting member starts."""
+        return codes.WOULD_LOSE_QUORUM in self._goal.accept and self._progress.is_complete
 
-    # -- observing -----------------------------------------------------------------------------------------------------
+    # -- observation ---------------------------------------------------------------------------------------------------
 
     def _observe(self) -> Cluster:
-        if self._changes is not None and self._record.latest is not None:
-            self._changes.renew_lock(self._record.latest)
-        cluster = self._record.latest = self._with_proofs(self._look())
-        done = self._changes.found_done(cluster) if self._changes is not None else None
+        if self._executor is not None and self._progress.latest is not None:
+            self._executor.renew_lock(self._progress.latest)
+        cluster = self._progress.latest = self._with_liveness(self._observe_with_retry())
+        done = self._executor.find_applied(cluster) if self._executor is not None else None
         if done is not None:
-            self._note_done(done)
+            self._record_done(done)
         return cluster
 
-    def _look(self) -> Cluster:
-        """The cluster as it is now. One that answered before, and is silent all at once, gets the time of an election
-        to answer again; so does one that lets nobody log in.
-        """
+    def _observe_with_retry(self) -> Cluster:
+        """Observes the cluster. Allows time for an election if it stops responding or login is impossible."""
         while True:
             try:
                 return observe(self._pool)
             except Refused as refused:
-                self._waiting.wait_out(refused.refusal, self._record.latest or NOBODY)
+                self._waiter.wait_out(refused.refusal, self._progress.latest or UNKNOWN_CLUSTER)
             except EtcdError as error:
-                latest = self._record.latest
+                latest = self._progress.latest
                 if latest is None or error.code not in errors.UNCERTAIN:
                     raise
-                # Here, in _with_proofs and in _begin_changes: most tasks find a cluster that answers and nothing to do,
-                # and every import is paid at each task.
+                # Imported lazily, as in _with_liveness and _get_executor: most tasks change nothing, and each import
+                # slows down every task.
                 from ..._core.refusals.server import silent  # pylint: disable=import-outside-toplevel
 
                 silence = silent(latest, error.message, error.next_step)
                 try:
-                    self._waiting.wait_out(silence, latest, limit=SECONDS_FOR_AN_ELECTION)
+                    self._waiter.wait_out(silence, latest, limit=ELECTION_WAIT_SECONDS)
                 except Refused:
                     raise error from None
 
-    def _with_proofs(self, cluster: Cluster) -> Cluster:
-        """The cluster with what the member list cannot tell, where this goal depends on it."""
+    def _with_liveness(self, cluster: Cluster) -> Cluster:
+        """Adds peer URL probes and learner liveness if the goal depends on them."""
         peer_urls, learner = peer_urls_to_prove(cluster, self._goal), learner_to_prove(cluster, self._goal)
         if not peer_urls and learner is None:
             return cluster
@@ -177,38 +174,38 @@ class _Loop:
         cluster = with_probes(self._pool, cluster, peer_urls, member_id, to_compare)
         return with_live_learner(self._pool, cluster, learner) if learner else cluster
 
-    # -- changing ------------------------------------------------------------------------------------------------------
+    # -- execution -----------------------------------------------------------------------------------------------------
 
-    def _begin_changes(self) -> Changes:
-        from .executor import Changes  # pylint: disable=import-outside-toplevel
+    def _get_executor(self) -> Executor:
+        from .executor import Executor  # pylint: disable=import-outside-toplevel
 
-        if self._changes is None:
-            self._changes = Changes(self._pool, self._waiting, self._clock, self._look, self._wait_out)
-        return self._changes
+        if self._executor is None:
+            self._executor = Executor(self._pool, self._waiter, self._clock, self._observe_with_retry, self._wait_out)
+        return self._executor
 
-    def _take(self, changes: Changes, step: Step, cluster: Cluster) -> None:
-        if not changes.request(step, cluster):
+    def _execute(self, executor: Executor, step: Step, cluster: Cluster) -> None:
+        if not executor.request(step, cluster):
             return
-        self._note_done(step)
-        self._waiting.went_on()
-        warning = changes.wait_until_spread(step, cluster)
+        self._record_done(step)
+        self._waiter.record_progress()
+        warning = executor.wait_for_propagation(step, cluster)
         if warning:
-            self._record.warnings[warning] = None
+            self._progress.warnings[warning] = None
 
     def _release_lock(self) -> None:
-        """Its write also makes etcd store that a removal is committed.
+        """Releases the lock. This write also makes etcd persist that a removal is committed.
 
-        Until something is written, a member that is left alone does not come back from a crash (etcd 3.6.16
-        server/storage/wal/wal.go Save: which entries are committed is not synced without a new entry).
+        Without a further write, the last remaining member cannot recover from a crash (etcd 3.6.16
+        server/storage/wal/wal.go Save: the commit index is not synced without a new entry).
         """
-        if self._changes is not None and self._record.latest is not None:
-            self._changes.release_lock(self._record.latest)
+        if self._executor is not None and self._progress.latest is not None:
+            self._executor.release_lock(self._progress.latest)
 
-    def _note_done(self, step: Step) -> None:
-        self._record.done.append(step)
+    def _record_done(self, step: Step) -> None:
+        self._progress.done.append(step)
         if step.action == steps.REMOVE:
             self._pool.forget(step.member_id)
-            # Once its record is gone, its name alone could mean another member that has the same one.
+            # After the removal, the name alone could match another member.
             self._goal = replace(self._goal, identity=Identity(member_ids=(step.member_id,)))
 
     def _wait_out(self, refusal: Refusal, cluster: Cluster, limit: float | None = None) -> None:
@@ -216,7 +213,7 @@ class _Loop:
         if refusal.code != codes.CLUSTER_UNSETTLED:
             self._release_lock()
         learner_id = target.member_id if target is not None and target.is_learner else 0
-        self._waiting.wait_out(refusal, cluster, learner_id, limit)
+        self._waiter.wait_out(refusal, cluster, learner_id, limit)
 
     # -- reporting -----------------------------------------------------------------------------------------------------
 
@@ -225,21 +222,21 @@ class _Loop:
         return found if isinstance(found, Member) else None
 
     def _outcome(self, cluster: Cluster) -> Outcome:
-        record = self._record
-        found = record.plan or Plan()
-        after = self._foreseen(cluster, found) if self._check_mode and found.steps else cluster
+        progress = self._progress
+        found = progress.plan or Plan()
+        after = self._predict(cluster, found) if self._check_mode and found.steps else cluster
         return Outcome(
-            before=record.before or cluster,
+            before=progress.before or cluster,
             after=after,
             plan=found,
-            done=tuple(record.done),
-            waits=tuple(self._waiting.waits),
-            warnings=tuple(record.warnings),
+            done=tuple(progress.done),
+            waits=tuple(self._waiter.waits),
+            warnings=tuple(progress.warnings),
             target=self._target(after),
         )
 
     @staticmethod
-    def _foreseen(cluster: Cluster, found: Plan) -> Cluster:
+    def _predict(cluster: Cluster, found: Plan) -> Cluster:
         from ..._core.state.projection import project_all  # pylint: disable=import-outside-toplevel
 
         return project_all(cluster, found.steps)

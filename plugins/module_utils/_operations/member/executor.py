@@ -3,9 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What one run requests of a cluster: under the lock on the membership, one step after the other.
+"""Executes membership steps one at a time under the membership lock.
 
-Apart from `apply`, since most tasks find nothing to do, and every import is paid at each task.
+Separate from `apply`, because most tasks change nothing and each import slows down every task.
 """
 
 from __future__ import annotations
@@ -17,8 +17,8 @@ from ..._client.errors import EtcdError
 from ..._core.refusals import server
 from ..cluster.exceptions import Refused
 from ..cluster.lock import MembershipLock
-from .request import endpoint_for, request, wait_until_spread
-from .retries import Attempts, LookAgain, Refuse, WaitFor
+from .request import endpoint_for, request, wait_for_propagation
+from .retries import Refuse, Replan, Retries, WaitFor
 
 if t.TYPE_CHECKING:
     from ..._core.refusals.refusal import Refusal
@@ -27,51 +27,49 @@ if t.TYPE_CHECKING:
     from ..cluster.endpoint_pool import EndpointPool
     from ..cluster.waiting import Clock, Waiting
 
-# A cluster that is looked at for longer than the lock lasts, this often in one run, is too slow to be changed safely.
-MOST_LOCKS = 8
-_SLOW = "Give only endpoints that answer, and find out why the others do not; then run this again."
+# If the lock expires during observation this many times in one run, the cluster is too slow to change safely.
+MAX_LOCK_ACQUISITIONS = 8
+_SLOW_CLUSTER_NEXT_STEP = "Investigate the unresponsive endpoints, then retry with only those that respond."
 
 
-class Changes:
-    """The lock, what was requested under it, and what came of that.
+class Executor:
+    """Holds the lock, sends requests and handles their failures.
 
-    `look` reads the cluster again; `wait_out` waits while a refusal may pass, for at most so many seconds.
+    `observe` rereads the cluster. `wait_out` waits for a refusal to clear, with a timeout in seconds.
     """
 
     def __init__(
         self,
         pool: EndpointPool,
-        waiting: Waiting,
+        waiter: Waiting,
         clock: Clock,
-        look: t.Callable[[], Cluster],
+        observe: t.Callable[[], Cluster],
         wait_out: t.Callable[[Refusal, Cluster, float], None],
     ) -> None:
         self._pool = pool
-        self._waiting = waiting
+        self._waiter = waiter
         self._clock = clock
-        self._look = look
+        self._observe = observe
         self._wait_out = wait_out
         self._lock = MembershipLock(clock.monotonic, pool.connection.request_timeout)
-        self._attempts = Attempts()
+        self._retries = Retries()
         self._was_locked_out = False
 
-    def has_lock(self, cluster: Cluster) -> bool:
-        """Whether this run may change the membership now. Just taken, the lock calls for one more look at the
-        cluster.
-        """
+    def ensure_lock(self, cluster: Cluster) -> bool:
+        """Whether the lock was already held. If not, tries to acquire it; the caller must then observe again."""
         if self._lock.is_held:
             return True
         endpoint = self._pool.voter_of(cluster)
-        if self._lock.times_taken >= MOST_LOCKS:
-            words = f"the lock on the membership ran out {MOST_LOCKS} times while the cluster was queried"
-            raise EtcdError(errors.TIMEOUT, words, next_step=_SLOW)
+        if self._lock.acquisitions >= MAX_LOCK_ACQUISITIONS:
+            message = f"the membership lock expired {MAX_LOCK_ACQUISITIONS} times while the cluster was queried"
+            raise EtcdError(errors.TIMEOUT, message, next_step=_SLOW_CLUSTER_NEXT_STEP)
         if endpoint is not None and not self._lock.acquire(endpoint):
             self._was_locked_out = True
-            self._waiting.wait_out(server.locked(cluster, self._lock.may_be_our_own), cluster)
+            self._waiter.wait_out(server.locked(cluster, self._lock.may_be_our_own), cluster)
         elif self._was_locked_out:
-            # What etcd turns down from now on has not been waited for yet.
+            # Time spent waiting for the lock does not count towards the limit for later rejections.
             self._was_locked_out = False
-            self._waiting.went_on()
+            self._waiter.record_progress()
         return False
 
     def renew_lock(self, cluster: Cluster) -> None:
@@ -82,40 +80,40 @@ class Changes:
     def release_lock(self, cluster: Cluster) -> None:
         self._lock.release(self._pool.voter_of(cluster))
 
-    def found_done(self, cluster: Cluster) -> Step | None:
-        """The step whose answer was lost, if the cluster shows its effect now."""
-        return self._attempts.found_done(cluster)
+    def find_applied(self, cluster: Cluster) -> Step | None:
+        """The unacknowledged step, if the cluster now shows its effect."""
+        return self._retries.find_applied(cluster)
 
-    def with_doubt(self, cause: Refused | EtcdError) -> Refused | EtcdError:
-        """What a run ends with, if a request of its own was never answered."""
-        return self._attempts.with_doubt(cause)
+    def final_error(self, cause: Refused | EtcdError) -> Refused | EtcdError:
+        """The error to report, taking into account a request that got no response."""
+        return self._retries.final_error(cause)
 
     def request(self, step: Step, cluster: Cluster) -> bool:
-        """Whether etcd said that the step is done. Returns where planning again may help, raises where it cannot."""
-        endpoint = endpoint_for(self._pool, cluster, step, self._attempts.turned_down)
+        """Whether etcd acknowledged the step. Returns False if replanning may help, and raises if it cannot."""
+        endpoint = endpoint_for(self._pool, cluster, step, self._retries.rejections)
         if endpoint is None:
-            raise EtcdError(errors.SERVER_ERROR, f"cannot {step}: no voter answers that could carry it out")
-        self._attempts.begin(step)
+            raise EtcdError(errors.SERVER_ERROR, f"cannot {step}: no eligible voting member responds")
+        self._retries.begin(step)
         try:
             request(endpoint, step)
         except EtcdError as error:
-            self._react(error, step, cluster)
+            self._handle_error(error, step, cluster)
             return False
-        self._attempts.acknowledged()
+        self._retries.acknowledged()
         return True
 
-    def _react(self, error: EtcdError, step: Step, cluster: Cluster) -> None:
-        reaction = self._attempts.failed(error, step, cluster, self._look)
-        if isinstance(reaction, WaitFor):
-            self._wait_out(reaction.refusal, cluster, reaction.limit)
-        elif isinstance(reaction, LookAgain):
-            self._pool.remember(error.endpoint, error)
-            self._clock.sleep(reaction.pause)
-        elif isinstance(reaction, Refuse):
-            raise Refused(reaction.refusal)
+    def _handle_error(self, error: EtcdError, step: Step, cluster: Cluster) -> None:
+        decision = self._retries.failed(error, step, cluster, self._observe)
+        if isinstance(decision, WaitFor):
+            self._wait_out(decision.refusal, cluster, decision.limit)
+        elif isinstance(decision, Replan):
+            self._pool.record_result(error.endpoint, error)
+            self._clock.sleep(decision.pause)
+        elif isinstance(decision, Refuse):
+            raise Refused(decision.refusal)
         else:
-            raise reaction.error
+            raise decision.error
 
-    def wait_until_spread(self, step: Step, cluster: Cluster) -> str:
-        """Until all members know of a step that is done; a warning where some do not."""
-        return wait_until_spread(self._pool, cluster, step, self._clock)
+    def wait_for_propagation(self, step: Step, cluster: Cluster) -> str:
+        """Waits until all members have applied the step. Returns a warning on timeout."""
+        return wait_for_propagation(self._pool, cluster, step, self._clock)

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Requesting one step of a plan: which endpoint gets it, what its failure means, and when it has arrived everywhere."""
+"""Sends one step to a suitable endpoint and waits for it to propagate."""
 
 from __future__ import annotations
 
@@ -23,14 +23,16 @@ from ..cluster.waiting import Clock
 if t.TYPE_CHECKING:
     from ..._client.endpoint import Endpoint
 
-SECONDS_TO_SPREAD = 5.0
+PROPAGATION_TIMEOUT_SECONDS = 5.0
 _POLL_SECONDS = 0.02
 
 
 def endpoint_for(pool: EndpointPool, cluster: Cluster, step: Step, attempt: int = 0) -> Endpoint | None:
-    """Where to send a step: to the leader, but never to the member that is to be removed; on later attempts to the
-    others in turn, since each member judges the health of the cluster by its own connections. An unhealthy voter is
-    asked only where none is healthy: an alarm that all have raised keeps none of them from changing the membership."""
+    """Chooses the endpoint for a step: preferably the leader, and never the member being removed.
+
+    Retries rotate through the other voting members, because each judges cluster health by its own connections.
+    Unhealthy members are used only if none is healthy: a cluster-wide alarm does not prevent membership changes.
+    """
     ranked = sorted(
         (
             voter
@@ -39,11 +41,11 @@ def endpoint_for(pool: EndpointPool, cluster: Cluster, step: Step, attempt: int 
         ),
         key=lambda voter: (voter.member_id != cluster.leader_id, voter.member_id),
     )
-    fit = [voter for voter in ranked if is_healthy(cluster, voter)] or ranked
+    eligible = [voter for voter in ranked if is_healthy(cluster, voter)] or ranked
     if step.action in (steps.MOVE_LEADER, steps.PROMOTE):
-        # Only the leader can, on some releases, and an alarm does not keep it from that.
-        fit, attempt = ranked, 0
-    return pool.member(fit[attempt % len(fit)].member_id) if fit else None
+        # Some etcd versions accept these only on the leader, and an alarm does not block them.
+        eligible, attempt = ranked, 0
+    return pool.member(eligible[attempt % len(eligible)].member_id) if eligible else None
 
 
 def request(endpoint: Endpoint, step: Step) -> None:
@@ -61,75 +63,82 @@ _REQUESTS: t.Mapping[str, t.Callable[[Endpoint, Step], t.Any]] = {
 }
 
 
-def wait_until_spread(pool: EndpointPool, cluster: Cluster, step: Step, clock: Clock) -> str:
-    """Waits until every member that answered before has the step in its own list, and acts on it.
+def wait_for_propagation(pool: EndpointPool, cluster: Cluster, step: Step, clock: Clock) -> str:
+    """Waits until every responding member has applied the step. Returns a warning on timeout, otherwise "".
 
-    A joiner that asks a voter which lacks it dies with "member count is unequal" (etcd issue 14174); a member that was
-    promoted answers "not supported for learner" until it knows. Returns a warning when that takes too long, else
-    nothing.
+    A joining member exits with "member count is unequal" if it queries a member that has not applied its addition (etcd
+    issue 14174). A promoted member responds "not supported for learner" until it has applied its promotion.
     """
     leaving = step.member_id if step.action == steps.REMOVE else 0
     watched = tuple(
         member for member in cluster.members if pool.member(member.member_id) and member.member_id != leaving
     )
-    deadline = clock.monotonic() + min(SECONDS_TO_SPREAD, pool.connection.request_timeout)
+    deadline = clock.monotonic() + min(PROPAGATION_TIMEOUT_SECONDS, pool.connection.request_timeout)
     while True:
-        behind = _behind(pool, watched, step)
+        behind = _lagging_members(pool, watched, step)
         if not behind:
             return ""
         if clock.monotonic() >= deadline:
-            return f"The request to {step} was carried out, but is not known to {', '.join(behind)} yet."
+            return f"The request to {step} succeeded, but has not propagated to {', '.join(behind)} yet."
         clock.sleep(_POLL_SECONDS)
 
 
-def _behind(pool: EndpointPool, watched: tuple[Member, ...], step: Step) -> list[str]:
-    """The labels of those members that do not know of the step yet."""
+def _lagging_members(pool: EndpointPool, watched: tuple[Member, ...], step: Step) -> list[str]:
+    """The labels of the members that have not applied the step yet."""
     endpoints = [pool.at(pool.url_of[member.member_id]) for member in watched]
-    answers = ask_each(endpoints, lambda endpoint: _KNOWS[step.action](endpoint, step), pool.connection.request_timeout)
-    for member, answer in zip(watched, answers):
-        pool.remember(pool.url_of[member.member_id], answer.error)
+    responses = ask_each(
+        endpoints, lambda endpoint: _HAS_APPLIED[step.action](endpoint, step), pool.connection.request_timeout
+    )
+    for member, response in zip(watched, responses):
+        pool.record_result(pool.url_of[member.member_id], response.error)
     return [
-        member.label for member, answer in zip(watched, answers) if not answer.value and not _is_excused(answer.error)
+        member.label
+        for member, response in zip(watched, responses)
+        if not response.value and not _is_unreachable(response.error)
     ]
 
 
-def _is_excused(error: EtcdError | None) -> bool:
-    """A member that cannot be asked is not waited for: its health was judged before, and will be again."""
+def _is_unreachable(error: EtcdError | None) -> bool:
+    """Unreachable members are not awaited: their health is checked before and after the step."""
     return error is not None and error.code != errors.NOT_FOR_LEARNER
 
 
-def _lists(endpoint: Endpoint) -> MemberList:
+def _local_member_list(endpoint: Endpoint) -> MemberList:
     return endpoint.member_list(linearizable=False)
 
 
-def _knows_added(endpoint: Endpoint, step: Step) -> bool:
+def _has_peer_urls(endpoint: Endpoint, step: Step) -> bool:
     if endpoint.status().is_learner:
-        return True  # a learner cannot be asked for its list
-    return any(comparable(member.peer_urls) == comparable(step.peer_urls) for member in _lists(endpoint).members)
+        return True  # a learner does not serve the member list
+    return any(
+        comparable(member.peer_urls) == comparable(step.peer_urls) for member in _local_member_list(endpoint).members
+    )
 
 
-def _knows_promoted(endpoint: Endpoint, step: Step) -> bool:
+def _has_promotion(endpoint: Endpoint, step: Step) -> bool:
     status = endpoint.status()
     if status.is_learner:
         return status.member_id != step.member_id
-    return any(member.member_id == step.member_id and member.is_voter for member in _lists(endpoint).members)
+    return any(
+        member.member_id == step.member_id and member.is_voter for member in _local_member_list(endpoint).members
+    )
 
 
-def _knows_removed(endpoint: Endpoint, step: Step) -> bool:
+def _has_removal(endpoint: Endpoint, step: Step) -> bool:
     if endpoint.status().is_learner:
         return True
-    return all(member.member_id != step.member_id for member in _lists(endpoint).members)
+    return all(member.member_id != step.member_id for member in _local_member_list(endpoint).members)
 
 
-def _follows(endpoint: Endpoint, step: Step) -> bool:
+def _has_new_leader(endpoint: Endpoint, step: Step) -> bool:
     return endpoint.status().leader_id == step.member_id
 
 
-_KNOWS: t.Mapping[str, t.Callable[[Endpoint, Step], bool]] = {
-    steps.ADD_LEARNER: _knows_added,
-    steps.ADD_VOTER: _knows_added,
-    steps.UPDATE_PEER_URLS: _knows_added,
-    steps.PROMOTE: _knows_promoted,
-    steps.MOVE_LEADER: _follows,
-    steps.REMOVE: _knows_removed,
+_HAS_APPLIED: t.Mapping[str, t.Callable[[Endpoint, Step], bool]] = {
+    steps.ADD_LEARNER: _has_peer_urls,
+    steps.ADD_VOTER: _has_peer_urls,
+    steps.UPDATE_PEER_URLS: _has_peer_urls,
+    steps.PROMOTE: _has_promotion,
+    steps.MOVE_LEADER: _has_new_leader,
+    steps.REMOVE: _has_removal,
 }

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Restarting a member on its host: both gates of a rolling change, and what is done between them."""
+"""Restarts the local member, with the safety checks before and after each step of a rolling restart."""
 
 from __future__ import annotations
 
@@ -30,14 +30,14 @@ if t.TYPE_CHECKING:
 
 
 class Patience(t.NamedTuple):
-    """How long is waited for each thing, and for a member without progress, in seconds."""
+    """The limits for each wait and for a member that makes no progress, in seconds."""
 
     wait_timeout: float
     stall_timeout: float
 
 
-class Restarted(t.NamedTuple):
-    """What came of both gates, and how many seconds systemd took in between; None where nothing was restarted."""
+class RestartResult(t.NamedTuple):
+    """The combined outcome of both checks, and the duration of the systemd restart (None if there was none)."""
 
     outcome: Outcome
     seconds: float | None = None
@@ -48,80 +48,83 @@ def restart(
     goal: Goal,
     restart_unit: t.Callable[[Member], None],
     awaits_return: bool,
-    patience: Patience,
+    timeouts: Patience,
     check_mode: bool,
     clock: Clock = time,
-) -> Restarted:
-    """Restarts the member once the others keep the quorum without it, and returns when it is a healthy voter again. The
-    goal is that it may be stopped.
+) -> RestartResult:
+    """Restarts the member once the cluster keeps quorum without it, and optionally waits until it is healthy.
 
-    `restart_unit` returns when the new process is ready, or raises Refused if it did nothing and EtcdError if it
-    failed. Raises ApplyFailed.
+    `goal` is the condition for stopping it. `restart_unit` returns when the new process is ready; it raises Refused if
+    it did nothing and EtcdError if it failed. Raises ApplyFailed.
     """
-    spared = apply(pool, goal, *patience, check_mode, clock)
-    member = t.cast("Member", spared.target)
+    precheck = apply(pool, goal, *timeouts, check_mode, clock)
+    member = t.cast("Member", precheck.target)
     step = Step(RESTART, member.member_id, member.name, member.peer_urls)
-    planned = spared._replace(plan=spared.plan._replace(steps=(*spared.plan.steps, step)))
+    planned = precheck._replace(plan=precheck.plan._replace(steps=(*precheck.plan.steps, step)))
     if check_mode:
-        return Restarted(planned)
+        return RestartResult(planned)
     began = clock.monotonic()
     try:
         restart_unit(member)
     except Refused as cause:
-        raise ApplyFailed(cause, spared.done, spared.waits, spared.after) from cause
+        raise ApplyFailed(cause, precheck.done, precheck.waits, precheck.after) from cause
     except EtcdError as cause:
-        raise ApplyFailed(cause, (*spared.done, step), spared.waits, spared.after) from cause
+        raise ApplyFailed(cause, (*precheck.done, step), precheck.waits, precheck.after) from cause
     seconds = round(clock.monotonic() - began, 2)
-    outcome = planned._replace(done=(*spared.done, step))
+    outcome = planned._replace(done=(*precheck.done, step))
     if awaits_return:
         state = STARTED if member.is_learner else RUNNING
-        outcome = _returned(pool, Goal(state, goal.identity), outcome, patience, clock)
-    return Restarted(outcome, seconds)
+        outcome = _wait_for_rejoin(pool, Goal(state, goal.identity), outcome, timeouts, clock)
+    return RestartResult(outcome, seconds)
 
 
-def _returned(pool: EndpointPool, goal: Goal, restarted: Outcome, patience: Patience, clock: Clock) -> Outcome:
-    """What came of all, once the member is back."""
+def _wait_for_rejoin(pool: EndpointPool, goal: Goal, restarted: Outcome, timeouts: Patience, clock: Clock) -> Outcome:
+    """Waits for the member to rejoin, and returns the combined outcome."""
     try:
-        wait_for_answer(pool, patience.wait_timeout, clock)
-        back = apply(pool, goal, *patience, False, clock)
-    except ApplyFailed as stop:
-        waits = (*restarted.waits, *stop.waits)
-        raise ApplyFailed(stop.cause, restarted.done, waits, stop.cluster or restarted.after) from stop.cause
+        wait_for_answer(pool, timeouts.wait_timeout, clock)
+        rejoined = apply(pool, goal, *timeouts, False, clock)
+    except ApplyFailed as failure:
+        waits = (*restarted.waits, *failure.waits)
+        raise ApplyFailed(failure.cause, restarted.done, waits, failure.cluster or restarted.after) from failure.cause
     except (Refused, EtcdError) as cause:
         raise ApplyFailed(cause, restarted.done, restarted.waits, restarted.after) from cause
-    return back._replace(
+    return rejoined._replace(
         before=restarted.before,
         plan=restarted.plan,
         done=restarted.done,
-        waits=(*restarted.waits, *back.waits),
-        warnings=tuple(dict.fromkeys((*restarted.warnings, *back.warnings))),
+        waits=(*restarted.waits, *rejoined.waits),
+        warnings=tuple(dict.fromkeys((*restarted.warnings, *rejoined.warnings))),
     )
 
 
 def roll_back(
-    pool: EndpointPool, goal: Goal, stop: ApplyFailed, activation: Activation, patience: Patience
+    pool: EndpointPool, goal: Goal, failure: ApplyFailed, activation: Activation, timeouts: Patience
 ) -> EtcdError | Refused:
-    """Handles a restart with new files that has failed. Returns the error to report."""
+    """Handles a failed restart with new files. Returns the error to report."""
 
     def verify() -> None:
         try:
-            wait_for_answer(pool, patience.wait_timeout)
-            apply(pool, Goal(STARTED, goal.identity), *patience, False, time)
+            wait_for_answer(pool, timeouts.wait_timeout)
+            apply(pool, Goal(STARTED, goal.identity), *timeouts, False, time)
         except (ApplyFailed, Refused) as cause:
             raise EtcdError(RESTART_FAILED, str(cause)) from cause
 
-    if stop.cluster and isinstance(stop.cause, Refused) and is_catching_up(stop.cluster, stop.done[-1].member_id):
-        return stop.cause
+    if (
+        failure.cluster
+        and isinstance(failure.cause, Refused)
+        and is_catching_up(failure.cluster, failure.done[-1].member_id)
+    ):
+        return failure.cause
     try:
         versions = [status.storage_version for status in observe(pool).statuses]
     except (EtcdError, Refused):
         versions = []
-    error = stop.cause if isinstance(stop.cause, EtcdError) else EtcdError(RESTART_FAILED, str(stop.cause))
+    error = failure.cause if isinstance(failure.cause, EtcdError) else EtcdError(RESTART_FAILED, str(failure.cause))
     return activation.handle_failure(error, verify, versions)
 
 
 def running_member(run: Runner, unit: str) -> int:
-    """The id of the member that a unit runs; 0 where it runs none, or where this user may not look."""
+    """The ID of the member that a unit runs; 0 if it runs none or permission is denied."""
     try:
         places = places_of(find_service(run, unit).pid)
     except OSError:

@@ -3,10 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""The attempts at one change: what a request that was not acknowledged calls for.
+"""The retry policy for unacknowledged membership requests.
 
-A change whose answer was lost may have been made. So nothing is requested again before the member list was read again,
-and a change that shows in the list counts as done, whoever was heard to say so.
+A change may have been applied even if its response was lost. The member list is therefore reread before each retry, and
+a change that appears in it counts as done without an acknowledgement.
 """
 
 from __future__ import annotations
@@ -22,10 +22,10 @@ from ..._core.state.model import Cluster
 from ..._core.state.projection import is_done
 from ..._core.state.steps import Step
 from ..cluster.exceptions import Refused
-from ..cluster.waiting import SECONDS_TO_SETTLE
+from ..cluster.waiting import SETTLE_TIMEOUT_SECONDS
 
-# The list has changed under us: plan again from what it is now.
-OVERTAKEN = frozenset(
+# The member list changed concurrently, so the plan is stale.
+CONFLICT_ERRORS = frozenset(
     (
         errors.MEMBER_ID_EXISTS,
         errors.PEER_URL_EXISTS,
@@ -36,112 +36,111 @@ OVERTAKEN = frozenset(
     )
 )
 
-# A change whose outcome stays unknown this often is given up; each time the list was read again first.
-MOST_UNCERTAIN_ATTEMPTS = 3
-# An id is made of the peer URLs and the second: after add and remove in one second, the next second gives another one.
-SECONDS_TO_ANOTHER_ID = 1.1
-SECONDS_BEFORE_ANOTHER_LOOK = 0.2
+# Fail after this many attempts with an unknown outcome.
+MAX_UNCERTAIN_ATTEMPTS = 3
+# A member ID is derived from the peer URLs and the time in seconds. After an add and a remove in the same second, a new
+# ID is available only in the next.
+NEW_ID_DELAY_SECONDS = 1.1
+RETRY_DELAY_SECONDS = 0.2
 
 
-# What a run ends with when the same answer has come too often; the code itself where it tells as much.
-_GIVEN_UP: t.Mapping[str, str] = {
+# The error code to report when retries are exhausted. Other codes are reported unchanged.
+_EXHAUSTED_CODES: t.Mapping[str, str] = {
     **dict.fromkeys(errors.UNCERTAIN, errors.TIMEOUT),
-    **dict.fromkeys((*OVERTAKEN, errors.NOT_A_LEARNER), errors.SERVER_ERROR),
+    **dict.fromkeys((*CONFLICT_ERRORS, errors.NOT_A_LEARNER), errors.SERVER_ERROR),
 }
 
 
 class WaitFor(t.NamedTuple):
-    """Wait until the refusal passes, for at most `limit` seconds, and plan again."""
+    """Wait up to `limit` seconds for the refusal to clear, then replan."""
 
     refusal: Refusal
     limit: float
 
 
 class Refuse(t.NamedTuple):
-    """Give up: etcd turned the change down for a reason that does not pass."""
+    """Stop: etcd rejected the change permanently."""
 
     refusal: Refusal
 
 
-class LookAgain(t.NamedTuple):
-    """Pause for so many seconds, read the list again, and plan from it."""
+class Replan(t.NamedTuple):
+    """Sleep for `pause` seconds, reread the member list, then replan."""
 
     pause: float
 
 
 class Fail(t.NamedTuple):
-    """Give up with this error."""
+    """Stop with this error."""
 
     error: EtcdError
 
 
-Reaction = t.Union[WaitFor, Refuse, LookAgain, Fail]
+RetryDecision = t.Union[WaitFor, Refuse, Replan, Fail]
 
 
-class Attempts:
-    """What was requested and not acknowledged, and how often."""
+class Retries:
+    """Tracks unacknowledged requests and decides whether to retry them."""
 
     def __init__(self) -> None:
         self._tried: Step | None = None
-        self._unanswered: Step | None = None
+        self._in_doubt: Step | None = None
         self._is_retry = False
         self._uncertain = 0
-        self.turned_down = 0
+        self.rejections = 0
 
     def begin(self, step: Step) -> None:
         self._is_retry = self._tried == step
         self._tried = step
 
     def acknowledged(self) -> None:
-        self._tried = self._unanswered = None
-        self._uncertain = self.turned_down = 0
+        self._tried = self._in_doubt = None
+        self._uncertain = self.rejections = 0
 
-    def found_done(self, cluster: Cluster) -> Step | None:
-        """The step whose answer was lost, if the cluster shows its effect now."""
-        step = self._tried or self._unanswered
+    def find_applied(self, cluster: Cluster) -> Step | None:
+        """The unacknowledged step, if the cluster now shows its effect."""
+        step = self._tried or self._in_doubt
         if step is None or not is_done(cluster, step):
             return None
-        self._tried = self._unanswered = None
+        self._tried = self._in_doubt = None
         return step
 
-    def failed(self, error: EtcdError, step: Step, cluster: Cluster, look: t.Callable[[], Cluster]) -> Reaction:
-        """What the error calls for. `look` reads the cluster again, where the error alone does not tell."""
-        if error.code in OVERTAKEN and not self._is_retry:
-            self._tried = None  # somebody else's change, then, and not a lost answer of our own
+    def failed(self, error: EtcdError, step: Step, cluster: Cluster, observe: t.Callable[[], Cluster]) -> RetryDecision:
+        """Decides how to handle the error. `observe` rereads the cluster if the error is ambiguous."""
+        if error.code in CONFLICT_ERRORS and not self._is_retry:
+            self._tried = None  # a concurrent change, not a lost response
         if error.code == errors.UNHEALTHY_CLUSTER:
             self._tried = None
-            self.turned_down += 1
-            return WaitFor(server.unsettled(step, cluster, error.server_words), SECONDS_TO_SETTLE)
+            self.rejections += 1
+            return WaitFor(server.unsettled(step, cluster, error.server_words), SETTLE_TIMEOUT_SECONDS)
         if error.code == errors.NOT_ENOUGH_STARTED:
             return Refuse(server.not_enough_started(step, cluster, error.server_words))
-        if error.code == errors.NOT_A_LEARNER and not is_done(look(), step):
+        if error.code == errors.NOT_A_LEARNER and not is_done(observe(), step):
             return Refuse(server.not_a_learner(step, cluster, error.server_words))
-        is_open = error.sent or error.code in errors.UNCERTAIN
-        if is_open or error.code in OVERTAKEN or error.code == errors.NOT_A_LEARNER:
-            return self._look_again(error, step)
+        is_uncertain = error.sent or error.code in errors.UNCERTAIN
+        if is_uncertain or error.code in CONFLICT_ERRORS or error.code == errors.NOT_A_LEARNER:
+            return self._retry(error, step)
         return Fail(error)
 
-    def with_doubt(self, cause: Refused | EtcdError) -> Refused | EtcdError:
-        """What a run ends with, if a request of its own was never answered: an error that says so. A refusal would
-        promise that nothing was changed.
-        """
-        if self._unanswered is None:
+    def final_error(self, cause: Refused | EtcdError) -> Refused | EtcdError:
+        """If a request got no response, returns an error that says so. A refusal would imply that nothing changed."""
+        if self._in_doubt is None:
             return cause
-        words = f"{cause}; the request to {self._unanswered} was not answered, and may still be applied"
+        message = f"{cause}; the request to {self._in_doubt} got no response and may still be applied"
         if isinstance(cause, EtcdError):
-            return EtcdError(cause.code, words, cause.endpoint, cause.server_words, next_step=cause.next_step)
-        return EtcdError(errors.TIMEOUT, words, next_step=f"{cause.refusal.next_step} Then run this again.")
+            return EtcdError(cause.code, message, cause.endpoint, cause.server_words, next_step=cause.next_step)
+        return EtcdError(errors.TIMEOUT, message, next_step=f"{cause.refusal.next_step} Then retry.")
 
-    def _look_again(self, error: EtcdError, step: Step) -> Reaction:
+    def _retry(self, error: EtcdError, step: Step) -> RetryDecision:
         if error.sent:
-            self._unanswered = step
+            self._in_doubt = step
         self._uncertain += 1
-        if self._uncertain >= MOST_UNCERTAIN_ATTEMPTS:
-            code = _GIVEN_UP.get(error.code, error.code)
-            words = f"{error.message}; tried {self._uncertain} times, and the list does not show it"
-            return Fail(EtcdError(code, words, error.endpoint, error.server_words))
+        if self._uncertain >= MAX_UNCERTAIN_ATTEMPTS:
+            code = _EXHAUSTED_CODES.get(error.code, error.code)
+            message = f"{error.message}; tried {self._uncertain} times, but the member list does not show the change"
+            return Fail(EtcdError(code, message, error.endpoint, error.server_words))
         is_id_taken = step.action in (steps.ADD_LEARNER, steps.ADD_VOTER) and error.code in (
             errors.MEMBER_NOT_FOUND,
             errors.MEMBER_ID_EXISTS,
         )
-        return LookAgain(SECONDS_TO_ANOTHER_ID if is_id_taken else SECONDS_BEFORE_ANOTHER_LOOK * self._uncertain)
+        return Replan(NEW_ID_DELAY_SECONDS if is_id_taken else RETRY_DELAY_SECONDS * self._uncertain)

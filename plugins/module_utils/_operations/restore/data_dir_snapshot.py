@@ -3,10 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Making a snapshot of all that a stopped member has, its whole log included.
+"""Creates a snapshot from a stopped member's data, including its entire WAL.
 
-Etcd itself does it, on a copy beside them, which shares with them what it can. Whatever goes wrong, the data of the
-member stay as they are.
+etcd replays the WAL on a copy, which shares files with the original where possible. The original data is never
+modified, even on failure.
 """
 
 from __future__ import annotations
@@ -27,24 +27,24 @@ from ..._formats.database import NoDatabase
 from ..._formats.database_pages import DamagedPage
 from ..._formats.database_records import verify_database
 from ..._formats.stored_members import StoredMember
-from ..backup.snapshot import growing_file, require_room
+from ..backup.snapshot import partial_file, require_room
 from ..backup.snapshot_input import append_checksum
 from ..backup.snapshot_records import GROWING, require_replaceable, time_text, write_record
-from ..backup.verification import described, unusable
+from ..backup.verification import unusable, verify_contents
 from ..cluster.exceptions import Refused
-from ..host.offline import database_in, read_database, read_directory_and_log
-from .data_dir_copy import LogEnd, copy_data_dir, copy_database, room_for_copy
+from ..host.offline import database_path, read_database, read_directory_and_log
+from .data_dir_copy import LogEnd, copy_data_dir, copy_database, max_copy_size
 from .isolated_member import apply_log
 from .rehearsal import rehearse
 
-# In the data directory, since nothing else is on the same file system for certain.
+# Inside the data directory, the only location that is certain to be on the same file system.
 _WORK = "snapshot.work"
-_PIECE_BYTES = 1 << 20
+_CHUNK_BYTES = 1 << 20
 _COPY_ATTEMPTS = 3
 
 
 class StoppedMember(t.NamedTuple):
-    """Where a member has its data, the etcd binary that it ran, and whether its log is to be ignored."""
+    """A member's directories, the etcd binary that it ran, and whether to ignore its WAL."""
 
     data_dir: str
     wal_dir: str
@@ -55,10 +55,10 @@ class StoppedMember(t.NamedTuple):
 def save_stopped_member(
     member: StoppedMember, path: str, seconds: float, check: bool = False, rehearse_with: str | None = None
 ) -> Snapshot | None:
-    """Writes the snapshot to `path`, in place of what is there; with `check` it only looks. Raises Refused and
-    EtcdError.
+    """Writes the snapshot to `path`, replacing any existing file. With `check`, changes nothing.
 
     With the etcd binary `rehearse_with`, the snapshot must pass a rehearsal, and the member may still be running.
+    Raises Refused and EtcdError.
     """
     require_replaceable(path)
     work = os.path.join(member.data_dir, _WORK)
@@ -68,18 +68,18 @@ def save_stopped_member(
             _inspect(member, path, bool(rehearse_with))
             return None
         found = _consistent_copy(member, path, copy, bool(rehearse_with))
-        _verify(member, database_in(copy))
+        _verify(member, database_path(copy))
         if member.database_only:
-            # Etcd reserves space after the last page.
-            os.truncate(database_in(copy), found.database_size or 0)
+            # etcd preallocates space after the last page.
+            os.truncate(database_path(copy), found.database_size or 0)
         else:
             apply_log(member.program, work, copy, found.last_index or 0, seconds)
-        snapshot = _as_snapshot(member, database_in(copy), found)
+        snapshot = _as_snapshot(member, database_path(copy), found)
         if rehearse_with:
             rehearse(snapshot, rehearse_with, work)
         snapshot = snapshot._replace(path=path)
         write_record(snapshot)
-        move(database_in(copy), path)
+        move(database_path(copy), path)
         return snapshot
     except OSError as error:
         raise unusable(path, error) from error
@@ -93,21 +93,21 @@ def _inspect(member: StoppedMember, path: str, may_run: bool) -> tuple[DataDirec
     found, log = read_directory_and_log(member.data_dir, member.wal_dir)
     if found.in_use and not may_run:
         raise Refused(data_in_use(member.data_dir))
-    itself = _itself(found, found.members_at_last_index)
+    local = _local_member(found, found.members_at_last_index)
     if member.database_only and found.database_readable:
-        end, needed = None, os.path.getsize(database_in(member.data_dir))
-    elif found.damaged or log is None or itself is None:
+        end, needed = None, os.path.getsize(database_path(member.data_dir))
+    elif found.damaged or log is None or local is None:
         raise Refused(unusable_directory(member.data_dir, found))
     else:
-        end = LogEnd(log.end, committed_end(log, _promoted(itself)))
-        needed = room_for_copy(member.data_dir, member.wal_dir, end)
-    for place in (os.path.join(member.data_dir, _WORK), path):
-        require_room(place, needed)
+        end = LogEnd(log.end, committed_end(log, _promoted(local)))
+        needed = max_copy_size(member.data_dir, member.wal_dir, end)
+    for destination in (os.path.join(member.data_dir, _WORK), path):
+        require_room(destination, needed)
     return found, end
 
 
 def _consistent_copy(member: StoppedMember, path: str, copy: str, may_run: bool) -> DataDirectory:
-    """Copies the data between two transactions of the database, and returns what they hold. Raises Refused, OSError."""
+    """Copies the data between two database transactions, and returns its description. Raises Refused, OSError."""
     work = os.path.dirname(copy)
     for _attempt in range(_COPY_ATTEMPTS):
         # A run that was killed may have left it behind.
@@ -125,7 +125,7 @@ def _consistent_copy(member: StoppedMember, path: str, copy: str, may_run: bool)
 
 
 def _verify(member: StoppedMember, database: str) -> None:
-    """Etcd can crash or hang on a damaged page, so the copy is verified first. Raises Refused."""
+    """etcd can crash or hang on a damaged page, so the copy is verified first. Raises Refused."""
     with open(database, "rb") as file:
         try:
             verify_database(lambda position, size: os.pread(file.fileno(), size, position))
@@ -133,23 +133,23 @@ def _verify(member: StoppedMember, database: str) -> None:
             raise Refused(data_damaged(member.data_dir, [f"the database is damaged: {error}"])) from error
 
 
-def _itself(found: DataDirectory, members: t.Iterable[Member] | None) -> Member | None:
+def _local_member(found: DataDirectory, members: t.Iterable[Member] | None) -> Member | None:
     return next((one for one in members or () if one.member_id == found.member_id), None)
 
 
-def _promoted(itself: Member) -> StoredMember | None:
-    return StoredMember(itself.member_id, itself.name, itself.peer_urls) if itself.is_learner else None
+def _promoted(local: Member) -> StoredMember | None:
+    return StoredMember(local.member_id, local.name, local.peer_urls) if local.is_learner else None
 
 
 def _as_snapshot(member: StoppedMember, database: str, found: DataDirectory) -> Snapshot:
-    # A copy that has applied its log has forgotten the other members.
+    # The replay removes the other members from the copy.
     members = found.stored_members if member.database_only else found.members_at_last_index
-    itself = _itself(found, members)
+    local = _local_member(found, members)
     checksum = append_checksum(database)
     with open(database, "rb") as file:
-        return described(database, file.fileno(), checksum)._replace(
+        return verify_contents(database, file.fileno(), checksum)._replace(
             cluster_id=hex_id(found.cluster_id) if found.cluster_id else None,
-            member=itself.name if itself else None,
+            member=local.name if local else None,
             members=members,
             taken_at=time_text(time.time()),
         )
@@ -162,9 +162,9 @@ def move(file: str, path: str) -> None:
     except OSError as error:
         if error.errno != errno.EXDEV:
             raise
-        with open(file, "rb") as source, growing_file(path + GROWING) as descriptor:
+        with open(file, "rb") as source, partial_file(path + GROWING) as descriptor:
             os.ftruncate(descriptor, 0)
             with os.fdopen(descriptor, "wb", closefd=False) as target:
-                shutil.copyfileobj(source, target, _PIECE_BYTES)
+                shutil.copyfileobj(source, target, _CHUNK_BYTES)
             os.fsync(descriptor)
             os.rename(path + GROWING, path)

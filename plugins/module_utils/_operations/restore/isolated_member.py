@@ -19,31 +19,28 @@ from ..._client.errors import EtcdError
 from ..._client.http1 import HttpConnection, NotHttp
 from ..._core.service.etcd_log import failure_cause
 from ..._formats.prometheus_text import samples
-from ..host.throwaway import NOWHERE, NotReady, NotStarted, Throwaway, running
+from ..host.throwaway import UNREACHABLE_URL, NotReady, NotStarted, Throwaway, running
 
 _APPLIED = "etcd_server_proposals_applied_total"
-_LARGEST_PAGE = 16 * 1024 * 1024
+_MAX_METRICS_BYTES = 16 * 1024 * 1024
 _REQUEST_SECONDS = 5.0
 _STOP_SECONDS = 60.0
-_LAST_WORDS = 500
-# Sockets below its own directory: no other user reaches it, and no port is taken. Etcd 3.4 wants a colon in each.
+_LOG_TAIL_CHARS = 500
+# Unix sockets in the working directory are private and need no port. etcd 3.4 requires a colon in each name.
 _CLIENTS, _PEERS = "clients:0", "peers:0"
 
 
-def apply_log(program: str, directory: str, data_dir: str, last_index: int, seconds: float) -> None:
-    """Starts a program of etcd on a data directory whose log is committed up to `last_index`, and stops it when it has
-    applied all of that. Raises EtcdError.
+def apply_log(binary: str, directory: str, data_dir: str, last_index: int, seconds: float) -> None:
+    """Runs etcd until it has applied the WAL, which must be committed up to `last_index`. Raises EtcdError.
 
-    It serves nobody, and forgets all other members. `directory` is its own.
+    The process serves no clients and removes all other members. `directory` is its private working directory.
     """
     try:
-        with running(
-            [program], directory, {**isolated_environment(data_dir), "ETCD_FORCE_NEW_CLUSTER": "true"}
-        ) as etcd:
+        with running([binary], directory, {**isolated_environment(data_dir), "ETCD_FORCE_NEW_CLUSTER": "true"}) as etcd:
             _apply(etcd, directory, last_index, time.monotonic() + seconds)
     except NotStarted as error:
         raise EtcdError(
-            errors.SERVER_ERROR, str(error), next_step="Install etcd there first, of the release that the member ran."
+            errors.SERVER_ERROR, str(error), next_step="Install the etcd version that the member ran at that path."
         ) from error
 
 
@@ -51,29 +48,29 @@ def _apply(etcd: Throwaway, directory: str, last_index: int, deadline: float) ->
     try:
         etcd.wait_until(lambda: _pending(directory, last_index), deadline)
         etcd.process.terminate()
-        # It writes what is left to its database.
+        # etcd flushes pending writes to the database on shutdown.
         etcd.process.wait(_STOP_SECONDS)
     except (NotReady, subprocess.TimeoutExpired) as error:
         raise EtcdError(
             errors.SERVER_ERROR,
-            f"an etcd on a copy of the data did not get through its log: {error}; its last words: {logged_cause(etcd)}",
-            next_step="Nothing was changed. If these data are damaged, use those of another host.",
+            f"etcd failed to replay the WAL on a copy of the data: {error}; its log: {logged_cause(etcd)}",
+            next_step="Nothing was changed. If this data is damaged, use another host's data.",
         ) from error
 
 
 def isolated_environment(data_dir: str) -> dict[str, str]:
-    """Variables and not flags: a release passes over those that it does not know."""
+    """Uses environment variables because etcd ignores unknown ones, but rejects unknown flags."""
     return {
         "ETCD_DATA_DIR": data_dir,
         "ETCD_LISTEN_CLIENT_URLS": f"unix://{_CLIENTS}",
         "ETCD_LISTEN_PEER_URLS": f"unix://{_PEERS}",
-        "ETCD_ADVERTISE_CLIENT_URLS": NOWHERE,
+        "ETCD_ADVERTISE_CLIENT_URLS": UNREACHABLE_URL,
         "ETCD_HEARTBEAT_INTERVAL": "10",
         "ETCD_ELECTION_TIMEOUT": "100",
         "ETCD_ENABLE_GRPC_GATEWAY": "false",
         "ETCD_LOGGER": "zap",
         "ETCD_LOG_LEVEL": "warn",
-        # Whatever the cluster allowed when an entry was made is allowed now.
+        # Lift the limits, so that every entry that the cluster accepted can be replayed.
         "ETCD_QUOTA_BACKEND_BYTES": "-1",
         "ETCD_MAX_LEARNERS": "1000",
     }
@@ -81,35 +78,35 @@ def isolated_environment(data_dir: str) -> dict[str, str]:
 
 def _pending(directory: str, last_index: int) -> str:
     try:
-        applied = _applied(directory)
+        applied = _applied_index(directory)
     except (OSError, NotHttp):
-        return "it did not answer"
+        return "it did not respond"
     return "" if applied >= last_index else f"it applied {applied} of {last_index} entries"
 
 
-def _applied(directory: str) -> int:
-    """The index of the last entry that it has applied. Raises OSError and NotHttp."""
+def _applied_index(directory: str) -> int:
+    """Raises OSError and NotHttp."""
     with client_socket(directory) as sock:
         connection = HttpConnection(sock, "localhost", time.monotonic() + _REQUEST_SECONDS)
-        page = connection.exchange("GET", "/metrics", {"Accept": "*/*"}).read(_LARGEST_PAGE)
+        page = connection.exchange("GET", "/metrics", {"Accept": "*/*"}).read(_MAX_METRICS_BYTES)
     return next((int(sample.value) for sample in samples(page, (_APPLIED,))), 0)
 
 
 def logged_cause(etcd: Throwaway) -> str:
     """The fatal or panic line of the process, or else the end of its output."""
     output = etcd.output()
-    return failure_cause(output.splitlines()) or output[-_LAST_WORDS:] or "none"
+    return failure_cause(output.splitlines()) or output[-_LOG_TAIL_CHARS:] or "none"
 
 
 @contextlib.contextmanager
 def client_socket(directory: str) -> t.Iterator[socket.socket]:
     """A connection to the etcd that runs in `directory`. Raises OSError."""
-    folder = os.open(directory, os.O_RDONLY)
+    descriptor = os.open(directory, os.O_RDONLY)
     try:
         with socket.socket(socket.AF_UNIX) as sock:
             sock.settimeout(_REQUEST_SECONDS)
-            # The path of a socket may not be longer than about a hundred bytes.
-            sock.connect(f"/proc/self/fd/{folder}/{_CLIENTS}")
+            # Socket paths are limited to about 100 bytes.
+            sock.connect(f"/proc/self/fd/{descriptor}/{_CLIENTS}")
             yield sock
     finally:
-        os.close(folder)
+        os.close(descriptor)

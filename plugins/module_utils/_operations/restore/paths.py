@@ -74,7 +74,7 @@ def _path_problems(layout: Layout, snapshot: str) -> t.Iterator[tuple[str, str]]
     if layout.has_separate_wal:
         own = "Set wal_dir to a directory that holds only the WAL."
         if _contains(layout.member, layout.wal):
-            yield f"{layout.wal} is in {layout.member}, which is replaced as a whole", "Give a wal_dir outside it."
+            yield f"{layout.wal} is in {layout.member}, which is replaced as a whole", "Use a wal_dir outside it."
         if _contains(layout.wal, layout.member):
             yield f"the WAL directory {layout.wal} contains the data directory", own
         if _has_only_other_files(layout.wal):

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Deciding about a recovery: who still answers is observed first."""
+"""Observes the surviving members and plans a recovery."""
 
 from __future__ import annotations
 
@@ -22,60 +22,60 @@ from ..._core.state.quorum import Quorum
 from ..cluster.endpoint_pool import EndpointPool
 from ..cluster.exceptions import Refused
 from ..cluster.observe import observe
-from ..cluster.waiting import SECONDS_FOR_AN_ELECTION, Clock
+from ..cluster.waiting import ELECTION_WAIT_SECONDS, Clock
 
 _PAUSE = 0.5
-# Nobody answers. Any other error may hide a cluster that is alive.
-_SILENCE = (errors.CONNECTION_REFUSED, errors.TIMEOUT)
+# These mean that no member responds. Any other error may hide a running cluster.
+_NO_RESPONSE = (errors.CONNECTION_REFUSED, errors.TIMEOUT)
 
 
 def decide(
     pool: EndpointPool, hosts: t.Sequence[Remains], unreachable: t.Sequence[str], consent: Consent, clock: Clock = time
 ) -> tuple[Recovery, str]:
-    """What is to be done, and what people see of it. Raises Refused, EtcdError, InvalidEndpoint."""
-    verdict = recover(_settled(pool, clock), hosts, consent)
+    """Returns the recovery plan and its report. Raises Refused, EtcdError, InvalidEndpoint."""
+    verdict = recover(_observe_after_election(pool, clock), hosts, consent)
     text = recovery_text(hosts, unreachable, consent.survivor)
     if isinstance(verdict, Refusal):
         raise Refused(verdict, text="" if verdict.code == codes.QUORUM_ALIVE else text)
     return verdict, text
 
 
-def _settled(pool: EndpointPool, clock: Clock) -> Cluster | None:
-    """Who answers, once an election had time to end."""
-    deadline = clock.monotonic() + SECONDS_FOR_AN_ELECTION
+def _observe_after_election(pool: EndpointPool, clock: Clock) -> Cluster | None:
+    """Observes the cluster, allowing time for an election to complete."""
+    deadline = clock.monotonic() + ELECTION_WAIT_SECONDS
     while True:
-        cluster = _answering(pool)
+        cluster = _try_observe(pool)
         if cluster is None or cluster.has_quorum or not _can_elect(cluster) or clock.monotonic() > deadline:
             return cluster
         clock.sleep(_PAUSE)
 
 
 def _can_elect(cluster: Cluster) -> bool:
-    """Whether enough voters answer for an election to end well."""
-    answering = sum(1 for voter in cluster.voters if cluster.status_of(voter.member_id))
-    return Quorum(len(cluster.voters), answering).holds
+    """Whether enough voting members respond to elect a leader."""
+    responding = sum(1 for voter in cluster.voters if cluster.status_of(voter.member_id))
+    return Quorum(len(cluster.voters), responding).holds
 
 
-def _answering(pool: EndpointPool) -> Cluster | None:
+def _try_observe(pool: EndpointPool) -> Cluster | None:
     try:
         return observe(pool)
     except Refused as refused:
-        # Without a quorum nobody can log in.
+        # Login is impossible without quorum.
         if refused.refusal.code != codes.NO_QUORUM:
             raise
     except EtcdError as error:
-        if error.code not in _SILENCE and not _is_left_to_learners(pool):
+        if error.code not in _NO_RESPONSE and not _only_learners_remain(pool):
             raise
     return None
 
 
-def _is_left_to_learners(pool: EndpointPool) -> bool:
-    """Whether none but learners answer, and these see no leader: they cannot be a quorum, nor find one.
+def _only_learners_remain(pool: EndpointPool) -> bool:
+    """Whether only leaderless learners respond, which can neither form nor reach a quorum.
 
-    A voter that refuses a handshake, say, is no silence: it runs.
+    A voting member that returns an error, such as a failed TLS handshake, counts as running.
     """
     endpoints = [pool.at(url) for url in pool.known]
-    answers = ask_each(endpoints, lambda endpoint: endpoint.status(), pool.connection.request_timeout)
-    found = [answer.value for answer in answers if answer.value is not None]
-    is_silent = all(answer.error is None or answer.error.code in _SILENCE for answer in answers)
-    return is_silent and bool(found) and all(status.is_learner and not status.leader_id for status in found)
+    responses = ask_each(endpoints, lambda endpoint: endpoint.status(), pool.connection.request_timeout)
+    found = [response.value for response in responses if response.value is not None]
+    others_down = all(response.error is None or response.error.code in _NO_RESPONSE for response in responses)
+    return others_down and bool(found) and all(status.is_learner and not status.leader_id for status in found)

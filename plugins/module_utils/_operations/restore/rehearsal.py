@@ -20,7 +20,7 @@ from ..._formats.first_files import BUMP, new_cluster
 from ..backup.verification import unusable
 from ..cluster.exceptions import Refused
 from ..host.scratch import NoSpace, scratch_directory
-from ..host.throwaway import NOWHERE, NotReady, NotStarted, running
+from ..host.throwaway import UNREACHABLE_URL, NotReady, NotStarted, running
 from .isolated_member import client_socket, isolated_environment, logged_cause
 from .writer import WAL_SEGMENT_BYTES, NewMember, write_member
 
@@ -42,20 +42,20 @@ _HEADERS = (
 _PREFIX_BYTES = 5
 
 
-def rehearse(
-    snapshot: Snapshot, program: str, directory: str | None = None, member_paths: t.Iterable[str] = ()
-) -> None:
+def rehearse(snapshot: Snapshot, binary: str, directory: str | None = None, member_paths: t.Iterable[str] = ()) -> None:
     """Restores a verified snapshot below `directory`, or in a temporary directory, and reads it with the etcd binary
-    `program`. Leaves nothing behind. Raises Refused.
+    `binary`. Leaves nothing behind. Raises Refused.
     """
     refusal = too_new(snapshot.path, snapshot.storage_version or snapshot.cluster_version, None)
     if refusal:
         raise Refused(refusal)
     # The passwords are unknown. Only the current user can reach the sockets, and can read the snapshot anyway.
-    member = NewMember(snapshot, _NAME, new_cluster({_NAME: [NOWHERE]}, _NAME), BUMP, disable_authentication=True)
+    member = NewMember(
+        snapshot, _NAME, new_cluster({_NAME: [UNREACHABLE_URL]}, _NAME), BUMP, disable_authentication=True
+    )
     try:
         with scratch_directory(snapshot.size + 2 * WAL_SEGMENT_BYTES, member_paths, directory) as work:
-            _start_and_read(member, program, work)
+            _start_and_read(member, binary, work)
     except NoSpace as error:
         raise Refused(no_scratch_space("rehearse the restore", str(error))) from error
     except NotStarted as error:
@@ -64,11 +64,11 @@ def rehearse(
         raise unusable(snapshot.path, error) from error
 
 
-def _start_and_read(member: NewMember, program: str, work: str) -> None:
+def _start_and_read(member: NewMember, binary: str, work: str) -> None:
     data_dir = os.path.join(work, "data")
     write_member(member, os.path.join(data_dir, "member"), os.path.join(data_dir, "member", "wal"))
     deadline = time.monotonic() + _BASE_SECONDS + _SECONDS_PER_GIB * member.snapshot.size / 1024**3
-    with running([program], work, isolated_environment(data_dir)) as etcd:
+    with running([binary], work, isolated_environment(data_dir)) as etcd:
         try:
             etcd.wait_until(lambda: _pending(member, work, deadline), deadline)
         except NotReady as error:
@@ -84,7 +84,7 @@ def _pending(member: NewMember, work: str, deadline: float) -> str:
             response = b"".join(call.content())[_PREFIX_BYTES:]
         revision = wire_format.decode("RangeResponse", response)["header"]["revision"]
     except (OSError, NotHttp2, Reset, wire_format.Malformed, KeyError):
-        return "it did not answer a read"
+        return "it did not respond to a read"
     # Expiring leases can raise the revision.
     if revision < member.revision:
         raise NotReady(f"it is at revision {revision} instead of {member.revision}")

@@ -44,14 +44,12 @@ class Restoration(t.NamedTuple):
     rehearse_with: str | None = None
 
     def is_in(self, found: DataDir) -> bool:
-        """Whether the data directory holds this very member."""
+        """Whether the data directory already contains the restored member."""
         return found.state == DATA and (found.member_id, found.cluster_id) == self.member.identity
 
 
 class Restored(t.NamedTuple):
-    """What was there before, whether anything was done, or would be, and the new names of old data. `was_in_place`
-    says that the data directory held the member already.
-    """
+    """`kept` lists the new paths of the old data. `was_in_place` means that the member was already restored."""
 
     before: DataDir
     changed: bool
@@ -67,11 +65,11 @@ def stage(wanted: Restoration, check: bool = False) -> Restored:
     if wanted.is_in(found) or _is_staged(wanted):
         return Restored(found, False, was_in_place=wanted.is_in(found))
     if not wanted.may_replace and not found.is_vacant and any(map(os.path.exists, layout.replaced)):
-        whose = f"those of the cluster {hex_id(found.cluster_id)}" if found.state == DATA else found.reason
-        raise Refused(data_in_the_way(layout.data_dir, whose))
+        detail = f"it belongs to cluster {hex_id(found.cluster_id)}" if found.state == DATA else found.reason
+        raise Refused(data_in_the_way(layout.data_dir, detail))
     if not check:
         _remove_staged(layout)
-    _require_room(wanted)
+    _require_disk_space(wanted)
     if check:
         return Restored(found, True)
     # Before staging, so that both use the same disk space in turn.
@@ -91,17 +89,17 @@ def restore(wanted: Restoration, check: bool = False) -> Restored:
     staged = stage(wanted, check)
     # Staging can take minutes.
     _require_stopped(layout)
-    due = [place for place in layout.replaced if staged.changed or os.path.isdir(place + STAGED_SUFFIX)]
+    due = [target for target in layout.replaced if staged.changed or os.path.isdir(target + STAGED_SUFFIX)]
     when = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime())
-    olds = {place: _unused(place + _KEPT + when) for place in due if os.path.lexists(place)}
+    old_paths = {target: _unused_path(target + _KEPT + when) for target in due if os.path.lexists(target)}
     if not check:
-        for place in due:
-            _set_owner(layout, place + STAGED_SUFFIX)
-        for place, kept in olds.items():
-            _rename(place, kept)
-        for place in due:
-            _rename(place + STAGED_SUFFIX, place)
-    return staged._replace(changed=True, kept=tuple(olds.values()))
+        for target in due:
+            _set_owner(layout, target + STAGED_SUFFIX)
+        for target, kept in old_paths.items():
+            _rename(target, kept)
+        for target in due:
+            _rename(target + STAGED_SUFFIX, target)
+    return staged._replace(changed=True, kept=tuple(old_paths.values()))
 
 
 def _require_stopped(layout: Layout) -> None:
@@ -122,11 +120,11 @@ def _is_staged(wanted: Restoration) -> bool:
         return False
 
 
-def _require_room(wanted: Restoration) -> None:
-    """Raises Refused where a file system is too full for what is written to it. Log and database may share one."""
+def _require_disk_space(wanted: Restoration) -> None:
+    """Raises Refused if disk space is insufficient. The WAL and the database may share a file system."""
     needed: dict[int, tuple[str, int]] = {}
-    for place, size in ((wanted.layout.member, wanted.member.snapshot.size), (wanted.layout.wal, WAL_SEGMENT_BYTES)):
-        directory = nearest_existing(os.path.dirname(place))
+    for target, size in ((wanted.layout.member, wanted.member.snapshot.size), (wanted.layout.wal, WAL_SEGMENT_BYTES)):
+        directory = nearest_existing(os.path.dirname(target))
         device = os.stat(directory).st_dev
         first, before = needed.get(device, (directory, 0))
         needed[device] = first, before + size
@@ -136,8 +134,8 @@ def _require_room(wanted: Restoration) -> None:
             raise Refused(refusal)
 
 
-def _unused(path: str) -> str:
-    """The path; with a number after it if there is one of another restore in the same second."""
+def _unused_path(path: str) -> str:
+    """Appends a number to the path if another restore used it in the same second."""
     numbered = (f"{path}-{number}" for number in itertools.count(2))
     return next(name for name in itertools.chain((path,), numbered) if not os.path.lexists(name))
 
@@ -170,6 +168,6 @@ def _set_owner(layout: Layout, directory: str) -> None:
             os.lchown(path, owner.st_uid, owner.st_gid)
 
 
-def _rename(path: str, place: str) -> None:
-    os.rename(path, place)
-    sync_directory(os.path.dirname(place))
+def _rename(path: str, target: str) -> None:
+    os.rename(path, target)
+    sync_directory(os.path.dirname(target))

@@ -17,7 +17,7 @@ from ..._formats.database import ReadAt
 from ..._formats.database_changes import Transaction
 from ..._formats.database_pages import DamagedPage
 from ..._formats.first_files import LOG_NAME, NewCluster, first_log, first_snapshot, members_bucket, raft_state
-from ..backup.verification import CHECKSUM_BYTES, damaged_before
+from ..backup.verification import CHECKSUM_BYTES, damaged_at_source
 from ..host.host_files import sync_directory
 
 # server/storage/wal/wal.go SegmentSizeBytes
@@ -64,28 +64,30 @@ def _write_database(wanted: NewMember, path: str) -> None:
     with open(path, "r+b") as file:
         file.truncate(wanted.snapshot.size - CHECKSUM_BYTES)
         try:
-            pieces = _changed(wanted, lambda position, size: os.pread(file.fileno(), size, position)).pieces()
+            pieces = _restore_transaction(
+                wanted, lambda position, size: os.pread(file.fileno(), size, position)
+            ).pieces()
         except DamagedPage as error:
-            raise damaged_before(wanted.snapshot.path, str(error)) from error
+            raise damaged_at_source(wanted.snapshot.path, str(error)) from error
         for piece in pieces:
             os.pwrite(file.fileno(), piece.content, piece.position)
         os.fsync(file.fileno())
 
 
-def _changed(wanted: NewMember, read_at: ReadAt) -> Transaction:
-    """The database of the snapshot as that of a member of the new cluster: nothing in it is about the old one."""
+def _restore_transaction(wanted: NewMember, read_at: ReadAt) -> Transaction:
+    """The transaction that replaces the old cluster's metadata with the new cluster's."""
     database = Transaction(read_at)
     database.replace(b"members", members_bucket(wanted.cluster))
     database.replace(b"members_removed", {})
-    # Alarms name members of the old cluster. Where there is still too little room, etcd raises them again.
+    # Alarms refer to members of the old cluster. etcd raises NOSPACE again if it still applies.
     database.replace(b"alarm", {})
     cluster = database.values(b"cluster")
     cluster.pop(b"downgrade", None)
     database.replace(b"cluster", cluster)
     meta = {**database.values(b"meta"), **raft_state(wanted.cluster)}
     if wanted.bump:
-        # Like `etcdutl snapshot restore --bump-revision --mark-compacted`: watchers and caches are told that what they
-        # know is gone (etcdutl/snapshot/v3_snapshot.go modifyLatestRevision).
+        # Like `etcdutl snapshot restore --bump-revision --mark-compacted`, this invalidates watchers and caches
+        # (etcdutl/snapshot/v3_snapshot.go modifyLatestRevision).
         key = _REVISION.pack(wanted.revision, b"_", 0)
         database.append(b"key", key, b"")
         meta[b"scheduledCompactRev"] = key

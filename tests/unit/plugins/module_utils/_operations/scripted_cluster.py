@@ -1,9 +1,9 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A cluster without etcd, for what a real one cannot be made to answer at a chosen attempt.
+"""A fake cluster, for responses that a real etcd cannot be made to return on a chosen attempt.
 
-It keeps a member list, and answers each change as the script says. Its clock stands still unless somebody sleeps.
+It keeps a member list and responds to each change as scripted. Its clock advances only during sleep.
 """
 
 from __future__ import annotations
@@ -21,39 +21,39 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.en
 CLUSTER_ID = 0xC1
 OK = "ok"
 LOST = "lost"
-"""The change is made, and its answer does not arrive."""
+"""The change is applied, but the response is lost."""
 LATE = "late"
-"""The answer does not arrive, and the change is made while the run pauses."""
+"""The response is lost, and the change is applied during the next sleep."""
 
-MOST_PAUSES = 5000
-MOST_CALLS = 20_000
+MAX_PAUSES = 5000
+MAX_CALLS = 20_000
 
 
 class Clock:
-    """Time that passes only in sleep."""
+    """A clock that advances only during sleep."""
 
     def __init__(self) -> None:
         self.now = 100.0
         self.pauses: list[float] = []
-        self.while_asleep: list[Callable[[], object]] = []
+        self.on_sleep: list[Callable[[], object]] = []
 
     def monotonic(self) -> float:
         return self.now
 
     def sleep(self, seconds: float) -> None:
-        assert len(self.pauses) < MOST_PAUSES, "it waits without end"
+        assert len(self.pauses) < MAX_PAUSES, "endless wait"
         self.now += seconds
         self.pauses.append(round(seconds, 3))
-        for change in self.while_asleep:
+        for change in self.on_sleep:
             change()
-        self.while_asleep.clear()
+        self.on_sleep.clear()
 
 
 class ScriptedCluster:
-    """Voters m1, m2, … of which the first leads. ``script`` maps a call to its answers in turn; then all go through.
+    """Voting members m1, m2, …, led by m1. ``script`` maps a call to its responses; later calls succeed.
 
-    An answer is OK, LOST, LATE, or an error code: the change is not made then. A function is called instead. Members
-    that are ``behind`` still have these lists.
+    A response is OK, LOST, LATE, an error code (the change is not applied) or a function that returns one of these.
+    ``behind`` holds the stale member lists of lagging members.
     """
 
     def __init__(self, voters: int, learners: int = 0, **script: list) -> None:
@@ -64,14 +64,14 @@ class ScriptedCluster:
         }
         self.leader = 1
         self.calls: list[str] = []
-        self.asked: list[str] = []
+        self.request_urls: list[str] = []
         self.lease_ends = 0.0
         self.is_silent = False
         self.confirms_lists = True
         self.raft_indexes: dict[int, int] = {}
-        """By the number of the member; 50 where none is given."""
-        self.asked_in_vain: list[int] = []
-        """The numbers of those who were asked, and are no members."""
+        """By member ID; the default is 50."""
+        self.queried_non_members: list[int] = []
+        """The IDs of non-members that received a status request."""
         self.version = "3.5.30"
         self.storage_version = self.downgrade_target = ""
         self.revision = 1
@@ -81,33 +81,33 @@ class ScriptedCluster:
         self.users: dict[str, str] = {}
         self.roles: dict[str, None] = {}
         self.root_roles: dict[str, None] = {}
-        self.demands_users = False
+        self.auth_enabled = False
         self.behind: dict[int, tuple[Member, ...]] = {}
-        self._script = {call: list(answers) for call, answers in script.items()}
+        self._script = {call: list(responses) for call, responses in script.items()}
 
     def pool(self, username: str | None = None, password: str | None = None) -> EndpointPool:
         connection = Connection(endpoints=(client_url(1),), username=username, password=password, request_timeout=5.0)
         return EndpointPool(connection, lambda url, _connection, _login: ScriptedEndpoint(self, url))
 
-    def script(self, call: str, *answers: Any) -> None:
-        self._script.setdefault(call, []).extend(answers)
+    def script(self, call: str, *responses: Any) -> None:
+        self._script.setdefault(call, []).extend(responses)
 
     def change(self, url: str, call: str, make: Callable[[], object]) -> None:
-        """One change: what the script says of it, and the record of it."""
-        assert len(self.calls) < MOST_CALLS, "it tries without end"
+        """Records a mutating call and plays its next scripted response."""
+        assert len(self.calls) < MAX_CALLS, "endless retries"
         self.calls.append(call)
-        self.asked.append(url)
-        answers = self._script.get(call)
-        answer = answers.pop(0) if answers else OK
-        if callable(answer):
-            answer = answer() or OK
-        if answer in (OK, LOST):
+        self.request_urls.append(url)
+        responses = self._script.get(call)
+        response = responses.pop(0) if responses else OK
+        if callable(response):
+            response = response() or OK
+        if response in (OK, LOST):
             make()
-        if answer == LATE:
-            self.clock.while_asleep.append(make)
-        if answer != OK:
-            code = errors.TIMEOUT if answer in (LOST, LATE) else answer
-            # Other answers are a definite no.
+        if response == LATE:
+            self.clock.on_sleep.append(make)
+        if response != OK:
+            code = errors.TIMEOUT if response in (LOST, LATE) else response
+            # All other errors are definite rejections.
             is_open = code in (errors.TIMEOUT, errors.REQUEST_TIMED_OUT, errors.SERVER_STOPPED, errors.NOT_ETCD)
             raise EtcdError(code, f"{call} at {url}: {code}", url, server_words=f"etcdserver: {code}", sent=is_open)
 
@@ -134,7 +134,7 @@ def client_url(number: int) -> str:
 
 
 class ScriptedEndpoint(Endpoint):
-    """One member's endpoint. Only what a change of the membership asks for is answered."""
+    """One member's endpoint. Implements only the calls that the operations need."""
 
     def __init__(self, cluster: ScriptedCluster, url: str) -> None:
         self._cluster = cluster
@@ -145,11 +145,11 @@ class ScriptedEndpoint(Endpoint):
         return int(self.url.partition("10.0.0.")[2].partition(":")[0])
 
     def status(self, timeout: float | None = None) -> Status:
-        self._cluster.calls.append("look")
+        self._cluster.calls.append("status")
         if self._number not in self._cluster.members:
-            self._cluster.asked_in_vain.append(self._number)
+            self._cluster.queried_non_members.append(self._number)
         if self._cluster.is_silent or self._number not in self._cluster.members:
-            raise EtcdError(errors.CONNECTION_REFUSED, "nobody listens", self.url, sent=False)
+            raise EtcdError(errors.CONNECTION_REFUSED, "connection refused", self.url, sent=False)
         is_learner = self._cluster.members[self._number].is_learner
         index = self._cluster.raft_indexes.get(self._number, 50)
         return Status(
@@ -172,7 +172,7 @@ class ScriptedEndpoint(Endpoint):
 
     def member_list(self, linearizable: bool = True, timeout: float | None = None) -> MemberList:
         if linearizable and not (self._cluster.has_quorum and self._cluster.confirms_lists):
-            raise EtcdError(errors.TIMEOUT, "no quorum answers", self.url)
+            raise EtcdError(errors.TIMEOUT, "no quorum", self.url)
         members = self._cluster.behind.get(self._number) or tuple(self._cluster.members.values())
         return MemberList(CLUSTER_ID, self._number, members, 2)
 
@@ -236,10 +236,10 @@ class ScriptedEndpoint(Endpoint):
         raise NotImplementedError
 
     def requires_users(self, timeout: float | None = None) -> bool:
-        return self._cluster.demands_users
+        return self._cluster.auth_enabled
 
     def auth_enable(self, timeout: float | None = None) -> None:
-        self._cluster.change(self.url, "enable", lambda: setattr(self._cluster, "demands_users", True))
+        self._cluster.change(self.url, "enable", lambda: setattr(self._cluster, "auth_enabled", True))
 
     def user_list(self, timeout: float | None = None) -> tuple:
         return tuple(self._cluster.users)

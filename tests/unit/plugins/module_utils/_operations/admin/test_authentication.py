@@ -1,9 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Enabling authentication on a scripted cluster: answers that are lost, runs that overtake each other, an end on the
-way.
-"""
+"""Enabling authentication with lost responses, concurrent runs and interruptions."""
 
 from __future__ import annotations
 
@@ -25,39 +23,39 @@ def enable(cluster: ScriptedCluster, accept=(), check_mode=False):
 
 
 def changes(cluster: ScriptedCluster) -> list[str]:
-    return [call for call in cluster.calls if call != "look"]
+    return [call for call in cluster.calls if call != "status"]
 
 
 def is_finished(cluster: ScriptedCluster) -> bool:
-    return (cluster.demands_users, cluster.users, cluster.roles) == (True, {"root": "secret"}, {})
+    return (cluster.auth_enabled, cluster.users, cluster.roles) == (True, {"root": "secret"}, {})
 
 
-def test_the_steps_are_taken_in_order_at_the_leader():
+def test_steps_are_sent_to_the_leader_in_order():
     cluster = ScriptedCluster(3)
     cluster.leader = 2
     outcome = enable(cluster)
     assert changes(cluster) == CALLS
-    assert set(cluster.asked) == {"http://10.0.0.2:2379"}
+    assert set(cluster.request_urls) == {"http://10.0.0.2:2379"}
     assert is_finished(cluster)
     assert (outcome.before.is_enabled, outcome.after.is_enabled) == (False, True)
 
 
-def test_nothing_is_left_to_do_for_a_second_run():
+def test_second_run_changes_nothing():
     cluster = ScriptedCluster(3)
     enable(cluster)
     assert enable(cluster).plan.steps == ()
     assert changes(cluster) == CALLS
 
 
-def test_check_mode_says_what_the_run_does_and_does_nothing():
+def test_check_mode_predicts_the_result_without_changes():
     cluster = ScriptedCluster(3)
-    foretold = enable(cluster, check_mode=True)
+    predicted = enable(cluster, check_mode=True)
     assert changes(cluster) == []
-    assert foretold == enable(cluster)
+    assert predicted == enable(cluster)
 
 
 @pytest.mark.parametrize("call", CALLS)
-def test_a_lost_answer_is_looked_into(call):
+def test_applied_step_with_a_lost_response_is_not_retried(call):
     cluster = ScriptedCluster(3, **{call: [LOST]})
     enable(cluster)
     assert is_finished(cluster)
@@ -65,7 +63,7 @@ def test_a_lost_answer_is_looked_into(call):
 
 
 @pytest.mark.parametrize("call", CALLS)
-def test_a_call_that_did_not_arrive_is_made_again(call):
+def test_unapplied_step_is_retried(call):
     cluster = ScriptedCluster(3, **{call: [errors.NO_LEADER]})
     enable(cluster)
     assert is_finished(cluster)
@@ -73,7 +71,7 @@ def test_a_call_that_did_not_arrive_is_made_again(call):
 
 
 @pytest.mark.parametrize("call", CALLS)
-def test_a_run_that_ends_anywhere_is_completed_by_the_next(call):
+def test_interrupted_run_is_completed_by_the_next(call):
     cluster = ScriptedCluster(3, **{call: [errors.SERVER_ERROR]})
     with pytest.raises((ApplyFailed, EtcdError)):
         enable(cluster)
@@ -81,7 +79,7 @@ def test_a_run_that_ends_anywhere_is_completed_by_the_next(call):
     assert is_finished(cluster)
 
 
-def test_what_was_done_before_an_error_is_told():
+def test_failure_reports_completed_steps():
     cluster = ScriptedCluster(3, grant=[errors.SERVER_ERROR])
     with pytest.raises(ApplyFailed) as caught:
         enable(cluster)
@@ -89,20 +87,20 @@ def test_what_was_done_before_an_error_is_told():
     assert caught.value.cluster is not None
 
 
-def test_an_error_before_the_first_step_is_raised_as_it_is():
+def test_error_before_the_first_step_is_not_wrapped():
     with pytest.raises(EtcdError) as caught:
         enable(ScriptedCluster(3, **{"add role": [errors.PERMISSION_DENIED]}))
     assert caught.value.code == errors.PERMISSION_DENIED
 
 
-def test_answers_that_are_lost_again_and_again_are_given_up():
+def test_retries_are_limited():
     cluster = ScriptedCluster(3, enable=[errors.TIMEOUT] * 3)
     with pytest.raises(ApplyFailed):
         enable(cluster)
     assert changes(cluster).count("enable") == 3
 
 
-def test_another_run_may_be_faster():
+def test_concurrent_run_is_tolerated():
     cluster = ScriptedCluster(3)
 
     def other_run() -> str:
@@ -114,18 +112,18 @@ def test_another_run_may_be_faster():
     assert is_finished(cluster)
 
 
-def test_somebody_who_undoes_every_step_is_not_followed_for_ever():
+def test_repeatedly_reverted_steps_fail_the_run():
     cluster = ScriptedCluster(3)
 
     def undo() -> None:
-        cluster.demands_users = False
+        cluster.auth_enabled = False
         cluster.users.clear()
         cluster.root_roles.clear()
 
     cluster.script("delete role", undo, undo, undo)
     with pytest.raises(ApplyFailed) as caught:
         enable(cluster)
-    assert "some steps are left" in str(caught.value.cause)
+    assert "these steps remain" in str(caught.value.cause)
 
 
 def test_a_refusal_changes_nothing():
@@ -137,15 +135,15 @@ def test_a_refusal_changes_nothing():
     assert changes(cluster) == []
 
 
-def test_an_election_is_waited_out():
+def test_waits_for_an_election():
     cluster = ScriptedCluster(3)
     cluster.leader = 0
-    cluster.clock.while_asleep.append(lambda: setattr(cluster, "leader", 1))
+    cluster.clock.on_sleep.append(lambda: setattr(cluster, "leader", 1))
     enable(cluster)
     assert is_finished(cluster)
 
 
-def test_an_unfinished_run_with_another_password_is_finished_with_this_one():
+def test_resumed_run_sets_the_current_password():
     cluster = ScriptedCluster(3)
     cluster.users["root"] = "of the killed run"
     cluster.roles[UNFINISHED_ROLE] = None

@@ -1,9 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Downgrades on a scripted cluster: answers that are lost, cancellations that did nothing, somebody else who
-interferes, and data that are never lowered.
-"""
+"""Downgrades with lost responses, ineffective cancellations, concurrent runs and a stuck storage version."""
 
 from __future__ import annotations
 
@@ -28,32 +26,32 @@ from ..scripted_cluster import LATE, LOST, Clock, ScriptedCluster
 V36 = (3, 6)
 
 
-class LoweringClock(Clock):
-    """Time that passes only in sleep, and in which the cluster goes on."""
+class DowngradeClock(Clock):
+    """A clock that also advances the cluster during sleep."""
 
-    def __init__(self, cluster: Lowering) -> None:
+    def __init__(self, cluster: DowngradingCluster) -> None:
         super().__init__()
         self._cluster = cluster
 
     def sleep(self, seconds: float) -> None:
         super().sleep(seconds)
-        self._cluster.go_on()
+        self._cluster.advance()
 
 
-class Lowering(ScriptedCluster):
-    """Members of 3.7 that lower their data `seconds` after the downgrade was enabled."""
+class DowngradingCluster(ScriptedCluster):
+    """etcd 3.7 members that lower their storage version `seconds` after the downgrade is enabled."""
 
     def __init__(self, seconds: float = 2.0, **script: list) -> None:
         super().__init__(3)
-        for call, answers in script.items():
-            self.script(call.replace("_", " "), *answers)
-        self.clock = LoweringClock(self)
+        for call, responses in script.items():
+            self.script(call.replace("_", " "), *responses)
+        self.clock = DowngradeClock(self)
         self.version, self.storage_version = "3.7.3", "3.7.0"
         self.seconds = seconds
         self.lowers_at = 0.0
 
-    def go_on(self) -> None:
-        """What etcd does by itself as time passes."""
+    def advance(self) -> None:
+        """Simulates etcd's background storage migration."""
         if not self.downgrade_target:
             return
         self.lowers_at = self.lowers_at or self.clock.now + self.seconds
@@ -71,7 +69,7 @@ class Lowering(ScriptedCluster):
 
     @property
     def changes(self) -> list[str]:
-        return [call for call in self.calls if call not in ("look", "validate", "lock", "unlock")]
+        return [call for call in self.calls if call not in ("status", "validate", "lock", "unlock")]
 
 
 def actions(steps) -> list[str]:
@@ -84,8 +82,8 @@ def cause_of(operation: Callable[[], Outcome]) -> Exception:
     return caught.value.cause
 
 
-def test_it_is_enabled_once_and_waited_for_and_the_lock_is_given_back():
-    cluster = Lowering()
+def test_enable_sends_one_request_under_the_lock_and_waits():
+    cluster = DowngradingCluster()
     outcome = cluster.enable()
     assert actions(outcome.done) == ["enable_downgrade"]
     assert outcome.after.statuses[0].storage_version == "3.6.0"
@@ -95,18 +93,18 @@ def test_it_is_enabled_once_and_waited_for_and_the_lock_is_given_back():
         "enable downgrade",
         "unlock",
     ]
-    assert "is enabled, and not every member is ready" in outcome.waits[-1].message
+    assert "is enabled, but not every member is ready" in outcome.waits[-1].message
 
 
 def test_a_second_run_changes_nothing():
-    cluster = Lowering()
+    cluster = DowngradingCluster()
     cluster.enable()
     assert cluster.enable().steps == ()
     assert cluster.changes == ["enable downgrade"]
 
 
-def test_check_mode_asks_etcd_and_changes_nothing():
-    cluster = Lowering()
+def test_check_mode_only_validates():
+    cluster = DowngradingCluster()
     outcome = cluster.enable(check_mode=True)
     assert actions(outcome.steps) == ["enable_downgrade"]
     assert outcome.after.downgrade_target == "3.6.0"
@@ -115,44 +113,44 @@ def test_check_mode_asks_etcd_and_changes_nothing():
     assert "lock" not in cluster.calls
 
 
-def test_check_mode_does_not_wait_for_one_that_is_on():
-    cluster = Lowering()
+def test_check_mode_does_not_wait_for_a_downgrade_in_progress():
+    cluster = DowngradingCluster()
     cluster.downgrade_target = "3.6.0"
     assert cluster.enable(check_mode=True).steps == ()
     assert cluster.clock.pauses == []
 
 
-def test_a_run_that_was_killed_is_gone_on_with():
-    cluster = Lowering()
+def test_killed_run_is_resumed():
+    cluster = DowngradingCluster()
     cluster.downgrade_target = "3.6.0"
     assert cluster.enable().done == ()
     assert cluster.storage_version == "3.6.0"
     assert cluster.changes == []
 
 
-@pytest.mark.parametrize("answer", [LOST, LATE])
-def test_a_lost_answer_is_looked_into(answer):
-    cluster = Lowering(enable_downgrade=[answer])
+@pytest.mark.parametrize("response", [LOST, LATE])
+def test_applied_request_with_a_lost_response_is_not_retried(response):
+    cluster = DowngradingCluster(enable_downgrade=[response])
     assert actions(cluster.enable().done) == ["enable_downgrade"]
     assert cluster.changes == ["enable downgrade"]
 
 
-def test_a_request_that_did_not_arrive_is_made_again():
-    cluster = Lowering(enable_downgrade=[errors.NO_LEADER])
+def test_unapplied_request_is_retried():
+    cluster = DowngradingCluster(enable_downgrade=[errors.NO_LEADER])
     cluster.enable()
     assert cluster.changes == ["enable downgrade"] * 2
 
 
 @pytest.mark.parametrize("call", ["validate", "enable_downgrade"])
-def test_answers_that_are_lost_again_and_again_are_given_up(call):
-    cluster = Lowering(**{call: [errors.TIMEOUT] * 5})
+def test_retries_are_limited(call):
+    cluster = DowngradingCluster(**{call: [errors.TIMEOUT] * 5})
     cause = cause_of(cluster.enable)
     assert isinstance(cause, EtcdError)
     assert cluster.calls.count(call.replace("_", " ")) == 3
 
 
-def test_another_run_may_be_faster():
-    cluster = Lowering()
+def test_concurrent_run_is_tolerated():
+    cluster = DowngradingCluster()
 
     def other_run() -> str:
         cluster.downgrade_target = "3.6.0"
@@ -164,44 +162,44 @@ def test_another_run_may_be_faster():
     assert cluster.changes == []
 
 
-def test_somebody_who_cancels_meanwhile_is_not_overruled():
-    cluster = Lowering()
+def test_concurrent_cancellation_is_not_overridden():
+    cluster = DowngradingCluster()
 
     def cancelled() -> None:
-        cluster.clock.while_asleep.append(lambda: setattr(cluster, "downgrade_target", ""))
+        cluster.clock.on_sleep.append(lambda: setattr(cluster, "downgrade_target", ""))
 
     cluster.script("enable downgrade", cancelled)
     cause = cause_of(cluster.enable)
     assert isinstance(cause, Refused)
-    assert "somebody has cancelled it" in cause.refusal.message
+    assert "another client has cancelled it" in cause.refusal.message
     assert cluster.changes == ["enable downgrade"]
 
 
-def test_data_that_are_never_lowered_end_it_in_time_with_what_was_seen_last():
-    cluster = Lowering(seconds=1000)
+def test_stuck_storage_version_times_out_with_the_last_state():
+    cluster = DowngradingCluster(seconds=1000)
     with pytest.raises(ApplyFailed) as caught:
         cluster.enable(wait_timeout=30)
     assert actions(caught.value.done) == ["enable_downgrade"]
-    assert "m1 runs 3.7.3 with storage version 3.7.0 and goes down to 3.6.0" in str(caught.value.cause)
+    assert "m1 runs 3.7.3 with storage version 3.7.0 and downgrade target 3.6.0" in str(caught.value.cause)
     assert "waited 30 s" in str(caught.value.cause)
 
 
-def test_versions_that_have_yet_to_rise_are_waited_for_before_etcd_is_asked():
-    cluster = Lowering()
+def test_waits_for_a_pending_storage_upgrade_before_enabling():
+    cluster = DowngradingCluster()
     cluster.storage_version = "3.6.0"
-    cluster.clock.while_asleep.append(lambda: setattr(cluster, "storage_version", "3.7.0"))
+    cluster.clock.on_sleep.append(lambda: setattr(cluster, "storage_version", "3.7.0"))
     cluster.enable()
     assert cluster.changes == ["enable downgrade"]
 
 
-def test_what_etcd_refuses_is_a_refusal_in_its_words():
-    cause = cause_of(Lowering(validate=[errors.BAD_DOWNGRADE_TARGET]).enable)
+def test_rejected_target_is_refused_with_the_etcd_message():
+    cause = cause_of(DowngradingCluster(validate=[errors.BAD_DOWNGRADE_TARGET]).enable)
     assert isinstance(cause, Refused)
-    assert "etcd answers 'etcdserver: bad_downgrade_target'" in cause.refusal.message
+    assert "etcd responded with 'etcdserver: bad_downgrade_target'" in cause.refusal.message
 
 
-def test_a_membership_that_another_run_is_changing_is_waited_for():
-    cluster = Lowering()
+def test_waits_for_the_membership_lock():
+    cluster = DowngradingCluster()
     cluster.lease_ends = cluster.clock.now + 3
     cluster.script("enable downgrade", lambda: held_until.append(cluster.clock.now))
     held_until: list[float] = []
@@ -209,42 +207,42 @@ def test_a_membership_that_another_run_is_changing_is_waited_for():
     assert held_until[0] >= 103
 
 
-def test_a_member_that_falls_silent_gets_the_time_of_an_election():
-    cluster = Lowering()
+def test_unresponsive_cluster_gets_time_for_an_election():
+    cluster = DowngradingCluster()
 
     def silent() -> None:
         cluster.is_silent = True
-        cluster.clock.while_asleep.append(lambda: setattr(cluster, "is_silent", False))
+        cluster.clock.on_sleep.append(lambda: setattr(cluster, "is_silent", False))
 
     cluster.script("enable downgrade", silent)
     cluster.enable()
     assert cluster.storage_version == "3.6.0"
 
 
-def test_nobody_who_answers_from_the_start_is_an_error():
-    cluster = Lowering()
+def test_unreachable_cluster_is_an_error():
+    cluster = DowngradingCluster()
     cluster.is_silent = True
     cause = cause_of(cluster.enable)
     assert isinstance(cause, EtcdError)
     assert cause.code == errors.CONNECTION_REFUSED
 
 
-# Cancelling
+# Cancellation
 
 
 def test_a_downgrade_is_cancelled_and_a_second_run_does_nothing():
-    cluster = Lowering()
+    cluster = DowngradingCluster()
     cluster.downgrade_target = "3.6.0"
-    foretold = cluster.cancel(check_mode=True)
+    predicted = cluster.cancel(check_mode=True)
     assert cluster.changes == []
     outcome = cluster.cancel()
-    assert actions(outcome.done) == actions(foretold.steps) == ["cancel_downgrade"]
+    assert actions(outcome.done) == actions(predicted.steps) == ["cancel_downgrade"]
     assert cluster.cancel().steps == ()
     assert cluster.changes == ["cancel"]
 
 
-def test_a_cancellation_that_etcd_acknowledged_and_did_not_make_is_asked_for_again():
-    cluster = Lowering()
+def test_acknowledged_but_ineffective_cancellation_is_retried():
+    cluster = DowngradingCluster()
     cluster.downgrade_target = "3.6.0"
     make_change = cluster.change
 
@@ -256,82 +254,82 @@ def test_a_cancellation_that_etcd_acknowledged_and_did_not_make_is_asked_for_aga
     assert cluster.downgrade_target == ""
     assert cluster.changes == ["cancel"] * 2
     assert actions(outcome.done) == ["cancel_downgrade"]
-    assert "although etcd was asked to cancel it" in outcome.waits[-1].message
+    assert "after the request to cancel it" in outcome.waits[-1].message
 
 
-def test_a_lost_answer_to_a_cancellation_is_looked_into():
-    cluster = Lowering(cancel=[errors.NO_DOWNGRADE, LOST])
+def test_cancellation_with_a_lost_response_counts_as_done():
+    cluster = DowngradingCluster(cancel=[errors.NO_DOWNGRADE, LOST])
     cluster.downgrade_target = "3.6.0"
     assert actions(cluster.cancel().done) == ["cancel_downgrade"]
     assert cluster.downgrade_target == ""
 
 
-def test_of_members_of_3_5_etcd_is_asked_whether_a_further_downgrade_could_be_enabled():
-    cluster = Lowering(validate=[errors.DOWNGRADE_IN_PROGRESS])
+def test_downgrade_on_3_5_is_detected_by_validation():
+    cluster = DowngradingCluster(validate=[errors.DOWNGRADE_IN_PROGRESS])
     cluster.version, cluster.storage_version = "3.5.34", ""
     cluster.cancel()
     assert cluster.changes == ["cancel"]
 
 
-@pytest.mark.parametrize("answer", ["ok", errors.BAD_DOWNGRADE_TARGET, errors.UNIMPLEMENTED])
-def test_where_none_is_on_nothing_is_cancelled(answer):
-    cluster = Lowering(validate=[answer])
+@pytest.mark.parametrize("response", ["ok", errors.BAD_DOWNGRADE_TARGET, errors.UNIMPLEMENTED])
+def test_cancel_does_nothing_without_a_downgrade_in_progress(response):
+    cluster = DowngradingCluster(validate=[response])
     cluster.version, cluster.storage_version = "3.5.34", ""
     assert cluster.cancel().done == ()
     assert cluster.changes == []
 
 
-def test_an_answer_that_tells_nothing_is_an_error():
-    cluster = Lowering(validate=[errors.PERMISSION_DENIED])
+def test_inconclusive_validation_is_an_error():
+    cluster = DowngradingCluster(validate=[errors.PERMISSION_DENIED])
     cluster.version, cluster.storage_version = "3.5.34", ""
     cause = cause_of(cluster.cancel)
     assert isinstance(cause, EtcdError)
     assert cause.code == errors.PERMISSION_DENIED
 
 
-# The end
+# Completion
 
 
-def ended(cluster: Lowering) -> Lowering:
+def ended(cluster: DowngradingCluster) -> DowngradingCluster:
     cluster.version, cluster.storage_version = "3.6.16", "3.6.0"
     return cluster
 
 
 @pytest.mark.parametrize(
-    ("answers", "words"),
+    ("responses", "message"),
     [
         ([], ""),
-        ([errors.DOWNGRADE_IN_PROGRESS], "it is still on"),
-        ([errors.BAD_DOWNGRADE_TARGET, errors.BAD_DOWNGRADE_TARGET], "the version of the cluster is another one"),
+        ([errors.DOWNGRADE_IN_PROGRESS], "it is still in progress"),
+        ([errors.BAD_DOWNGRADE_TARGET, errors.BAD_DOWNGRADE_TARGET], "the cluster version differs from the target"),
         ([errors.NO_LEADER], "no_leader"),
     ],
 )
-def test_the_end_is_proven_by_what_etcd_answers_to_a_further_downgrade(answers, words):
-    cluster = ended(Lowering(validate=answers))
+def test_completion_is_verified_by_validating_a_further_downgrade(responses, message):
+    cluster = ended(DowngradingCluster(validate=responses))
     outcome = cluster.wait_for_end()
-    assert cluster.calls.count("validate") == len(answers) + 1
-    assert words in "".join(wait.message for wait in outcome.waits)
+    assert cluster.calls.count("validate") == len(responses) + 1
+    assert message in "".join(wait.message for wait in outcome.waits)
     assert cluster.changes == []
 
 
-def test_where_etcd_knows_no_downgrade_none_is_on():
-    """Up to 3.4, where a downgrade is a change of the program alone."""
-    assert ended(Lowering(validate=[errors.UNIMPLEMENTED])).wait_for_end().waits == ()
+def test_downgrade_is_complete_without_a_downgrade_api():
+    """Up to 3.4, a downgrade only replaces the binary."""
+    assert ended(DowngradingCluster(validate=[errors.UNIMPLEMENTED])).wait_for_end().waits == ()
 
 
-def test_a_member_that_runs_the_newer_release_is_no_end():
-    cluster = ended(Lowering())
+def test_downgrade_is_incomplete_while_a_member_runs_the_newer_version():
+    cluster = ended(DowngradingCluster())
     cluster.version = "3.7.3"
     cause = cause_of(cluster.wait_for_end)
     assert "m1 (3.7.3), m2 (3.7.3), m3 (3.7.3) does not run 3.6" in str(cause)
 
 
-def test_an_end_that_nobody_may_ask_for_is_an_error():
-    cause = cause_of(ended(Lowering(validate=[errors.PERMISSION_DENIED])).wait_for_end)
+def test_denied_completion_check_is_an_error():
+    cause = cause_of(ended(DowngradingCluster(validate=[errors.PERMISSION_DENIED])).wait_for_end)
     assert isinstance(cause, EtcdError)
 
 
-def test_where_nobody_can_log_in_the_leader_has_the_time_of_an_election(monkeypatch):
+def test_login_failure_gets_time_for_an_election(monkeypatch):
     leaderless = OpenHealth("http://10.0.0.1:2379", trouble="RAFT NO LEADER")
     refused = [nobody_can_log_in((leaderless,))] * 3
     observe = downgrade_module.observe
@@ -342,4 +340,4 @@ def test_where_nobody_can_log_in_the_leader_has_the_time_of_an_election(monkeypa
         return observe(pool)
 
     monkeypatch.setattr(downgrade_module, "observe", look)
-    assert [wait.code for wait in Lowering().enable().waits][:1] == ["no_quorum"]
+    assert [wait.code for wait in DowngradingCluster().enable().waits][:1] == ["no_quorum"]

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Maintenance where answers are lost, where somebody else is at work, and where a member dies in the middle of it."""
+"""Maintenance with lost responses, concurrent runs and member failures."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ def changes(cluster: ScriptedCluster) -> list[str]:
     return [call for call in cluster.calls if call in CHANGES]
 
 
-def test_followers_go_first_and_the_leader_after_its_leadership_has_moved():
+def test_leader_is_defragmented_last_after_a_leadership_transfer():
     cluster = scripted()
     outcome = defragment(cluster)
     assert [freed.name for freed in outcome.freed] == ["m2", "m3", "m1"]
@@ -59,7 +59,7 @@ def test_followers_go_first_and_the_leader_after_its_leadership_has_moved():
     assert cluster.leader != 1
 
 
-def test_the_time_of_a_long_defragmentation_is_not_taken_from_the_waits():
+def test_defragmentation_does_not_count_towards_the_wait_timeout():
     """Each takes longer than wait_timeout, and after each the member is behind for a moment."""
     cluster = scripted()
     cluster.raft_indexes = dict.fromkeys(cluster.members, 9000)
@@ -68,7 +68,7 @@ def test_the_time_of_a_long_defragmentation_is_not_taken_from_the_waits():
         def work() -> None:
             cluster.clock.now += 130
             cluster.raft_indexes[number] = 50
-            cluster.clock.while_asleep.append(lambda: cluster.raft_indexes.update({number: 9000}))
+            cluster.clock.on_sleep.append(lambda: cluster.raft_indexes.update({number: 9000}))
 
         return work
 
@@ -78,19 +78,19 @@ def test_the_time_of_a_long_defragmentation_is_not_taken_from_the_waits():
     assert outcome.waits
 
 
-def test_who_is_silent_right_after_a_long_compaction_gets_time_to_answer():
+def test_compaction_does_not_count_towards_the_wait_timeout():
     cluster = scripted()
 
     def slowly() -> None:
         cluster.clock.now += 130
         cluster.is_silent = True
-        cluster.clock.while_asleep.append(lambda: setattr(cluster, "is_silent", False))
+        cluster.clock.on_sleep.append(lambda: setattr(cluster, "is_silent", False))
 
     cluster.script("compact", slowly)
     assert disarm(cluster).done[-1].action == "disarm_nospace"
 
 
-def test_a_member_that_does_not_come_through_it_stops_the_run_which_says_what_was_freed():
+def test_failed_defragmentation_stops_the_run_and_reports_freed_space():
     cluster = scripted(defragment=["ok", errors.CONNECTION_REFUSED])
     with pytest.raises(ApplyFailed) as stop:
         defragment(cluster)
@@ -99,19 +99,19 @@ def test_a_member_that_does_not_come_through_it_stops_the_run_which_says_what_wa
     assert changes(cluster) == ["defragment", "defragment"]
 
 
-def test_the_next_run_goes_on_where_one_was_killed():
+def test_killed_run_is_resumed():
     cluster = scripted()
     cluster.sizes[2] = 10
     assert [freed.name for freed in defragment(cluster).freed] == ["m3", "m1"]
 
 
-def test_a_lost_answer_to_a_move_of_leadership_is_looked_into():
+def test_leadership_transfer_with_a_lost_response_is_not_retried():
     cluster = scripted(move=[LOST])
     assert [freed.name for freed in defragment(cluster).freed] == ["m2", "m3", "m1"]
     assert cluster.count("move") == 1
 
 
-def test_an_answer_that_stays_away_is_an_error():
+def test_repeated_timeouts_are_an_error():
     cluster = scripted(move=[errors.TIMEOUT] * 3)
     with pytest.raises(ApplyFailed) as stop:
         defragment(cluster)
@@ -134,6 +134,6 @@ def test_a_cluster_that_is_full_is_compacted_defragmented_and_disarmed():
     assert cluster.alarms == set()
 
 
-def test_what_was_compacted_already_is_no_error():
+def test_already_compacted_revision_is_not_an_error():
     cluster = scripted(compact=[errors.COMPACTED_REVISION])
     assert disarm(cluster).done[0].action == "compact"

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Directories of backups, and what a host tells of its own. Whole backups are taken in tests/integration/role."""
+"""Backup directories and backup status. End-to-end backups are tested in tests/integration/role."""
 
 from __future__ import annotations
 
@@ -24,30 +24,30 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.sch
     find_schedule,
     write_last_run,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import kept_beside
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import list_backups
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
 
 TAKEN_AT = "2026-12-18T03:02:11Z"
-TOLD = {"hash": 1, "cluster_id": "c1", "member": "n1", "taken_at": TAKEN_AT}
+METADATA = {"hash": 1, "cluster_id": "c1", "member": "n1", "taken_at": TAKEN_AT}
 NEWEST = {"size": 1, "taken_at": TAKEN_AT}
 TIMER = "LoadState=loaded\nActiveState={}\nUnitFileState=enabled\nMainPID=0\nNeedDaemonReload=no\n"
 YESTERDAY = time.time() - 25 * 3600
 
 
-def test_what_arrives_damaged_gets_no_place_and_leaves_nothing(tmp_path: Path):
+def test_damaged_download_is_refused_and_removed(tmp_path: Path):
     with arrival(str(tmp_path), 9) as path:
         Path(path).write_bytes(b"truncated")
-        with pytest.raises(Refused, match="is not a snapshot"):
-            accept(path, str(tmp_path), TOLD)
+        with pytest.raises(Refused, match="is not an etcd snapshot"):
+            accept(path, str(tmp_path), METADATA)
     assert list(tmp_path.iterdir()) == []
 
 
-def test_what_does_not_fit_is_not_fetched(tmp_path: Path):
+def test_download_is_refused_without_disk_space(tmp_path: Path):
     with pytest.raises(Refused, match="free"), arrival(str(tmp_path), 10**18):
-        pytest.fail("there is no such disk")
+        pytest.fail("the disk space check passed")
 
 
-def test_what_a_killed_run_has_left_is_removed_after_a_day(tmp_path: Path):
+def test_leftovers_of_a_killed_run_are_removed_after_a_day(tmp_path: Path):
     for name in ("old", "new"):
         (tmp_path / f".arriving-{name}").mkdir()
         (tmp_path / f".arriving-{name}" / ON_ITS_WAY).touch()
@@ -58,7 +58,7 @@ def test_what_a_killed_run_has_left_is_removed_after_a_day(tmp_path: Path):
 
 
 def test_backups_of_two_clusters_in_one_second_are_both_kept(tmp_path: Path):
-    """As a playbook takes them that backs up several clusters to one directory."""
+    """A playbook may back up several clusters to one directory."""
     places = []
     for cluster_id in ("c1", "c2"):
         (tmp_path / ON_ITS_WAY).write_text(cluster_id)
@@ -66,10 +66,10 @@ def test_backups_of_two_clusters_in_one_second_are_both_kept(tmp_path: Path):
         places.append(Path(place(taken, str(tmp_path)).path))
     assert [path.read_text() for path in places] == ["c1", "c2"]
     assert [path.name for path in places] == ["2026-12-18T03-02-11Z.db", "2026-12-18T03-02-11Z_2.db"]
-    assert [one.cluster_id for one in sorted(kept_beside(str(places[0]), 0))] == ["c1", "c2"]
+    assert [one.cluster_id for one in sorted(list_backups(str(places[0]), 0))] == ["c1", "c2"]
 
 
-def test_the_name_of_a_backup_is_on_the_disk_before_older_ones_may_go(monkeypatch, tmp_path: Path):
+def test_directory_is_synced_after_storing_a_backup(monkeypatch, tmp_path: Path):
     synced: list[tuple[str, list[str]]] = []
     monkeypatch.setattr(backups, "sync_directory", lambda path: synced.append((path, sorted(os.listdir(path)))))
     (tmp_path / ON_ITS_WAY).touch()
@@ -77,16 +77,16 @@ def test_the_name_of_a_backup_is_on_the_disk_before_older_ones_may_go(monkeypatc
     assert synced == [(str(tmp_path), ["2026-12-18T03-02-11Z.db", "2026-12-18T03-02-11Z.db.json"])]
 
 
-def test_an_old_backup_that_another_task_removes_meanwhile_is_gone(monkeypatch, tmp_path: Path):
-    """A good new one is not reported as failed for that."""
+def test_pruning_tolerates_concurrent_removal(monkeypatch, tmp_path: Path):
+    """It must not fail the new backup."""
     old = str(tmp_path / "old.db")
-    monkeypatch.setattr(backups, "kept_beside", lambda _path, _now: [Kept(old, "c1", 60)])
+    monkeypatch.setattr(backups, "list_backups", lambda _path, _now: [Kept(old, "c1", 60)])
     assert backups.remove_outdated(str(tmp_path / "new.db"), "c1", 7, Retention(keep=1)).removed == [old]
 
 
 @pytest.fixture
 def stamp(tmp_path: Path) -> str:
-    """What systemd leaves of a timer that ran yesterday, as a pattern for its name."""
+    """The path template of a systemd stamp file for a timer that ran yesterday."""
     path = tmp_path / "stamp-etcd-backup.timer"
     path.touch()
     os.utime(path, (YESTERDAY, YESTERDAY))
@@ -94,8 +94,8 @@ def stamp(tmp_path: Path) -> str:
 
 
 @pytest.mark.parametrize("state", ["active", "inactive"])
-@pytest.mark.parametrize("error", [None, "No room."])
-def test_a_host_tells_how_its_last_backup_ended(tmp_path: Path, stamp: str, state: str, error: str | None):
+@pytest.mark.parametrize("error", [None, "Disk full."])
+def test_last_backup_result_is_reported(tmp_path: Path, stamp: str, state: str, error: str | None):
     write_last_run(str(tmp_path), error, NEWEST)
     found = find_schedule(lambda _command: (0, TIMER.format(state), ""), "etcd-backup.timer", str(tmp_path), stamp)
     assert found == {"active": state == "active", "late": False, "working": not error, "error": error, "newest": NEWEST}

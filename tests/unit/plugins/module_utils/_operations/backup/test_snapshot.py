@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A snapshot that breaks off, never ends or is wrong leaves nothing behind; another member is asked."""
+"""An interrupted, endless or corrupt snapshot stream leaves no file, and the next member is tried."""
 
 from __future__ import annotations
 
@@ -33,29 +33,29 @@ Stream = Callable[[bytes], Iterator[Blob]]
 
 
 def blobs(content: bytes) -> Iterator[Blob]:
-    """As etcd sends it: in pieces, and at last the checksum."""
+    """Like etcd, yields the chunks and then the checksum."""
     for start in range(0, len(content), PIECE):
         piece = content[start : start + PIECE]
         yield Blob(piece, len(content) - start - len(piece))
     yield Blob(hashlib.sha256(content).digest(), 0)
 
 
-def broken_off(content: bytes) -> Iterator[Blob]:
+def interrupted(content: bytes) -> Iterator[Blob]:
     yield from itertools.islice(blobs(content), 2)
     raise EtcdError(errors.CONNECTION_REFUSED, "the connection was lost")
 
 
 BAD: dict[str, tuple[Stream, str]] = {
-    "it breaks off": (broken_off, "the connection was lost"),
-    "it ends early": (lambda content: itertools.islice(blobs(content), 2), f"it ended after {2 * PIECE} of"),
-    "it ends without its checksum": (lambda content: iter([*blobs(content)][:-1]), "it ended after"),
-    "it never ends": (lambda content: itertools.repeat(Blob(b"x" * PIECE, PIECE)), "it does not end after the 10000"),
-    "it says nothing, again and again": (lambda content: itertools.repeat(Blob(b"", 7)), "it does not end after"),
-    "a byte is another one": (
+    "interrupted": (interrupted, "the connection was lost"),
+    "truncated": (lambda content: itertools.islice(blobs(content), 2), f"stream ended after {2 * PIECE} of"),
+    "no checksum": (lambda content: iter([*blobs(content)][:-1]), "stream ended after"),
+    "endless": (lambda content: itertools.repeat(Blob(b"x" * PIECE, PIECE)), "does not end after the announced 10000"),
+    "endless empty chunks": (lambda content: itertools.repeat(Blob(b"", 7)), "does not end after"),
+    "corrupt": (
         lambda content: (Blob(blob.content.replace(b"value", b"other"), blob.remaining) for blob in blobs(content)),
-        "do not have the checksum",
+        "does not match its checksum",
     ),
-    "there is nothing": (lambda content: iter(()), "it ended after 0 of 0 bytes"),
+    "empty": (lambda content: iter(()), "stream ended after 0 of 0 bytes"),
 }
 
 
@@ -65,7 +65,7 @@ def fixed_hash(_endpoint, revision):
 
 @pytest.fixture
 def taking(monkeypatch, tmp_path):
-    """Takes a snapshot of three members; each sends as `streams` says, m2 and m3 before the leader m1."""
+    """Takes a snapshot from three members that send `streams`. m2 and m3 are tried before the leader m1."""
 
     def take(
         streams: dict[str, Stream], content: bytes = DATABASE, path: Path = tmp_path / "etcd.db", hash_kv=fixed_hash
@@ -81,15 +81,15 @@ def taking(monkeypatch, tmp_path):
     return take
 
 
-def test_a_follower_is_asked(taking, tmp_path):
+def test_follower_is_preferred(taking, tmp_path):
     taken = taking({})
     assert (taken.snapshot.member, taken.snapshot.revision, taken.snapshot.hash) == ("m2", 5, 77)
     assert (tmp_path / "etcd.db").read_bytes() == DATABASE + hashlib.sha256(DATABASE).digest()
     assert not taken.warnings
 
 
-def test_a_member_that_can_catch_up_no_more_is_not_asked(taking, monkeypatch):
-    """Its answer through the quorum proves that it has all that was acknowledged before."""
+def test_lagging_member_is_skipped(taking, monkeypatch):
+    """A linearizable read verifies that the member has all acknowledged writes."""
     confirm = ScriptedEndpoint.member_list
     observed: list[int] = []
 
@@ -102,23 +102,23 @@ def test_a_member_that_can_catch_up_no_more_is_not_asked(taking, monkeypatch):
 
     monkeypatch.setattr(ScriptedEndpoint, "member_list", member_list)
     taken = taking({})
-    assert (taken.snapshot.member, taken.warnings) == ("m3", ("m2 gave no snapshot: m2 lags behind",))
+    assert (taken.snapshot.member, taken.warnings) == ("m3", ("m2 did not provide a snapshot: m2 lags behind",))
 
 
 @pytest.mark.parametrize("case", BAD)
-def test_another_member_is_asked_where_one_fails(taking, tmp_path, case):
-    stream, words = BAD[case]
+def test_next_member_is_tried_after_a_failure(taking, tmp_path, case):
+    stream, message = BAD[case]
     taken = taking({"m2": stream})
     assert taken.snapshot.member == "m3"
-    assert words in taken.warnings[0]
+    assert message in taken.warnings[0]
     assert (tmp_path / "etcd.db").read_bytes() == DATABASE + hashlib.sha256(DATABASE).digest()
 
 
 @pytest.mark.parametrize("case", BAD)
-def test_where_all_fail_nothing_is_left(taking, tmp_path, case):
-    stream, words = BAD[case]
+def test_existing_file_is_kept_if_all_members_fail(taking, tmp_path, case):
+    stream, message = BAD[case]
     (tmp_path / "etcd.db").write_text("before")
-    with pytest.raises(EtcdError, match=words):
+    with pytest.raises(EtcdError, match=message):
         taking(dict.fromkeys(("m1", "m2", "m3"), stream))
     assert [(path.name, path.read_text()) for path in tmp_path.iterdir()] == [("etcd.db", "before")]
 
@@ -138,14 +138,14 @@ def test_damaged_member_is_reported_and_not_asked_for_a_hash(taking, part):
         hashed.append(endpoint._number)
         return fixed_hash(endpoint, revision)
 
-    taken = taking({"m2": lambda _content: blobs(DAMAGED[part]), "m3": broken_off}, hash_kv=hash_kv)
+    taken = taking({"m2": lambda _content: blobs(DAMAGED[part]), "m3": interrupted}, hash_kv=hash_kv)
     assert (taken.snapshot.member, taken.damaged, hashed) == ("m1", ("m2",), [1])
     assert "m2" in taken.warnings[0]
 
 
 def test_damage_is_reported_when_no_member_provides_a_snapshot(taking, tmp_path):
     with pytest.raises(Refused) as refused:
-        taking({"m2": broken_off}, DAMAGED["record"])
+        taking({"m2": interrupted}, DAMAGED["record"])
     assert refused.value.refusal.code == "snapshot_damaged"
     assert all(name in str(refused.value) for name in ("m1", "m2", "m3"))
     assert not os.listdir(tmp_path)
@@ -189,7 +189,7 @@ def test_a_directory_is_not_replaced(taking, tmp_path):
 
 
 def test_a_large_database_is_not_hashed(taking, monkeypatch):
-    monkeypatch.setattr(snapshot, "_LARGEST_HASHED", 100)
+    monkeypatch.setattr(snapshot, "_MAX_HASHED_BYTES", 100)
     assert taking({}).snapshot.hash is None
 
 
@@ -202,19 +202,19 @@ def test_two_tasks_do_not_write_one_file(taking, tmp_path):
     assert taking({"m2": meanwhile}).snapshot.member == "m2"
 
 
-def test_what_a_killed_task_has_left_is_written_over(taking, tmp_path):
+def test_leftover_partial_file_is_overwritten(taking, tmp_path):
     (tmp_path / f"etcd.db{GROWING}").write_bytes(b"x" * 10 * len(DATABASE))
     taking({})
     assert sorted(path.name for path in tmp_path.iterdir()) == ["etcd.db", "etcd.db.json"]
     assert (tmp_path / "etcd.db").stat().st_size == len(DATABASE) + 32
 
 
-def test_nothing_is_asked_for_where_there_is_no_room(taking, monkeypatch, tmp_path):
+def test_snapshot_is_refused_without_disk_space(taking, monkeypatch, tmp_path):
     monkeypatch.setattr(snapshot.os, "statvfs", lambda _path: SimpleNamespace(f_bavail=1, f_frsize=512))
     with pytest.raises(Refused) as refused:
         taking({})
     assert refused.value.refusal.code == "too_little_room"
-    assert f"needs {len(DATABASE)} bytes in {tmp_path}, and 512 are free" in str(refused.value)
+    assert f"needs {len(DATABASE)} bytes in {tmp_path}, but only 512 are free" in str(refused.value)
     assert not os.listdir(tmp_path)
 
 

@@ -1,9 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Asking for the status in threads: what an endpoint says of itself is kept, and a fault of the asking is not taken for
-silence.
-"""
+"""Parallel status queries: timeouts and error propagation."""
 
 from __future__ import annotations
 
@@ -19,7 +17,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import 
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster import endpoint_pool
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.endpoint_pool import (
     EndpointPool,
-    StatusInquiry,
+    StatusQuery,
 )
 
 URL = "http://127.0.0.1:2379"
@@ -28,70 +26,70 @@ REQUEST_TIMEOUT = 60
 
 @pytest.fixture
 def clock(monkeypatch):
-    """A manual clock. `waits` records how long the inquiry was prepared to wait for each answer."""
+    """A manual clock. `waits` records the timeout of each wait for a response."""
     manual = SimpleNamespace(now=0.0, waits=[], monotonic=lambda: manual.now)
 
-    class Answers(queue.SimpleQueue):
+    class Responses(queue.SimpleQueue):
         def get(self, timeout):
             manual.waits.append(timeout)
             return super().get()
 
     monkeypatch.setattr(endpoint_pool, "time", manual)
-    monkeypatch.setattr(endpoint_pool, "queue", SimpleNamespace(SimpleQueue=Answers, Empty=queue.Empty))
+    monkeypatch.setattr(endpoint_pool, "queue", SimpleNamespace(SimpleQueue=Responses, Empty=queue.Empty))
     return manual
 
 
-def inquiry_of(effect: object, timeout: float = REQUEST_TIMEOUT) -> StatusInquiry:
-    """Asks an endpoint whose `status` raises or calls `effect`."""
+def query_status(effect: object, timeout: float = REQUEST_TIMEOUT) -> StatusQuery:
+    """Queries an endpoint whose `status` raises or calls `effect`."""
     endpoint = mock.Mock(**{"status.side_effect": effect})
-    inquiry = StatusInquiry(EndpointPool(Connection(endpoints=(URL,), request_timeout=timeout), lambda *_: endpoint))
-    inquiry.ask(URL)
-    return inquiry
+    query = StatusQuery(EndpointPool(Connection(endpoints=(URL,), request_timeout=timeout), lambda *_: endpoint))
+    query.send(URL)
+    return query
 
 
-def test_an_endpoint_that_ran_out_of_time_says_itself_what_it_waited_for(clock):
-    inquiry = inquiry_of(EtcdError(TIMEOUT, "connected, but the TLS handshake did not end in time", URL))
-    assert inquiry.next_answer() == URL
-    assert "TLS handshake" in inquiry.errors[URL].message
+def test_endpoint_has_time_to_report_its_own_timeout(clock):
+    query = query_status(EtcdError(TIMEOUT, "connected, but the TLS handshake did not end in time", URL))
+    assert query.next_response() == URL
+    assert "TLS handshake" in query.errors[URL].message
     assert clock.waits[0] > REQUEST_TIMEOUT
 
 
-def test_an_endpoint_that_says_nothing_is_not_waited_for():
+def test_unresponsive_endpoint_times_out():
     release = threading.Event()
-    inquiry = inquiry_of(lambda timeout: release.wait(), timeout=0.1)
-    assert inquiry.next_answer() is None
+    query = query_status(lambda timeout: release.wait(), timeout=0.1)
+    assert query.next_response() is None
     release.set()
-    assert inquiry.errors[URL].message == f"{URL} did not answer in time"
+    assert query.errors[URL].message == f"{URL} did not respond in time"
 
 
-def test_a_fault_of_the_asking_is_raised_and_is_no_silence():
+def test_unexpected_exception_is_reraised():
     with pytest.raises(ZeroDivisionError):
-        inquiry_of(ZeroDivisionError()).next_answer()
+        query_status(ZeroDivisionError()).next_response()
 
 
-def test_the_time_that_opening_an_endpoint_takes_is_not_taken_from_its_answer(clock):
-    answer = object()
+def test_opening_an_endpoint_does_not_count_towards_the_timeout(clock):
+    response = object()
 
     class Prompt:
         def status(self, timeout: float) -> object:
-            return answer
+            return response
 
     def opened_late(_url: str, _connection: Connection, _login: object) -> Endpoint:
         clock.now += 2 * REQUEST_TIMEOUT
         return cast(Endpoint, Prompt())
 
-    inquiry = StatusInquiry(EndpointPool(Connection(endpoints=(URL,), request_timeout=REQUEST_TIMEOUT), opened_late))
-    inquiry.ask(URL)
-    assert inquiry.next_answer() == URL
-    assert inquiry.statuses[URL] is answer
+    query = StatusQuery(EndpointPool(Connection(endpoints=(URL,), request_timeout=REQUEST_TIMEOUT), opened_late))
+    query.send(URL)
+    assert query.next_response() == URL
+    assert query.statuses[URL] is response
     assert clock.waits[0] > REQUEST_TIMEOUT
 
 
-def test_an_endpoint_that_cannot_be_opened_is_told_as_its_answer():
+def test_failure_to_open_an_endpoint_is_recorded():
     def unavailable(_url: str, _connection: Connection, _login: object) -> Endpoint:
         raise EtcdError("transport_unavailable", "no etcd3 here", URL)
 
-    inquiry = StatusInquiry(EndpointPool(Connection(endpoints=(URL,)), unavailable))
-    inquiry.ask(URL)
-    assert inquiry.next_answer() == URL
-    assert inquiry.errors[URL].message == "no etcd3 here"
+    query = StatusQuery(EndpointPool(Connection(endpoints=(URL,)), unavailable))
+    query.send(URL)
+    assert query.next_response() == URL
+    assert query.errors[URL].message == "no etcd3 here"

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which hashes of members say that their keys differ."""
+"""Comparison of keyspace hashes."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.ke
     ],
     ids=str,
 )
-def test_hashes_are_compared_over_the_same_history_whoever_answers_first(hashes, is_consistent):
+def test_hashes_are_compared_per_revision_range_in_any_order(hashes, is_consistent):
     for order in permutations(hashes):
-        answers = tuple(KeyspaceHash(7, value, 100, compacted) for compacted, value in order)
-        assert KeyspaceComparison(100, answers, {}).is_consistent is is_consistent
+        responses = tuple(KeyspaceHash(7, value, 100, compacted) for compacted, value in order)
+        assert KeyspaceComparison(100, responses, {}).is_consistent is is_consistent

@@ -112,7 +112,7 @@ def test_a_record_that_is_completed_during_the_read_is_not_damage(disk, monkeypa
 
 
 @pytest.mark.parametrize("catches_up", [True, False])
-def test_a_running_member_gets_time_to_log_what_it_has_applied(disk, monkeypatch, catches_up):
+def test_running_member_gets_time_to_write_applied_entries_to_the_wal(disk, monkeypatch, catches_up):
     def sleep(_seconds):
         if catches_up:
             disk.commit(LAST + 1)

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Data and log on two disks, of which one may be missing. What etcd itself leaves there is in the integration tests."""
+"""Data and WAL on separate disks, one of which may be missing. Integration tests cover real etcd data."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ SEGMENT = "0000000000000000-0000000000000000.wal"
 
 @pytest.fixture
 def disks(tmp_path):
-    """The data directory and the directory of the log, both empty."""
+    """An empty data directory and an empty WAL directory."""
     (tmp_path / "data" / "member" / "snap").mkdir(parents=True)
     (tmp_path / "log").mkdir()
     return tmp_path / "data", tmp_path / "log"
@@ -32,7 +32,7 @@ def test_a_database_without_its_log_is_incomplete(disks):
     found = examine(str(data), str(log))
     assert (found.state, found.reason) == (
         INCOMPLETE,
-        f"{data} holds a database, but there is no write-ahead log in {log}",
+        f"{data} contains a database, but there is no WAL in {log}",
     )
     assert not holds_log(str(log))
 
@@ -49,27 +49,27 @@ def test_a_log_without_its_database_is_incomplete(disks):
     found = examine(str(data), str(log))
     assert (found.state, found.reason) == (
         INCOMPLETE,
-        f"the write-ahead log is in {log}, but there is no database in {data}",
+        f"the WAL is in {log}, but there is no database in {data}",
     )
     assert holds_log(str(log))
 
 
 @pytest.mark.parametrize("page_size", PAGE_SIZES)
 @pytest.mark.parametrize(("buckets", "state"), [(["meta"], EMPTY), (["key", "meta"], INCOMPLETE)])
-def test_a_database_that_etcd_has_just_created_is_nothing_to_keep(disks, page_size, buckets, state):
+def test_new_database_counts_as_empty(disks, page_size, buckets, state):
     data, log = disks
     (data / "member" / "snap" / "db").write_bytes(database(page_size, buckets))
     assert examine(str(data), str(log)).state == state
 
 
-def test_a_database_that_was_not_written_to_its_end_is_nothing_to_keep(disks):
+def test_partially_written_database_counts_as_empty(disks):
     data, log = disks
     with (data / "member" / "snap" / "db").open("wb") as file:
         file.truncate(16 << 20)
     assert examine(str(data), str(log)).state == EMPTY
 
 
-def test_a_log_is_below_the_data_directory_or_where_it_is_told_to_be():
+def test_wal_directory_defaults_to_the_data_directory():
     assert log_directory("/var/lib/etcd/") == "/var/lib/etcd/member/wal"
     assert log_directory("/var/lib/etcd", "/srv/log/") == "/srv/log"
     assert not holds_log("/nowhere")

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is found on a host: files, certificates, and processes that run with settings of yesterday."""
+"""Host facts: files, certificates and processes with outdated settings."""
 
 from __future__ import annotations
 
@@ -42,17 +42,17 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.syste
 NOW = datetime.datetime(2026, 6, 1, tzinfo=datetime.timezone.utc)
 
 
-def test_a_certificate_that_is_not_there_is_due(tmp_path):
+def test_missing_or_invalid_certificate_is_due(tmp_path):
     (tmp_path / "text").write_text("no certificate")
-    assert certificate_due(str(tmp_path / "nothing"), Wanted(), time.time()) == "there is none"
-    assert certificate_due(str(tmp_path / "text"), Wanted(), time.time()) == "it holds no certificate in PEM form"
+    assert certificate_due(str(tmp_path / "nothing"), Wanted(), time.time()) == "it does not exist"
+    assert certificate_due(str(tmp_path / "text"), Wanted(), time.time()) == "it contains no certificate in PEM format"
 
 
 def due(certificate, **wanted):
     return certificate_due(str(certificate), Wanted(**wanted), NOW.timestamp())
 
 
-def test_a_certificate_is_due_once_another_ca_signs(tmp_path):
+def test_certificate_is_due_after_a_ca_change(tmp_path):
     ours, other = trustme.CA(), trustme.CA()
     (tmp_path / "leaf").write_bytes(
         ours.issue_cert("n1", not_after=NOW + datetime.timedelta(days=100)).cert_chain_pems[0].bytes()
@@ -60,24 +60,23 @@ def test_a_certificate_is_due_once_another_ca_signs(tmp_path):
     assert due(tmp_path / "leaf", ca=ours.cert_pem.bytes().decode()) == ""
     assert due(tmp_path / "leaf", ca=other.cert_pem.bytes().decode()) == "the CA that signed it has been replaced"
     assert (
-        due(tmp_path / "leaf", ca="text")
-        == "the CA that should sign it cannot be read: it holds no certificate in PEM form"
+        due(tmp_path / "leaf", ca="text") == "the signing CA cannot be read: it contains no certificate in PEM format"
     )
 
 
-def test_of_given_files_another_one_is_due_and_nothing_else_is_judged(tmp_path):
-    """Not even that it has expired: whoever gives them renews them."""
+def test_supplied_certificate_is_due_only_if_the_files_differ(tmp_path):
+    """Expiry is ignored, because the user renews supplied certificates."""
     (tmp_path / "crt").write_text("the certificate")
     (tmp_path / "key").write_text("the key")
     mine = {"key": str(tmp_path / "key"), "given": "the certificate", "given_key": checksum(str(tmp_path / "key"))}
     assert due(tmp_path / "crt", **mine) == ""
-    assert due(tmp_path / "crt", **{**mine, "given": "another"}) == "another certificate was given"
-    assert due(tmp_path / "crt", **{**mine, "given_key": "another"}) == "another key was given"
-    assert due(tmp_path / "none", **mine) == "another certificate was given"
+    assert due(tmp_path / "crt", **{**mine, "given": "another"}) == "a different certificate was provided"
+    assert due(tmp_path / "crt", **{**mine, "given_key": "another"}) == "a different key was provided"
+    assert due(tmp_path / "none", **mine) == "a different certificate was provided"
 
 
 def test_a_certificate_is_due_without_its_own_key(tmp_path):
-    """What a run leaves behind that is killed between the two files."""
+    """This happens if a run is killed between writing the two files."""
     one, other = (trustme.CA().issue_cert("n1", not_after=NOW + datetime.timedelta(days=100)) for _ in range(2))
     (tmp_path / "leaf").write_bytes(one.cert_chain_pems[0].bytes())
     (tmp_path / "key").write_bytes(one.private_key_pem.bytes())
@@ -88,16 +87,16 @@ def test_a_certificate_is_due_without_its_own_key(tmp_path):
     assert due(tmp_path / "leaf", key=str(tmp_path / "key")) == f"{tmp_path}/key is not its key"
 
 
-def test_a_file_that_is_read_is_shown_as_it_is(tmp_path):
+def test_reading_text_tolerates_invalid_utf8_and_missing_files(tmp_path):
     (tmp_path / "file").write_bytes(b"caf\xc3\xa9\n\xff")
     assert text_of(str(tmp_path / "file")) == "café\n"
     assert text_of(str(tmp_path / "nothing")) is None
 
 
-def test_the_checksum_is_that_of_sha256sum(tmp_path):
+def test_checksum_matches_sha256sum(tmp_path):
     (tmp_path / "file").write_bytes(b"etcd")
-    said = subprocess.run(["sha256sum", tmp_path / "file"], capture_output=True, text=True, check=True).stdout
-    assert checksum(str(tmp_path / "file")) == said.split()[0]
+    output = subprocess.run(["sha256sum", tmp_path / "file"], capture_output=True, text=True, check=True).stdout
+    assert checksum(str(tmp_path / "file")) == output.split()[0]
     assert checksum(str(tmp_path / "nothing")) is None
 
 
@@ -109,9 +108,9 @@ SETTINGS = {
 }
 
 
-@pytest.mark.skipif(os.geteuid() != 0, reason="only root gives capabilities; run the tests as root to see it")
-def test_a_process_with_a_capability_is_seen_by_root_and_not_by_its_own_user():
-    """As an etcd that may lock its memory."""
+@pytest.mark.skipif(os.geteuid() != 0, reason="granting capabilities requires root")
+def test_root_can_inspect_a_process_with_capabilities():
+    """For example, an etcd that may lock its memory."""
     gives = ["--reuid=65534", "--regid=65534", "--clear-groups", "--inh-caps=+ipc_lock", "--ambient-caps=+ipc_lock"]
     with subprocess.Popen(["setpriv", *gives, "sleep", "60"], env=SETTINGS) as running:
         of_process = Path(f"/proc/{running.pid}")
@@ -124,11 +123,11 @@ def test_a_process_with_a_capability_is_seen_by_root_and_not_by_its_own_user():
 
 @pytest.fixture
 def process(tmp_path):
-    """A process of a program that can be replaced, with these variables."""
+    """A process with a replaceable binary and SETTINGS in its environment."""
     program = tmp_path / "etcd"
     shutil.copy(shutil.which("sleep"), program)
     with subprocess.Popen([program, "60"], env={**SETTINGS, "HOME": "/"}) as running:
-        # The kernel shows the new program a moment before its environment.
+        # The kernel shows the new binary a moment before its environment.
         while (
             os.readlink(f"/proc/{running.pid}/exe") != str(program)
             or not Path(f"/proc/{running.pid}/environ").read_bytes()
@@ -149,24 +148,24 @@ def process(tmp_path):
         ({"ETCD_INITIAL_CLUSTER_STATE": "existing"}, []),
     ],
 )
-def test_a_process_is_outdated_where_its_environment_is_another(process, wanted, names):
+def test_process_is_outdated_if_its_environment_differs(process, wanted, names):
     assert (
         outdated(process.pid, {name: value for name, value in {**SETTINGS, **wanted}.items() if value is not None})
         == names
     )
 
 
-def test_a_program_that_was_replaced_makes_its_process_outdated(process, tmp_path):
+def test_process_is_outdated_if_its_binary_was_replaced(process, tmp_path):
     shutil.copy(sys.executable, tmp_path / "new")
     os.replace(tmp_path / "new", tmp_path / "etcd")
     assert outdated(process.pid, SETTINGS) == ["etcd"]
 
 
-def test_the_marks_of_a_process_are_what_it_was_started_with(process):
+def test_markers_are_read_from_the_process_environment(process):
     assert marks(process.pid) == {"QUORUM_ETCD_UNIT": "abc"}
 
 
-def test_a_process_that_has_ended_is_not_outdated():
+def test_exited_process_is_not_outdated():
     with subprocess.Popen(["true"]) as ended:
         ended.wait()
     assert outdated(ended.pid, {"ETCD_NAME": "n1"}) == []
@@ -186,7 +185,7 @@ DATA_AND_LOG = {"ETCD_DATA_DIR": "/srv/etcd/", "ETCD_WAL_DIR": "/srv//log"}
         ({"ETCD_WAL_DIR": "/srv/log"}, Places("", "/srv/log")),
     ],
 )
-def test_settings_say_where_data_and_log_are(settings, places):
+def test_directories_are_derived_from_settings(settings, places):
     assert places_in(settings) == places
 
 
@@ -199,7 +198,7 @@ def test_settings_say_where_data_and_log_are(settings, places):
         (["-data-dir=/other", "--wal-dir="], Places("/other", "/other/member/wal")),
     ],
 )
-def test_a_process_says_where_its_data_and_log_are_and_a_flag_goes_before_a_variable(flags, places):
+def test_directory_flags_override_the_process_environment(flags, places):
     sleeping = [sys.executable, "-c", "print(flush=True); import time; time.sleep(60)", *flags]
     with subprocess.Popen(sleeping, env=DATA_AND_LOG, stdout=subprocess.PIPE) as running:
         running.stdout.readline()
@@ -207,7 +206,7 @@ def test_a_process_says_where_its_data_and_log_are_and_a_flag_goes_before_a_vari
         running.kill()
 
 
-def test_what_a_member_begins_with_is_read_as_systemd_reads_it(tmp_path):
+def test_environment_file_is_parsed_like_systemd(tmp_path):
     (tmp_path / "first_start.env").write_text(
         '# for the first start\nETCD_INITIAL_CLUSTER="n1=http://a:2380,n2=http://b:2380"\n\nETCD_INITIAL_CLUSTER_STATE=new\n'
     )
@@ -222,7 +221,7 @@ def answering(code, output):
     return lambda command: (code, output, "")
 
 
-def test_a_unit_is_described_in_systemds_words():
+def test_unit_properties_are_parsed():
     found = find_service(
         answering(0, "LoadState=loaded\nActiveState=activating\nUnitFileState=enabled\nMainPID=17\n"), "etcd"
     )
@@ -233,8 +232,8 @@ def test_a_unit_is_described_in_systemds_words():
     ).is_known
 
 
-def test_a_unit_whose_file_was_changed_and_not_read_again_needs_a_reload():
-    """What a run leaves behind that is killed between the two."""
+def test_changed_unit_file_needs_a_reload():
+    """This happens if a run is killed between writing the unit and reloading systemd."""
     shown = {"LoadState": "loaded", "ActiveState": "active", "MainPID": "17", "NeedDaemonReload": "yes"}
 
     def systemctl(command):
@@ -249,7 +248,7 @@ def test_without_systemd_there_is_no_service():
     assert find_service(answering(127, ""), "etcd").pid == 0
 
 
-def test_accounts_are_known_to_the_system():
+def test_user_and_group_lookup():
     assert has_user("root")
     assert has_group("root")
     assert not has_user("nobody-is-called-so")
@@ -260,7 +259,7 @@ STATES = {"etcd-server": "install installed", "etcd-client": "hold installed", "
 
 
 def dpkg_query(command):
-    """As dpkg answers: it lists the packages that it knows, and fails if it knows one of them not."""
+    """Like dpkg-query, lists the known packages and fails if any is unknown."""
     asked = command[3:]
     known = [f"{name} {STATES[name]}\n" for name in asked if name in STATES]
     return 0 if len(known) == len(asked) else 1, "".join(known), ""
@@ -276,7 +275,7 @@ def dpkg_query(command):
         (["etcd-server/trixie", "unknown", "etcd-docs"], ["etcd-server"]),
     ],
 )
-def test_packages_that_are_installed_and_not_held_are_named(packages, expected):
+def test_installed_packages_without_a_hold_are_listed(packages, expected):
     assert packages_not_held(dpkg_query, packages) == expected
 
 
@@ -293,12 +292,12 @@ def test_without_dpkg_no_package_can_be_held():
         (0, "etcd Version:", ""),
     ],
 )
-def test_the_release_is_what_the_program_says(code, output, release):
+def test_version_is_parsed_from_the_binary_output(code, output, release):
     assert release_of(answering(code, output), "etcd") == release
 
 
 def test_the_certificates_in_a_bundle_that_expire_are_found(tmp_path):
-    """A leaf and a CA; what does not expire soon, and what is no certificate, is left out."""
+    """Long-lived certificates and invalid files are omitted."""
     ca = trustme.CA()
     soon = ca.issue_cert("n1", not_after=NOW + datetime.timedelta(days=5, hours=1)).cert_chain_pems[0].bytes()
     (tmp_path / "both.crt").write_bytes(soon + ca.cert_pem.bytes())

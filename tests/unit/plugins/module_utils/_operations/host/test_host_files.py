@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is on the host before, what is wanted, and what is there after: directories and files."""
+"""Convergence of directories and files on a host."""
 
 from __future__ import annotations
 
@@ -38,14 +38,14 @@ def mode_of(path: Path) -> int:
     return stat.S_IMODE(path.stat().st_mode)
 
 
-def tree(folder: Path) -> dict[str, tuple[int, str | None]]:
+def tree(directory: Path) -> dict[str, tuple[int, str | None]]:
     return {
-        str(path.relative_to(folder)): (mode_of(path), path.read_text() if path.is_file() else None)
-        for path in sorted(folder.rglob("*"))
+        str(path.relative_to(directory)): (mode_of(path), path.read_text() if path.is_file() else None)
+        for path in sorted(directory.rglob("*"))
     }
 
 
-def test_what_is_missing_is_made_and_a_second_time_nothing_is_done(tmp_path):
+def test_missing_paths_are_created_idempotently(tmp_path):
     directories = [Directory(str(tmp_path / "etcd" / "pki"), mine(0o750))]
     files = [
         file(tmp_path / "etcd" / "pki" / "peer.key", mode=0o600, secret=True),
@@ -62,7 +62,7 @@ def test_what_is_missing_is_made_and_a_second_time_nothing_is_done(tmp_path):
     assert settle(directories, files) == ()
 
 
-def test_missing_parents_are_readable_by_everybody_also_for_a_user_that_keeps_files_to_itself(tmp_path):
+def test_created_parents_are_world_readable_regardless_of_umask(tmp_path):
     before = os.umask(0o077)
     try:
         settle([Directory(str(tmp_path / "opt" / "etcd" / "bin"), mine(0o755))], [])
@@ -73,7 +73,7 @@ def test_missing_parents_are_readable_by_everybody_also_for_a_user_that_keeps_fi
 
 
 @pytest.mark.parametrize("is_there", [True, False])
-def test_looking_tells_the_same_and_does_nothing(tmp_path, is_there):
+def test_check_mode_reports_the_same_differences_without_changes(tmp_path, is_there):
     if is_there:
         (tmp_path / "pki").mkdir(mode=0o700)
         (tmp_path / "pki" / "left-over").touch()
@@ -81,12 +81,12 @@ def test_looking_tells_the_same_and_does_nothing(tmp_path, is_there):
     before = tree(tmp_path)
     wanted = [Directory(str(tmp_path / "pki"), mine(0o755))], [file(tmp_path / "pki" / "a.crt")]
 
-    foreseen = settle(*wanted, check=True)
+    predicted = settle(*wanted, check=True)
     assert tree(tmp_path) == before
-    assert settle(*wanted) == foreseen
+    assert settle(*wanted) == predicted
 
 
-def test_a_file_with_other_permissions_gets_the_wanted_ones_and_keeps_its_content(tmp_path):
+def test_wrong_permissions_are_fixed_without_changing_content(tmp_path):
     path = tmp_path / "peer.key"
     path.write_text("new\n")
     path.chmod(0o644)
@@ -96,7 +96,7 @@ def test_a_file_with_other_permissions_gets_the_wanted_ones_and_keeps_its_conten
 
 
 @pytest.mark.parametrize("before", ["old key\n", None])
-def test_what_a_secret_file_holds_is_not_told(tmp_path, before):
+def test_secret_content_is_not_reported(tmp_path, before):
     path = tmp_path / "peer.key"
     if before:
         path.write_text(before)
@@ -105,17 +105,17 @@ def test_what_a_secret_file_holds_is_not_told(tmp_path, before):
     assert path.read_text() == "new key\n"
 
 
-def test_an_exclusive_directory_holds_nothing_of_an_earlier_run_and_a_second_time_nothing_is_done(tmp_path):
-    folder = tmp_path / "new"
-    (folder / "deeper").mkdir(parents=True)
-    (folder / "deeper" / "old.key").touch()
-    (folder / "elsewhere").symlink_to(tmp_path)
-    (folder / "a.crt").write_text("new\n")
-    wanted = [Directory(str(folder), mine(0o700), is_exclusive=True)], [file(folder / "a.crt")]
+def test_exclusive_directory_is_purged_idempotently(tmp_path):
+    directory = tmp_path / "new"
+    (directory / "deeper").mkdir(parents=True)
+    (directory / "deeper" / "old.key").touch()
+    (directory / "elsewhere").symlink_to(tmp_path)
+    (directory / "a.crt").write_text("new\n")
+    wanted = [Directory(str(directory), mine(0o700), is_exclusive=True)], [file(directory / "a.crt")]
 
-    foreseen = settle(*wanted, check=True)
-    assert settle(*wanted) == foreseen
-    assert tree(folder) == {"a.crt": (0o640, "new\n")}
+    predicted = settle(*wanted, check=True)
+    assert settle(*wanted) == predicted
+    assert tree(directory) == {"a.crt": (0o640, "new\n")}
     assert tmp_path.exists()
     assert settle(*wanted) == ()
 
@@ -139,7 +139,7 @@ def test_files_are_renamed_in_their_order(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize("wanted_content", ["new\n", "half\n"])
-def test_what_a_killed_run_left_beside_a_file_is_overwritten_or_removed(tmp_path, wanted_content):
+def test_leftover_temporary_file_is_overwritten_or_removed(tmp_path, wanted_content):
     path = tmp_path / "peer.key"
     path.write_text("new\n")
     (tmp_path / "peer.key.new").write_text("half of a key")
@@ -147,33 +147,33 @@ def test_what_a_killed_run_left_beside_a_file_is_overwritten_or_removed(tmp_path
     assert tree(tmp_path) == {"peer.key": (0o640, wanted_content)}
 
 
-def test_a_file_is_for_nobody_else_before_it_has_its_owner(tmp_path, monkeypatch):
+def test_file_is_private_until_its_owner_is_set(tmp_path, monkeypatch):
     modes: list[int] = []
-    give = host_files._give
+    give = host_files._set_access
     monkeypatch.setattr(
-        host_files, "_give", lambda path, access: (modes.append(mode_of(Path(path))), give(path, access))
+        host_files, "_set_access", lambda path, access: (modes.append(mode_of(Path(path))), give(path, access))
     )
     settle([], [file(tmp_path / "peer.key", mode=0o644)])
     assert modes[0] == 0o600
 
 
 @pytest.mark.parametrize("content", ["old\n", "new\n"])
-def test_a_link_is_replaced_and_what_it_points_to_is_left_alone(tmp_path, content):
+def test_symlink_is_replaced_without_changing_its_target(tmp_path, content):
     elsewhere, link = tmp_path / "elsewhere", tmp_path / "a.crt"
     elsewhere.write_text(content)
     elsewhere.chmod(0o604)
     link.symlink_to(elsewhere)
 
-    foreseen = settle([], [file(link)], check=True)
-    assert settle([], [file(link)]) == foreseen
-    assert [one.path for one in foreseen] == [str(link)]
+    predicted = settle([], [file(link)], check=True)
+    assert settle([], [file(link)]) == predicted
+    assert [one.path for one in predicted] == [str(link)]
     assert not link.is_symlink()
     assert (elsewhere.read_text(), mode_of(elsewhere)) == (content, 0o604)
     assert settle([], [file(link)]) == ()
 
 
 @pytest.mark.parametrize(
-    ("directories", "files", "said"),
+    ("directories", "files", "message"),
     [
         (["new", "a-file"], [], "a-file exists and is not a directory"),
         (["new"], ["a-directory"], "a-directory is a directory and not a file"),
@@ -182,11 +182,11 @@ def test_a_link_is_replaced_and_what_it_points_to_is_left_alone(tmp_path, conten
     ],
 )
 @pytest.mark.parametrize("check", [True, False])
-def test_what_stands_in_the_way_is_named_and_nothing_is_changed(tmp_path, directories, files, said, check):
+def test_conflicting_path_is_reported_before_any_change(tmp_path, directories, files, message, check):
     (tmp_path / "a-file").touch()
     (tmp_path / "a-directory").mkdir()
     before = tree(tmp_path)
-    with pytest.raises(HostFileProblem, match=said):
+    with pytest.raises(HostFileProblem, match=message):
         settle(
             [Directory(str(tmp_path / name), mine(0o755)) for name in directories],
             [file(tmp_path / name) for name in files],
@@ -196,12 +196,12 @@ def test_what_stands_in_the_way_is_named_and_nothing_is_changed(tmp_path, direct
 
 
 @pytest.mark.parametrize(
-    ("owner", "group", "said"),
+    ("owner", "group", "message"),
     [("nobody-at-all", GROUP, "no user nobody-at-all"), (USER, "none-at-all", "no group none-at-all")],
 )
-def test_an_owner_who_does_not_exist_is_named_and_nothing_is_changed(tmp_path, owner, group, said):
+def test_unknown_owner_is_reported_before_any_change(tmp_path, owner, group, message):
     (tmp_path / "a.crt").write_text("old\n")
-    with pytest.raises(HostFileProblem, match=said):
+    with pytest.raises(HostFileProblem, match=message):
         settle(
             [Directory(str(tmp_path / "pki"), mine(0o755))],
             [File(str(tmp_path / "a.crt"), b"new\n", Access(owner, group, 0o644))],
@@ -215,18 +215,18 @@ def test_owners_may_be_given_by_number(tmp_path):
     assert settle([], [File(str(tmp_path / "a.crt"), b"new\n", access)]) == ()
 
 
-def test_a_program_and_its_settings_are_replaced_together_and_a_second_time_nothing_is_done(tmp_path):
+def test_binary_and_settings_are_replaced_together_idempotently(tmp_path):
     (tmp_path / "new").write_text("3.7")
     (tmp_path / "etcd").write_text("3.6")
     renames = [Rename(str(tmp_path / "new"), str(tmp_path / "etcd"))]
-    foreseen = settle([], [file(tmp_path / "etcd.env")], check=True, renames=renames)
+    predicted = settle([], [file(tmp_path / "etcd.env")], check=True, renames=renames)
     assert (tmp_path / "etcd").read_text() == "3.6"
-    assert settle([], [file(tmp_path / "etcd.env")], renames=renames) == foreseen
-    assert [Path(one.path).name for one in foreseen] == ["etcd", "etcd.env"]
+    assert settle([], [file(tmp_path / "etcd.env")], renames=renames) == predicted
+    assert [Path(one.path).name for one in predicted] == ["etcd", "etcd.env"]
     assert {path.name: path.read_text() for path in tmp_path.iterdir()} == {"etcd": "3.7", "etcd.env": "new\n"}
     assert settle([], [file(tmp_path / "etcd.env")], renames=renames) == ()
 
 
-def test_a_program_that_is_nowhere_is_named(tmp_path):
-    with pytest.raises(HostFileProblem, match=f"there is neither {tmp_path}/new nor {tmp_path}/etcd. Put"):
+def test_missing_rename_source_is_reported(tmp_path):
+    with pytest.raises(HostFileProblem, match=f"neither {tmp_path}/new nor {tmp_path}/etcd exists. Copy"):
         settle([], [], renames=[Rename(str(tmp_path / "new"), str(tmp_path / "etcd"))])

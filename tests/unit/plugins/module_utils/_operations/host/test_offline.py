@@ -1,9 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What of a data directory is known when parts of it are missing, damaged or moving. What etcd itself leaves is in the
-integration tests.
-"""
+"""Data directories with missing, damaged or changing files. Integration tests cover real etcd data."""
 
 from __future__ import annotations
 
@@ -48,7 +46,7 @@ def removal(member: Member) -> bytes:
 
 
 def store(*members: Member) -> bytes:
-    """What a file of a snapshot holds of members."""
+    """A snapshot file's v2 store with these members."""
     members_by_id = {}
     for member in members:
         value = {"Value": json.dumps(described(member))}
@@ -58,8 +56,10 @@ def store(*members: Member) -> bytes:
 
 
 class Disk:
-    """The data directory of the first member. Its log adds the second one at 3 and the third one at 4, which only the
-    log knows, and removes the second one at 6, which is not committed.
+    """The first member's data directory.
+
+    Its WAL adds the second member at index 3 and the third at 4 (not yet in the database), and removes the second at 6
+    (uncommitted).
     """
 
     def __init__(self, data_dir: Path) -> None:
@@ -102,7 +102,7 @@ def disk(tmp_path):
     return Disk(tmp_path)
 
 
-def test_the_log_alone_says_who_the_members_are(disk):
+def test_members_are_derived_from_the_wal(disk):
     assert disk.read(counts_keys=True) == DataDirectory(
         cluster_id=2,
         member_id=1,
@@ -131,15 +131,15 @@ def test_the_log_alone_says_who_the_members_are(disk):
     )
 
 
-def test_what_the_database_has_is_committed(disk):
+def test_entries_in_the_database_count_as_committed(disk):
     disk.database({6: [FIRST, THIRD]})
     found = disk.read()
     assert (found.commit_index, found.known_commit) == (5, 6)
     assert (found.members, found.removed) == ((FIRST, THIRD), (2,))
 
 
-def test_a_snapshot_counts_more_than_the_database_and_what_follows_it_is_applied(disk):
-    """Until 3.5 the database may be behind, and only 3.6 and later ones read the members from it."""
+def test_membership_is_replayed_from_the_snapshot_instead_of_the_database(disk):
+    """Up to 3.5 the database may lag. etcd reads the members from it only from 3.6 on."""
     disk.database({3: [SECOND]})
     disk.snapshot(3, store(FIRST, SECOND))
     found = disk.read()
@@ -148,8 +148,8 @@ def test_a_snapshot_counts_more_than_the_database_and_what_follows_it_is_applied
 
 
 @pytest.mark.parametrize("content", [None, b""], ids=["no file", "a file without members"])
-def test_without_a_snapshot_of_members_the_database_counts(disk, content):
-    """As 3.7 starts."""
+def test_members_come_from_the_database_without_a_snapshot(disk, content):
+    """This matches the startup of etcd 3.7."""
     disk.log.snapshot(2)
     if content is not None:
         disk.snapshot(2, content)
@@ -158,7 +158,7 @@ def test_without_a_snapshot_of_members_the_database_counts(disk, content):
     assert disk.read(first=2).members == (FIRST, THIRD)
 
 
-def test_without_both_the_members_are_not_known_but_the_rest_is(disk):
+def test_members_are_unknown_without_snapshot_and_database(disk):
     disk.log.snapshot(2)
     (disk.snap / "db").write_bytes(bytes(20_000))
     found = disk.read(first=2)
@@ -167,7 +167,7 @@ def test_without_both_the_members_are_not_known_but_the_rest_is(disk):
     assert "the members cannot be read" in found.damaged[1]
 
 
-def test_a_log_that_cannot_be_read_leaves_what_the_database_says(disk):
+def test_database_is_read_despite_an_unreadable_wal(disk):
     disk.log.segments[0][disk.log.starts[2] + 12] ^= 1
     found = disk.read()
     assert (found.members, found.last_index) == (None, None)
@@ -175,24 +175,24 @@ def test_a_log_that_cannot_be_read_leaves_what_the_database_says(disk):
     assert len(found.damaged) == 1
 
 
-def test_a_database_that_was_cut_off_is_told(disk):
+def test_truncated_database_is_reported(disk):
     tree = disk.database({3: [FIRST, SECOND]})
     (disk.snap / "db").write_bytes(tree.content[:-4096])
     found = disk.read(counts_keys=True)
-    assert any("its pages take" in problem for problem in found.damaged)
+    assert any("its pages require" in problem for problem in found.damaged)
     assert any("cannot be counted" in problem for problem in found.damaged)
     assert found.database_keys is None
     assert found.members == (FIRST, SECOND, THIRD)
 
 
-def test_a_database_that_an_etcd_has_open_is_said_to_be_so(disk):
+def test_locked_database_is_reported_as_in_use(disk):
     stopped = disk.read()
     with (disk.snap / "db").open("rb") as file:
         fcntl.flock(file, fcntl.LOCK_EX)
         assert disk.read(counts_keys=True) == replace(stopped, in_use=True)
 
 
-def test_a_database_that_changes_all_the_time_is_not_guessed_at(disk, monkeypatch):
+def test_constantly_changing_database_is_reported(disk, monkeypatch):
     newest = offline.newest_meta
     monkeypatch.setattr(offline, "newest_meta", lambda read_at: newest(read_at)._replace(transaction=99))
     assert disk.read().revision == 199
@@ -200,10 +200,10 @@ def test_a_database_that_changes_all_the_time_is_not_guessed_at(disk, monkeypatc
         fcntl.flock(file, fcntl.LOCK_EX)
         found = disk.read()
     assert (found.in_use, found.revision) == (True, None)
-    assert "writes to it all the time" in found.damaged[0]
+    assert "during every read attempt" in found.damaged[0]
 
 
-def test_a_database_that_may_not_be_read_is_told(disk):
+def test_unreadable_database_is_reported(disk):
     (disk.snap / "db").unlink()
     (disk.snap / "db").mkdir()
     assert f"{disk.snap / 'db'} cannot be read: Is a directory" in disk.read().damaged

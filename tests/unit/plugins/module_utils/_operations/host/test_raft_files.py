@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The files of snapshots and of the log that are read, and what is said where they cannot be."""
+"""Selection of snapshot and WAL files, and the errors for unreadable ones."""
 
 from __future__ import annotations
 
@@ -57,21 +57,21 @@ def disk(tmp_path):
     return Disk(tmp_path)
 
 
-def test_without_a_snapshot_all_of_the_log_counts(disk):
+def test_entire_wal_is_read_without_a_snapshot(disk):
     assert disk.found() == RaftFiles(0, last_v2_request_index=6, v2_keys=("/a", "/b"), last_index=6)
 
 
-def test_with_a_snapshot_what_is_before_it_does_not_count(disk):
+def test_entries_before_the_snapshot_are_ignored(disk):
     disk.take_snapshot(2)
     assert disk.found() == RaftFiles(2, last_v2_request_index=6, v2_keys=("/b",), last_index=6)
 
 
-def test_with_a_snapshot_of_everything_nothing_is_left(disk):
+def test_snapshot_at_the_last_index_leaves_no_v2_requests(disk):
     disk.take_snapshot(6)
     assert disk.found() == RaftFiles(6, last_v2_request_index=0, v2_keys=(), last_index=6)
 
 
-def test_keys_in_a_snapshot_and_after_it_are_named_once_and_not_all_of_them(disk):
+def test_v2_keys_are_deduplicated_and_limited(disk):
     disk.take_snapshot(1, STORE)
     for index in range(7, 12):
         disk.log.entry(index, v2(f"/1/{index}"))
@@ -84,7 +84,7 @@ def test_a_request_without_a_key_is_named_by_its_method(disk):
     assert disk.found().v2_keys == ("SYNC",)
 
 
-def test_a_read_of_version_2_is_no_key(disk):
+def test_v2_read_is_not_reported_as_a_key(disk):
     disk.log.entry(7, v2("", "QGET"))
     disk.take_snapshot(6)
     assert disk.found() == RaftFiles(6, last_v2_request_index=7, last_v2_read_index=7, last_index=7)
@@ -100,60 +100,60 @@ def test_segments_before_the_snapshot_are_not_read(disk):
 @pytest.mark.parametrize(
     "content", [b"", b"x" * 100, snapshot_file(6)[:-1], snapshot_file(6).replace(b"\x06", b"\x05")]
 )
-def test_a_broken_file_of_a_snapshot_is_passed_over(disk, content):
-    """As etcd does, and 3.7 does not even look at it."""
+def test_corrupt_snapshot_file_is_skipped(disk, content):
+    """etcd skips it too, and 3.7 does not read it at all."""
     disk.take_snapshot(2, STORE)
     disk.take_snapshot(6, content=content)
     assert disk.found() == RaftFiles(6, last_v2_request_index=0, v2_keys=("/a", "/b"), last_index=6)
 
 
-def test_a_file_that_the_log_does_not_know_and_one_that_was_set_aside_do_not_count(disk):
+def test_unreferenced_and_broken_snapshot_files_are_ignored(disk):
     disk.take_snapshot(2)
     (disk.snap / f"{1:016x}-{5:016x}.snap").write_bytes(snapshot_file(5))
     (disk.snap / f"{1:016x}-{6:016x}.snap.broken").write_bytes(snapshot_file(6))
     assert disk.found() == RaftFiles(2, last_v2_request_index=6, v2_keys=("/b",), last_index=6)
 
 
-def test_the_log_may_be_apart_from_the_data(disk, tmp_path):
+def test_separate_wal_directory_is_read(disk, tmp_path):
     disk.write()
     disk.wal.rename(tmp_path / "log")
     assert examine_raft_files(str(tmp_path), str(tmp_path / "log")).last_index == 6
 
 
-def test_no_log_and_no_directory_are_the_reason(tmp_path):
+def test_missing_wal_is_reported(tmp_path):
     wal = tmp_path / "member" / "wal"
     assert examine_raft_files(str(tmp_path)) == RaftFiles(reason=f"{wal} cannot be read: No such file or directory")
     wal.mkdir(parents=True)
-    assert examine_raft_files(str(tmp_path)) == RaftFiles(reason=f"there is no write-ahead log in {wal}")
+    assert examine_raft_files(str(tmp_path)) == RaftFiles(reason=f"there is no WAL in {wal}")
 
 
-def test_damage_is_the_reason(disk):
+def test_damaged_segment_is_reported(disk):
     disk.write()
     disk.segment(1, 4).write_bytes(disk.log.segments[1].replace(b"/0/version", b"/0/versiom"))
     assert examine_raft_files(str(disk.data_dir)).reason.startswith(f"{disk.segment(1, 4)} cannot be read: its record")
 
 
-def test_a_missing_segment_is_the_reason(disk):
+def test_missing_segment_is_reported(disk):
     disk.write()
     disk.segment(1, 4).unlink()
-    reason = f"the file between {disk.segment(0, 0)} and {disk.segment(2, 6)} is missing"
+    reason = f"the segment between {disk.segment(0, 0)} and {disk.segment(2, 6)} is missing"
     assert examine_raft_files(str(disk.data_dir)) == RaftFiles(reason=reason)
 
 
-def test_a_log_whose_beginning_is_missing_needs_a_snapshot(disk):
+def test_purged_wal_requires_a_snapshot(disk):
     disk.write()
     disk.segment(0, 0).unlink()
-    reason = f"there is no snapshot of what was before {disk.segment(1, 4)}"
+    reason = f"no snapshot covers the entries before {disk.segment(1, 4)}"
     assert examine_raft_files(str(disk.data_dir)) == RaftFiles(reason=reason)
 
 
-def test_a_snapshot_that_is_no_store_is_the_reason(disk):
+def test_invalid_v2_store_is_reported(disk):
     disk.take_snapshot(2, b"{")
-    assert disk.found() == RaftFiles(reason="the content of version 2 cannot be read (JSONDecodeError)")
+    assert disk.found() == RaftFiles(reason="the v2 store cannot be read (JSONDecodeError)")
 
 
-def test_a_file_that_etcd_deletes_meanwhile_is_not_missed(disk, monkeypatch):
-    """Etcd purges what is older than its last snapshots."""
+def test_read_is_retried_if_etcd_deletes_a_file(disk, monkeypatch):
+    """etcd purges files that are older than its latest snapshots."""
     disk.take_snapshot(2, STORE)
     disk.take_snapshot(6)
     disk.write()

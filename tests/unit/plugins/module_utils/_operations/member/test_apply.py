@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The loop that changes a cluster: what etcd answers at which attempt decides on pauses, locks and requests."""
+"""The membership loop: retries, pauses and locking for each sequence of etcd responses."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ LOCKING = ("lock", "unlock")
 
 @dataclass(frozen=True)
 class Result:
-    """What a run came to: `end` is `done`, or the code of the refusal or error that ended it."""
+    """The result of a run. `end` is `done`, or the refusal or error code."""
 
     end: str
     done: tuple[str, ...]
@@ -53,13 +53,13 @@ def steps(done: tuple) -> tuple[str, ...]:
 
 @dataclass(frozen=True)
 class Case:
-    """What etcd answers to one call, attempt by attempt, and what has to come of it.
+    """The responses to successive attempts at one call, and the expected result.
 
-    `pauses` are those between attempts. A wait for a refusal to pass has many; of it only `waits` is told.
+    `pauses` are the delays between attempts. They are not checked if the case has `waits`.
     """
 
     name: str
-    answers: tuple[str, ...]
+    responses: tuple[str, ...]
     end: str = "done"
     requests: int = 1
     pauses: tuple[float, ...] = ()
@@ -71,7 +71,7 @@ class Case:
     learners: int = 0
 
     def cluster(self) -> ScriptedCluster:
-        return ScriptedCluster(self.voters, self.learners, **{self.call: list(self.answers)})
+        return ScriptedCluster(self.voters, self.learners, **{self.call: list(self.responses)})
 
 
 def repeated(code: str, *after: str) -> tuple[str, ...]:
@@ -79,38 +79,38 @@ def repeated(code: str, *after: str) -> tuple[str, ...]:
 
 
 UNCERTAIN = sorted(errors.UNCERTAIN)
-OVERTAKEN = sorted(retries.OVERTAKEN - {errors.MEMBER_NOT_FOUND, errors.MEMBER_ID_EXISTS})
+CONFLICT_ERRORS = sorted(retries.CONFLICT_ERRORS - {errors.MEMBER_NOT_FOUND, errors.MEMBER_ID_EXISTS})
 ID_TAKEN = (errors.MEMBER_NOT_FOUND, errors.MEMBER_ID_EXISTS)
 FINAL = (errors.PERMISSION_DENIED, errors.AUTH_FAILED, errors.TLS_ERROR, errors.BAD_PEER_URL, errors.NO_SPACE)
 
 CASES = [
     Case("acknowledged", (OK,)),
-    # The answer is lost, and the change was made: it is found, and not requested again.
-    Case("made, and its answer lost", (LOST,), pauses=(PAUSE,)),
-    Case("made while the run pauses", (LATE,), pauses=(PAUSE,)),
-    Case("lost, then made", (errors.TIMEOUT, LOST), requests=2, pauses=(PAUSE, 2 * PAUSE)),
-    # The change was not made: it is requested again, after the list was read again.
+    # An applied change with a lost response is detected and not retried.
+    Case("applied, response lost", (LOST,), pauses=(PAUSE,)),
+    Case("applied during the pause", (LATE,), pauses=(PAUSE,)),
+    Case("lost, then applied", (errors.TIMEOUT, LOST), requests=2, pauses=(PAUSE, 2 * PAUSE)),
+    # An unapplied change is retried after rereading the member list.
     *(Case(f"{code}, then acknowledged", (code, OK), requests=2, pauses=(PAUSE,)) for code in UNCERTAIN),
     *(Case(f"{code} three times", (code,) * 3, errors.TIMEOUT, 3, (PAUSE, 2 * PAUSE)) for code in UNCERTAIN),
-    *(Case(f"{code}, then acknowledged", (code, OK), requests=2, pauses=(PAUSE,)) for code in OVERTAKEN),
-    *(Case(f"{code} three times", (code,) * 3, errors.SERVER_ERROR, 3, (PAUSE, 2 * PAUSE)) for code in OVERTAKEN),
-    # An id is made of the peer URLs and the second: the next second gives another one.
+    *(Case(f"{code}, then acknowledged", (code, OK), requests=2, pauses=(PAUSE,)) for code in CONFLICT_ERRORS),
+    *(Case(f"{code} three times", (code,) * 3, errors.SERVER_ERROR, 3, (PAUSE, 2 * PAUSE)) for code in CONFLICT_ERRORS),
+    # A member ID depends on the peer URLs and the time in seconds, so the retry waits a second.
     *(Case(f"{code}, then acknowledged", (code, OK), requests=2, pauses=(1.1,)) for code in ID_TAKEN),
     *(Case(f"{code} three times", (code,) * 3, errors.SERVER_ERROR, 3, (1.1, 1.1)) for code in ID_TAKEN),
-    # A proxy's page instead of the answer: nobody knows what became of the change.
-    Case("a page of a proxy, and the change was not made", (errors.NOT_ETCD, OK), requests=2, pauses=(PAUSE,)),
-    Case("pages of a proxy alone", (errors.NOT_ETCD,) * 3, errors.NOT_ETCD, 3, (PAUSE, 2 * PAUSE)),
-    # What cannot pass ends the run at the first attempt.
+    # After a proxy error page, the outcome is unknown.
+    Case("proxy error page, then acknowledged", (errors.NOT_ETCD, OK), requests=2, pauses=(PAUSE,)),
+    Case("proxy error page three times", (errors.NOT_ETCD,) * 3, errors.NOT_ETCD, 3, (PAUSE, 2 * PAUSE)),
+    # Permanent errors are not retried.
     *(Case(code, (code,), code) for code in FINAL),
     Case("not enough started", (errors.NOT_ENOUGH_STARTED,), "would_lose_quorum"),
-    # etcd's connections are young: that passes, or not.
+    # etcd rejects changes while its peer connections are new.
     Case("unhealthy, then acknowledged", (errors.UNHEALTHY_CLUSTER, OK), requests=2, waits=("cluster_unsettled",)),
-    Case("lost to an unsettled cluster", (errors.UNHEALTHY_CLUSTER, LOST), requests=2, waits=("cluster_unsettled",)),
+    Case("unhealthy, then response lost", (errors.UNHEALTHY_CLUSTER, LOST), requests=2, waits=("cluster_unsettled",)),
     # Promotions.
     Case("promoted", (OK,), goal=PROMOTE, call="promote", voters=3, learners=1),
-    Case("promoted, and its answer lost", (LOST,), goal=PROMOTE, call="promote", voters=3, learners=1, pauses=(PAUSE,)),
+    Case("promoted, response lost", (LOST,), goal=PROMOTE, call="promote", voters=3, learners=1, pauses=(PAUSE,)),
     Case(
-        "etcd says that it is no learner",
+        "not a learner",
         (errors.NOT_A_LEARNER,),
         "not_a_learner",
         goal=PROMOTE,
@@ -119,7 +119,7 @@ CASES = [
         learners=1,
     ),
     Case(
-        "not in sync by etcd's measure, then promoted",
+        "learner not ready, then promoted",
         (errors.LEARNER_NOT_READY, OK),
         requests=2,
         pauses=(PAUSE,),
@@ -130,9 +130,9 @@ CASES = [
     ),
     # Removals.
     Case("removed", (OK,), goal=REMOVE, call="remove", voters=3),
-    Case("removed, and its answer lost", (LOST,), goal=REMOVE, call="remove", voters=3, pauses=(PAUSE,)),
+    Case("removed, response lost", (LOST,), goal=REMOVE, call="remove", voters=3, pauses=(PAUSE,)),
     Case(
-        "removal lost, then made",
+        "removal lost, then applied",
         (errors.TIMEOUT, OK),
         goal=REMOVE,
         call="remove",
@@ -141,7 +141,7 @@ CASES = [
         pauses=(PAUSE,),
     ),
     Case(
-        "leadership is moved before the leader goes",
+        "leadership is moved before the leader is removed",
         (OK,),
         goal=REMOVE_LEADER,
         call="move",
@@ -149,7 +149,7 @@ CASES = [
         done=("move_leader", "remove"),
     ),
     Case(
-        "leadership moved, and its answer lost",
+        "leadership moved, response lost",
         (LOST,),
         goal=REMOVE_LEADER,
         call="move",
@@ -178,34 +178,34 @@ def check(case: Case) -> None:
 
 
 def check_lock(cluster: ScriptedCluster) -> None:
-    """Every change is made under the lock, after a look that was taken under it; at the end the lock is given back."""
-    is_held = has_looked = False
+    """Each change and its preceding observation happen under the lock, which is released at the end."""
+    is_held = has_observed = False
     for call in cluster.calls:
         if call in LOCKING:
-            is_held, has_looked = call == "lock", False
-        elif call == "look":
-            has_looked = is_held
+            is_held, has_observed = call == "lock", False
+        elif call == "status":
+            has_observed = is_held
         else:
             assert is_held, cluster.calls
-            assert has_looked, cluster.calls
-            has_looked = False
+            assert has_observed, cluster.calls
+            has_observed = False
     assert not is_held, cluster.calls
     assert cluster.lease_ends == 0.0
 
 
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.name)
-def test_what_etcd_answers_decides_what_is_done(case: Case):
+def test_responses_determine_retries_and_outcome(case: Case):
     check(case)
 
 
-def test_a_change_that_was_given_up_says_that_it_may_still_be_applied():
+def test_exhausted_retries_report_that_the_change_may_still_be_applied():
     result = run(ScriptedCluster(1, add=[errors.TIMEOUT] * 3), ADD)
     assert "tried 3 times" in result.message
     assert "may still be applied" in result.message
 
 
-def test_a_refusal_after_a_lost_answer_does_not_promise_that_nothing_was_changed():
-    """The request went out, and then the quorum went away: etcd may carry it out when the quorum is back."""
+def test_refusal_after_a_lost_response_becomes_an_error():
+    """The cluster loses quorum after the request is sent, so etcd may apply it when quorum returns."""
     cluster = ScriptedCluster(3)
 
     def lost() -> str:
@@ -215,25 +215,25 @@ def test_a_refusal_after_a_lost_answer_does_not_promise_that_nothing_was_changed
     cluster.script("remove", lost)
     result = run(cluster, REMOVE)
     assert result.end == errors.TIMEOUT
-    assert result.message.endswith("; the request to remove m3 was not answered, and may still be applied")
+    assert result.message.endswith("; the request to remove m3 got no response and may still be applied")
 
 
-def test_check_mode_sends_nothing_that_changes():
+def test_check_mode_sends_no_mutating_request():
     cluster = ScriptedCluster(3)
     assert run(cluster, REMOVE_LEADER, check_mode=True) == Result("done", (), ())
-    assert set(cluster.calls) == {"look"}
+    assert set(cluster.calls) == {"status"}
 
 
-def test_where_nothing_is_to_be_done_no_lock_is_taken():
+def test_no_lock_is_acquired_without_changes():
     cluster = ScriptedCluster(3)
     assert run(cluster, Goal(PRESENT, Identity("m1"))) == Result("done", (), ())
-    assert set(cluster.calls) == {"look"}
+    assert set(cluster.calls) == {"status"}
 
 
 # -- other runs --------------------------------------------------------------------------------------------------------
 
 
-def test_what_another_run_has_added_meanwhile_is_not_counted_as_done_here():
+def test_concurrent_addition_is_not_reported_as_done():
     cluster = ScriptedCluster(1)
 
     def overtaken() -> str:
@@ -245,8 +245,8 @@ def test_what_another_run_has_added_meanwhile_is_not_counted_as_done_here():
     assert cluster.count("add") == 1
 
 
-def test_what_another_run_has_added_under_our_retry_may_be_our_own():
-    """The first request was not answered, so a member that shows only now may be of this run: it is told as done."""
+def test_conflict_on_retry_is_reported_as_done():
+    """The first request got no response, so it may have added the member."""
     cluster = ScriptedCluster(1)
 
     def overtaken() -> str:
@@ -257,8 +257,8 @@ def test_what_another_run_has_added_under_our_retry_may_be_our_own():
     assert run(cluster, ADD).done == ("add_learner",)
 
 
-def test_a_member_of_another_run_is_never_removed_for_ours():
-    """Two runs add at once. The other's learner stands in the way, and stays."""
+def test_learner_of_a_concurrent_run_is_not_removed():
+    """The other run's learner blocks this addition."""
     cluster = ScriptedCluster(3)
     cluster.script("lock", lambda: cluster.add((peer_url(8),)))
     result = run(cluster, ADD, wait_timeout=3)
@@ -266,8 +266,8 @@ def test_a_member_of_another_run_is_never_removed_for_ours():
     assert len(cluster.members) == 4
 
 
-def test_the_member_that_replaced_ours_meanwhile_stays():
-    """Another run removes m3 and adds it anew, with the same name and address, while this one waits for the lock."""
+def test_concurrently_replaced_member_is_not_removed():
+    """Another run removes m3 and adds it again, with the same name and address, while this one waits for the lock."""
     cluster = ScriptedCluster(3)
 
     def replaced() -> None:
@@ -279,18 +279,18 @@ def test_the_member_that_replaced_ours_meanwhile_stays():
     assert 33 in cluster.members
 
 
-def test_a_change_that_is_applied_after_its_repetition_was_turned_down_counts_as_done():
+def test_change_applied_after_a_rejected_retry_counts_as_done():
     cluster = ScriptedCluster(3)
 
     def late() -> str:
-        cluster.clock.while_asleep.append(lambda: cluster.members.pop(3))
+        cluster.clock.on_sleep.append(lambda: cluster.members.pop(3))
         return errors.UNHEALTHY_CLUSTER
 
     cluster.script("remove", errors.TIMEOUT, late)
     assert run(cluster, REMOVE).done == ("remove",)
 
 
-def test_the_lock_of_another_run_is_waited_for():
+def test_waits_for_the_lock_of_another_run():
     cluster = ScriptedCluster(1)
     cluster.lease_ends = cluster.clock.now + 4
     result = run(cluster, ADD)
@@ -299,7 +299,7 @@ def test_the_lock_of_another_run_is_waited_for():
     assert cluster.count("add") == 1
 
 
-def test_time_spent_on_the_lock_of_another_run_is_not_taken_from_an_unsettled_cluster():
+def test_lock_wait_does_not_shorten_the_wait_for_an_unsettled_cluster():
     """Both waits have the same code, and the second may last 15 s."""
     cluster = ScriptedCluster(1, add=[errors.UNHEALTHY_CLUSTER, OK])
     cluster.lease_ends = cluster.clock.now + 20
@@ -307,7 +307,7 @@ def test_time_spent_on_the_lock_of_another_run_is_not_taken_from_an_unsettled_cl
     assert (result.end, result.waits) == ("done", ("cluster_unsettled", "cluster_unsettled"))
 
 
-def test_the_lock_of_another_run_that_does_not_end_ends_the_wait():
+def test_lock_wait_times_out():
     cluster = ScriptedCluster(1)
     cluster.lease_ends = cluster.clock.now + 1000
     result = run(cluster, ADD, wait_timeout=8)
@@ -316,14 +316,14 @@ def test_the_lock_of_another_run_that_does_not_end_ends_the_wait():
     assert 107 < cluster.clock.now < 110
 
 
-def test_a_lock_whose_answer_was_lost_may_be_our_own_and_ends_by_itself():
+def test_lock_with_a_lost_response_is_acquired_after_it_expires():
     cluster = ScriptedCluster(1, lock=[LOST])
     result = run(cluster, ADD)
     assert (result.end, result.done) == ("done", ("add_learner",))
     assert result.waits == ("cluster_unsettled",)
 
 
-def test_an_alarm_that_forbids_leases_does_not_forbid_a_change():
+def test_alarm_that_blocks_leases_does_not_block_changes():
     cluster = ScriptedCluster(3, lock=[errors.NO_SPACE])
     assert run(cluster, REMOVE).done == ("remove",)
     assert cluster.count("unlock") == 0
@@ -332,61 +332,61 @@ def test_an_alarm_that_forbids_leases_does_not_forbid_a_change():
 # -- endpoints ---------------------------------------------------------------------------------------------------------
 
 
-def test_a_member_that_turned_a_change_down_is_not_asked_next():
+def test_rejected_change_is_retried_on_another_member():
     cluster = ScriptedCluster(3, add=[errors.UNHEALTHY_CLUSTER, OK])
     assert run(cluster, ADD).end == "done"
-    first, second = (url for url, call in zip(cluster.asked, changes(cluster)) if call == "add")
+    first, second = (url for url, call in zip(cluster.request_urls, changes(cluster)) if call == "add")
     assert first != second
 
 
-def test_a_promotion_goes_to_the_leader_also_if_that_has_no_space_left():
-    """With authentication on, old releases fail it on a follower."""
+def test_promotion_is_sent_to_the_leader_despite_nospace():
+    """With authentication enabled, old etcd versions reject a promotion on a follower."""
     cluster = ScriptedCluster(3, 1)
     cluster.alarms = {Alarm(1, "NOSPACE")}
     assert run(cluster, PROMOTE).end == "done"
-    assert "10.0.0.1:" in dict(zip(changes(cluster), cluster.asked))["promote"]
+    assert "10.0.0.1:" in dict(zip(changes(cluster), cluster.request_urls))["promote"]
 
 
 def changes(cluster: ScriptedCluster) -> list[str]:
-    return [call for call in cluster.calls if call != "look"]
+    return [call for call in cluster.calls if call != "status"]
 
 
 @pytest.mark.parametrize("move_leader", [True, False])
-def test_a_member_is_not_asked_to_remove_itself(move_leader):
+def test_removal_is_not_sent_to_the_removed_member(move_leader):
     cluster = ScriptedCluster(3)
     assert run(cluster, replace(REMOVE_LEADER, move_leader=move_leader)).end == "done"
-    asked = dict(zip(changes(cluster), cluster.asked))
+    asked = dict(zip(changes(cluster), cluster.request_urls))
     assert "10.0.0.1:" not in asked["remove"]
 
 
-def test_a_removed_member_is_asked_nothing_more():
-    """A status that it is asked for before it has ended makes it panic (up to 3.7.3)."""
+def test_removed_member_is_not_queried():
+    """A status request makes it panic while it shuts down (up to 3.7.3)."""
     cluster = ScriptedCluster(3)
     assert run(cluster, REMOVE).end == "done"
-    assert cluster.asked_in_vain == []
+    assert cluster.queried_non_members == []
 
 
-def test_a_list_that_no_quorum_confirms_decides_nothing():
-    """Each member knows a leader and a list, and both may be of yesterday."""
+def test_unconfirmed_member_list_is_refused():
+    """Each member reports a leader and a member list, but both may be stale."""
     cluster = ScriptedCluster(3)
     cluster.confirms_lists = False
     assert run(cluster, ADD).end == "no_quorum"
     assert changes(cluster) == []
 
 
-def test_an_unsettled_cluster_is_waited_for_and_no_longer():
+def test_wait_for_an_unsettled_cluster_times_out():
     cluster = ScriptedCluster(3, add=[errors.UNHEALTHY_CLUSTER] * 500)
     result = run(cluster, ADD)
     assert (result.end, result.done) == ("cluster_unsettled", ())
     assert 114 < cluster.clock.now < 117
 
 
-def test_a_cluster_that_falls_silent_has_the_time_of_an_election():
+def test_unresponsive_cluster_gets_time_for_an_election():
     cluster = ScriptedCluster(1)
 
     def falls_silent() -> str:
         cluster.is_silent = True
-        cluster.clock.while_asleep.append(lambda: setattr(cluster, "is_silent", False))
+        cluster.clock.on_sleep.append(lambda: setattr(cluster, "is_silent", False))
         return errors.TIMEOUT
 
     cluster.script("add", falls_silent, OK)
@@ -394,8 +394,8 @@ def test_a_cluster_that_falls_silent_has_the_time_of_an_election():
 
 
 @pytest.mark.parametrize(("times", "end"), [(3, "done"), (1000, "no_quorum")])
-def test_where_nobody_can_log_in_the_leader_has_the_time_of_an_election(times, end, monkeypatch):
-    """Also at the first look, before anything is known of the cluster."""
+def test_login_failure_gets_time_for_an_election(times, end, monkeypatch):
+    """This also applies to the first observation."""
     leaderless = OpenHealth("http://10.0.0.1:2379", trouble="RAFT NO LEADER")
     cluster, refused = ScriptedCluster(1), [nobody_can_log_in((leaderless,))] * times
     observe = apply_module.observe
@@ -411,7 +411,7 @@ def test_where_nobody_can_log_in_the_leader_has_the_time_of_an_election(times, e
     assert cluster.clock.now < 107
 
 
-def test_a_learner_that_gets_no_further_is_not_waited_for_to_the_end():
+def test_stalled_learner_fails_before_the_wait_timeout():
     cluster = ScriptedCluster(3, 1)
     cluster.raft_indexes[1] = 9000
     result = run(cluster, PROMOTE, wait_timeout=600.0)
@@ -420,7 +420,7 @@ def test_a_learner_that_gets_no_further_is_not_waited_for_to_the_end():
 
 
 def test_a_learner_has_time_to_receive_a_large_database():
-    """Until it has it, its raft index stays 0: five minutes for 3 GiB."""
+    """Its raft index stays 0 during the transfer, which may take five minutes for 3 GiB."""
     cluster = ScriptedCluster(3, 1)
     cluster.sizes = {1: 3 << 30}
     cluster.raft_indexes = {1: 9000, 4: 0}
@@ -429,8 +429,8 @@ def test_a_learner_has_time_to_receive_a_large_database():
     assert 435 < cluster.clock.now < 440
 
 
-def test_a_lock_that_runs_out_at_each_look_ends_the_run():
-    """A run that needs longer for a look than its lock lasts must not change what it saw before."""
+def test_repeated_lock_expiry_fails_the_run():
+    """An observation that outlasts the lock must not be acted on."""
     cluster = ScriptedCluster(1)
 
     def run_out() -> None:
@@ -441,29 +441,29 @@ def test_a_lock_that_runs_out_at_each_look_ends_the_run():
         cluster.script("lock", run_out)
     found = run(cluster, ADD)
     assert found.end == errors.TIMEOUT
-    assert "ran out" in found.message
+    assert "lock expired" in found.message
     assert cluster.count("add") == 0
 
 
-def test_a_quorum_that_was_given_up_is_not_waited_for():
-    """The second voter of two counts from the moment on at which it is added, and has yet to start."""
+def test_accepted_quorum_loss_ends_the_run_without_waiting():
+    """A second voting member counts towards quorum as soon as it is added, before it starts."""
     cluster = ScriptedCluster(1)
     goal = Goal(PRESENT, Identity("m9", NEW), learner=False, accept=frozenset({"would_lose_quorum"}))
     assert run(cluster, goal) == Result("done", ("add_voter",), ())
 
 
-def test_a_member_that_does_not_know_of_the_change_in_time_is_named_in_a_warning():
+def test_propagation_timeout_warns_about_the_lagging_member():
     cluster = ScriptedCluster(3)
     cluster.behind[2] = tuple(cluster.members.values())
     outcome = apply_module.apply(cluster.pool(), ADD, 60.0, 30.0, False, cluster.clock)
     assert steps(outcome.done) == ("add_learner",)
     (warning,) = outcome.warnings
-    assert warning == "The request to add m9 as a learner was carried out, but is not known to m2 yet."
+    assert warning == "The request to add m9 as a learner succeeded, but has not propagated to m2 yet."
 
 
-def test_a_cluster_that_stays_silent_ends_the_run_with_what_was_done():
+def test_unresponsive_cluster_fails_the_run_and_reports_completed_steps():
     cluster = ScriptedCluster(3)
-    cluster.script("move", lambda: cluster.clock.while_asleep.append(lambda: None))
+    cluster.script("move", lambda: cluster.clock.on_sleep.append(lambda: None))
 
     def silenced() -> str:
         cluster.is_silent = True

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A copy of a data directory: what etcd writes to is never shared with the original, on whatever disks the two are."""
+"""A data directory copy never shares mutable files with the original, on the same disk or across disks."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore im
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.data_dir_copy import (
     LogEnd,
     copy_data_dir,
-    room_for_copy,
+    max_copy_size,
 )
 
 SNAP, WAL = "member/snap", "member/wal"
@@ -36,8 +36,8 @@ def data_dir(tmp_path):
     return tmp_path / "data"
 
 
-def files(folder: Path) -> dict[str, bytes]:
-    return {str(path.relative_to(folder)): path.read_bytes() for path in folder.rglob("*") if path.is_file()}
+def files(directory: Path) -> dict[str, bytes]:
+    return {str(path.relative_to(directory)): path.read_bytes() for path in directory.rglob("*") if path.is_file()}
 
 
 def refuse(*_arguments: object) -> None:
@@ -45,7 +45,7 @@ def refuse(*_arguments: object) -> None:
 
 
 @pytest.mark.parametrize("is_on_one_disk", [True, False])
-def test_only_what_is_never_written_again_is_shared(data_dir, tmp_path, monkeypatch, is_on_one_disk):
+def test_only_immutable_files_are_shared(data_dir, tmp_path, monkeypatch, is_on_one_disk):
     if not is_on_one_disk:
         monkeypatch.setattr(os, "link", refuse)
     copy = tmp_path / "copy"
@@ -55,14 +55,14 @@ def test_only_what_is_never_written_again_is_shared(data_dir, tmp_path, monkeypa
     assert shared == (SHARED if is_on_one_disk else set())
 
 
-def test_a_log_on_a_disk_of_its_own_is_copied_to_the_rest(data_dir, tmp_path):
+def test_separate_wal_is_copied_into_the_data_directory(data_dir, tmp_path):
     (data_dir / WAL).rename(tmp_path / "wal")
     copy_data_dir(str(data_dir), str(tmp_path / "wal"), str(tmp_path / "copy"), END)
     assert LAST in files(tmp_path / "copy")
-    assert room_for_copy(str(data_dir), str(tmp_path / "wal"), END) > 64_000_000
+    assert max_copy_size(str(data_dir), str(tmp_path / "wal"), END) > 64_000_000
 
 
-def test_nobody_else_can_read_a_snapshot_on_its_way_to_another_disk(tmp_path, monkeypatch):
+def test_snapshot_stays_private_while_moved_across_disks(tmp_path, monkeypatch):
     source = tmp_path / "db"
     modes: list[int] = []
     source.write_bytes(b"keys and the hashes of passwords")
@@ -78,7 +78,7 @@ def test_nobody_else_can_read_a_snapshot_on_its_way_to_another_disk(tmp_path, mo
     assert modes == [0o600]
 
 
-def test_a_snapshot_gets_to_another_disk(tmp_path, monkeypatch):
+def test_snapshot_is_moved_across_disks(tmp_path, monkeypatch):
     source, place = tmp_path / "db", tmp_path / "place.db"
     source.write_bytes(b"all of it")
     renamed = os.rename
@@ -89,7 +89,7 @@ def test_a_snapshot_gets_to_another_disk(tmp_path, monkeypatch):
         renamed(path, target)
 
     monkeypatch.setattr(os, "rename", rename)
-    (tmp_path / "place.db.partial").write_bytes(b"what a run that was killed has left, and more")
+    (tmp_path / "place.db.partial").write_bytes(b"longer leftover from a killed run")
     data_dir_snapshot.move(str(source), str(place))
     assert place.read_bytes() == b"all of it"
     assert place.stat().st_mode & 0o777 == 0o600

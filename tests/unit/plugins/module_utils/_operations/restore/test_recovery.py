@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who answers before a recovery: a cluster that is alive, one in an election, or nobody."""
+"""Recovery planning when the cluster is healthy, electing a leader or unreachable."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def silent() -> ScriptedCluster:
     return cluster
 
 
-def test_where_nobody_answers_it_is_decided_at_once():
+def test_unreachable_cluster_is_planned_without_waiting():
     cluster = silent()
     found = refused(cluster, SURVIVOR, LOST)
     assert found.refusal.code == "recovery_unconfirmed"
@@ -43,11 +43,11 @@ def test_where_nobody_answers_it_is_decided_at_once():
     with cluster.pool() as pool:
         plan, text = decide(pool, (SURVIVOR, LOST), (), Consent("m1"), cluster.clock)
     assert (plan.action, plan.survivor) == ("recover", SURVIVOR)
-    assert "m1 goes furthest" in text
+    assert "m1 has the most recent log" in text
 
 
-def test_a_learner_that_outlived_all_voters_does_not_stand_in_the_way():
-    """It answers, and knows no leader."""
+def test_surviving_learner_does_not_block_recovery():
+    """The learner responds but has no leader."""
     cluster = ScriptedCluster(1, 1)
     del cluster.members[1]
     cluster.leader = 0
@@ -57,12 +57,12 @@ def test_a_learner_that_outlived_all_voters_does_not_stand_in_the_way():
         plan, _text = decide(pool, (SURVIVOR, LOST), (), Consent("m1"), cluster.clock)
         assert plan.action == "recover"
         cluster.leader = 9
-        with pytest.raises(EtcdError, match="only learners answer"):
+        with pytest.raises(EtcdError, match="only learners respond"):
             decide(pool, (SURVIVOR, LOST), (), Consent("m1"), cluster.clock)
 
 
-def test_a_voter_that_refuses_the_handshake_is_not_silent(monkeypatch):
-    """Its certificate has expired, say, and it votes over connections that are open."""
+def test_member_with_a_tls_error_counts_as_running(monkeypatch):
+    """A member with an expired certificate still votes over established connections."""
     cluster = ScriptedCluster(1, 1)
     cluster.leader = 0
     cluster.confirms_lists = False
@@ -80,22 +80,22 @@ def test_a_voter_that_refuses_the_handshake_is_not_silent(monkeypatch):
             decide(pool, (SURVIVOR, LOST), (), Consent("m1"), cluster.clock)
 
 
-def test_a_cluster_that_is_alive_is_left_alone():
+def test_cluster_with_quorum_is_refused():
     found = refused(ScriptedCluster(3), SURVIVOR, LOST, survivor="m1")
     assert (found.refusal.code, found.text) == ("quorum_alive", "")
 
 
-def test_an_election_has_time_to_end():
+def test_waits_for_an_election():
     cluster = ScriptedCluster(3)
     members = dict(cluster.members)
     for number in (2, 3):
         cluster.members[number] = replace(members[number], name="")
-    cluster.clock.while_asleep.append(lambda: cluster.members.update(members))
+    cluster.clock.on_sleep.append(lambda: cluster.members.update(members))
     assert refused(cluster, SURVIVOR, LOST, survivor="m1").refusal.code == "quorum_alive"
     assert len(cluster.clock.pauses) == 1
 
 
-def test_one_that_does_not_end_is_no_quorum():
+def test_unfinished_election_counts_as_lost_quorum():
     cluster = ScriptedCluster(3)
     for number in (2, 3):
         cluster.members[number] = replace(cluster.members[number], name="")
@@ -111,7 +111,7 @@ def test_one_that_does_not_end_is_no_quorum():
         (EtcdError(errors.AUTH_FAILED, "invalid user ID or password"), False),
     ],
 )
-def test_an_error_that_may_hide_a_living_cluster_is_told(monkeypatch, raised, is_silence):
+def test_error_that_may_hide_a_running_cluster_is_raised(monkeypatch, raised, is_silence):
     def observe(_pool: object) -> None:
         raise raised
 
@@ -126,7 +126,7 @@ def test_an_error_that_may_hide_a_living_cluster_is_told(monkeypatch, raised, is
 
 
 @pytest.mark.parametrize(("code", "is_silence"), [("no_quorum", True), ("split_brain", False)])
-def test_where_nobody_can_log_in_there_is_no_quorum(monkeypatch, code, is_silence):
+def test_only_a_no_quorum_refusal_allows_recovery(monkeypatch, code, is_silence):
     def observe(_pool: object) -> None:
         raise Refused(blank_refusal._replace(code=code))
 
