@@ -1,9 +1,9 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What extensions/awx describes for AWX: AWX takes it, and it names what the collection has.
+"""The definitions in extensions/awx are valid for AWX and match the collection.
 
-The schemas say what AWX itself checks. Where that stands in the sources of AWX is beside each.
+Each schema mirrors AWX's validation and cites its source.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ NODES = yaml.safe_load((AWX / "workflow_nodes.yml").read_text())
 (SET_UP,) = yaml.safe_load((AWX / "set_up.yml").read_text())
 
 VARIABLE = "^[a-zA-Z_]+[a-zA-Z0-9_]*$"
-# awx/main/fields.py, CredentialTypeInputField.schema, and the checks of its `validate`: a boolean can be no secret.
+# awx/main/fields.py, CredentialTypeInputField.schema, and the checks of its `validate`: a boolean cannot be secret.
 INPUTS: dict[str, Any] = {
     "type": "object",
     "additionalProperties": False,
@@ -104,15 +104,15 @@ SURVEY: dict[str, Any] = {
 }
 
 
-def test_awx_takes_the_credential_type():
-    # awx/api/serializers.py, CredentialTypeSerializer: the only kinds that are not AWX's own.
+def test_awx_accepts_the_credential_type():
+    # awx/api/serializers.py, CredentialTypeSerializer: the only kinds allowed for custom types.
     assert CREDENTIAL_TYPE["kind"] in ("cloud", "net")
     jsonschema.validate(CREDENTIAL_TYPE["inputs"], INPUTS)
     jsonschema.validate(CREDENTIAL_TYPE["injectors"], INJECTORS)
 
 
-def test_its_templates_use_only_its_fields_and_files():
-    """As CredentialTypeInjectorField.validate finds it out."""
+def test_injectors_use_only_declared_fields_and_files():
+    """Mirrors CredentialTypeInjectorField.validate."""
     injectors = CREDENTIAL_TYPE["injectors"]
     fields = {field["id"]: "example" for field in CREDENTIAL_TYPE["inputs"]["fields"]}
     files = {name.partition(".")[2]: "example" for name in injectors["file"]}
@@ -121,12 +121,12 @@ def test_its_templates_use_only_its_fields_and_files():
         assert templates.from_string(template).render(fields, tower={"filename": files}) == "example"
 
 
-def test_its_variables_are_those_that_the_modules_read():
+def test_injected_variables_match_the_module_fallbacks():
     read = {name for option in CONNECTION.values() for name in option.get("fallback", (None, []))[1]}
     assert set(CREDENTIAL_TYPE["injectors"]["env"]) == read
 
 
-def test_its_fields_are_options_of_the_modules_and_what_is_secret_there_is_secret_here():
+def test_credential_fields_and_secrets_match_the_module_options():
     fields = {field["id"]: field.get("secret", False) for field in CREDENTIAL_TYPE["inputs"]["fields"]}
     assert fields.keys() <= CONNECTION.keys()
     # An option has the path of the key, a field the key itself.
@@ -135,7 +135,7 @@ def test_its_fields_are_options_of_the_modules_and_what_is_secret_there_is_secre
 
 
 @pytest.mark.parametrize("playbook", SURVEYS)
-def test_awx_takes_the_survey(playbook):
+def test_awx_accepts_the_survey(playbook):
     jsonschema.validate(SURVEYS[playbook], SURVEY)
     variables = [question["variable"] for question in SURVEYS[playbook]["spec"]]
     assert len(set(variables)) == len(variables)
@@ -145,7 +145,7 @@ def test_awx_takes_the_survey(playbook):
 
 
 @pytest.mark.parametrize("playbook", SURVEYS)
-def test_a_survey_asks_for_options_of_its_playbook_and_for_all_that_it_requires(playbook):
+def test_survey_matches_its_playbook_options(playbook):
     options = SPECS[playbook]["options"]
     asked = {question["variable"]: question for question in SURVEYS[playbook]["spec"]}
     assert asked.keys() <= options.keys()
@@ -161,7 +161,7 @@ def test_set_up_makes_a_workflow_of_every_survey_and_its_playbooks_exist():
     assert {name for name in SURVEYS if not (ROOT / "playbooks" / f"{name}.yml").is_file()} == set()
 
 
-def test_a_workflow_plans_then_asks_a_person_and_only_then_makes_the_change():
+def test_workflow_order_is_plan_approve_apply():
     nodes = {node["identifier"]: node for node in NODES}
     nexts = {name: node.get("related", {}) for name, node in nodes.items()}
     assert nexts == {
@@ -178,7 +178,7 @@ def test_a_workflow_plans_then_asks_a_person_and_only_then_makes_the_change():
     assert nodes["plan"]["unified_job_template"] == nodes["apply"]["unified_job_template"]
 
 
-def test_the_job_templates_let_a_workflow_choose_and_only_plan_by_themselves():
+def test_job_templates_default_to_check_mode_and_allow_an_override():
     """AWX refuses a node with a job type if the job template does not ask for one."""
     (template,) = [task["awx.awx.job_template"] for task in SET_UP["tasks"] if "awx.awx.job_template" in task]
     assert template["ask_job_type_on_launch"] is True
@@ -186,5 +186,5 @@ def test_the_job_templates_let_a_workflow_choose_and_only_plan_by_themselves():
 
 
 def test_the_guide_names_a_workflow_that_exists():
-    guide = (ROOT / "docs/integrations/awx.md").read_text()
+    guide = (ROOT / "docs/integrations/events.md").read_text()
     assert f"name: {SURVEYS['replace']['name']}\n" in guide

@@ -26,36 +26,36 @@ def yaml_blocks(text: str) -> list[Any]:
     return [yaml.safe_load(block) for block in re.findall(r"^```yaml\n(.*?)^```$", text, re.MULTILINE | re.DOTALL)]
 
 
-def our_tasks(found: Any) -> Iterator[dict[str, Any]]:
-    """Every task of ours in a piece of YAML, however deep it lies."""
+def collection_tasks(found: Any) -> Iterator[dict[str, Any]]:
+    """Tasks that use this collection, at any depth."""
     if isinstance(found, list):
         for part in found:
-            yield from our_tasks(part)
+            yield from collection_tasks(part)
     elif isinstance(found, dict):
         if any(key.startswith("quorum.etcd.") for key in found):
             yield found
         for key, part in found.items():
-            # Those of a rulebook are event sources, and no tasks.
+            # A rulebook's sources are not tasks.
             if key != "sources":
-                yield from our_tasks(part)
+                yield from collection_tasks(part)
 
 
 def anchors(place: Path) -> set[str]:
-    """Those of a page's headings, as GitHub makes them."""
+    """The heading anchors that GitHub generates."""
     text = place.read_text()
     headings = re.findall(r"^#+ (.*)$", text, re.MULTILINE)
     return {re.sub(r"[^\w -]", "", heading).strip().lower().replace(" ", "-") for heading in headings}
 
 
 @pytest.mark.parametrize("page", PAGES)
-def test_tasks_pass_the_modules_own_argument_checks(page):
-    for task in our_tasks(yaml_blocks(PAGES[page])):
+def test_tasks_pass_argument_validation(page):
+    for task in collection_tasks(yaml_blocks(PAGES[page])):
         name = action_of(task).rpartition(".")[2]
         assert errors_of_arguments(name, task[f"quorum.etcd.{name}"]) == [], task
 
 
 @pytest.mark.parametrize("page", PAGES)
-def test_links_lead_somewhere(page):
+def test_links_resolve(page):
     for target in re.findall(r"\]\(([^)]+)\)", PAGES[page]):
         if target.startswith("https://"):
             continue
