@@ -1,17 +1,17 @@
 ---
-# How AWX keeps the connection to an etcd cluster, and gives it to the modules and the inventory plugin.
+# Stores the connection options of an etcd cluster and injects them as ETCDCTL_* variables.
 name: etcd cluster
-description: For the modules and the inventory plugin of quorum.etcd, where they run in the execution environment
+description: Connection for quorum.etcd modules and the inventory plugin that run in the execution environment
 kind: cloud
 inputs:
   fields:
     - id: endpoints
       label: Client URLs
-      help_text: With commas between them, such as https://10.0.0.1:2379,https://10.0.0.2:2379
+      help_text: Comma-separated, such as https://10.0.0.1:2379,https://10.0.0.2:2379
       type: string
     - id: ca_cert
       label: CA certificates
-      help_text: In PEM format. Without them the CA certificates of the execution environment are used.
+      help_text: In PEM format. Defaults to the execution environment's CA certificates.
       type: string
       multiline: true
     - id: client_cert
@@ -25,7 +25,7 @@ inputs:
       secret: true
     - id: username
       label: User
-      help_text: Only if authentication is on. It needs the role root to change members.
+      help_text: Required if authentication is enabled. Membership changes need the role root.
       type: string
     - id: password
       label: Password
@@ -38,7 +38,7 @@ injectors:
     template.ca_cert: "{{ ca_cert }}"
     template.client_cert: "{{ client_cert }}"
     template.client_key: "{{ client_key }}"
-  # AWX also creates the file of a field that is empty.
+  # AWX creates a file even for an empty field.
   env:
     ETCDCTL_ENDPOINTS: "{{ endpoints }}"
     ETCDCTL_CACERT: "{% if ca_cert is defined %}{{ tower.filename.ca_cert }}{% endif %}"

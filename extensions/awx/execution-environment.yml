@@ -5,7 +5,7 @@ images:
   base_image:
     name: quay.io/fedora/fedora:latest
 dependencies:
-  # The package has this name on both, and brings Python.
+  # The package has this name on Fedora and Debian, and depends on Python.
   python_interpreter:
     package_system: python3-pip
   ansible_core:
@@ -16,11 +16,11 @@ dependencies:
     collections:
       - community.crypto
   exclude:
-    # It asks for the programs of modules that the role does not use.
+    # Its system requirements are for modules that the role does not use.
     all_from_collections:
       - community.crypto
 additional_build_files:
-  # One file, of `ansible-galaxy collection build --output-path extensions/awx`. Delete that of an earlier version.
+  # Built by `ansible-galaxy collection build --output-path extensions/awx`. Delete older artifacts first.
   - src: quorum-etcd-*.tar.gz
     dest: collections
 options:

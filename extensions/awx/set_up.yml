@@ -1,21 +1,21 @@
 ---
-# Creates in AWX, or in the controller of Ansible Automation Platform, what is described beside this file. See
-# docs/integrations/awx.md. The modules find AWX by CONTROLLER_HOST and CONTROLLER_OAUTH_TOKEN.
+# Creates the objects defined in this directory in AWX or Ansible Automation Platform. See
+# docs/integrations/awx.md. The modules connect with CONTROLLER_HOST and CONTROLLER_OAUTH_TOKEN.
 - name: Set up AWX for an etcd cluster
   hosts: localhost
   connection: local
   gather_facts: false
   vars:
     organization: Default
-    # Where this collection is cloned from. The playbooks are taken from there.
+    # The Git repository of this collection, which provides the playbooks.
     project_url: ""
     project_branch: main
     # The image that execution-environment.yml describes.
     image: ""
-    # These exist already: the inventory with the group etcd, and the credentials that log in to its hosts.
+    # An existing inventory with the group etcd, and existing credentials for its hosts.
     etcd_inventory: ""
     credentials: []
-    # Who is told of a plan that waits for an approval: names of notification templates.
+    # Names of the notification templates for pending approvals.
     notifications: []
     playbooks: [replace, remove, upgrade]
   tasks:
@@ -61,7 +61,7 @@
         execution_environment: quorum.etcd
         inventory: "{{ etcd_inventory }}"
         credentials: "{{ credentials }}"
-        # Whoever launches it by hand gets a plan.
+        # A manual launch defaults to check mode.
         job_type: check
         ask_job_type_on_launch: true
         diff_mode: true

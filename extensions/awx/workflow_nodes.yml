@@ -1,6 +1,5 @@
 ---
-# The plan, the approval by a person, and the change: the nodes of a workflow for one playbook. A template: set_up.yml
-# fills in the names.
+# Workflow nodes for one playbook: plan, approve, apply. set_up.yml renders this file as a template.
 - identifier: plan
   unified_job_template:
     type: job_template
@@ -15,7 +14,7 @@
   unified_job_template:
     type: workflow_approval
     name: "Approve: {{ workflow }}"
-    description: Read the plan in the job before this one.
+    description: Review the plan in the previous job's output.
     timeout: 86400
   related:
     success_nodes:

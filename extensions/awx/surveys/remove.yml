@@ -1,6 +1,6 @@
 ---
 name: Remove an etcd member
-description: Takes a member out of the cluster, and stops its etcd
+description: Removes a member from the cluster and stops its etcd service
 spec:
   - question_name: Member
     question_description: Name of the member to remove
@@ -8,7 +8,7 @@ spec:
     type: text
     required: true
   - question_name: Delete its data
-    question_description: Whether to delete the data directory on the host of the member, too
+    question_description: Whether to also delete the member's data directory
     variable: etcd_cluster_wipe_stale_data
     type: multiplechoice
     choices: ["false", "true"]

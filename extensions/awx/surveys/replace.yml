@@ -1,6 +1,6 @@
 ---
 name: Replace an etcd member
-description: Puts a new host of the group in the place of a member, or rebuilds a member without its data
+description: Replaces a member with a new host of the group, or wipes and rebuilds it on the same host
 spec:
   - question_name: Member
     question_description: Name of the member to replace

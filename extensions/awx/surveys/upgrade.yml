@@ -2,13 +2,13 @@
 name: Upgrade the etcd members
 description: Upgrades the members one at a time, the leader last
 spec:
-  - question_name: Release
-    question_description: With all three numbers, such as 3.5.30. The inventory has to name its packages or archive.
+  - question_name: etcd version
+    question_description: The full version, such as 3.5.30. The inventory must name its packages or archive.
     variable: etcd_cluster_upgrade_to
     type: text
     required: true
   - question_name: Restart members to take snapshots
-    question_description: Whether members may be restarted first, if the new release could not start from their log
+    question_description: Whether members may be restarted first if the new version cannot read their WAL
     variable: etcd_cluster_upgrade_take_snapshots
     type: multiplechoice
     choices: ["true", "false"]

@@ -1,5 +1,5 @@
 ---
-# The inventory of the rulebook `replace_after_approval`. The playbook replace has its own, which settings.yml names.
+# The inventory of the rulebook `replace_after_approval`. The cluster's inventory is set in settings.yml.
 all:
   hosts:
     localhost:

@@ -1,8 +1,8 @@
 ---
-# Plans the replacement of the member `member`, or carries it out if it `is_approved`, and tells a person what came of
-# it. For the rulebook `replace_after_approval`: its action run_playbook has no check mode, and hands on only a copy of
-# the inventory, without what is beside it.
-- name: Plan or carry out the replacement of an etcd member, and tell a person
+# Plans the replacement of `member`, or applies it if `is_approved`, and posts the result to the chat.
+# The rulebook needs this wrapper because run_playbook has no check mode, and copies the inventory without the files
+# beside it.
+- name: Plan or apply the replacement of an etcd member, and report the result
   hosts: localhost
   connection: local
   gather_facts: false
@@ -16,13 +16,13 @@
          else ('replaced' if is_approved else 'planned') if replacement.rc == 0
          else 'failed' if is_approved else 'refused' }}
     news:
-      not_down: No etcd member {{ member }} is down, so nothing was changed.
+      not_down: The etcd member {{ member }} is healthy or does not exist. Nothing was changed.
       planned: |-
-        The etcd member {{ member }} stays down. This would replace it. To approve it, run where ansible-rulebook runs:
+        The etcd member {{ member }} is still down. To approve the replacement below, run this on the rulebook's host:
         echo "Authorization: Bearer $TOKEN" | curl -H @- -d '{"replace": "{{ member }}"}' 127.0.0.1:{{ approval_port }}
-      refused: The etcd member {{ member }} stays down, and cannot be replaced yet.
+      refused: The etcd member {{ member }} is still down and cannot be replaced yet.
       replaced: The etcd member {{ member }} was replaced.
-      failed: The replacement of the etcd member {{ member }} failed. Run it again by hand.
+      failed: The replacement of the etcd member {{ member }} failed. Run it again manually.
   tasks:
     - name: Query the cluster
       quorum.etcd.etcd_cluster_info:
@@ -31,16 +31,16 @@
         client_cert: "{{ client_cert }}"
         client_key: "{{ client_key }}"
       register: cluster
-      # The playbook replace says what is wrong if no member answers.
+      # If no member responds, the replace playbook reports the cause.
       failed_when: false
 
-    - name: Run the playbook replace
+    - name: Run the replace playbook
       ansible.builtin.command:
         argv: >-
           {{ ['ansible-playbook', '--inventory', inventory, 'quorum.etcd.replace', '--extra-vars',
               {'etcd_cluster_member': member} | to_json] + ([] if is_approved else ['--check']) }}
       environment:
-        # ansible-runner has set a callback that writes for itself.
+        # Override ansible-runner's callback to get readable output.
         ANSIBLE_CALLBACK_PLUGINS: ""
         ANSIBLE_STDOUT_CALLBACK: ansible.builtin.default
         ANSIBLE_DISPLAY_OK_HOSTS: "false"
@@ -50,8 +50,8 @@
       failed_when: false
       when: is_down
 
-    # Who knows the address of a webhook can write to the chat, so no output may show it.
-    - name: Tell a person
+    # The webhook URL grants write access to the chat, so keep it out of the output.
+    - name: Notify the chat
       when: is_down or is_approved
       block:
         - name: Send the message
@@ -63,11 +63,11 @@
               text: "{{ news[outcome] }}\n\n{{ replacement.stdout | default('') }}"
           no_log: true
       rescue:
-        - name: Say that nobody was told
+        - name: Report the failed notification
           vars:
             status: "{{ ansible_failed_result.status | default(-1) }}"
           ansible.builtin.fail:
             msg: >-
-              The message did not get to the chat_url of settings.yml, which
-              {{ 'answered with the status ' ~ status if status | int > 0 else 'does not answer' }}.
-              It was: {{ news[outcome] }}
+              Cannot notify the chat: the webhook
+              {{ 'returned status ' ~ status if status | int > 0 else 'does not respond' }}.
+              Check chat_url in settings.yml. The message was: {{ news[outcome] }}

@@ -1,6 +1,6 @@
 ---
-# Plans the replacement of a member that stays down, asks a person, and replaces the member once that is approved.
-# See docs/integrations/awx.md.
+# Plans the replacement of a member that stays down, and applies it after an operator's approval.
+# See docs/integrations/events.md.
 - name: Replace members of an etcd cluster after approval
   hosts: localhost
   sources:
@@ -16,7 +16,7 @@
         host: 127.0.0.1
         port: "{{ approval_port }}"
         token: "{{ approval_token }}"
-  # The names are matched because Ansible evaluates expressions in the variables of a playbook.
+  # Member names are validated because Ansible evaluates templates in playbook variables.
   rules:
     - name: Plan the replacement of a member that stays down, and ask a person
       condition: event.kind == "member_down" and event.subject is match("^[\w.-]+$")

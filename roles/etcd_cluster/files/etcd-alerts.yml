@@ -7,16 +7,17 @@
 groups:
   - name: etcd-quorum
     rules:
-      # After a restart, a learner of 3.4 and 3.5 tells that it is none (etcd issue 17175), and counts as a voter here.
+      # On 3.4 and 3.5, a restarted learner reports itself as a voting member and is counted here:
+      # https://github.com/etcd-io/etcd/issues/17175
       - record: cluster:etcd_voters:count
-        # One that is down tells nothing: what it told last holds, for as long as Prometheus keeps it by default.
+        # For a member that is down, use its last sample within Prometheus's default retention.
         expr: count by (cluster) (up{job="etcd"} unless last_over_time(etcd_server_is_learner{job="etcd"}[15d]) == 1)
-      # Voters that answer and follow a leader.
+      # Voting members that respond and have a leader.
       - record: cluster:etcd_healthy_voters:count
         expr: >-
           count by (cluster) (etcd_server_has_leader{job="etcd"} == 1 unless etcd_server_is_learner{job="etcd"} == 1)
           or cluster:etcd_voters:count * 0
-      # How many more voters may fail before nothing can be written. Below 0 nothing can.
+      # Further failures that the cluster tolerates. Negative when quorum is lost.
       - record: cluster:etcd_fault_tolerance:count
         expr: cluster:etcd_healthy_voters:count - floor(cluster:etcd_voters:count / 2) - 1
 
@@ -25,10 +26,10 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "etcd {{ $labels.cluster }}: nothing can be written"
+          summary: "etcd {{ $labels.cluster }}: quorum is lost"
           description: >-
-            Fewer voters are healthy than the quorum needs. Start the others again; if they are gone for good, run
-            quorum.etcd.recover.
+            Too few voting members are healthy, so writes fail. Start the stopped members. If they are permanently lost,
+            run quorum.etcd.recover.
       # Clusters of one and two voters are always at risk.
       - alert: EtcdQuorumAtRisk
         expr: cluster:etcd_fault_tolerance:count == 0 and cluster:etcd_voters:count > 2
@@ -37,33 +38,30 @@ groups:
         annotations:
           summary: "etcd {{ $labels.cluster }}: one more failure stops all writes"
           description: >-
-            Bring the voter back that is down. If its host is lost, run quorum.etcd.replace.
+            Start the voting member that is down. If its host is lost, run quorum.etcd.replace.
       - alert: EtcdMemberDown
         expr: up{job="etcd"} == 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "etcd {{ $labels.cluster }}: {{ $labels.member }} does not answer"
+          summary: "etcd {{ $labels.cluster }}: {{ $labels.member }} does not respond"
           description: >-
-            Prometheus gets no metrics from {{ $labels.instance }}. Run quorum.etcd.status to see what the other members
-            say of it.
+            Prometheus cannot scrape {{ $labels.instance }}. Run quorum.etcd.status to check the member's health.
       - alert: EtcdMemberWithoutLeader
         expr: etcd_server_has_leader{job="etcd"} == 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "etcd {{ $labels.cluster }}: {{ $labels.member }} follows no leader"
+          summary: "etcd {{ $labels.cluster }}: {{ $labels.member }} has no leader"
           description: >-
-            It answers, and does not hear the other members. Check the network between the peers, and their
-            certificates.
+            The member responds but cannot reach a leader. Check the peer network and certificates.
       - alert: EtcdLeaderChangesOften
         expr: max by (cluster) (increase(etcd_server_leader_changes_seen_total{job="etcd"}[15m])) > 3
         labels: {severity: warning}
         annotations:
           summary: "etcd {{ $labels.cluster }}: the leader changed {{ $value | humanize }} times in 15 minutes"
           description: >-
-            At each change, writes wait. Disks or networks that are too slow for the election time-out are the usual
-            cause.
+            Writes pause during each election. Check whether disk or network latency exceeds the election timeout.
       - alert: EtcdLearnerWaits
         expr: etcd_server_is_learner{job="etcd"} == 1
         for: 1h
@@ -71,7 +69,7 @@ groups:
         annotations:
           summary: "etcd {{ $labels.cluster }}: {{ $labels.member }} has been a learner for an hour"
           description: >-
-            A learner does not count for the quorum. Run quorum.etcd.deploy, which promotes it, or says why it cannot.
+            A learner does not count towards quorum. Run quorum.etcd.deploy to promote it or report the cause.
 
   - name: etcd-database
     rules:
@@ -82,8 +80,8 @@ groups:
         annotations:
           summary: "etcd {{ $labels.cluster }}: the database of {{ $labels.member }} is almost full"
           description: >-
-            {{ $value | humanizePercentage }} of its quota are used. At 100% the cluster accepts no more writes. Run
-            quorum.etcd.maintain, which makes room, or raise quota-backend-bytes.
+            {{ $value | humanizePercentage }} of its quota is used. At 100% the cluster rejects writes. Run
+            quorum.etcd.maintain to free space, or raise quota-backend-bytes.
       - alert: EtcdDatabaseFragmented
         expr: >-
           etcd_mvcc_db_total_size_in_use_in_bytes{job="etcd"} / etcd_mvcc_db_total_size_in_bytes{job="etcd"} < 0.5
@@ -93,7 +91,7 @@ groups:
         annotations:
           summary: "etcd {{ $labels.cluster }}: the database of {{ $labels.member }} is mostly free space"
           description: >-
-            Only {{ $value | humanizePercentage }} of it are in use. Run quorum.etcd.maintain, which defragments one
+            Only {{ $value | humanizePercentage }} of it is in use. Run quorum.etcd.maintain, which defragments one
             member at a time.
 
   - name: etcd-latency
@@ -107,8 +105,8 @@ groups:
         annotations:
           summary: "etcd {{ $labels.cluster }}: the disk of {{ $labels.member }} is slow"
           description: >-
-            One write in a hundred takes longer than {{ $value | humanizeDuration }}, and etcd wants less than 10 ms.
-            Give its log a disk of its own (etcd_cluster_wal_dir).
+            The p99 WAL fsync time is {{ $value | humanizeDuration }}; etcd recommends less than 10 ms.
+            Move the WAL to a dedicated disk (etcd_cluster_wal_dir).
       - alert: EtcdPeerSlow
         expr: >-
           histogram_quantile(0.99, sum by (cluster, member, To, le)
@@ -118,5 +116,5 @@ groups:
         annotations:
           summary: "etcd {{ $labels.cluster }}: the network between {{ $labels.member }} and {{ $labels.To }} is slow"
           description: >-
-            One round trip in a hundred takes longer than {{ $value | humanizeDuration }}. If the members are far apart,
+            The p99 round-trip time is {{ $value | humanizeDuration }}. If the members are far apart,
             set etcd_cluster_preset to wan.

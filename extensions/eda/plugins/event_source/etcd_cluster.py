@@ -11,7 +11,7 @@ from dataclasses import fields
 from pathlib import Path
 from typing import Any
 
-# ansible-rulebook runs this file by its path, and knows nothing of the collections beside it.
+# ansible-rulebook runs this file by path, without a collection loader.
 sys.path.append(str(Path(__file__).absolute().parents[7]))
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Connection
@@ -21,36 +21,36 @@ DOCUMENTATION = r"""
 ---
 short_description: Watch an etcd cluster
 description:
-  - Looks at the cluster again and again, and sends an event for what has happened since, once for each.
-  - A member that only seems down, as around an election, is not told. An event comes when two looks agree.
-  - All members are found from one endpoint. The watch goes on when that one is gone.
+  - Polls the cluster and sends one event for each change.
+  - A state is reported when two consecutive polls agree, which filters out short elections.
+  - Discovers all members from one endpoint, and continues if that endpoint fails.
 options:
   endpoints:
-    description: Client URLs of members, as a list or with commas between them.
+    description: Client URLs of members, as a list or a comma-separated string.
     type: list
     elements: str
     default: ["http://127.0.0.1:2379"]
   ca_cert:
-    description: Path of the CA certificates that the members' certificates have to be signed by.
+    description: Path of the CA certificates used to verify the members' certificates.
     type: path
   client_cert:
     description: Path of the client certificate.
     type: path
   client_key:
-    description: Path of its key.
+    description: Path of the client certificate's private key.
     type: path
   validate_certs:
     description: Whether to verify the members' certificates.
     type: bool
     default: true
   username:
-    description: The user, if authentication is on.
+    description: User name, if authentication is enabled.
     type: str
   password:
-    description: The password of the user.
+    description: Password for O(username).
     type: str
   request_timeout:
-    description: Seconds that one request may take.
+    description: Timeout for one request, in seconds.
     type: float
     default: 5
   transport:
@@ -58,17 +58,17 @@ options:
     type: str
     default: auto
   interval:
-    description: Seconds from one look to the next.
+    description: Seconds between polls.
     type: float
     default: 10
   expires_within_days:
-    description: Certificates that expire within so many days are told. V(0) turns this off.
+    description: Report certificates that expire within this many days. V(0) disables the check.
     type: float
     default: 30
 """
 
 EXAMPLES = r"""
-- name: Watch the etcd of the site
+- name: Watch the etcd cluster
   hosts: localhost
   sources:
     - quorum.etcd.etcd_cluster:
@@ -90,16 +90,16 @@ OPTIONS = {field.name for field in fields(Connection)} | {"interval", "expires_w
 async def main(queue: asyncio.Queue[dict[str, Any]], args: dict[str, Any]) -> None:
     """Sends events until the rulebook ends.
 
-    Raises ValueError for options that are not known or not possible, TlsSettingsError for files that cannot be used,
-    and EtcdError if the cluster lets nobody in with these options.
+    Raises ValueError for unknown or invalid options, TlsSettingsError for unusable files, and EtcdError if the
+    cluster rejects the credentials.
     """
     options = {name: value for name, value in args.items() if not name.startswith("eda_")}
     unknown = sorted(set(options) - OPTIONS)
     if unknown:
-        raise ValueError(f"quorum.etcd.etcd_cluster has no option {', '.join(unknown)}; it has {sorted(OPTIONS)}")
+        raise ValueError(f"quorum.etcd.etcd_cluster has no option {', '.join(unknown)}. Use one of {sorted(OPTIONS)}")
     interval = float(options.pop("interval", 10))
     if interval <= 0:
-        raise ValueError(f"interval is {interval:g}: it has to be a number of seconds above 0")
+        raise ValueError(f"interval is {interval:g}. Set it to a number of seconds above 0")
     within_days = float(options.pop("expires_within_days", 30))
     if "endpoints" in options:
         given = options["endpoints"]
