@@ -1,9 +1,9 @@
 ---
-# Takes a snapshot of the cluster, verifies it and brings it to the controller. See docs/guides/backup-restore.md.
+# Saves a verified snapshot on the controller. See docs/guides/backup-restore.md.
 - name: Check that the inventory has the group
   ansible.builtin.import_playbook: common/check_group.yml
 
-- name: Back up the etcd cluster of the group
+- name: Back up the etcd cluster
   hosts: "{{ etcd_cluster_group | default('etcd') }}"
   strategy: ansible.builtin.linear
   gather_facts: false

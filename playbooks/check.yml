@@ -1,10 +1,9 @@
 ---
-# Fails, with exit code 2, if somebody has to act on the cluster or its certificates. Changes nothing. See
-# docs/guides/monitoring.md.
+# Exits with code 2 if the cluster needs attention. Changes nothing. See docs/guides/monitoring.md.
 - name: Check that the inventory has the group
   ansible.builtin.import_playbook: common/check_group.yml
 
-- name: Check the etcd cluster of the group
+- name: Check the etcd cluster
   hosts: "{{ etcd_cluster_group | default('etcd') }}"
   strategy: ansible.builtin.linear
   gather_facts: false

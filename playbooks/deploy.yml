@@ -1,9 +1,9 @@
 ---
-# Deploys and maintains one etcd cluster on the hosts of the group. See docs/guides/deploy.md.
+# Deploys an etcd cluster, or updates it to match the inventory. See docs/guides/deploy.md.
 - name: Check that the inventory has the group
   ansible.builtin.import_playbook: common/check_group.yml
 
-- name: Deploy and maintain one etcd cluster on the hosts of the group
+- name: Deploy the etcd cluster
   hosts: "{{ etcd_cluster_group | default('etcd') }}"
   strategy: ansible.builtin.linear
   gather_facts: false

@@ -1,10 +1,9 @@
 ---
-# Makes room in full databases, disarms alarms, and defragments one member at a time, the leader last.
-# See docs/guides/maintain.md.
+# Frees database space, disarms alarms and defragments the members. See docs/guides/maintain.md.
 - name: Check that the inventory has the group
   ansible.builtin.import_playbook: common/check_group.yml
 
-- name: Maintain the databases of the etcd cluster of the group
+- name: Maintain the etcd databases
   hosts: "{{ etcd_cluster_group | default('etcd') }}"
   strategy: ansible.builtin.linear
   gather_facts: false

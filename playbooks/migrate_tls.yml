@@ -1,9 +1,9 @@
 ---
-# Brings TLS to a cluster that runs without, in place. See docs/guides/tls.md.
+# Enables TLS on a running cluster. See docs/guides/tls.md.
 - name: Check that the inventory has the group
   ansible.builtin.import_playbook: common/check_group.yml
 
-- name: Migrate the etcd cluster of the group to TLS
+- name: Migrate the etcd cluster to TLS
   hosts: "{{ etcd_cluster_group | default('etcd') }}"
   strategy: ansible.builtin.linear
   gather_facts: false

@@ -1,5 +1,5 @@
 ---
-# Writes the files that Prometheus and Grafana need to watch the cluster. See docs/guides/monitoring.md.
+# Writes the configuration files for Prometheus and Grafana. See docs/guides/monitoring.md.
 - name: Check that the inventory has the group
   ansible.builtin.import_playbook: common/check_group.yml
 

@@ -1,9 +1,9 @@
 ---
-# Shows what `deploy` would do, and does nothing. See docs/guides/deploy.md.
+# Shows what `deploy` would do. Changes nothing. See docs/guides/deploy.md.
 - name: Check that the inventory has the group
   ansible.builtin.import_playbook: common/check_group.yml
 
-- name: Plan the etcd cluster of the group
+- name: Plan the etcd deployment
   hosts: "{{ etcd_cluster_group | default('etcd') }}"
   strategy: ansible.builtin.linear
   gather_facts: false

@@ -1,10 +1,9 @@
 ---
-# Makes a new cluster from what is left of one that has lost its quorum for good. The first run only proposes from whose
-# data: `etcd_cluster_recover_from`. See docs/guides/disaster-recovery.md.
+# Recovers a cluster that has permanently lost quorum. See docs/guides/disaster-recovery.md.
 - name: Check that the inventory has the group
   ansible.builtin.import_playbook: common/check_group.yml
 
-- name: Recover the etcd cluster of the group
+- name: Recover the etcd cluster
   hosts: "{{ etcd_cluster_group | default('etcd') }}"
   strategy: ansible.builtin.linear
   gather_facts: false

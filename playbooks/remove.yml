@@ -1,9 +1,9 @@
 ---
-# Takes the member `etcd_cluster_member` out of the cluster, and stops its etcd. See docs/guides/members.md.
+# Removes the member `etcd_cluster_member` and stops its etcd. See docs/guides/members.md.
 - name: Check that the inventory has the group
   ansible.builtin.import_playbook: common/check_group.yml
 
-- name: Remove a member from the etcd cluster of the group
+- name: Remove an etcd member
   hosts: "{{ etcd_cluster_group | default('etcd') }}"
   strategy: ansible.builtin.linear
   gather_facts: false

@@ -1,10 +1,9 @@
 ---
-# Replaces the member `etcd_cluster_member`, by a new host of the group or by itself without its data. See
-# docs/guides/members.md.
+# Replaces the member `etcd_cluster_member` with a new host, or rebuilds it. See docs/guides/members.md.
 - name: Check that the inventory has the group
   ansible.builtin.import_playbook: common/check_group.yml
 
-- name: Replace a member of the etcd cluster of the group
+- name: Replace an etcd member
   hosts: "{{ etcd_cluster_group | default('etcd') }}"
   strategy: ansible.builtin.linear
   gather_facts: false

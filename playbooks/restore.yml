@@ -1,10 +1,9 @@
 ---
-# Makes a new cluster from the snapshot `etcd_cluster_restore_from`, on the hosts of the group. See
-# docs/guides/backup-restore.md.
+# Creates a new cluster from the snapshot `etcd_cluster_restore_from`. See docs/guides/backup-restore.md.
 - name: Check that the inventory has the group
   ansible.builtin.import_playbook: common/check_group.yml
 
-- name: Restore the etcd cluster of the group from a snapshot
+- name: Restore the etcd cluster
   hosts: "{{ etcd_cluster_group | default('etcd') }}"
   strategy: ansible.builtin.linear
   gather_facts: false

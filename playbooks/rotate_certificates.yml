@@ -1,9 +1,9 @@
 ---
-# New keys and certificates for every host now, and new CAs if asked for. See docs/guides/tls.md.
+# Issues new keys and certificates, and optionally new CAs. See docs/guides/tls.md.
 - name: Check that the inventory has the group
   ansible.builtin.import_playbook: common/check_group.yml
 
-- name: Renew the certificates of the etcd cluster of the group
+- name: Rotate the etcd certificates
   hosts: "{{ etcd_cluster_group | default('etcd') }}"
   strategy: ansible.builtin.linear
   gather_facts: false

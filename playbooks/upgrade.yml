@@ -1,10 +1,9 @@
 ---
-# Upgrades the members to the release `etcd_cluster_upgrade_to`, one at a time, the leader last.
-# See docs/guides/upgrade.md.
+# Upgrades the members to `etcd_cluster_upgrade_to` one at a time, the leader last. See docs/guides/upgrade.md.
 - name: Check that the inventory has the group
   ansible.builtin.import_playbook: common/check_group.yml
 
-- name: Upgrade the etcd members of the group one at a time
+- name: Upgrade the etcd cluster
   hosts: "{{ etcd_cluster_group | default('etcd') }}"
   strategy: ansible.builtin.linear
   gather_facts: false

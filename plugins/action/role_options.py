@@ -17,7 +17,8 @@ from ansible.utils.unsafe_proxy import wrap_var
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.member_address import PLACEHOLDER
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import controller as role_controller
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import deprecated_names, entry_points, parser
-from ansible_collections.quorum.etcd.plugins.module_utils._core.options.validation import ALL_SETTINGS
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.context import OPTIONS
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.desired import address_query, desired_state
 
 ARGUMENTS = {
     "entry_point": {"type": "str", "required": True},
@@ -25,7 +26,6 @@ ARGUMENTS = {
     "unreachable": {"type": "list", "elements": "str", "default": []},
     "evaluate": {"type": "list", "elements": "str", "default": []},
 }
-OPTIONS = "etcd_cluster__options"
 DEFAULT_ADDRESS = "etcd_cluster__default_address"
 
 
@@ -62,7 +62,9 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         controller = self._controller(parsed, arguments["unreachable"])
         parsed.values.update(role_controller.absolute_paths(parsed.values, controller))
         secrets = {name: self._evaluate(name, parsed.values) for name in parser.SECRETS}
-        all_settings = self._derive(ALL_SETTINGS, parsed) if scope.needs_all_hosts and not parsed.errors else {}
+        options = _options(parsed)
+        options["desired"] = desired_state(options, arguments["entry_point"], self._task_vars["ansible_check_mode"])
+        all_settings = options["desired"]["settings"] if scope.needs_all_hosts and not parsed.errors else {}
         for warning in parser.unknown_variables(map(str, self._task_vars)):
             Display().warning(warning)
         used = {**parsed.values, deprecated_names.ENTRY_POINT: arguments["entry_point"]}
@@ -74,8 +76,12 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         for warning in entry_points.warnings(scope, parsed, secrets):
             Display().warning(warning)
         return {
-            **_options(parsed),
-            "evaluated": {name: self._derive(name, parsed) for name in arguments["evaluate"] if scope.needs_all_hosts},
+            **options,
+            "evaluated": {
+                name: self._evaluate(name, {**parsed.values, OPTIONS: options})
+                for name in arguments["evaluate"]
+                if scope.needs_all_hosts
+            },
             "changed": False,
             "ansible_facts": self._facts,
             "_ansible_verbose_override": True,
@@ -122,12 +128,11 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return address
 
     def _existing_address(self, parsed: parser.Parsed, ignore_errors: bool) -> str:
-        try:
-            query = self._derive("etcd_cluster__address_query", parsed)
-            given = {name: value for name, value in query.items() if value}
-            return str(self._run_module("quorum.etcd.member_address_info", given)["address"] or "")
-        except parser.EvaluationError:
+        query = address_query(_options(parsed))
+        if not query:
             return ""  # The invalid option is reported later.
+        try:
+            return str(self._run_module("quorum.etcd.member_address_info", query)["address"] or "")
         except AnsibleError as error:
             if not ignore_errors or isinstance(error, AnsibleConnectionFailure):
                 raise

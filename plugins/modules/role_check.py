@@ -17,7 +17,7 @@ author:
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._attributes.info_module
-  - quorum.etcd.building_block
+  - quorum.etcd._building_block
 options:
   name:
     description:

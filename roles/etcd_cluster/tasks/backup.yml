@@ -1,8 +1,7 @@
 ---
-# The playbook `backup`: a snapshot of the cluster, on the controller. It works with unreachable hosts, and without a
-# quorum.
+# The playbook `backup`: saves a snapshot on the controller. It works with unreachable hosts and without quorum.
 - name: Check the options
-  ansible.builtin.import_tasks: common/check_options.yml
+  ansible.builtin.import_tasks: phases/options.yml
   vars:
     etcd_cluster__entry_point: backup
 
@@ -10,19 +9,14 @@
   module_defaults:
     group/quorum.etcd.etcd: "{{ etcd_cluster__connection }}"
   block:
-    - name: Gather the state of the reachable hosts
-      ansible.builtin.import_tasks: common/gather_reachable.yml
+    - name: Inspect the reachable hosts
+      ansible.builtin.import_tasks: host/inspect_reachable.yml
 
     - name: Take a backup
-      ansible.builtin.import_tasks: common/take_backup.yml
-      vars:
-        etcd_cluster__existing_backup: "{{ etcd_cluster__options.rehearse_from }}"
+      ansible.builtin.import_tasks: backup/take.yml
 
-    - name: Show where it is
+    - name: Show the summary
       quorum.etcd.show:
-        text: >-
-          {{ (etcd_cluster__backup.path ~ ' is intact.' if etcd_cluster__options.rehearse_from
-              else etcd_cluster__backup_text)
-             ~ (' It restored in a rehearsal.' if etcd_cluster__backed_up.rehearsed else '') }}
+        text: "{{ lookup('quorum.etcd.role_value', 'summary') }}"
       run_once: true
       when: not ansible_check_mode

@@ -1,15 +1,38 @@
 ---
-# The playbook `downgrade`: goes down to the older release, or cancels. Two files, since a task that is skipped still
-# reads which host it is delegated to, and overwrites what it would register.
+# The playbook `downgrade`: etcd lowers its storage version, then one member at a time gets the older binary.
 - name: Check the options
-  ansible.builtin.import_tasks: common/check_options.yml
+  ansible.builtin.import_tasks: phases/options.yml
   vars:
     etcd_cluster__entry_point: downgrade
 
-- name: Cancel the downgrade
-  ansible.builtin.include_tasks: common/cancel_downgrade.yml
-  when: etcd_cluster__options.downgrade_cancel
-
 - name: Downgrade the members one at a time
-  ansible.builtin.include_tasks: common/downgrade_members.yml
   when: not etcd_cluster__options.downgrade_cancel
+  any_errors_fatal: true
+  module_defaults:
+    group/quorum.etcd.etcd: "{{ etcd_cluster__connection }}"
+  block:
+    - name: Preflight
+      ansible.builtin.import_tasks: phases/preflight.yml
+
+    - name: Plan
+      ansible.builtin.import_tasks: phases/plan.yml
+
+    - name: Stage
+      ansible.builtin.import_tasks: version/stage.yml
+
+    - name: Apply the changes
+      ansible.builtin.include_tasks: phases/apply.yml
+      when: etcd_cluster__phases.apply
+
+    - name: Verify
+      ansible.builtin.import_tasks: version/verify.yml
+  always:
+    - name: Clean up
+      ansible.builtin.import_tasks: version/clean_up.yml
+
+    - name: Release the lease
+      ansible.builtin.import_tasks: lease/release.yml
+
+- name: Cancel the downgrade
+  ansible.builtin.include_tasks: version/cancel_downgrade.yml
+  when: etcd_cluster__options.downgrade_cancel

@@ -1,36 +1,48 @@
 ---
-# The playbook `deploy`. The other entry points are made of the same parts.
+# The playbook `deploy`. Other entry points are built from the same phases.
 - name: Check the options
-  ansible.builtin.import_tasks: common/check_options.yml
+  ansible.builtin.import_tasks: phases/options.yml
   vars:
     etcd_cluster__entry_point: main
 
-- name: Deploy and maintain one etcd cluster on the hosts of the group
+- name: Deploy the cluster
   any_errors_fatal: true
   module_defaults:
     group/quorum.etcd.etcd: "{{ etcd_cluster__connection }}"
-  vars:
-    etcd_cluster__due_certificates: "{{ (etcd_cluster__certificate_plan | default({})).due | default([]) }}"
   block:
-    - name: Take the lease, and gather the state of the hosts
-      ansible.builtin.import_tasks: common/check_and_gather.yml
+    - name: Preflight
+      ansible.builtin.import_tasks: phases/preflight.yml
 
-    - name: Replace the certificates that nobody accepts
+    - name: Replace unusable certificates
       ansible.builtin.include_tasks: tls/replace_unusable.yml
-      when:
-        - (etcd_cluster__certificate_plan | default({})).unusable | default([]) | length > 0
-        - not ansible_check_mode
+      when: etcd_cluster__certificate_plan.unusable | default([]) | length > 0 and not ansible_check_mode
 
-    - name: Open the ports in the firewall
-      ansible.builtin.include_tasks: install/open_firewall.yml
-      when: etcd_cluster__options.manage_firewall
+    - name: Report the certificates that prevent planning
+      quorum.etcd.show:
+        text: "{{ etcd_cluster__certificate_plan.cut_off }}"
+      changed_when: true
+      run_once: true
+      when: etcd_cluster__certificate_plan.cut_off | default('') != ''
 
-    - name: Show which certificates are replaced first
-      ansible.builtin.import_tasks: tls/show_cut_off.yml
+    - name: Plan and apply the changes
+      when: etcd_cluster__certificate_plan.cut_off | default('') == ''
+      block:
+        - name: Plan
+          ansible.builtin.import_tasks: phases/plan.yml
 
-    - name: Plan, and carry out the plan
-      ansible.builtin.include_tasks: common/plan_and_carry_out.yml
-      when: not etcd_cluster__is_cut_off
+        - name: Install the prerequisites
+          ansible.builtin.include_tasks: phases/install.yml
+          when: etcd_cluster__phases.install
+
+        - name: Stage
+          ansible.builtin.import_tasks: phases/stage.yml
+
+        - name: Apply the changes
+          ansible.builtin.include_tasks: phases/apply.yml
+          when: etcd_cluster__phases.apply
+
+        - name: Verify
+          ansible.builtin.import_tasks: phases/verify.yml
   always:
-    - name: Release the lease of the cluster
-      ansible.builtin.import_tasks: common/release_lease.yml
+    - name: Release the lease
+      ansible.builtin.import_tasks: lease/release.yml

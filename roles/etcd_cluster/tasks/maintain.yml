@@ -1,20 +1,19 @@
 ---
-# The playbook `maintain`: makes room where a database is full, disarms alarms whose cause is gone, and defragments what
-# is worth it, one member at a time, the leader last.
+# The playbook `maintain`: frees space in full databases, disarms alarms, and defragments one member at a time.
 - name: Check the options
-  ansible.builtin.import_tasks: common/check_options.yml
+  ansible.builtin.import_tasks: phases/options.yml
   vars:
     etcd_cluster__entry_point: maintain
 
-- name: Maintain the databases of the members
+- name: Maintain the databases
   module_defaults:
     group/quorum.etcd.etcd: "{{ etcd_cluster__connection }}"
   block:
-    - name: Gather the state of the reachable hosts
-      ansible.builtin.import_tasks: common/gather_reachable.yml
+    - name: Inspect the reachable hosts
+      ansible.builtin.import_tasks: host/inspect_reachable.yml
 
-    - name: Take the lease of the cluster
-      ansible.builtin.import_tasks: common/take_lease.yml
+    - name: Take the lease
+      ansible.builtin.import_tasks: lease/take.yml
 
     - name: Query the cluster
       quorum.etcd.etcd_cluster_info:
@@ -23,12 +22,12 @@
       run_once: true
       delegate_to: "{{ etcd_cluster__query_host }}"
 
-    - name: Show how large the databases are
+    - name: Show the database sizes
       quorum.etcd.show:
         text: "{{ etcd_cluster__status | quorum.etcd.status_table }}"
       run_once: true
 
-    - name: Make room where a database is full, and disarm the alarms
+    - name: Free database space and disarm the alarms
       quorum.etcd.etcd_alarm:
         state: absent
         compact: "{{ etcd_cluster__options.compact }}"
@@ -43,8 +42,8 @@
       run_once: true
       delegate_to: "{{ etcd_cluster__query_host }}"
 
-    # How much is free after a compaction is known only then, so check mode stops before it.
-    - name: Defragment the members that are worth it
+    # Check mode cannot know how much space a compaction would free.
+    - name: Defragment the members above the threshold
       quorum.etcd.etcd_defrag:
         threshold: "{{ etcd_cluster__options.defrag_threshold }}"
         min_size: "{{ etcd_cluster__options.defrag_min_size }}"
@@ -56,5 +55,5 @@
       delegate_to: "{{ etcd_cluster__query_host }}"
       when: not ansible_check_mode or etcd_cluster__alarms is not changed
   always:
-    - name: Release the lease of the cluster
-      ansible.builtin.import_tasks: common/release_lease.yml
+    - name: Release the lease
+      ansible.builtin.import_tasks: lease/release.yml

@@ -1,35 +1,33 @@
 ---
-# The playbook `plan`: what `deploy` would do, and nothing else.
+# The playbook `plan`: shows what `deploy` would do.
 - name: Check the options
-  ansible.builtin.import_tasks: common/check_options.yml
+  ansible.builtin.import_tasks: phases/options.yml
   vars:
     etcd_cluster__entry_point: "{{ etcd_cluster__alias | default('plan') }}"
 
-- name: Plan the etcd cluster of the group
+- name: Plan the deployment
   any_errors_fatal: true
   module_defaults:
     group/quorum.etcd.etcd: "{{ etcd_cluster__connection }}"
-  vars:
-    etcd_cluster__due_certificates: "{{ (etcd_cluster__certificate_plan | default({})).due | default([]) }}"
-    etcd_cluster__only_shows: true
   block:
-    - name: Take the lease, and gather the state of the hosts
-      ansible.builtin.import_tasks: common/check_and_gather.yml
+    - name: Preflight
+      ansible.builtin.import_tasks: phases/preflight.yml
 
-    - name: Show which certificates are replaced first
-      ansible.builtin.import_tasks: tls/show_cut_off.yml
+    - name: Report the certificates that prevent planning
+      quorum.etcd.show:
+        text: "{{ etcd_cluster__certificate_plan.cut_off }}"
+      changed_when: true
+      run_once: true
+      when: etcd_cluster__certificate_plan.cut_off | default('') != ''
 
-    - name: Plan what can be planned
-      when: not etcd_cluster__is_cut_off
+    - name: Show the plan
+      when: etcd_cluster__certificate_plan.cut_off | default('') == ''
       block:
         - name: Plan
-          ansible.builtin.import_tasks: common/plan_cluster.yml
+          ansible.builtin.import_tasks: phases/plan.yml
 
-        - name: Plan authentication
-          ansible.builtin.import_tasks: common/plan_authentication.yml
-
-        # A plan with moves is shown as a difference.
-        - name: Show that there is nothing to do
+        # A plan with changes is shown as a diff.
+        - name: Report that there is nothing to do
           quorum.etcd.show:
             text: "{{ etcd_cluster__plan.text }}"
           run_once: true

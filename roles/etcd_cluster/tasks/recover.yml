@@ -1,62 +1,59 @@
 ---
-# The playbook `recover`: a new cluster from what is left of one that has lost its quorum for good.
-- name: Find out which hosts can be reached
+# The playbook `recover`: creates a new cluster from the data of one that has permanently lost quorum.
+- name: Find the reachable hosts
   ansible.builtin.ping:
-  register: etcd_cluster__reply
+  register: etcd_cluster__ping
   ignore_unreachable: true
 
-- name: Stop if no host can be reached
+- name: Check that a host is reachable
   ansible.builtin.fail:
     msg: >-
-      None of the hosts of the group can be reached. Check the network, and the login of
-      Ansible (ansible {{ ansible_play_hosts_all | join(',') }} -m ping), then run this again.
-  when: >-
-    ansible_play_hosts_all | map('extract', hostvars) | rejectattr('etcd_cluster__reply.unreachable', 'defined') | list
-    | length == 0
+      No host in the group is reachable. Check the network and Ansible's login
+      (ansible {{ ansible_play_hosts_all | join(',') }} -m ping), and run the playbook again.
+  when: etcd_cluster__unreachable | length == ansible_play_hosts_all | length
   run_once: true
+  vars:
+    etcd_cluster__unreachable: &unreachable >-
+      {{ ansible_play_hosts_all | map('extract', hostvars) | selectattr('etcd_cluster__ping.unreachable', 'defined')
+         | map(attribute='inventory_hostname') | list }}
 
-# They cannot be fenced, and must not keep the others from being recovered.
-- name: Go on without the hosts that cannot be reached
+# They cannot be fenced, and must not block the recovery.
+- name: Continue without the unreachable hosts
   ansible.builtin.meta: end_host
-  when: etcd_cluster__reply.unreachable | default(false)
+  when: etcd_cluster__ping.unreachable | default(false)
 
 - name: Check the options
-  ansible.builtin.import_tasks: common/check_options.yml
+  ansible.builtin.import_tasks: phases/options.yml
   vars:
     etcd_cluster__entry_point: recover
-    etcd_cluster__left_out: &unreachable >-
-      {{ ansible_play_hosts_all | map('extract', hostvars)
-         | selectattr('etcd_cluster__reply.unreachable', 'defined') | map(attribute='inventory_hostname') | list }}
+    etcd_cluster__unreachable: *unreachable
 
 - name: Recover the cluster from the data of one host
   any_errors_fatal: true
   module_defaults:
     group/quorum.etcd.etcd: "{{ etcd_cluster__connection }}"
   vars:
-    etcd_cluster__left_out: *unreachable
-    etcd_cluster__due_certificates: "{{ (etcd_cluster__certificate_plan | default({})).due | default([]) }}"
-    # Without the user's consent nothing is changed.
-    etcd_cluster__only_shows: "{{ ansible_check_mode or not etcd_cluster__options.recover_from }}"
+    etcd_cluster__unreachable: *unreachable
   block:
-    - name: Take the lease, and gather the state of the hosts
-      ansible.builtin.import_tasks: common/check_and_gather.yml
+    - name: Preflight
+      ansible.builtin.import_tasks: phases/preflight.yml
 
-    - name: Plan the recovery
-      ansible.builtin.import_tasks: recover/plan_recovery.yml
+    - name: Plan
+      ansible.builtin.import_tasks: recovery/plan.yml
 
-    - name: Make a new cluster
-      ansible.builtin.include_tasks: recover/recover_members.yml
+    - name: Rebuild the cluster
+      ansible.builtin.include_tasks: recovery/rebuild.yml
       when: etcd_cluster__recovery.action == 'recover' and not ansible_check_mode
 
-    - name: Start the members that an interrupted run has left stopped
-      ansible.builtin.include_tasks: common/start_all.yml
+    - name: Start the members that an interrupted run stopped
+      ansible.builtin.include_tasks: moves/start_all.yml
       when: etcd_cluster__recovery.action == 'start' and not ansible_check_mode
 
-    - name: Show that there is nothing to do
+    - name: Report that there is nothing to do
       quorum.etcd.show:
-        text: The cluster has a quorum, and a healthy member on every host that can be reached. There is nothing to do.
+        text: The cluster has quorum and a healthy member on every reachable host. There is nothing to do.
       run_once: true
       when: etcd_cluster__recovery is not changed
   always:
-    - name: Release the lease of the cluster
-      ansible.builtin.import_tasks: common/release_lease.yml
+    - name: Release the lease
+      ansible.builtin.import_tasks: lease/release.yml

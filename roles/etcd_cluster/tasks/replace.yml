@@ -1,8 +1,7 @@
 ---
-# The playbook `replace`: a new host of the group takes the place of a member, or the member is rebuilt without its
-# data.
+# The playbook `replace`: replaces a member with a new host of the group, or rebuilds it on the same host.
 - name: Check the options
-  ansible.builtin.import_tasks: common/check_options.yml
+  ansible.builtin.import_tasks: phases/options.yml
   vars:
     etcd_cluster__entry_point: replace
 
@@ -10,31 +9,26 @@
   any_errors_fatal: true
   module_defaults:
     group/quorum.etcd.etcd: "{{ etcd_cluster__connection }}"
-  vars:
-    etcd_cluster__has_no_host: >-
-      {{ etcd_cluster__options.member not in etcd_cluster__found_hosts | map(attribute='name') }}
-    etcd_cluster__may_remove: "{{ etcd_cluster__has_no_host }}"
-    etcd_cluster__is_replacement: true
-    etcd_cluster__rebuild: "{{ omit if etcd_cluster__has_no_host else etcd_cluster__options.member }}"
   block:
-    - name: Take the lease, and gather the state of the hosts
-      ansible.builtin.import_tasks: common/check_and_gather.yml
-
-    - name: Open the ports in the firewall
-      ansible.builtin.include_tasks: install/open_firewall.yml
-      when: etcd_cluster__options.manage_firewall
+    - name: Preflight
+      ansible.builtin.import_tasks: phases/preflight.yml
 
     - name: Plan
-      ansible.builtin.import_tasks: common/plan_cluster.yml
+      ansible.builtin.import_tasks: phases/plan.yml
 
-    - name: Check that the plan is a replacement
-      ansible.builtin.import_tasks: common/require_replacement.yml
+    - name: Install the prerequisites
+      ansible.builtin.include_tasks: phases/install.yml
+      when: etcd_cluster__phases.install
 
-    - name: Plan authentication
-      ansible.builtin.import_tasks: common/plan_authentication.yml
+    - name: Stage
+      ansible.builtin.import_tasks: phases/stage.yml
 
-    - name: Carry out the plan
-      ansible.builtin.import_tasks: common/carry_out_plan.yml
+    - name: Apply the changes
+      ansible.builtin.include_tasks: phases/apply.yml
+      when: etcd_cluster__phases.apply
+
+    - name: Verify
+      ansible.builtin.import_tasks: phases/verify.yml
   always:
-    - name: Release the lease of the cluster
-      ansible.builtin.import_tasks: common/release_lease.yml
+    - name: Release the lease
+      ansible.builtin.import_tasks: lease/release.yml

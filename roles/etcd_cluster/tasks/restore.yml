@@ -1,7 +1,7 @@
 ---
-# The playbook `restore`: a new cluster from a snapshot, on the hosts of the group.
+# The playbook `restore`: creates a new cluster from a snapshot on the hosts of the group.
 - name: Check the options
-  ansible.builtin.import_tasks: common/check_options.yml
+  ansible.builtin.import_tasks: phases/options.yml
   vars:
     etcd_cluster__entry_point: restore
 
@@ -9,56 +9,51 @@
   any_errors_fatal: true
   module_defaults:
     group/quorum.etcd.etcd: "{{ etcd_cluster__connection }}"
-  vars:
-    etcd_cluster__due_certificates: "{{ (etcd_cluster__certificate_plan | default({})).due | default([]) }}"
-    etcd_cluster__snapshot_file: "{{ etcd_cluster__verified_file.snapshot.path }}"
-    etcd_cluster__restored_snapshot: "{{ etcd_cluster__verified_file.snapshot }}"
   block:
-    - name: Take the lease, and gather the state of the hosts
-      ansible.builtin.import_tasks: common/check_and_gather.yml
-
     - name: Verify the snapshot
       quorum.etcd.etcd_snapshot:
         dest: "{{ etcd_cluster__options.restore_from }}"
         state: verified
         max_size: "{{ etcd_cluster__options.restore_max_size }}"
         skip_hash_check: "{{ etcd_cluster__options.restore_skip_hash_check }}"
-      register: etcd_cluster__verified_file
+      register: etcd_cluster__snapshot
       run_once: true
       delegate_to: localhost
       become: false
       vars:
         ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
-    - name: Open the ports in the firewall
-      ansible.builtin.include_tasks: install/open_firewall.yml
-      when: etcd_cluster__options.manage_firewall
+    - name: Preflight
+      ansible.builtin.import_tasks: phases/preflight.yml
 
     - name: Plan
-      ansible.builtin.import_tasks: common/plan_cluster.yml
+      ansible.builtin.import_tasks: phases/plan.yml
 
-    # Old backups stay: one of them may be the snapshot that is restored.
-    - name: Take a backup of the cluster that is replaced
-      ansible.builtin.include_tasks: common/take_backup.yml
-      vars:
-        etcd_cluster__keeps_all_backups: true
+    - name: Back up the current cluster
+      ansible.builtin.include_tasks: backup/take.yml
       when:
-        - etcd_cluster__options.backup_before_change
-        - etcd_cluster__plan.restore | length > 0
-        - etcd_cluster__plan.quorum is not none
-        - etcd_cluster__plan.quorum.healthy >= etcd_cluster__plan.quorum.size
-        - not ansible_check_mode
+        - etcd_cluster__options.backup_before_change and not ansible_check_mode
+        - etcd_cluster__plan.restore | length > 0 and etcd_cluster__pending.has_quorum
 
-    - name: Carry out the plan
-      ansible.builtin.import_tasks: common/carry_out_plan.yml
+    - name: Install the prerequisites
+      ansible.builtin.include_tasks: phases/install.yml
+      when: etcd_cluster__phases.install
 
-    - name: Show what was restored
+    - name: Stage
+      ansible.builtin.import_tasks: phases/stage.yml
+
+    - name: Apply the changes
+      ansible.builtin.include_tasks: phases/apply.yml
+      when: etcd_cluster__phases.apply
+
+    - name: Verify
+      ansible.builtin.import_tasks: phases/verify.yml
+
+    - name: Show the summary
       quorum.etcd.show:
-        text: >-
-          {{ etcd_cluster__restore_text }}
-          {{ etcd_cluster__backup_text }}
+        text: "{{ lookup('quorum.etcd.role_value', 'summary') }}"
       run_once: true
       when: not ansible_check_mode
   always:
-    - name: Release the lease of the cluster
-      ansible.builtin.import_tasks: common/release_lease.yml
+    - name: Release the lease
+      ansible.builtin.import_tasks: lease/release.yml

@@ -1,27 +1,25 @@
 ---
-# The playbook `status`: a table of the members. It works with unreachable hosts, and without a quorum.
+# The playbook `status`: a table of the members. It works with unreachable hosts and without quorum.
 - name: Check the options
-  ansible.builtin.import_tasks: common/check_options.yml
+  ansible.builtin.import_tasks: phases/options.yml
   vars:
     etcd_cluster__entry_point: status
 
-- name: Show the members
+- name: Show the cluster status
   module_defaults:
     group/quorum.etcd.etcd: "{{ etcd_cluster__connection }}"
-  vars:
-    etcd_cluster__only_shows: true
   block:
-    - name: Gather the state of the reachable hosts
-      ansible.builtin.import_tasks: common/gather_reachable.yml
+    - name: Inspect the reachable hosts
+      ansible.builtin.import_tasks: host/inspect_reachable.yml
 
-    - name: Warn of a run in progress
-      ansible.builtin.import_tasks: common/take_lease.yml
+    - name: Warn about a run in progress
+      ansible.builtin.import_tasks: lease/take.yml
 
     - name: Query the cluster
       quorum.etcd.etcd_cluster_info:
         expires_within_days: 0
       register: etcd_cluster__status
-      # Where nobody can log in, the endpoints tell what can be known.
+      # If authentication is impossible, the result still describes the endpoints.
       failed_when: etcd_cluster__status.members is not defined and etcd_cluster__status.endpoints is not defined
       run_once: true
       delegate_to: "{{ etcd_cluster__query_host }}"
@@ -29,7 +27,6 @@
     - name: Show the members
       quorum.etcd.show:
         text: >-
-          {{ etcd_cluster__status
-             | quorum.etcd.status_table(etcd_cluster__reached | map(attribute='etcd_cluster__found') | list,
-                                        etcd_cluster__options.backup_dir | default('')) }}
+          {{ etcd_cluster__status | quorum.etcd.status_table(
+               lookup('quorum.etcd.role_value', 'host_results'), etcd_cluster__options.backup_dir | default('')) }}
       run_once: true

@@ -1,11 +1,11 @@
 ---
-- name: Renew the lease before the move
-  ansible.builtin.import_tasks: common/renew_lease.yml
+- name: Renew the lease
+  ansible.builtin.import_tasks: lease/renew.yml
 
-- name: Wait until the learner has caught up, then promote {{ etcd_cluster__move.member.name }}
+- name: Wait until the learner has caught up, then promote {{ etcd_cluster__move.name }}
   quorum.etcd.etcd_member:
-    name: "{{ etcd_cluster__move.member.name }}"
-    peer_urls: "{{ etcd_cluster__move.member.peer_urls }}"
+    name: "{{ etcd_cluster__move.name }}"
+    peer_urls: "{{ etcd_cluster__move.peer_urls }}"
     state: promoted
     accept: "{{ etcd_cluster__options.accept }}"
     wait_timeout: "{{ etcd_cluster__options.wait_timeout }}"

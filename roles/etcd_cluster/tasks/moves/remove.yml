@@ -1,10 +1,10 @@
 ---
-- name: Renew the lease before the move
-  ansible.builtin.import_tasks: common/renew_lease.yml
+- name: Renew the lease
+  ansible.builtin.import_tasks: lease/renew.yml
 
-- name: Remove {{ etcd_cluster__move.member.name or etcd_cluster__move.member.id }}
+- name: Remove {{ etcd_cluster__move.name or etcd_cluster__move.id }}
   quorum.etcd.etcd_member:
-    member_id: "{{ '0x' ~ etcd_cluster__move.member.id }}"
+    member_id: "{{ '0x' ~ etcd_cluster__move.id }}"
     state: absent
     accept: "{{ etcd_cluster__options.accept }}"
     wait_timeout: "{{ etcd_cluster__options.wait_timeout }}"

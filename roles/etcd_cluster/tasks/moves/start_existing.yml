@@ -1,23 +1,21 @@
 ---
-- name: Renew the lease before the move
-  ansible.builtin.import_tasks: common/renew_lease.yml
+- name: Renew the lease
+  ansible.builtin.import_tasks: lease/renew.yml
 
-- name: Start the members
-  ansible.builtin.include_tasks: change/start.yml
+- name: Start the members that have data
+  ansible.builtin.import_tasks: host/start.yml
   vars:
-    # A member that is ready but does not answer may still vote, so several are never restarted together.
+    # A member that is ready but does not respond may still vote, so several are never restarted together.
     etcd_cluster__restart_when: "{{ 'if_changed' if etcd_cluster__plan.start | length == 1 else 'unless_ready' }}"
-    etcd_cluster__registered_peer_urls: "{{ etcd_cluster__own_member.peer_urls }}"
   when: etcd_cluster__options.member_name in etcd_cluster__plan.start
 
-# A learner that is promoted next, and a member that listens elsewhere now, are waited for in these moves.
-- name: Wait until they are healthy
+- name: Wait until the started members are healthy
   quorum.etcd.etcd_gate:
     state: started
-    name: "{{ etcd_cluster__one }}"
+    name: "{{ etcd_cluster__item }}"
     wait_timeout: "{{ etcd_cluster__options.wait_timeout }}"
-  loop: "{{ etcd_cluster__plan.start | difference(etcd_cluster__plan.sequence | map(attribute='member.name')) }}"
+  loop: "{{ etcd_cluster__move.wait_for }}"
   loop_control:
-    loop_var: etcd_cluster__one
+    loop_var: etcd_cluster__item
   run_once: true
   delegate_to: "{{ etcd_cluster__query_host }}"

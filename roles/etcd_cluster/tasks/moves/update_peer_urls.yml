@@ -1,43 +1,45 @@
 ---
-- name: Renew the lease before the move
-  ansible.builtin.import_tasks: common/renew_lease.yml
+- name: Renew the lease
+  ansible.builtin.import_tasks: lease/renew.yml
 
-- name: Update the peer URLs of {{ etcd_cluster__move.member.name }}
+- name: Update the peer URLs of {{ etcd_cluster__move.name }}
   quorum.etcd.etcd_member:
-    member_id: "{{ '0x' ~ etcd_cluster__move.member.id }}"
-    peer_urls: "{{ etcd_cluster__move.member.peer_urls }}"
+    member_id: "{{ '0x' ~ etcd_cluster__move.id }}"
+    peer_urls: "{{ etcd_cluster__move.peer_urls }}"
     accept: "{{ etcd_cluster__options.accept }}"
     wait_timeout: "{{ etcd_cluster__options.wait_timeout }}"
-  register: etcd_cluster__updated
-  failed_when: >-
-    etcd_cluster__updated is failed
-    and not (etcd_cluster__updated.refusal.code | default('') == 'peer_url_unreachable'
-             and etcd_cluster__move.member.name in etcd_cluster__plan.restart + etcd_cluster__plan.start)
+  register: etcd_cluster__update
+  failed_when:
+    - etcd_cluster__update is failed
+    - not etcd_cluster__move.is_restarted or etcd_cluster__update.refusal.code | default('') != 'peer_url_unreachable'
   run_once: true
   delegate_to: "{{ etcd_cluster__query_host }}"
 
-- name: Roll back if the new peer URLs cannot be reached
+- name: Roll back if the new peer URLs are unreachable
   quorum.etcd.member_change:
     state: rolled_back
-    record: "{{ etcd_cluster__record }}"
+    record: "{{ etcd_cluster__desired.change_record }}"
     service: "{{ etcd_cluster__options.service }}"
     run_id: "{{ etcd_cluster__lease.holder.run_id }}"
-    cause: "{{ etcd_cluster__updated.msg | trim('.') }}"
+    cause: "{{ etcd_cluster__update.msg | trim('.') }}"
     wait_timeout: "{{ etcd_cluster__options.wait_timeout }}"
-  when: etcd_cluster__updated.refusal is defined and etcd_cluster__options.member_name == etcd_cluster__move.member.name
+  when: inventory_hostname == etcd_cluster__move.host and etcd_cluster__update.refusal is defined
 
-- name: Wait for the return of {{ etcd_cluster__move.member.name }}
+- name: Wait for the return of {{ etcd_cluster__move.name }}
   quorum.etcd.etcd_gate:
     state: running
-    name: "{{ etcd_cluster__move.member.name }}"
+    name: "{{ etcd_cluster__move.name }}"
     wait_timeout: "{{ etcd_cluster__options.wait_timeout }}"
   run_once: true
   delegate_to: "{{ etcd_cluster__query_host }}"
-  when: etcd_cluster__move.member.name in etcd_cluster__plan.restart + etcd_cluster__plan.start
+  when: etcd_cluster__move.is_restarted
 
-# The cluster has the new peer URLs, so the previous files no longer fit.
+# The cluster now has the new peer URLs, so the previous files must not be restored.
 - name: Commit the change
-  ansible.builtin.include_tasks: change/commit.yml
-  when:
-    - etcd_cluster__options.member_name == etcd_cluster__move.member.name
-    - etcd_cluster__options.member_name in etcd_cluster__plan.restart + etcd_cluster__plan.start
+  quorum.etcd.member_change:
+    state: committed
+    record: "{{ etcd_cluster__desired.change_record }}"
+    service: "{{ etcd_cluster__options.service }}"
+    run_id: "{{ etcd_cluster__lease.holder.run_id }}"
+    wait_timeout: "{{ etcd_cluster__options.wait_timeout }}"
+  when: inventory_hostname == etcd_cluster__move.host and etcd_cluster__move.is_restarted

@@ -1,33 +1,25 @@
 ---
-- name: Renew the lease before the move
-  ansible.builtin.import_tasks: common/renew_lease.yml
+# Upgrades or downgrades one member.
+- name: Renew the lease
+  ansible.builtin.import_tasks: lease/renew.yml
 
-- name: Install packages that could not be staged on {{ etcd_cluster__move.member.name }}
-  ansible.builtin.include_tasks: install/place_package.yml
-  when: etcd_cluster__installs_packages and etcd_cluster__program not in etcd_cluster__change.staged
-  vars: &packages
-    etcd_cluster__installs_packages: >-
-      {{ etcd_cluster__options.member_name == etcd_cluster__move.member.name
-         and etcd_cluster__options.install_from == 'package'
-         and etcd_cluster__found.version is not quorum.etcd.same_release(etcd_cluster__upgrade_to) }}
+- name: Install the packages before restarting {{ etcd_cluster__move.name }}
+  ansible.builtin.include_tasks: version/install_packages.yml
+  when: inventory_hostname == etcd_cluster__move.host and etcd_cluster__pending.packages_before_restart
 
-# It renews the lease first: the packages of a distribution take their time.
-- name: Restart it
+- name: Restart the member
   ansible.builtin.import_tasks: moves/restart.yml
 
-# The module has asked the new process.
-- name: Stop if another release runs on {{ etcd_cluster__move.member.name }}
+- name: Verify the running version of {{ etcd_cluster__move.name }}
   ansible.builtin.fail:
     msg: >-
-      {{ etcd_cluster__move.member.name }} was restarted and runs etcd {{ etcd_cluster__restart.version }}, although
-      {{ etcd_cluster__program }} is etcd {{ etcd_cluster__upgrade_to }}. Check which program its unit starts: systemctl
-      cat {{ etcd_cluster__options.service }}.
+      {{ etcd_cluster__move.name }} runs etcd {{ etcd_cluster__restart.version }} after its restart, although
+      {{ etcd_cluster__desired.binary }} is etcd {{ etcd_cluster__desired.version }}. Check which binary the unit
+      starts: systemctl cat {{ etcd_cluster__options.service }}.
   when:
-    - etcd_cluster__options.member_name == etcd_cluster__move.member.name
-    - etcd_cluster__restart.version is not quorum.etcd.same_release(etcd_cluster__upgrade_to)
+    - inventory_hostname == etcd_cluster__move.host
+    - etcd_cluster__restart.version is not quorum.etcd.same_release(etcd_cluster__desired.version)
 
-# The member runs their binaries already. In this order a rollback does not need the previous packages.
-- name: Install the packages on {{ etcd_cluster__move.member.name }}
-  ansible.builtin.include_tasks: install/place_package.yml
-  when: etcd_cluster__installs_packages and etcd_cluster__program in etcd_cluster__change.staged
-  vars: *packages
+- name: Install the packages after restarting {{ etcd_cluster__move.name }}
+  ansible.builtin.include_tasks: version/install_packages.yml
+  when: inventory_hostname == etcd_cluster__move.host and etcd_cluster__pending.packages_after_restart

@@ -1,7 +1,7 @@
 ---
-- name: Renew the lease before the move
-  ansible.builtin.import_tasks: common/renew_lease.yml
+- name: Renew the lease
+  ansible.builtin.import_tasks: lease/renew.yml
 
-- name: Wipe the stale data of {{ etcd_cluster__move.member.name }}
-  ansible.builtin.include_tasks: common/wipe_data.yml
-  when: etcd_cluster__options.member_name == etcd_cluster__move.member.name
+- name: Wipe the stale data
+  ansible.builtin.import_tasks: host/wipe.yml
+  when: inventory_hostname == etcd_cluster__move.host

@@ -8,7 +8,7 @@ etcd_cluster__ca_passphrase: "{{ etcd_cluster_ca_passphrase | default('', true) 
 # Parts of the defaults. The parser evaluates them with parsed values, Ansible's argument validation with raw ones.
 etcd_cluster__true: ["true", "t", "yes", "y", "on", "1", "1.0"]
 etcd_cluster__scheme: "{{ 'https' if etcd_cluster_tls | string | trim | lower in etcd_cluster__true else 'http' }}"
-# An IPv6 address in brackets. Ansible compiles a template anew each time that it is named, so each is named once.
+# The address for URLs, with brackets for IPv6.
 etcd_cluster__address: "{{ etcd_cluster_address | regex_replace('^(.*:.*)$', '[\\1]') }}"
 # The first IP address that others can use: the existing member's, the one Ansible connects to, a default route's.
 etcd_cluster__default_address: >-
@@ -16,15 +16,15 @@ etcd_cluster__default_address: >-
       | map('regex_replace', '^\[(.*)\]$', '\1') | list
       + [(ansible_facts.default_ipv4 | default({})).address, (ansible_facts.default_ipv6 | default({})).address]
       | select('defined') | list)
-     | select('match', etcd_cluster__is_ip) | reject('match', '(?i)^(127[.]|::1$|fe[89ab].:|.*%)')
+     | select('match', '^([0-9]+([.][0-9]+){3}|.*:.*)$') | reject('match', '(?i)^(127[.]|::1$|fe[89ab].:|.*%)')
      | first | default('') }}
 etcd_cluster__loopback: >-
   {{ '[::1]' if ':' in etcd_cluster_address else 'localhost' if etcd_cluster_address == 'localhost' else '127.0.0.1' }}
-# Of a host that is in no file it is None, which the templates of some releases of ansible-core turn into a text.
+# For a host that is not in a file, inventory_dir is None, which some ansible-core versions convert to a string.
 etcd_cluster__inventory_dirs: >-
   {{ groups[etcd_cluster_group | string | trim] | default([]) | map('extract', hostvars, 'inventory_dir')
      | map('default', '', true) | select('match', '/') | unique | list }}
-# Ansible takes every file below an inventory that is a directory for an inventory: a backup does not belong there.
+# Ansible parses every file in an inventory directory, so backups must be stored outside it.
 etcd_cluster__beside_inventory: >-
   {{ etcd_cluster__inventory_dirs[0] | dirname if etcd_cluster__inventory_dirs[0] in ansible_inventory_sources
      else etcd_cluster__inventory_dirs[0] }}

@@ -1,0 +1,204 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The desired state of a host: everything that follows from the parsed options alone."""
+
+from __future__ import annotations
+
+import re
+import typing as t
+from collections import defaultdict
+
+from .context import Data, unique
+
+_HOURLY_COMPACTION = {"auto-compaction-mode": "periodic", "auto-compaction-retention": "1h"}
+PRESETS: dict[str, Data] = {
+    "default": {},
+    "ssd": {"quota-backend-bytes": 8 * 2**30, **_HOURLY_COMPACTION},
+    "wan": {"heartbeat-interval": 300, "election-timeout": 3000, "snapshot-catchup-entries": 50000},
+    "small": {"quota-backend-bytes": 2**30, "snapshot-count": 10000, "max-wals": 2, **_HOURLY_COMPACTION},
+}
+LEAF_FILES = ("server.key", "server.crt", "peer.key", "peer.crt", "client.key", "client.crt")
+_KEEP_ALL_BACKUPS = 1_000_000
+
+
+def desired_state(parsed: t.Mapping[str, t.Any], entry_point: str, check_mode: bool) -> Data:
+    """An option that could not be parsed counts as empty. Only entry points that do not need it get this far."""
+    options: Data = defaultdict(str, parsed)
+    paths = _paths(options)
+    return {
+        **_mode(options, "plan" if entry_point == "preview" else entry_point, check_mode),
+        **paths,
+        **_storage(options, paths),
+        **_tls(options, paths["pki"]),
+        **_network(options),
+        "settings": _settings(options, paths),
+        "packages": options["packages"] if options["install_from"] == "package" else [],
+        "archive_is_url": bool(re.match("(https?|ftp)://", options["archive"])),
+        "backup": _backup(options, entry_point, paths["binary"]),
+        # A move waits up to three times, and the lease must outlast it.
+        "lease_ttl": 3 * (options["wait_timeout"] or 0) + 60,
+    }
+
+
+def _mode(options: Data, entry_point: str, check_mode: bool) -> Data:
+    """The differences between the entry points, which share their task files."""
+    lacks_consent = entry_point == "recover" and not options["recover_from"]
+    deploys = entry_point in ("main", "replace", "migrate_tls", "restore", "recover")
+    restores = entry_point in ("restore", "recover")
+    return {
+        "entry_point": entry_point,
+        "read_only": check_mode or entry_point in ("plan", "status") or lacks_consent,
+        "deploys": deploys,
+        "restores": restores,
+        # A restored cluster keeps the users and the authentication state of its snapshot.
+        "manages_authentication": (deploys and not restores) or entry_point == "plan",
+        "manages_certificates": entry_point not in ("restart", "upgrade", "downgrade"),
+        "renew": ("ca" if options["rotate_ca"] else "all") if entry_point == "rotate_certificates" else "due",
+        "version": options[f"{entry_point}_to"] if entry_point in ("upgrade", "downgrade") else "",
+    }
+
+
+def _paths(options: Data) -> dict[str, str]:
+    config, unit = options["config_dir"], f"/etc/systemd/system/{options['service']}"
+    # Beside the binaries, so that a rename installs them. The name is fixed, so that a run finds earlier leftovers.
+    staging = f"{options['program_dir']}/.quorum-etcd"
+    return {
+        "binary": f"{options['program_dir']}/etcd",
+        "pki": f"{config}/pki",
+        "unit_file": f"{unit}.service",
+        "settings_file": f"{config}/etcd.env",
+        "change_record": f"{config}/change.json",
+        # etcd creates the WAL directory by a rename, so it cannot be a mount point.
+        "wal_dir": f"{options['wal_dir'] or options['data_dir'] + '/member'}/wal",
+        # The unit deletes these three when the member is ready.
+        "first_start_file": f"{config}/first_start.env",
+        "unfinished_file": f"{config}/unfinished",
+        "snapshot_copy": f"{options['data_dir']}/restore.snapshot",
+        "staging_dir": staging,
+        "archive_file": f"{staging}/archive.tar.gz",
+        "apt_config": f"{staging}/apt.conf",
+        "packages_dir": f"{staging}/packages",
+        "unpacked_dir": f"{staging}/unpacked",
+        "needrestart_config": "/etc/needrestart/needrestart.conf",
+        "backup_unit_file": f"{unit}-backup.service",
+        "backup_timer_file": f"{unit}-backup.timer",
+        "backup_program_file": f"{config}/backup.pyz",
+        "backup_config_file": f"{config}/backup.conf",
+    }
+
+
+def _storage(options: Data, paths: dict[str, str]) -> Data:
+    disks = list(dict.fromkeys(filter(None, (options["data_dir"], options["wal_dir"]))))
+    custom_wal_dir = paths["wal_dir"] if options["wal_dir"] else ""
+    data = list(filter(None, (f"{options['data_dir']}/member", custom_wal_dir)))
+    shared = {"group": options["system_group"]}
+    private = {**shared, "owner": options["system_user"], "mode": "0700"}
+    directories = [{"path": options["config_dir"], **shared}, *({"path": disk, **private} for disk in disks)]
+    # Debian's postinst script makes /var/lib/etcd accessible to its owner only.
+    if options["install_from"] == "package" and any(disk.startswith("/var/lib/etcd/") for disk in disks):
+        directories.insert(0, {"path": "/var/lib/etcd", **private})
+    keys = []
+    if options["tls"]:
+        directories.append({"path": paths["pki"], **shared})
+        keys = [f"{paths['pki']}/server.key", f"{paths['pki']}/peer.key"]
+    return {
+        "disks": disks,
+        "custom_wal_dir": custom_wal_dir,
+        "directories": directories,
+        "private_paths": data + keys,
+        # A restore stages its data with the suffix.
+        "data_paths": [path + suffix for path in data for suffix in (".new", "")],
+        # A configured host that has neither data nor this file has lost its data.
+        "unfinished_marker": {
+            "path": paths["unfinished_file"],
+            "content": f"The etcd of this host has yet to become a member of {options['name']}.\n",
+        },
+    }
+
+
+def _tls(options: Data, pki: str) -> Data:
+    source = options["certificates"] if options["tls"] else ""
+    bundles = [f"{pki}/{name}" for name in ("ca.crt", "peer-ca.crt") if options["tls"]]
+    leaves = [f"{pki}/{name}" for name in LEAF_FILES if options["tls"]]
+    return {
+        "private_ca": source == "private_ca",
+        "given_certificates": source == "given",
+        "ca_host": options["ca_host"] if source == "private_ca" else "localhost",
+        "ca_is_remote": source == "private_ca" and options["ca_host"] not in ("localhost", "127.0.0.1"),
+        "bundle_files": bundles,
+        "leaf_files": leaves,
+        "certificate_files": [path for path in bundles + leaves if path.endswith(".crt")],
+    }
+
+
+def _network(options: Data) -> Data:
+    urls = (*options["listen_peer_urls"], *options["listen_client_urls"], *options["metrics_urls"])
+    external = [url for url in urls if not re.match(r"https?://(127[.]|\[::1\])", url)]
+    address = options["address"]
+    return {
+        "firewall_ports": unique(url.rstrip("/").rpartition(":")[2] for url in external),
+        "scrape_target": {
+            "name": options["member_name"],
+            "address": f"[{address}]" if ":" in address else address,
+            "metrics_urls": options["metrics_urls"],
+            "client_urls": options["client_urls"],
+        },
+    }
+
+
+def _settings(options: Data, paths: dict[str, str]) -> Data:
+    settings = {
+        "name": options["member_name"],
+        "data-dir": options["data_dir"],
+        "listen-peer-urls": ",".join(options["listen_peer_urls"]),
+        "listen-client-urls": ",".join(options["listen_client_urls"]),
+        "advertise-client-urls": ",".join(options["client_urls"]),
+        "initial-advertise-peer-urls": ",".join(options["peer_urls"]),
+        # A member that has lost its data must never bootstrap a cluster of its own.
+        "initial-cluster-state": "existing",
+    }
+    if options["wal_dir"]:
+        settings["wal-dir"] = paths["wal_dir"]
+    if options["metrics_urls"]:
+        settings["listen-metrics-urls"] = ",".join(options["metrics_urls"])
+    if options["tls"]:
+        for prefix, kind in (("", "server"), ("peer-", "peer")):
+            settings[f"{prefix}cert-file"] = f"{paths['pki']}/{kind}.crt"
+            settings[f"{prefix}key-file"] = f"{paths['pki']}/{kind}.key"
+            settings[f"{prefix}trusted-ca-file"] = f"{paths['pki']}/{prefix}ca.crt"
+            settings[f"{prefix}client-cert-auth"] = True
+    return {**settings, **PRESETS.get(options["preset"], {}), **(options["settings"] or {})}
+
+
+def _backup(options: Data, entry_point: str, binary: str) -> Data:
+    """The options of a backup to the controller."""
+    # Retention could delete the snapshot that is about to be restored.
+    keeps_all = entry_point == "restore"
+    existing = options["rehearse_from"] if entry_point == "backup" else ""
+    return {
+        "keep": _KEEP_ALL_BACKUPS if keeps_all else options["backup_keep"],
+        "keep_days": 0 if keeps_all else options["backup_keep_days"],
+        "src": existing,
+        "rehearse_with": binary if options["backup_rehearse"] or existing else "",
+    }
+
+
+def address_query(parsed: t.Mapping[str, t.Any]) -> Data:
+    """The options with which member_address_info finds the address of an existing member. Empty for invalid input."""
+    if not {"config_dir", "peer_urls", "client_urls", "tls"} <= set(parsed):
+        return {}
+    desired = desired_state(parsed, "plan", check_mode=True)
+    return {
+        "settings_file": desired["settings_file"],
+        "urls": {
+            "initial-advertise-peer-urls": parsed["peer_urls"],
+            "advertise-client-urls": parsed["client_urls"],
+            "listen-peer-urls": parsed.get("listen_peer_urls", []),
+            "listen-client-urls": parsed.get("listen_client_urls", []),
+            "listen-metrics-urls": parsed.get("metrics_urls", []),
+        },
+        **({"certificate": f"{desired['pki']}/server.crt"} if desired["private_ca"] else {}),
+    }

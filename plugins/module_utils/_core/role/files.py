@@ -1,0 +1,126 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The files that a change stages on a host."""
+
+from __future__ import annotations
+
+import re
+
+from .certificates import CA_BY_KIND, TRUST_MARK, planned_certificates
+from .context import PREFIX, Context, Data
+from .desired import LEAF_FILES
+from .group import connection
+from .pending import changed_parts, needs_download, stages_certificates
+
+
+def _trust_mark(context: Context) -> Data:
+    """The environment variable that records which CA bundles a process was started with."""
+    return {TRUST_MARK: context["ca"].get("trust_mark", "")} if context.options["tls"] else {}
+
+
+def process_marks(context: Context) -> Data:
+    """The environment variables of a process that was started with the desired unit and CA bundles."""
+    unit_mark = context.options["evaluated"].get(f"{PREFIX}unit_mark", "")
+    return {"QUORUM_ETCD_UNIT": unit_mark, **_trust_mark(context)}
+
+
+def next_trust_mark(context: Context) -> Data:
+    """A run that installs no CA bundles keeps the mark of the running process."""
+    if context.options["tls"] and not context.desired["manages_certificates"] and context.observed["host"]["running"]:
+        return {name: value for name, value in context.observed["service"]["marks"].items() if name == TRUST_MARK}
+    return _trust_mark(context)
+
+
+def inspected_files(context: Context) -> list[str]:
+    """The files whose checksum or existence the role needs."""
+    desired = context.desired
+    names = ("settings_file", "change_record", "backup_config_file", "needrestart_config", "archive_file", "apt_config")
+    return [*desired["bundle_files"], *desired["leaf_files"], *(desired[name] for name in names)]
+
+
+def staged_files(context: Context) -> list[Data]:
+    desired, options, parts = context.desired, context.options, changed_parts(context)
+    files = _certificate_files(context) if stages_certificates(context) else []
+    settings = {"path": desired["settings_file"], "group": options["system_group"], "mode": "0640"}
+    if "settings" in parts:
+        files.append({**settings, "content": context["settings_text"]})
+    elif context["live_settings_text"]:
+        # After a CA has expired, only the mark changes. Other settings wait for a planned rolling restart.
+        mark = f'(?m)(?<=^{TRUST_MARK}=")[0-9a-f]*'
+        files.append({**settings, "content": re.sub(mark, context["ca"]["trust_mark"], context["live_settings_text"])})
+    if "unit" in parts:
+        files.append({"path": desired["unit_file"], "content": context["unit_text"]})
+        # After a library update, needrestart would restart all members in the same night.
+        if options["hold_packages"] and context.observed["files"][desired["needrestart_config"]]:
+            path = f"/etc/needrestart/conf.d/quorum-etcd-{options['service']}.conf"
+            files.append({"path": path, "content": context["needrestart_text"]})
+    return files
+
+
+def _certificate_files(context: Context) -> list[Data]:
+    pki, planned = context.desired["pki"], planned_certificates(context)
+    files: list[Data] = []
+    if planned.get("installs_ca"):
+        files += [{"path": f"{pki}/{ca}.crt", "content": context["ca"]["bundles"][ca]} for ca in ("ca", "peer-ca")]
+    if planned.get("renews"):
+        certificates = context["given_certificates"] or [one["certificate"] for one in context["signed"]["results"]]
+        for kind, certificate in zip(CA_BY_KIND, certificates):
+            # The client certificate is for administrators, and belongs to root.
+            owner = {} if kind == "client" else {"owner": context.options["system_user"]}
+            files.append({"path": f"{pki}/{kind}.key", "mode": "0600", **owner})
+            files.append({"path": f"{pki}/{kind}.crt", "content": certificate, **owner})
+    return files
+
+
+def staged_keys(context: Context) -> dict[str, str]:
+    """Private keys by path. They are kept apart from `staged_files` so that Ansible hides them."""
+    if not (stages_certificates(context) and planned_certificates(context).get("renews")):
+        return {}
+    keys = context["given_keys"] or [one["privatekey"] for one in context["keys"]["results"]]
+    return {f"{context.desired['pki']}/{kind}.key": key for kind, key in zip(CA_BY_KIND, keys)}
+
+
+def unpacked_binaries(context: Context) -> list[Data]:
+    """The renames that install the binaries. etcd is last, because a run that finds it does not install again."""
+    root = context.options["program_dir"] if context.options["install_from"] == "archive" else ""
+    return [
+        {"path": f"{root}/{name}", "source": f"{context.desired['unpacked_dir']}/{name}"}
+        for name in sorted(context["unpacked"].get("stdout_lines", ()), reverse=True)
+        if re.search("(^|/)etcd(ctl|utl)?$", name)
+    ]
+
+
+def staged_binaries(context: Context) -> list[Data]:
+    return unpacked_binaries(context) if needs_download(context) else []
+
+
+def obsolete_files(context: Context) -> list[str]:
+    """Private keys that an interrupted run of an earlier version of the collection may have left."""
+    directory = f"{context.desired['pki']}/new"
+    return [*(f"{directory}/{name}{suffix}" for name in LEAF_FILES for suffix in ("", ".new")), directory]
+
+
+def backup_config(context: Context) -> Data:
+    """The configuration of the scheduled backup."""
+    options, pki, client = context.options, context.desired["pki"], connection(context)
+    client["request_timeout"] = max(client["request_timeout"], 30)
+    if options["tls"] and "password" in client:
+        # With authentication, the gateway rejects a common name, which a server certificate may have. The client
+        # certificate has none, and the unit passes its key on standard input.
+        client["client_key"] = "-"
+    elif options["tls"]:
+        client.update(client_cert=f"{pki}/server.crt", client_key=f"{pki}/server.key")
+    return {
+        "directory": options["backup_host_dir"],
+        "keep": options["backup_keep"],
+        "keep_days": options["backup_keep_days"],
+        "connection": client,
+        "stall_timeout": options["stall_timeout"],
+        "rehearse_with": context.desired["binary"] if options["backup_rehearse"] else "",
+        "member_paths": context.desired["disks"],
+        "offsite_command": options["backup_host_offsite_command"],
+        "offsite_timeout": options["backup_offsite_timeout"],
+    }

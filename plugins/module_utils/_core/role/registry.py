@@ -1,0 +1,72 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The functions that tasks call by name: values with the lookup role_value, checks with the action role_check."""
+
+from __future__ import annotations
+
+import typing as t
+
+from . import certificates, cluster_checks, files, group, host_checks, pending, requests, sequence, summary
+from .context import Context
+
+Rule = t.Callable[[Context], t.Any]
+
+
+def _by_name(*rules: Rule) -> dict[str, Rule]:
+    return {rule.__name__: rule for rule in rules}
+
+
+VALUES = _by_name(
+    certificates.certificate_requests,
+    certificates.given_certificate_checks,
+    certificates.handshakes,
+    certificates.keys_to_encrypt,
+    certificates.renewal_handshakes,
+    certificates.required_certificates,
+    certificates.staged_certificate_checks,
+    files.backup_config,
+    files.inspected_files,
+    files.next_trust_mark,
+    files.obsolete_files,
+    files.process_marks,
+    files.staged_binaries,
+    files.staged_files,
+    files.staged_keys,
+    files.unpacked_binaries,
+    group.cleanup,
+    group.connection,
+    group.group,
+    group.host_results,
+    group.query_host,
+    pending.backup_schedule,
+    pending.pending,
+    pending.phases,
+    requests.migration_options,
+    requests.plan_request,
+    requests.planned_hosts,
+    requests.recovery_hosts,
+    requests.survivor,
+    sequence.moves,
+    sequence.rotation_steps,
+    summary.summary,
+)
+CHECKS = _by_name(
+    cluster_checks.cluster_preflight,
+    cluster_checks.healthy_voters,
+    cluster_checks.monitoring_targets,
+    cluster_checks.plan_scope,
+    cluster_checks.reachable_hosts,
+    cluster_checks.removed_member,
+    cluster_checks.started_members,
+    cluster_checks.tls_options,
+    host_checks.binary_version,
+    host_checks.download_failure,
+    host_checks.host_preflight,
+    host_checks.recovery_space,
+    host_checks.restore_space,
+    host_checks.restored_data,
+    host_checks.unpacking_space,
+)

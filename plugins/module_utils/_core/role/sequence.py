@@ -1,0 +1,87 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The order in which the role runs its task files. Every host must get the same list."""
+
+from __future__ import annotations
+
+from .context import Context, Data, find_named
+from .pending import rolling_renewals
+
+_TASK_FILES = {"start": "join", "downgrade": "upgrade"}
+
+
+def moves(context: Context) -> Data:
+    """The files of tasks/moves to run. With `plan_again`, a new plan must be made between the two passes."""
+    renewals = [_step(context, "renew_certificates", name) for name in rolling_renewals(context)]
+    planned = [] if context.check_mode or context["certificates_only"] else _planned_moves(context)
+    # Stopped members reveal the membership only once they run. All Raft snapshots precede the first upgrade.
+    first = [move for move in planned if move["action"] == "take_snapshot" or not context.plan["complete"]]
+    return {"first_pass": renewals + first, "plan_again": bool(first), "final_pass": planned}
+
+
+def _planned_moves(context: Context) -> list[Data]:
+    plan, parallel = context.plan, []
+    if plan["bootstrap"]:
+        parallel.append({**_step(context, "bootstrap"), "file": "start_all"})
+    if plan["start"]:
+        parallel.append(_start_existing(context))
+    if plan["restore"]:
+        before = ["save_survivor"] if context.entry_point == "recover" else []
+        parallel += [_step(context, action) for action in (*before, "restore", "start_all", "verify_restore")]
+    return parallel + [_member_move(context, move["action"], move["member"]) for move in plan["sequence"]]
+
+
+def _step(context: Context, action: str, name: str = "") -> Data:
+    return {
+        "action": action,
+        "file": _TASK_FILES.get(action, action),
+        "name": name,
+        "host": context.host_of.get(name, ""),
+        "label": f"{action} {name}".strip(),
+    }
+
+
+def _start_existing(context: Context) -> Data:
+    plan = context.plan
+    # A learner to promote, or a member with new peer URLs, is awaited by its later move.
+    later = [move["member"]["name"] for move in plan["sequence"]]
+    return {
+        **_step(context, "start_existing"),
+        "wait_for": [name for name in plan["start"] if name not in later],
+        "registered_peer_urls": {member["name"]: member["peer_urls"] for member in plan["members"] if member["name"]},
+    }
+
+
+def _member_move(context: Context, action: str, member: Data) -> Data:
+    plan, name = context.plan, member["name"] or ""
+    updated = [move["member"]["id"] for move in plan["sequence"] if move["action"] == "update_peer_urls"]
+    return {
+        **_step(context, action, name),
+        "label": f"{action} {name or ' '.join(member['peer_urls'])}".strip(),
+        "id": member["id"],
+        "peer_urls": member["peer_urls"],
+        "version": find_named(context.hosts, name).get("release"),
+        "has_new_peer_urls": member["id"] in updated,
+        "is_restarted": name in (*plan["restart"], *plan["start"]),
+        "snapshot": find_named(plan["snapshots"], name),
+    }
+
+
+def rotation_steps(context: Context) -> list[str]:
+    """The files of tasks/rotation to run. The CA directory shows the stage, so an interrupted rotation resumes."""
+    if context.check_mode:
+        return []
+    if not context.options["rotate_ca"]:
+        # Given certificates may come with new CAs. These, like an extended private CA, need a rolling restart.
+        return ["roll_out" if context.desired["given_certificates"] or context.plan["plan"] else "renew"]
+    drop_old = [] if context.options["keep_old_ca"] else ["replace_ca", "roll_out"]
+    switch = ["roll_out", "switch_ca", "renew", *drop_old]
+    return {
+        "settled": ["create_ca", *switch] if context["certificate_plan"]["has_arrived"] else ["roll_out"],
+        "new_ca_trusted": switch,
+        "new_ca_signs": ["roll_out", *drop_old],
+        "new_ca_takes_over": ["replace_ca", "roll_out"],
+    }[context["ca"]["stage"]]

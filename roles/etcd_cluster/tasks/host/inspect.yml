@@ -1,0 +1,31 @@
+---
+- name: Inspect the host
+  quorum.etcd.etcd_host_info:
+    name: "{{ etcd_cluster__options.member_name }}"
+    peer_urls: "{{ etcd_cluster__options.peer_urls }}"
+    data_dir: "{{ etcd_cluster__options.data_dir }}"
+    wal_dir: "{{ etcd_cluster__desired.custom_wal_dir or omit }}"
+    client_urls: "{{ etcd_cluster__options.client_urls }}"
+    service: "{{ etcd_cluster__options.service }}"
+    program: "{{ etcd_cluster__desired.binary }}"
+    expiry_files: "{{ etcd_cluster__desired.certificate_files }}"
+    expires_within_days: "{{ etcd_cluster__options.renew_before_days }}"
+    backup_timer: "{{ etcd_cluster__desired.backup_timer_file }}"
+    backup_dir: "{{ etcd_cluster__options.backup_host_dir }}"
+    system_user: "{{ etcd_cluster__options.system_user }}"
+    system_group: "{{ etcd_cluster__options.system_group }}"
+    packages: "{{ etcd_cluster__desired.packages }}"
+    first_start_file: "{{ etcd_cluster__desired.first_start_file }}"
+    settings_file: "{{ etcd_cluster__desired.settings_file }}"
+    unfinished_file: "{{ etcd_cluster__desired.unfinished_file }}"
+    member_files:
+      - "{{ etcd_cluster__desired.settings_file }}"
+      - "{{ etcd_cluster__desired.unit_file }}"
+      - "{{ etcd_cluster__desired.pki }}/server.crt"
+    settings: "{{ etcd_cluster__desired.settings }}"
+    environment: "{{ lookup('quorum.etcd.role_value', 'process_marks') }}"
+    files: "{{ lookup('quorum.etcd.role_value', 'inspected_files') }}"
+    read: "{{ etcd_cluster__desired.certificate_files }}"
+    certificates: "{{ lookup('quorum.etcd.role_value', 'required_certificates') }}"
+    raft_files: "{{ etcd_cluster__group.needs_raft_files }}"
+  register: etcd_cluster__observed

@@ -1,0 +1,33 @@
+---
+- name: Renew the lease
+  ansible.builtin.import_tasks: lease/renew.yml
+
+# Returns the initial cluster from the live member list. The plan has already checked the members' WALs.
+- name: Add {{ etcd_cluster__move.name }}
+  quorum.etcd.etcd_member:
+    name: "{{ etcd_cluster__move.name }}"
+    peer_urls: "{{ etcd_cluster__move.peer_urls }}"
+    release: "{{ etcd_cluster__move.version or omit }}"
+    accept: "{{ etcd_cluster__options.accept + ['raft_files_unread'] }}"
+    wait_timeout: "{{ etcd_cluster__options.wait_timeout }}"
+  register: etcd_cluster__joining
+  run_once: true
+  delegate_to: "{{ etcd_cluster__query_host }}"
+
+- name: Write the join settings of {{ etcd_cluster__move.name }}
+  ansible.builtin.template:
+    src: first_start.env.j2
+    dest: "{{ etcd_cluster__desired.first_start_file }}"
+    owner: root
+    group: "{{ etcd_cluster__options.system_group }}"
+    mode: "0640"
+  vars:
+    etcd_cluster__first_start: "{{ etcd_cluster__joining.environment }}"
+  when: inventory_hostname == etcd_cluster__move.host
+
+# The next move waits until it has caught up.
+- name: Start the new member
+  ansible.builtin.import_tasks: host/start.yml
+  vars:
+    etcd_cluster__restart_when: always
+  when: inventory_hostname == etcd_cluster__move.host

@@ -1,0 +1,29 @@
+---
+- name: Renew the lease
+  ansible.builtin.import_tasks: lease/renew.yml
+
+- name: Write the bootstrap settings
+  ansible.builtin.template:
+    src: first_start.env.j2
+    dest: "{{ etcd_cluster__desired.first_start_file }}"
+    owner: root
+    group: "{{ etcd_cluster__options.system_group }}"
+    mode: "0640"
+  vars:
+    etcd_cluster__first_start:
+      ETCD_INITIAL_CLUSTER: "{{ etcd_cluster__plan.initial_cluster }}"
+      ETCD_INITIAL_CLUSTER_STATE: new
+      ETCD_INITIAL_CLUSTER_TOKEN: "{{ etcd_cluster__options.name }}"
+  when: etcd_cluster__move.action | default('') == 'bootstrap'
+
+- name: Start all members
+  ansible.builtin.import_tasks: host/start.yml
+  vars:
+    etcd_cluster__restart_when: unless_ready
+
+- name: Wait until all members are healthy
+  quorum.etcd.etcd_gate:
+    state: running
+    wait_timeout: "{{ etcd_cluster__options.wait_timeout }}"
+  run_once: true
+  delegate_to: "{{ etcd_cluster__query_host }}"

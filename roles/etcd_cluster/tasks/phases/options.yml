@@ -1,0 +1,10 @@
+---
+# Parses the role's variables, reports all their problems at once, and derives the desired state of the host.
+- name: Check the options
+  quorum.etcd.role_options:
+    entry_point: "{{ etcd_cluster__entry_point }}"
+    overrides: "{{ etcd_cluster__overrides | default({}) }}"
+    unreachable: "{{ etcd_cluster__unreachable | default([]) }}"
+    evaluate: [etcd_cluster__unit_mark]
+  register: etcd_cluster__options
+  any_errors_fatal: true

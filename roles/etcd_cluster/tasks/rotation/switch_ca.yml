@@ -1,0 +1,23 @@
+---
+- name: Renew the lease
+  ansible.builtin.import_tasks: lease/renew.yml
+
+- name: Move the new CAs to new-signing
+  ansible.builtin.command:
+    argv: [mv, new-trusted, new-signing]
+    chdir: "{{ etcd_cluster__options.ca_dir }}"
+    creates: new-signing
+  run_once: true
+  delegate_to: "{{ etcd_cluster__desired.ca_host }}"
+  become: "{{ etcd_cluster__desired.ca_is_remote }}"
+  vars:
+    ansible_python_interpreter: "{{ etcd_cluster__ca_python }}"
+
+- name: Read the CAs again
+  ansible.builtin.import_tasks: ca/read.yml
+
+- name: Inspect the hosts again
+  ansible.builtin.import_tasks: host/inspect.yml
+
+- name: Plan the certificates again
+  ansible.builtin.import_tasks: tls/plan.yml

@@ -1,0 +1,37 @@
+---
+# The contents of the files on a host.
+
+etcd_cluster__environment: >-
+  {{ etcd_cluster__desired.settings
+     | quorum.etcd.settings_as_environment(etcd_cluster__desired.version or etcd_cluster__observed.version)
+     | combine(lookup('quorum.etcd.role_value', 'next_trust_mark')) }}
+etcd_cluster__settings_text: "{{ lookup('ansible.builtin.template', 'etcd.env.j2') }}"
+etcd_cluster__needrestart_text: "{{ lookup('ansible.builtin.template', 'needrestart.conf.j2') }}"
+
+etcd_cluster__unit_text: >-
+  {{ lookup('ansible.builtin.template', 'etcd.service.j2', template_vars={
+       'mark': etcd_cluster__options.evaluated.etcd_cluster__unit_mark,
+       'sandboxing': etcd_cluster__observed.service.sandboxing}) }}
+# Identifies the unit that a process was started with. Only a change in [Service] needs a restart.
+etcd_cluster__unit_mark: >-
+  {{ lookup('ansible.builtin.template', 'etcd.service.j2', template_vars={'mark': '', 'sandboxing': true})
+     | regex_search('(?s)\n\[Service\].*(?=\n\[Install\])') | hash('sha256') | truncate(16, true, '') }}
+
+etcd_cluster__backup_config_text: "{{ lookup('ansible.builtin.template', 'backup.conf.j2') }}"
+etcd_cluster__backup_files:
+  - path: "{{ etcd_cluster__desired.backup_program_file }}"
+    program: "{{ lookup('quorum.etcd.backup_program') }}"
+  - path: "{{ etcd_cluster__desired.backup_unit_file }}"
+    content: "{{ lookup('ansible.builtin.template', 'backup.service.j2') }}"
+  - path: "{{ etcd_cluster__desired.backup_timer_file }}"
+    content: "{{ lookup('ansible.builtin.template', 'backup.timer.j2') }}"
+
+# Certificates are world-readable on the hosts, so the lookup removes everything else in their files, such as a key.
+etcd_cluster__given_certificates: >-
+  {{ query('quorum.etcd.pem', etcd_cluster__options.server_cert, etcd_cluster__options.peer_cert,
+           etcd_cluster__options.client_cert, kind='certificate')
+     if etcd_cluster__desired.given_certificates else [] }}
+etcd_cluster__given_keys: >-
+  {{ query('quorum.etcd.pem', etcd_cluster__options.server_key, etcd_cluster__options.peer_key,
+           etcd_cluster__options.client_key, kind='key')
+     if etcd_cluster__desired.given_certificates else [] }}
