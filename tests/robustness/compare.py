@@ -13,17 +13,17 @@ from dataclasses import dataclass
 from itertools import zip_longest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state import versions
-from ansible_collections.quorum.etcd.plugins.module_utils._core.state.versions import ReleaseRule
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.versions import VersionRule
 
 from .carry_out import PASSED_OVER, Report
 from .operator import UNKNOWN_OUTCOME
 from .plan import Step
 
-RULES: dict[str, tuple[ReleaseRule, ...]] = {
-    "add learner": (versions.ADD_NEEDS_EVERY_VOTER, versions.LEARNERS_UNKNOWN),
+RULES: dict[str, tuple[VersionRule, ...]] = {
+    "add learner": (versions.ADD_NEEDS_EVERY_VOTER, versions.LEARNERS_UNSUPPORTED),
     "add voter": (versions.ADD_NEEDS_EVERY_VOTER,),
     "update": (versions.UPDATE_TURNS_LEARNER_INTO_VOTER,),
-    "replace dead": (versions.ADD_NEEDS_EVERY_VOTER, versions.LEARNERS_UNKNOWN),
+    "replace dead": (versions.ADD_NEEDS_EVERY_VOTER, versions.LEARNERS_UNSUPPORTED),
 }
 """What may make releases differ, by the action that shows it."""
 TELLING_NOTHING = (PASSED_OVER, *UNKNOWN_OUTCOME)
@@ -37,7 +37,7 @@ class Difference:
     step: Step
     releases: tuple[str, str]
     outcomes: tuple[str, str]
-    rule: ReleaseRule | None
+    rule: VersionRule | None
 
     def __str__(self) -> str:
         said = "; ".join(
@@ -90,5 +90,5 @@ def _outcomes(report: Report) -> Iterator[str]:
         yield str(report.violation)
 
 
-def _rule(step: Step, releases: tuple[str, str]) -> ReleaseRule | None:
+def _rule(step: Step, releases: tuple[str, str]) -> VersionRule | None:
     return next((rule for rule in RULES.get(step.action, ()) if len(versions.affected(rule, releases)) == 1), None)

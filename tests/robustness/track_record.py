@@ -1,10 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The bugs that etcd really had in what concerns members, and whether this engine finds them again.
-
-A suite proves what it can find by what it finds on old releases, and by its silence on those that are mended.
-"""
+"""Known etcd membership bugs. The suite must detect each on affected versions, and pass on fixed ones."""
 
 from __future__ import annotations
 
@@ -27,7 +24,7 @@ SEED = "track record"
 
 @dataclass(frozen=True)
 class Bug:
-    """A row of the track record; the file says what each field means."""
+    """An entry of track_record.toml, which documents the fields."""
 
     name: str
     title: str
@@ -44,11 +41,11 @@ class Bug:
 
     @property
     def is_replayed_by_ci(self) -> bool:
-        """There a history has to show the same each time, on the releases that the tests have."""
+        """CI requires a deterministic history that needs no additional etcd version."""
         return not self.is_race and not self.fetch
 
     def concerns(self, release: str) -> bool:
-        """Whether the release has what the history needs."""
+        """Whether this etcd version supports every step of the history."""
         return numbers(release) >= numbers(self.since)
 
     def is_in(self, release: str) -> bool:
@@ -65,7 +62,7 @@ class Bug:
 
 @dataclass(frozen=True)
 class NotReplayed:
-    """A bug without a history that shows it; `reason` says why there is none."""
+    """A bug without reproduction steps."""
 
     title: str
     issues: tuple[int, ...]
@@ -74,13 +71,13 @@ class NotReplayed:
 
 
 def _within(release: str, span: str) -> bool:
-    """`span` is a minor, as 3.4, or the first and the last release of one that have it, as 3.5.1-3.5.19."""
+    """`span` is a minor version such as 3.4, or an inclusive range such as 3.5.1-3.5.19."""
     first, _to, last = span.partition("-")
     return numbers(first) <= numbers(release) <= numbers(last) if last else minor(release) == span
 
 
 def bugs() -> dict[str, Bug]:
-    """All that have a history, by their names."""
+    """The bugs that have a history, by name."""
     return {name: Bug(name, **_frozen(row)) for name, row in _record().items() if name != NOT_REPLAYED}
 
 
@@ -98,7 +95,7 @@ def _frozen(row: Mapping[str, Any]) -> dict[str, Any]:
 
 @dataclass(frozen=True)
 class Cell:
-    """What came of a bug's history on one release, so many times."""
+    """The results of replaying one bug on one etcd version."""
 
     bug: Bug
     release: str
@@ -106,12 +103,12 @@ class Cell:
 
     @property
     def hits(self) -> int:
-        """How often a property was violated that this bug violates."""
+        """The number of runs that reproduced the bug."""
         return sum(1 for report in self.reports if report.violation and report.violation.code in self.bug.violates)
 
     @property
     def others(self) -> list[str]:
-        """What was found that is not this bug."""
+        """Violations that this bug does not explain."""
         return [
             str(report.violation)
             for report in self.reports
@@ -120,7 +117,7 @@ class Cell:
 
     @property
     def is_as_recorded(self) -> bool:
-        """A race need not be met in a few runs where the release has it."""
+        """A race may fail to reproduce on an affected version."""
         if self.others:
             return False
         if self.bug.is_in(self.release):

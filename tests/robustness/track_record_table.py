@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`track-record`: etcd's known bugs of membership against its releases, replayed now, in a table of 80 columns."""
+"""`track-record`: replays known etcd membership bugs and prints the results by version."""
 
 from __future__ import annotations
 
@@ -23,40 +23,38 @@ from .track_record import Bug, Cell, bugs, not_replayed
 
 WIDTH = 80
 CELL = 4
-TIMES_OF_A_RACE = 5
+RACE_RUNS = 5
 LEGEND = """
-bug  found again      40%  found in so many runs: it is a race
-ok   not found        -    the release lacks what the history needs
-!    not as tests/robustness/track_record.toml has it"""
+bug  reproduced       40%  reproduction rate of a race
+ok   not found        -    the version does not support the steps
+!    differs from tests/robustness/track_record.toml"""
 
 
 def add_command(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
-    command = commands.add_parser("track-record", help="finds etcd's known bugs of membership again, on real releases")
-    command.add_argument("row", nargs="*", help="names of track_record.toml; all of them otherwise")
-    command.add_argument("--release", action="append", help="may be repeated; all that are here otherwise")
-    command.add_argument(
-        "--times", type=int, help=f"runs of each; {TIMES_OF_A_RACE} of a race and 1 of others otherwise"
-    )
-    command.add_argument("--workers", type=int, default=os.cpu_count() or 1, help="runs at the same time")
+    command = commands.add_parser("track-record", help="try to reproduce known etcd membership bugs")
+    command.add_argument("row", nargs="*", help="names in track_record.toml (default: all)")
+    command.add_argument("--release", action="append", help="etcd version, may be repeated (default: all available)")
+    command.add_argument("--times", type=int, help=f"runs per bug (default: {RACE_RUNS} for races, otherwise 1)")
+    command.add_argument("--workers", type=int, default=os.cpu_count() or 1, help="parallel runs")
     command.set_defaults(act=show)
 
 
-def show(asked: argparse.Namespace) -> int:
+def show(arguments: argparse.Namespace) -> int:
     """Replays and prints row by row; 0 if all is as recorded."""
     known = bugs()
-    if unknown := [name for name in asked.row if name not in known]:
+    if unknown := [name for name in arguments.row if name not in known]:
         print(f"no row {', '.join(unknown)} in track_record.toml; there are {', '.join(known)}")
         return 2
     here = releases.available()
-    wanted = [known[name] for name in asked.row or known]
+    wanted = [known[name] for name in arguments.row or known]
     rows = [bug for bug in wanted if all(version in here for version in bug.fetch)]
-    chosen = [releases.find(version).version for version in asked.release or here]
+    chosen = [releases.find(version).version for version in arguments.release or here]
     console = Console(width=WIDTH, highlight=False)
     for line in heading(chosen):
         console.print(line)
     cells: list[Cell] = []
-    with ProcessPoolExecutor(asked.workers, multiprocessing.get_context("spawn")) as pool:
-        for bug, runs in [(bug, _submit(pool, bug, chosen, asked.times)) for bug in rows]:
+    with ProcessPoolExecutor(arguments.workers, multiprocessing.get_context("spawn")) as pool:
+        for bug, runs in [(bug, _submit(pool, bug, chosen, arguments.times)) for bug in rows]:
             done = [
                 Cell(bug, release, [run.result() for run in runs[release]]) if release in runs else None
                 for release in chosen
@@ -64,14 +62,16 @@ def show(asked: argparse.Namespace) -> int:
             console.print(row_of(bug, done))
             cells += filter(None, done)
     status = _conclude(console, cells)
-    _tell_what_is_left_out(console, [bug for bug in wanted if bug not in rows])
+    _print_skipped(console, [bug for bug in wanted if bug not in rows])
     return status
 
 
-def _tell_what_is_left_out(console: Console, without_release: Sequence[Bug]) -> None:
+def _print_skipped(console: Console, without_release: Sequence[Bug]) -> None:
     for bug in without_release:
-        console.print(f"left out: {bug.name}; get its release with `{COMMAND} releases --fetch {' '.join(bug.fetch)}`")
-    console.print("\nKnown, and not replayed:")
+        console.print(
+            f"skipped: {bug.name}; download its etcd version with `{COMMAND} releases --fetch {' '.join(bug.fetch)}`"
+        )
+    console.print("\nBugs without reproduction steps:")
     for other in not_replayed():
         console.print(f"- {other.title} ({', '.join(f'#{issue}' for issue in other.issues)}). {other.reason}")
 
@@ -79,7 +79,7 @@ def _tell_what_is_left_out(console: Console, without_release: Sequence[Bug]) -> 
 def _submit(
     pool: ProcessPoolExecutor, bug: Bug, chosen: Sequence[str], times: int | None
 ) -> dict[str, list[Future[Report]]]:
-    number = times or (TIMES_OF_A_RACE if bug.is_race else 1)
+    number = times or (RACE_RUNS if bug.is_race else 1)
     return {
         release: [pool.submit(bug.replay, release) for _ in range(number)]
         for release in chosen
@@ -105,12 +105,12 @@ def row_of(bug: Bug, cells: Sequence[Cell | None]) -> Text:
     width = _label_width(len(cells))
     line = Text(f"{bug.name[: width - len(issue)]}{issue}".ljust(width))
     for cell in cells:
-        words, style = _told(cell)
+        words, style = _format_cell(cell)
         line.append(f"{words:>{CELL}}", style)
     return line
 
 
-def _told(cell: Cell | None) -> tuple[str, str]:
+def _format_cell(cell: Cell | None) -> tuple[str, str]:
     if cell is None:
         return "-", "dim"
     if not cell.is_as_recorded:
@@ -123,12 +123,12 @@ def _told(cell: Cell | None) -> tuple[str, str]:
 def _conclude(console: Console, cells: Sequence[Cell]) -> int:
     console.print(LEGEND)
     found = {cell.bug.name for cell in cells if cell.hits and cell.bug.is_in(cell.release)}
-    console.print(f"\n{len(found)} of {len({cell.bug.name for cell in cells})} bugs found again")
+    console.print(f"\n{len(found)} of {len({cell.bug.name for cell in cells})} bugs reproduced")
     surprises = [cell for cell in cells if not cell.is_as_recorded]
     for cell in surprises:
-        recorded = "has it" if cell.bug.is_in(cell.release) else "is without it"
+        recorded = "is affected" if cell.bug.is_in(cell.release) else "is unaffected"
         console.print(
-            f"! {cell.bug.name}: etcd {cell.release} {recorded} by the record; {_seen(cell)}", style="magenta"
+            f"! {cell.bug.name}: etcd {cell.release} {recorded} according to the record; {_seen(cell)}", style="magenta"
         )
     return 1 if surprises else 0
 

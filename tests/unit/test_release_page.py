@@ -1,24 +1,45 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The page about releases says what the collection decides by."""
+"""The generated sections of the reference pages match their sources."""
 
 from __future__ import annotations
 
+import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state import versions
 
-from tools.docs import release_page
+from tests.robustness import track_record_page
+from tools.docs import moves_page, release_page
+from tools.docs.sections import render
+
+BEGIN, END = "<!-- BEGIN GENERATED a -->", "<!-- END GENERATED a -->"
 
 
-def test_the_page_says_what_the_data_say():
-    assert release_page.PAGE.read_text() == release_page.page(), "python -m tools.docs.release_page"
+@pytest.mark.parametrize("generator", [moves_page, release_page, track_record_page])
+def test_generated_sections_are_current(generator):
+    expected = render(generator.PAGE, generator.sections())
+    assert generator.PAGE.read_text(encoding="utf-8") == expected, "PYTHONPATH=.cache/collections python -m tools.docs"
 
 
-def test_a_fault_is_named_with_the_releases_that_have_it():
-    row = next(line for line in release_page.page().splitlines() if versions.ADD_NEEDS_EVERY_VOTER.summary in line)
-    assert "| all 3.4, 3.5.0 to 3.5.29, 3.6.0 to 3.6.10 |" in row
+def test_only_the_marked_section_is_replaced(tmp_path):
+    page = tmp_path / "page.md"
+    page.write_text(f"before\n{BEGIN}\nold\n{END}\nafter\n")
+    assert render(page, {"a": "new"}) == f"before\n{BEGIN}\n\nnew\n\n{END}\nafter\n"
 
 
-def test_every_demand_of_a_crossing_has_its_words():
-    fields = set(versions.Crossing.__dataclass_fields__) - {"rules", "first"}
-    assert fields == set(release_page._DEMANDS)
+@pytest.mark.parametrize("text", [BEGIN, END, END + BEGIN])
+def test_missing_marker_is_an_error(tmp_path, text):
+    page = tmp_path / "page.md"
+    page.write_text(text)
+    with pytest.raises(ValueError, match="marker"):
+        render(page, {"a": "new"})
+
+
+def test_issue_lists_affected_versions():
+    row = f"| {versions.ADD_NEEDS_EVERY_VOTER.summary} | all 3.4, 3.5.0 to 3.5.29, 3.6.0 to 3.6.10 |"
+    assert row in release_page.sections()["issues"]
+
+
+def test_every_upgrade_requirement_is_described():
+    fields = set(versions.UpgradeRequirements.__dataclass_fields__) - {"rules", "first"}
+    assert fields == set(release_page.REQUIREMENTS)

@@ -1,14 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`python -m tools.docs.quorum_pictures`: the pictures of docs/reference/safety-model.md, which show a quorum while members change.
-
-The plans and the arithmetic in them are the core's own.
-"""
+"""The quorum diagrams in docs/reference/safety-model.md, computed with the core's planner."""
 
 from __future__ import annotations
 
-import sys
 from collections.abc import Sequence
 from pathlib import Path
 from typing import NamedTuple
@@ -23,10 +19,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model impo
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.projection import project
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.quorum import is_healthy, quorum_of
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.steps import ADD_VOTER, Step
-from matplotlib import pyplot as plt  # the backend is chosen before
+from matplotlib import pyplot as plt  # must follow matplotlib.use
 from matplotlib.patches import Circle, FancyBboxPatch
 
-FOLDER = Path(__file__).resolve().parents[2] / "docs" / "images"
 CLUSTER_ID, RELEASE = 0xC1, "3.6.16"
 INK, LINE = "#1f2328", "#7d8590"
 GREEN, BLUE, YELLOW, RED, WHITE = "#7ad08a", "#9cc8ff", "#ffd65c", "#ff9a92", "#ffffff"
@@ -36,7 +31,7 @@ RADIUS = 0.22
 
 
 class Frame(NamedTuple):
-    """A cluster, and what happened before it."""
+    """An event and the resulting cluster."""
 
     event: str
     cluster: Cluster
@@ -47,16 +42,16 @@ def url_of(name: str) -> str:
 
 
 def observed(up: Sequence[str], down: Sequence[str] = (), learner: str = "") -> Cluster:
-    """Voters that are healthy, voters that are gone, and a learner that follows."""
+    """A cluster with healthy and failed voting members, and optionally a live learner."""
     names = sorted({*up, *down, learner} - {""})
     members = [Member(number, name, (url_of(name),), (), name == learner) for number, name in enumerate(names, 1)]
-    answering = [member for member in members if member.name not in down]
-    leader = answering[0].member_id if len(up) > len(down) else 0
+    responding = [member for member in members if member.name not in down]
+    leader = responding[0].member_id if len(up) > len(down) else 0
     return Cluster(
         CLUSTER_ID,
         tuple(members),
         tuple(
-            Status(CLUSTER_ID, one.member_id, RELEASE, leader, 2, 9, 9, is_learner=one.is_learner) for one in answering
+            Status(CLUSTER_ID, one.member_id, RELEASE, leader, 2, 9, 9, is_learner=one.is_learner) for one in responding
         ),
         leader_id=leader,
         has_quorum=bool(leader),
@@ -65,17 +60,17 @@ def observed(up: Sequence[str], down: Sequence[str] = (), learner: str = "") -> 
 
 
 def changed(before: Cluster, state: str, name: str) -> Frame:
-    """The first step of the core's plan, and what it leads to."""
+    """The first step of the core's plan, and its result."""
     found = plan(before, Goal(state, Identity(name, (url_of(name),))))
     assert isinstance(found, Plan), found
     return Frame(str(found.steps[0]).replace(url_of(name), name), project(before, found.steps[0]))
 
 
-def joining(name: str, beside: Sequence[str]) -> list[Frame]:
-    caught_up = observed(beside, learner=name)
+def joining(name: str, voters: Sequence[str]) -> list[Frame]:
+    caught_up = observed(voters, learner=name)
     return [
-        changed(observed(beside), PRESENT, name),
-        Frame(f"{name} starts, and catches up", caught_up),
+        changed(observed(voters), PRESENT, name),
+        Frame(f"{name} starts and catches up", caught_up),
         changed(caught_up, PROMOTED, name),
     ]
 
@@ -94,13 +89,14 @@ def pictures() -> dict[str, list[Frame]]:
         "recover": [
             Frame("n2 and n3 are lost", observed(("n1",), down=("n2", "n3"))),
             Frame("stop n1, take a snapshot", observed((), down=three)),
-            Frame("restore it on all hosts", observed(three)),
+            Frame("restore it on all hosts", observed((), down=three)),
+            Frame("start all as a new cluster", observed(three)),
         ],
     }
 
 
-def words(cluster: Cluster) -> tuple[str, str]:
-    """The arithmetic below a picture, and the colour behind it."""
+def caption(cluster: Cluster) -> tuple[str, str]:
+    """A frame's quorum arithmetic and background colour."""
     quorum = quorum_of(cluster)
     counted = f"{quorum.healthy} of {quorum.voters} voters healthy\nquorum {quorum.size}, "
     if not quorum.holds:
@@ -121,14 +117,14 @@ def draw(frames: Sequence[Frame], file: Path) -> None:
         if number:
             arrow = {"arrowstyle": "-|>", "color": LINE, "lw": 1.4, "shrinkA": 0, "shrinkB": 0}
             axis.annotate("", (left - 0.04, HEIGHT / 2), (left - GAP + 0.04, HEIGHT / 2), arrowprops=arrow)
-    # The same source gives the same file: no date, and names of its parts that are not drawn by lot.
+    # A fixed salt and no date make the file reproducible.
     with plt.rc_context({"svg.hashsalt": "quorum.etcd"}):
         figure.savefig(file, metadata={"Date": None}, transparent=True)
     plt.close(figure)
 
 
 def _card(axis: plt.Axes, left: float, frame: Frame) -> None:
-    text, colour = words(frame.cluster)
+    text, colour = caption(frame.cluster)
     shape = "round,pad=0,rounding_size=0.09"
     axis.add_patch(FancyBboxPatch((left, 0.05), CARD, HEIGHT - 0.1, shape, facecolor=colour, edgecolor=LINE, lw=1))
     middle = left + CARD / 2
@@ -140,10 +136,10 @@ def _card(axis: plt.Axes, left: float, frame: Frame) -> None:
 
 
 def _member(axis: plt.Axes, x: float, cluster: Cluster, member: Member) -> None:
-    answers = any(status.member_id == member.member_id for status in cluster.statuses)
+    responds = any(status.member_id == member.member_id for status in cluster.statuses)
     if is_healthy(cluster, member):
         colour = BLUE if member.is_learner else GREEN
-    elif answers:
+    elif responds:
         colour = YELLOW
     else:
         colour = RED if member.is_started else WHITE
@@ -151,13 +147,3 @@ def _member(axis: plt.Axes, x: float, cluster: Cluster, member: Member) -> None:
     axis.add_patch(Circle((x, 1.22), RADIUS, facecolor=colour, edgecolor=INK, lw=1, linestyle=style))
     name = member.name or next(iter(member.peer_urls)).partition("://")[2].partition(".")[0]
     axis.text(x, 1.215, name, ha="center", va="center", fontsize=9.5, color=INK)
-
-
-def main() -> int:
-    for name, frames in pictures().items():
-        draw(frames, FOLDER / f"{name}.svg")
-    return 0
-
-
-if __name__ == "__main__":
-    sys.exit(main())

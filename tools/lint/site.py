@@ -1,10 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The documentation as a site: the guides of docs/ and a page for every module.
-
-A link that leads nowhere is an error.
-"""
+"""Builds the HTML site from docs/ and the plugin documentation. A broken link fails the build."""
 
 from __future__ import annotations
 
@@ -22,19 +19,15 @@ PAGES = (
     "CONTRIBUTING.md",
     "LICENSE",
     "roles/etcd_cluster/README.md",
-    "tests/integration/modules/moves.py",
-    "tests/integration/modules/test_moves.py",
 )
 
 BUILT = ROOT / "build" / "docs"
 PUBLISHED = "html"
-"""The folder in it that is a site."""
+"""The subdirectory of BUILT to publish."""
 
 
 def lay_out(source: Path) -> None:
-    """Puts the pages where their links to one another hold: as they stand in the repository, the reference beside
-    them.
-    """
+    """Copies the pages in the repository's layout, so that relative links work, and adds the plugin reference."""
     missing = [page for page in PAGES if not (ROOT / page).is_file()]
     if missing:
         raise GateFailed(f"The site lacks {', '.join(missing)}.")
@@ -60,7 +53,7 @@ def lay_out(source: Path) -> None:
 
 
 def build(destination: Path) -> Path:
-    """Builds the site and returns its first page. Raises GateFailed with Sphinx's words."""
+    """Builds the site and returns its index page. Raises GateFailed with Sphinx's output."""
     shutil.rmtree(destination, ignore_errors=True)
     source, html = destination / "source", destination / PUBLISHED
     lay_out(source)
@@ -84,7 +77,6 @@ def build(destination: Path) -> Path:
 
 
 def check(scratch: Path) -> None:
-    """The gate: builds the site into the scratch folder."""
     build(scratch / "site")
 
 

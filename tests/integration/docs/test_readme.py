@@ -1,11 +1,9 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The README from top to bottom: its commands, its playbooks and its refusal, as they stand there, on a real cluster.
+"""Runs the examples of the README and the members guide on a real cluster. An untested command fails the test.
 
-A command that no test runs fails here, so nobody adds one without a way to run it. Its hosts are addresses of this
-machine's loopback network, so that its URLs and ports hold. What a host does to start etcd, a settings file and a
-service, is the one thing that is replaced.
+The hosts are loopback addresses, so the documented ports apply. The settings file and the service are substituted.
 """
 
 from __future__ import annotations
@@ -27,17 +25,16 @@ from etcd_testbed import releases, waiting
 from etcd_testbed.gateway import Gateway
 from etcd_testbed.session import current
 from tests.ansible_playbook import TaskEnded, run
-from tests.integration.docs.readme import ELSEWHERE, commands, files
+from tests.integration.docs.readme import ELSEWHERE, MEMBERS_GUIDE, commands, files
 from tools.bare_machine import checkout
 from tools.demo.starter import Starter
 
-GIT_ADDRESS = "git+https://git.example.org/quorum.etcd.git"
 NETWORK = "10.0.0"
 READY_SECONDS = 120.0
 
 
 class Site:
-    """The hosts n1 to n4 of the README, and its playbooks."""
+    """The hosts n1 to n4 of the members guide, and its playbooks."""
 
     def __init__(self, directory: Path) -> None:
         self.directory = directory
@@ -48,7 +45,7 @@ class Site:
         (directory / "inventory.yml").write_text(yaml.safe_dump(self._inventory()))
         for name in ("join.yml", "remove.yml", "info.yml"):
             (directory / name).write_text(
-                yaml.safe_dump(self._on_our_hosts(yaml.safe_load(files()[name])), sort_keys=False)
+                yaml.safe_dump(self._on_our_hosts(yaml.safe_load(files(MEMBERS_GUIDE)[name])), sort_keys=False)
             )
 
     def address(self, host: str) -> str:
@@ -60,7 +57,7 @@ class Site:
         )
 
     def play_command(self, command: str) -> list[TaskEnded]:
-        """`ansible-playbook` as the README calls it, in the folder of its files."""
+        """Runs a documented `ansible-playbook` command on the example files."""
         program, *arguments = shlex.split(command)
         assert program == "ansible-playbook"
         return run(
@@ -68,13 +65,12 @@ class Site:
         )
 
     def wipe(self, host: str) -> None:
-        """A host as it was before it ever was a member."""
         self.kill(host)
         shutil.rmtree(self.directory / host)
         (self.directory / f"{host}.conf").unlink()
 
     def start_alone(self, host: str) -> None:
-        """A cluster of one member: where the README begins."""
+        """Starts a single-member cluster."""
         peer, client = f"http://{self.address(host)}:2380", f"http://{self.address(host)}:2379"
         self._spawn(
             host,
@@ -96,13 +92,13 @@ class Site:
         current().end(list(self._running.values()))
 
     def voters(self) -> set[str]:
-        """The names of the voters, by n1's or n2's own word."""
+        """The voting members, according to n1."""
         listed = Gateway(f"http://{self.address('n1')}:2379").member_list()
         return {record["name"] for record in listed if not record["isLearner"]}
 
     def _inventory(self) -> dict[str, Any]:
-        """The README's own, with our addresses, the host n4 of which it speaks later, and no need to log in."""
-        inventory = yaml.safe_load(files()["inventory.yml"].replace(NETWORK, self.network))
+        """The guide's inventory plus n4, with loopback addresses and local connections."""
+        inventory = yaml.safe_load(files(MEMBERS_GUIDE)["inventory.yml"].replace(NETWORK, self.network))
         inventory["etcd"]["hosts"]["n4"] = {"ansible_host": self.address("n4")}
         inventory["all"]["hosts"] = {"localhost": {}}
         inventory["all"]["vars"]["ansible_connection"] = "local"
@@ -126,9 +122,7 @@ class Site:
         return plays
 
     def _start_service(self, host: str, _variables: Mapping[str, str]) -> None:
-        """What `systemctl start etcd` does: nothing where it runs, else etcd with the variables of its settings
-        file.
-        """
+        """Emulates `systemctl start etcd`."""
         if host not in self._running:
             lines = (self.directory / f"{host}.conf").read_text().splitlines()
             self._spawn(host, dict(line.split("=", 1) for line in lines if line))
@@ -164,111 +158,76 @@ def changed(ended: list[TaskEnded]) -> list[str]:
     return [task.name for task in ended if task.changed]
 
 
-class Reader:
-    """Runs the README's commands from top to bottom, and makes happen in between what it tells of."""
-
-    def __init__(self, site: Site, clone: Path, repository: Path) -> None:
-        self._site = site
-        self._clone = clone
-        self._repository = repository
-        self._installed = 0
-
-    def run(self, command: str) -> None:
-        program = command.split()[0]
-        runners = {"ansible-galaxy": self._galaxy, "ansible-doc": self._doc, "ansible-playbook": self._play}
-        assert program in runners, f"the README shows `{command}`, and no test knows how to run it"
-        runners[program](command)
-
-    def _galaxy(self, command: str) -> None:
-        # A folder for each, since what is installed already would not be installed again.
-        self._installed += " install " in command
-        self._shell(command.replace(GIT_ADDRESS, f"git+file://{self._repository}"))
-        if " install " in command:
-            assert (self._collections / "ansible_collections" / "quorum" / "etcd" / "MANIFEST.json").is_file()
-
-    def _doc(self, command: str) -> None:
-        assert "learner" in self._shell(command)
-
-    def _play(self, command: str) -> None:
-        act = {
-            "ansible-playbook -i inventory.yml join.yml --limit n2,n3": self._join_two,
-            "ansible-playbook -i inventory.yml remove.yml -e member=n2": self._remove_one,
-            "ansible-playbook -i inventory.yml remove.yml -e member=n3": self._remove_the_dead_one,
-            "ansible-playbook -i inventory.yml join.yml --limit n4": self._join_the_replacement,
-        }
-        assert command in act, f"the README shows `{command}`, and no test knows what it is to come to"
-        act[command](command)
-
-    def _join_two(self, command: str) -> None:
-        self._site.start_alone("n1")
-        assert failures(self._site.play_command(command)) == []
-        assert self._site.voters() == {"n1", "n2", "n3"}
-        again = self._site.play_command(command)
-        assert failures(again) == []
-        assert changed(again) == []
-        assert failures(self._site.play("info.yml")) == []
-
-    def _remove_one(self, command: str) -> None:
-        assert failures(self._site.play_command(command)) == []
-        assert self._site.voters() == {"n1", "n3"}
-
-    def _remove_the_dead_one(self, command: str) -> None:
-        """The README speaks of three members again, of which n3 has died, and of the attempt to make up for it with
-        n4.
-        """
-        self._site.wipe("n2")
-        assert failures(self._site.play("join.yml", "--limit", "n2")) == []
-        self._site.kill("n3")
-        self._see_the_refusal()
-        assert failures(self._site.play_command(command)) == []
-        assert self._site.voters() == {"n1", "n2"}
-
-    def _see_the_refusal(self) -> None:
-        (refused,) = [task for task in self._site.play("join.yml", "--limit", "n4") if task.outcome == "failed"]
-        refusal = refused.result["refusal"]
-        assert {**refusal, "message": refusal["message"].replace(self._site.network, NETWORK)} == yaml.safe_load(
-            files()["refusal"]
-        )
-        assert self._site.voters() == {"n1", "n2", "n3"}
-        assert any(
-            "healthy" in str(message) or "Assertion" in str(message)
-            for message in failures(self._site.play("info.yml"))
-        )
-
-    def _join_the_replacement(self, command: str) -> None:
-        assert failures(self._site.play_command(command)) == []
-        assert self._site.voters() == {"n1", "n2", "n4"}
-
-    @property
-    def _collections(self) -> Path:
-        return self._clone.parent / f"collections{self._installed}"
-
-    def _shell(self, command: str) -> str:
-        """Runs a command in the clone, with the collection installed for this test alone."""
-        environment = {
-            **{name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")},
-            "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}",
-            "ANSIBLE_COLLECTIONS_PATH": str(self._collections),
-            "ANSIBLE_HOME": str(self._clone.parent / "ansible"),
-        }
-        done = subprocess.run(
-            ["sh", "-c", command], cwd=self._clone, env=environment, capture_output=True, text=True, check=False
-        )
-        assert done.returncode == 0, f"{command}\n{done.stdout}{done.stderr}"
-        return done.stdout
+def shell(command: str, clone: Path, collections: Path) -> str:
+    """Runs a command in the clone, with a private collections directory."""
+    environment = {
+        **{name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")},
+        "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}",
+        "ANSIBLE_COLLECTIONS_PATH": str(collections),
+        "ANSIBLE_HOME": str(clone.parent / "ansible"),
+    }
+    done = subprocess.run(["sh", "-c", command], cwd=clone, env=environment, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, f"{command}\n{done.stdout}{done.stderr}"
+    return done.stdout
 
 
 @pytest.fixture
-def clone(tmp_path: Path) -> tuple[Path, Path]:
-    """A clean clone of this checkout as it is now, and the repository that it is cloned from."""
+def clone(tmp_path: Path) -> Path:
+    """A clean clone of the working tree."""
     repository, clone = tmp_path / "origin.git", tmp_path / "clone"
     checkout.store(repository)
     subprocess.run(["git", "clone", "--quiet", str(repository), str(clone)], check=True)
-    return clone, repository
+    return clone
 
 
-def test_every_command_of_the_readme_from_top_to_bottom(site, clone):
-    reader = Reader(site, *clone)
-    for command in commands():
-        if command not in ELSEWHERE:
-            reader.run(command)
+def test_readme_installation(clone, tmp_path):
+    install, build, install_archive, doc = (command for command in commands() if command not in ELSEWHERE)
+    for name, command in {"checkout": install, "archive": f"{build} && {install_archive}"}.items():
+        collections = tmp_path / name
+        shell(command, clone, collections)
+        assert (collections / "ansible_collections/quorum/etcd/MANIFEST.json").is_file()
+        assert "learner" in shell(doc, clone, collections)
+
+
+def test_readme_task(site):
+    site.start_alone("n1")
+    assert failures(site.play("join.yml", "--limit", "n2")) == []
+    assert site.voters() == {"n1", "n2"}
+    tasks = yaml.safe_load(files()["tasks.yml"].replace(NETWORK, site.network))
+    play = {"hosts": "localhost", "gather_facts": False, "tasks": tasks}
+    (site.directory / "readme.yml").write_text(yaml.safe_dump([play]))
+
+    assert failures(site.play("readme.yml")) == []
+    assert site.voters() == {"n1"}
+
+
+def test_members_guide(site):
+    # The Molecule scenarios cover the collection's own playbooks.
+    join, remove, remove_dead, join_replacement = (
+        command for command in commands(MEMBERS_GUIDE) if " quorum.etcd." not in command
+    )
+    site.start_alone("n1")
+    assert failures(site.play_command(join)) == []
+    assert site.voters() == {"n1", "n2", "n3"}
+    again = site.play_command(join)
+    assert failures(again) == []
+    assert changed(again) == []
+    assert failures(site.play("info.yml")) == []
+
+    assert failures(site.play_command(remove)) == []
+    assert site.voters() == {"n1", "n3"}
+
+    # The replacement starts from three members, with n3 down.
+    site.wipe("n2")
+    assert failures(site.play("join.yml", "--limit", "n2")) == []
+    site.kill("n3")
+    (refusal,) = (task.result["refusal"] for task in site.play_command(join_replacement) if task.outcome == "failed")
+    documented = files(MEMBERS_GUIDE)["refusal"].replace(NETWORK, site.network)
+    assert refusal == yaml.safe_load(documented)
+    assert site.voters() == {"n1", "n2", "n3"}
+    assert any("healthy" in str(message) or "Assertion" in str(message) for message in failures(site.play("info.yml")))
+
+    assert failures(site.play_command(remove_dead)) == []
+    assert site.voters() == {"n1", "n2"}
+    assert failures(site.play_command(join_replacement)) == []
+    assert site.voters() == {"n1", "n2", "n4"}
