@@ -51,7 +51,7 @@ TESTS = ("tests/unit/plugins", "tests/unit/test_role.py", "tests/unit/test_role_
 SECONDS_TO_INSTALL = 600
 
 
-class NotHere(Exception):
+class PythonMissing(Exception):
     """No installed Python supports an ansible-core version."""
 
 
@@ -106,12 +106,14 @@ def pairs() -> list[Pair]:
     return chosen
 
 
-def end(which: int) -> Pair:
+def boundary_pair(which: int) -> Pair:
     """The oldest ansible-core with its oldest Python (0), or the newest with its newest (-1)."""
     core = list(CORES)[which]
     available = [pair for pair in pairs() if pair.core == core]
     if not available:
-        raise NotHere(f"ansible-core {core} needs Python {' or '.join(CORES[core])}, and none of them is installed")
+        raise PythonMissing(
+            f"ansible-core {core} needs Python {' or '.join(CORES[core])}, and none of them is installed"
+        )
     return available[which]
 
 

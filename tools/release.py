@@ -76,7 +76,7 @@ def require_version(version: str, root: Path = ROOT) -> None:
             raise NotReady(f"the version in {file} does not match the tag {version}")
 
 
-def build_anew(directory: Path) -> Path:
+def build_artifact(directory: Path) -> Path:
     """Empties the directory and builds the artifact into it."""
     shutil.rmtree(directory, ignore_errors=True)
     directory.mkdir(parents=True)
@@ -113,7 +113,7 @@ def install(artifact: Path, python: Path, directory: Path) -> dict[str, str]:
     return {INSTALLED: f"{directory}{os.pathsep}{BUNDLED}", CACHE_VARIABLE: ""}
 
 
-def try_out(artifact: Path, pair: matrix.Pair) -> None:
+def smoke_test(artifact: Path, pair: matrix.Pair) -> None:
     """Installs the artifact with this ansible-core, and runs the demo from it."""
     print(
         f"release: the demo from {artifact.name}, with ansible-core {pair.core} on Python {pair.python} ...", flush=True
@@ -146,7 +146,7 @@ def main() -> int:
     needs_rollback = False
     try:
         require_ready(options.version, options.publish)
-        pairs = (matrix.end(0), matrix.end(-1))
+        pairs = (matrix.boundary_pair(0), matrix.boundary_pair(-1))
         if not options.publish:
             require_all_tests()
             needs_rollback = True
@@ -155,10 +155,10 @@ def main() -> int:
         require_version(options.version)
         with tempfile.TemporaryDirectory() as directory:
             package.check_import(Path(directory))
-        artifact = build_anew(ROOT / ARTIFACTS / options.version)
+        artifact = build_artifact(ROOT / ARTIFACTS / options.version)
         wheel = build_wheel(artifact.parent)
         for pair in pairs:
-            try_out(artifact, pair)
+            smoke_test(artifact, pair)
         if options.publish:
             run(["ansible-galaxy", "collection", "publish", artifact], environment=galaxy())
             print(f"release: {artifact.name} was published to Galaxy")
@@ -169,7 +169,7 @@ def main() -> int:
             print(f"release: built and tested {artifact.relative_to(ROOT)}; tagged this commit as {options.version}")
             print(f"release: the test bed is {wheel.relative_to(ROOT)}")
             print("release: to publish it, push the commit and the tag")
-    except (NotReady, GateFailed, matrix.NotHere, subprocess.CalledProcessError) as problem:
+    except (NotReady, GateFailed, matrix.PythonMissing, subprocess.CalledProcessError) as problem:
         details = getattr(problem, "stderr", None) or ""
         print(f"error: {problem}\n{details}".rstrip(), file=sys.stderr)
         return 1

@@ -21,7 +21,7 @@
       - playbook: quorum.etcd.downgrade
         arguments: [--extra-vars=etcd_cluster_downgrade_to=3.5.34]
         refused: true
-        says: would skip a minor release
+        says: would skip a minor version
       - playbook: quorum.etcd.downgrade
         arguments: [--check, --diff]
         says: enable the downgrade

@@ -29,7 +29,7 @@
       - playbook: quorum.etcd.deploy
         refused: true
         arguments: [-e, bundles=both, -e, leaves=expired]
-        says: has expired 1 day ago
+        says: expired 1 day ago
 
 - name: Check that nothing was done
   ansible.builtin.import_playbook: ../shared/unchanged.yml

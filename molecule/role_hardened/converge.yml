@@ -26,9 +26,9 @@
           etcd_cluster_data_dir: /srv/data
           etcd_cluster_wal_dir: /srv/log
           etcd_cluster_wipe_stale_data: true
-        says: "data_lost.*etcd1 has a part of its data only.*no write-ahead log in /srv/log/wal[.] Mount the disk"
+        says: "data_lost.*etcd1 has incomplete data.*no WAL in /srv/log/wal[.] Mount the disk"
       - variables: {etcd_cluster_data_dir: /srv/data, etcd_cluster_wipe_stale_data: true}
-        says: "wal_dir_changed.*is configured with the write-ahead log in /srv/log/wal.*Set etcd_cluster_wal_dir back"
+        says: "wal_dir_changed.*is configured with the WAL directory /srv/log/wal.*Revert etcd_cluster_wal_dir"
 
 - name: Mount it again
   ansible.builtin.import_playbook: playbooks/mount.yml

@@ -15,7 +15,7 @@
   ansible.builtin.import_playbook: ../shared/runs.yml
   vars:
     runs:
-      - {playbook: quorum.etcd.plan, says: &first Nobody can query the cluster}
+      - {playbook: quorum.etcd.plan, says: &first The cluster cannot be queried}
       - {playbook: quorum.etcd.deploy, arguments: [--check], says: *first}
 
 - name: Deploy

@@ -47,7 +47,7 @@
     refused_among: 3.5.34
     refused_runs:
       - variables: {etcd_cluster_upgrade_to: 3.4.23}
-        says: Refused [(]version_unsupported[)].* go down to an older release
+        says: Refused [(]version_unsupported[)].* would be downgraded
 
 - name: Show the result
   ansible.builtin.import_playbook: quorum.etcd.status

@@ -14,11 +14,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.options import c
 from ansible_collections.quorum.etcd.plugins.module_utils._module.option_forms import InvalidOption, parse_options
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import failure
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.backups import (
-    ON_ITS_WAY,
-    accept,
-    arrival,
+    STAGING_NAME,
     rehearsal_status,
     remove_outdated,
+    staging_file,
+    verify_and_store,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.offsite import copy_offsite
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.scheduled_backups import update_last_run
@@ -27,7 +27,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.sna
     record_warnings,
     snapshot_data,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import unusable
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import path_error
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
 
 Result = t.Dict[str, t.Any]
@@ -57,7 +57,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         directory = os.path.expanduser(str(self._task.args.get("dest") or "").strip())
         if not os.path.isabs(directory):
             return {**result, "failed": True, "msg": _NO_DIRECTORY.format(directory)}
-        staging = self._connection._shell.join_path(self._connection._shell.tmpdir, ON_ITS_WAY)
+        staging = self._connection._shell.join_path(self._connection._shell.tmpdir, STAGING_NAME)
         try:
             arguments = {**_parse(self._task.args), "dest": directory, "staging": staging}
             operation = self._rehearse_existing if arguments.get("src") else self._back_up
@@ -67,7 +67,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         except Refused as refused:
             return {**result, "failed": True, **failure(refused)}
         except OSError as error:
-            return {**result, "failed": True, **failure(unusable(directory, error))}
+            return {**result, "failed": True, **failure(path_error(directory, error))}
         finally:
             self._remove_tmp_path(self._connection._shell.tmpdir)
 
@@ -79,9 +79,9 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             return taken
         if self._task.check_mode:
             return {**taken, "diff": _diff(f"a new file in {directory}")}
-        with arrival(directory, taken["snapshot"]["size"]) as path:
+        with staging_file(directory, taken["snapshot"]["size"]) as path:
             self._connection.fetch_file(arguments["staging"], path)
-            snapshot = accept(path, directory, taken["snapshot"])
+            snapshot = verify_and_store(path, directory, taken["snapshot"])
         return _finish(snapshot, taken, arguments)
 
     def _rehearse_existing(self, arguments: Result, task_vars: Result | None) -> Result:

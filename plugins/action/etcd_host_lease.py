@@ -11,7 +11,11 @@ import typing as t
 from ansible import context
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
-from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.run_lease import holder_data, holder_of, is_fresh
+from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.run_lease import (
+    holder_from_dict,
+    holder_to_dict,
+    is_fresh,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import RUN_IN_PROGRESS
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_host_lease import OPTIONS
 from ansible_collections.quorum.etcd.plugins.module_utils._module.option_forms import InvalidOption, parse_options
@@ -82,10 +86,10 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         play = self._task.get_play()
         # The parent of a worker is the process that runs the playbook, from the first play to the last.
         mine = current_run(os.getppid(), _playbook(), str(play.get_name()), str(play._uuid))
-        arguments = {**self._task.args, "holder": holder_data(mine)}
+        arguments = {**self._task.args, "holder": holder_to_dict(mine)}
         tried: Result = self._execute_module(module_args=arguments, task_vars=task_vars)
         if _is_in_progress(tried):
-            other = holder_of(tried["holder"])
+            other = holder_from_dict(tried["holder"])
             if is_dead_local_run(other, mine):
                 arguments["dead_run"] = other.run_id
                 tried = self._execute_module(module_args=arguments, task_vars=task_vars)
@@ -97,7 +101,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
     def _waiting_words(self, tried: Result, seconds: float) -> str:
         return (
             f"Waiting for another run to finish ({seconds:.0f} of at most {self._seconds_to_wait():.0f} s): "
-            f"{holder_of(tried['holder'])}"
+            f"{holder_from_dict(tried['holder'])}"
         )
 
 
@@ -117,5 +121,5 @@ def _is_in_progress(tried: Result) -> bool:
 
 
 def _as_warning(tried: Result) -> Result:
-    words = f"Another run is changing this cluster: {holder_of(tried['holder'])}."
+    words = f"Another run is changing this cluster: {holder_from_dict(tried['holder'])}."
     return {"changed": False, "holder": tried["holder"], "warnings": [words]}

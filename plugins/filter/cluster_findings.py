@@ -98,7 +98,7 @@ def cluster_findings(
     # Imported lazily, because an Ansible worker that uses one filter loads all filters in the collection.
     from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.backups import backup_summary, backups_on
     from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import Concern
-    from ansible_collections.quorum.etcd.plugins.module_utils._core.health.findings import Seen, findings_of
+    from ansible_collections.quorum.etcd.plugins.module_utils._core.health.findings import HealthInputs, findings_of
     from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.expiry import expiring_on
     from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.scheduled_backups import (
         controller_backups,
@@ -108,7 +108,7 @@ def cluster_findings(
         answered = "concerns" in cluster
         backups = (*(one for host in hosts for one in backups_on(host)), *controller_backups(backup_dir))
         found = findings_of(
-            Seen(
+            HealthInputs(
                 concerns=tuple(Concern(one["code"], one["message"]) for one in cluster.get("concerns", ())),
                 differences=tuple((one["action"], _label(one["member"])) for one in cluster.get("plan", ())),
                 expiring=tuple(one for host in hosts for one in expiring_on(host)),

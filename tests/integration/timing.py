@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterator
 from unittest import mock
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.waiting import Waiting
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.waiting import Waiter
 
 from etcd_testbed import Cluster, waiting
 from etcd_testbed.writer import Writer
@@ -41,7 +41,7 @@ def under_writes(cluster: Cluster, capsys: pytest.CaptureFixture[str], label: st
 @contextlib.contextmanager
 def on_first_wait(action: Callable[[], object], code: str | None = None) -> Iterator[None]:
     """Calls `action` when a module in this process first waits, for `code` if given. Fails if it never waits."""
-    wait_out = Waiting.wait_out
+    wait_out = Waiter.wait_out
     pending = [action]
 
     def intercept(self, refusal, *arguments, **options):
@@ -49,6 +49,6 @@ def on_first_wait(action: Callable[[], object], code: str | None = None) -> Iter
         if pending and code in (None, refusal.code):
             pending.pop()()
 
-    with mock.patch.object(Waiting, "wait_out", intercept):
+    with mock.patch.object(Waiter, "wait_out", intercept):
         yield
     assert not pending, "the module did not wait"

@@ -95,7 +95,7 @@ def observed(situation: Situation) -> model.Cluster:
         _CLUSTER_ID,
         tuple(_record(member) for member in cluster.members),
         tuple(_status(cluster, member) for member in answering),
-        tuple(model.Silence(member.member_id, "connection_refused", "refuses connections") for member in silent),
+        tuple(model.StatusError(member.member_id, "connection_refused", "refuses connections") for member in silent),
         cluster.leader_id,
         has_quorum=bool(cluster.leader_id),
         probes=(model.Probe(NEW_URL, situation.is_reachable),),

@@ -16,7 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.authentic
     Authentication,
     plan_authentication,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.health.alarms import Allowed, plan_disarming
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health.alarms import DisarmOptions, plan_disarming
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.defragmentation import plan_defragmentation
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.identity import Identity
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import LEADER, Goal
@@ -125,11 +125,13 @@ AUTHENTICATIONS = {
 MAINTENANCE = [
     refused(plan_defragmentation(sized(cluster(*voters(3, dead_ones=1))), (), ALWAYS)),
     refused(plan_defragmentation(sized(cluster(healthy("m1")), used=52_428_800, size=100 * MIB), (), ALWAYS)),
-    refused(plan_disarming(sized(cluster(alarmed("m1")), size=16 * MIB, used=16_000_000, quota=16 * MIB), Allowed())),
-    refused(plan_disarming(sized(cluster(alarmed("m1")), quota=0), Allowed())),
-    refused(plan_disarming(CORRUPT, Allowed(), hashes(77, 77, 77))),
-    refused(plan_disarming(CORRUPT, Allowed(), hashes(77, 77, 78))),
-    refused(plan_disarming(CORRUPT, Allowed(), hashes(77, 77))),
+    refused(
+        plan_disarming(sized(cluster(alarmed("m1")), size=16 * MIB, used=16_000_000, quota=16 * MIB), DisarmOptions())
+    ),
+    refused(plan_disarming(sized(cluster(alarmed("m1")), quota=0), DisarmOptions())),
+    refused(plan_disarming(CORRUPT, DisarmOptions(), hashes(77, 77, 77))),
+    refused(plan_disarming(CORRUPT, DisarmOptions(), hashes(77, 77, 78))),
+    refused(plan_disarming(CORRUPT, DisarmOptions(), hashes(77, 77))),
 ]
 
 RECOVERY = [
@@ -139,14 +141,14 @@ RECOVERY = [
     refused_recovery([left("m1"), blank("m2")]),
     refused_recovery([left("m1", 100, FIVE), left("m2", 104, FIVE)], "m1"),
     data_in_use("/var/lib/etcd"),
-    data_damaged("/var/lib/etcd", ["there is no write-ahead log in /var/lib/etcd/member/wal"]),
+    data_damaged("/var/lib/etcd", ["there is no WAL in /var/lib/etcd/member/wal"]),
 ]
 
 SNAPSHOTS = [
     snapshot_refusals.missing("/backup/etcd.db"),
-    snapshot_refusals.foreign("/backup/etcd.db", "it is empty"),
-    snapshot_refusals.damaged("/backup/etcd.db", "it was cut off: it has 4096 bytes, and its pages take 20480"),
-    snapshot_refusals.too_little_room("/backup", 2147483680, 1073741824),
+    snapshot_refusals.not_a_snapshot("/backup/etcd.db", "it is empty"),
+    snapshot_refusals.damaged("/backup/etcd.db", "it is truncated: it has 4096 bytes, but its pages require 20480"),
+    snapshot_refusals.check_disk_space("/backup", 2147483680, 1073741824),
     snapshot_refusals.unusable_path("/backup/etcd.db.partial", "No such file or directory"),
 ]
 

@@ -54,7 +54,7 @@ NO_PORT = "It must be a port, from 1 to 65535"
 NO_SECONDS = "It must be a whole number of seconds, 1 or more"
 NO_DAYS = "It must be a whole number of days"
 NO_DIRECTORY = "It must be an absolute path"
-OF_THE_SYSTEM = "This is a directory of the system"
+OF_THE_SYSTEM = "This is a system directory"
 NO_ADDRESS = "It must be an IP address or a host name, without scheme and port"
 NO_INTEGER = "unable to convert to int|cannot be converted to an int"
 NO_BOOLEAN = "unable to convert to bool|is not a valid boolean"
@@ -79,7 +79,7 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
         ("n 1", "It must be a name without spaces"),
     ],
     "etcd_cluster_address": [
-        ("", "the host has no default route over IPv4 or IPv6"),
+        ("", "the host has no IPv4 or IPv6 default route"),
         ("https://10.0.0.1", f"etcd_cluster_address is 'https://10.0.0.1'. {NO_ADDRESS}"),
         ("10.0.0.1:2380", NO_ADDRESS),
         ("10.0.0.300", NO_ADDRESS),
@@ -97,34 +97,34 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
         ("", NO_INTEGER),
     ],
     "etcd_cluster_peer_urls": [
-        ([], "etcd_cluster_peer_urls is empty. Give at least one"),
+        ([], "etcd_cluster_peer_urls is empty. List at least one"),
         (["10.0.0.1:2380"], "etcd_cluster_peer_urls has '10.0.0.1:2380'. It has no scheme"),
         (["https://10.0.0.1"], "It has no port"),
         (["https://10.0.0.1:99999"], "The port '99999' is not a number from 1 to 65535"),
-        (["https://0.0.0.0:2380"], "is an address to listen on"),
-        (["https://10.0.0.1:2380", "https://10.0.0.1:2380"], "twice. Give it once"),
+        (["https://0.0.0.0:2380"], "is a wildcard listen address"),
+        (["https://10.0.0.1:2380", "https://10.0.0.1:2380"], "twice. Remove the duplicate"),
         (["ftp://10.0.0.1:2380"], "The scheme is 'ftp'"),
-        (["http://10.0.0.1:2380"], "Without TLS everybody on the network can read"),
+        (["http://10.0.0.1:2380"], "Without TLS, anyone on the network can read"),
         ({"a": 1}, "cannot be converted to a list|unable to convert to list"),
     ],
     "etcd_cluster_client_urls": [
         ([], "etcd_cluster_client_urls is empty"),
         (["n1:2379"], "etcd_cluster_client_urls has 'n1:2379'. It has no scheme"),
-        (["https://n1:2379/path"], "Nothing may follow the port"),
+        (["https://n1:2379/path"], "unexpected text '/path' after the port"),
     ],
     "etcd_cluster_listen_peer_urls": [
-        (["https://n1:2380"], "etcd listens on addresses, and 'n1' is a name; give an address of the host"),
+        (["https://n1:2380"], "etcd listens only on IP addresses, but 'n1' is a host name; use one of"),
         (["https://10.0.0.1:0"], "The port '0' is not a number"),
         ([], "etcd_cluster_listen_peer_urls is empty"),
     ],
     "etcd_cluster_listen_client_urls": [
-        (["https://n1:2379"], "'n1' is a name"),
+        (["https://n1:2379"], "'n1' is a host name"),
         (["0.0.0.0:2379"], "It has no scheme"),
-        (["http://0.0.0.0:2379"], "Without TLS everybody on the network can read"),
+        (["http://0.0.0.0:2379"], "Without TLS, anyone on the network can read"),
         ([], "etcd_cluster_listen_client_urls is empty"),
     ],
     "etcd_cluster_metrics_urls": [
-        (["http://n1:2381"], "'n1' is a name"),
+        (["http://n1:2381"], "'n1' is a host name"),
         (["http://0.0.0.0"], "It has no port"),
     ],
     "etcd_cluster_endpoints": [
@@ -191,7 +191,7 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
         ("/etc", f"etcd_cluster_config_dir is '/etc'. {OF_THE_SYSTEM}"),
         ("/", OF_THE_SYSTEM),
         ("", NO_DIRECTORY),
-        ("/var/lib/etcd/data/config", "are not apart"),
+        ("/var/lib/etcd/data/config", "overlap"),
     ],
     "etcd_cluster_data_dir": [
         ("data", f"etcd_cluster_data_dir is 'data'. {NO_DIRECTORY}"),
@@ -199,17 +199,17 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
         ("/", f"etcd_cluster_data_dir is '/'. {OF_THE_SYSTEM}"),
         ("/var/lib/", OF_THE_SYSTEM),
         ("/var/lib/../etcd", "It must be a path without empty, . and .. parts"),
-        ("/tmp/etcd", "What is there does not outlast a restart"),
-        ("/etc/etcd", r"etcd_cluster_data_dir \(/etc/etcd\) and etcd_cluster_config_dir \(/etc/etcd\) are not apart"),
-        ("/etc/etcd/data", "are not apart"),
+        ("/tmp/etcd", "does not survive a restart"),
+        ("/etc/etcd", r"etcd_cluster_data_dir \(/etc/etcd\) and etcd_cluster_config_dir \(/etc/etcd\) overlap"),
+        ("/etc/etcd/data", "overlap"),
         ("/srv/my data", "It must be a path without spaces"),
     ],
     "etcd_cluster_wal_dir": [
         ("wal", f"etcd_cluster_wal_dir is 'wal'. {NO_DIRECTORY}"),
-        ("/var/lib/etcd/data", "Give the log a directory of its own"),
+        ("/var/lib/etcd/data", "Use a separate WAL directory"),
         ("/var/lib/etcd/data/member/wal", "or leave etcd_cluster_wal_dir empty"),
-        ("/var/lib/etcd", "Give the log a directory of its own"),
-        ("/etc/etcd/wal", "are not apart"),
+        ("/var/lib/etcd", "Use a separate WAL directory"),
+        ("/etc/etcd/wal", "overlap"),
         ("/dev", OF_THE_SYSTEM),
     ],
     "etcd_cluster_preset": [
@@ -225,37 +225,37 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
         ),
         (
             {"etcd_cluster_settings": {"auto-compaction-mode": "revision"}, "etcd_cluster_preset": "ssd"},
-            "the auto-compaction-retention is 1h. etcd would never compact",
+            "auto-compaction-retention is 1h, so etcd would never compact",
         ),
-        ({"etcd_cluster_settings": {"log-level": {"a": 1}}}, "It must be a plain value in one line"),
+        ({"etcd_cluster_settings": {"log-level": {"a": 1}}}, "It must be a plain value on one line"),
         (
             {
                 "etcd_cluster_settings": {"enable-v2": True},
                 "etcd_cluster_install_from": "present",
                 RELEASE: "3.6.16",
             },
-            "which etcd 3.6.16 does not know any more. etcd 3.6 has no v2 API",
+            "which etcd 3.6.16 no longer supports. etcd 3.6 has no v2 API",
         ),
     ],
     "etcd_cluster_unit_settings": [
         ({"etcd_cluster_unit_settings": {"ExecStart": "/bin/etcd"}}, "sets ExecStart, which would override the role"),
         (
             {"etcd_cluster_unit_settings": {"Environment": "ETCD_NAME=x"}},
-            "Settings of etcd go into etcd_cluster_settings",
+            "Put etcd settings in etcd_cluster_settings",
         ),
-        ({"etcd_cluster_unit_settings": {"Memory Max": "4G"}}, "Give the name of a setting of systemd"),
-        ({"etcd_cluster_unit_settings": {"MemoryMax": "4G\nUser=root"}}, "It must be a plain value in one line"),
+        ({"etcd_cluster_unit_settings": {"Memory Max": "4G"}}, "Use the name of a systemd setting"),
+        ({"etcd_cluster_unit_settings": {"MemoryMax": "4G\nUser=root"}}, "It must be a plain value on one line"),
     ],
     "etcd_cluster_tls": [
         ("maybe", NO_BOOLEAN),
-        ({"etcd_cluster_tls": False}, "Without TLS everybody on the network can read"),
+        ({"etcd_cluster_tls": False}, "Without TLS, anyone on the network can read"),
         (
             {
                 "etcd_cluster_tls": False,
                 "etcd_cluster_allow_plaintext": True,
                 "etcd_cluster_peer_urls": ["https://10.0.0.1:2380"],
             },
-            "etcd_cluster_tls is false, and there are URLs with https",
+            "etcd_cluster_tls is false, but .* uses https",
         ),
     ],
     "etcd_cluster_allow_plaintext": [("maybe", NO_BOOLEAN)],
@@ -264,12 +264,12 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
         ("", "etcd_cluster_certificates .*must be one of"),
     ],
     "etcd_cluster_ca_host": [
-        ("n9", "etcd_cluster_ca_host is n9, which is no host of the inventory"),
-        ("", "which is no host of the inventory"),
+        ("n9", "etcd_cluster_ca_host is n9, which is not in the inventory"),
+        ("", "which is not in the inventory"),
     ],
     "etcd_cluster_ca_dir": [
         ("etcd-ca", f"etcd_cluster_ca_dir is 'etcd-ca'. {NO_DIRECTORY}"),
-        ("", "Set etcd_cluster_ca_dir to a directory on localhost that survives"),
+        ("", "Set etcd_cluster_ca_dir to a persistent directory on localhost"),
         ("/", NO_DIRECTORY),
     ],
     "etcd_cluster_ca_passphrase": [
@@ -288,12 +288,12 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
         (-1, NO_DAYS),
         ("10y", NO_INTEGER),
         (10_000_000, NO_DAYS),
-        (30, "etcd_cluster_certificate_days is 365, and the CAs are valid for 30 days"),
+        (30, "etcd_cluster_certificate_days is 365, but the CAs are valid for 30 days"),
     ],
     "etcd_cluster_certificate_days": [
         (-365, f"etcd_cluster_certificate_days is -365. {NO_DAYS}"),
         (0, NO_DAYS),
-        (4000, "No certificate outlasts its CA"),
+        (4000, "cannot outlive its CA"),
         (30, "so each run would renew them"),
     ],
     "etcd_cluster_renew_before_days": [
@@ -329,14 +329,14 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
     "etcd_cluster_backup_before_change": [("maybe", NO_BOOLEAN)],
     "etcd_cluster_monitoring_dir": [("/", "It must be an absolute path")],
     "etcd_cluster_backup_schedule": [
-        ("Mon 03:00\nUnit=other.service", "It must be a calendar expression"),
+        ("Mon 03:00\nUnit=other.service", "It must be a systemd calendar expression"),
     ],
     "etcd_cluster_backup_host_dir": [
         ("backups", f"etcd_cluster_backup_host_dir is 'backups'. {NO_DIRECTORY}"),
         ("", NO_DIRECTORY),
         ("/var", OF_THE_SYSTEM),
-        ("/tmp/etcd", "does not outlast a restart"),
-        ("/var/lib/etcd/data/backups", "are not apart. Give backups a directory of their own"),
+        ("/tmp/etcd", "does not survive a restart"),
+        ("/var/lib/etcd/data/backups", "overlap. Use a separate backup directory"),
     ],
     "etcd_cluster_backup_rehearse": [("maybe", NO_BOOLEAN)],
     "etcd_cluster_rehearse_from": [("/", "the path of a file")],
@@ -368,7 +368,7 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
         ([""], "It must be the name of a member"),
         (["n1", "n1"], "etcd_cluster_members has 'n1' twice"),
     ],
-    "etcd_cluster_defrag_threshold": [(100, "It must be a share in per cent, from 0 to 99"), ("half", NO_INTEGER)],
+    "etcd_cluster_defrag_threshold": [(100, "It must be a percentage from 0 to 99"), ("half", NO_INTEGER)],
     "etcd_cluster_defrag_min_size": [
         (-1, "It must be a whole number of bytes, 0 or more"),
         ("100M", "with a full unit"),
@@ -390,15 +390,15 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
     },
     "etcd_cluster_manage_firewall": [("maybe", NO_BOOLEAN)],
     RELEASE: [
-        ("3.5", "etcd_cluster_upgrade_to is '3.5'. It must be a release with all three numbers"),
-        ("newest", "It must be a release with all three numbers"),
+        ("3.5", "etcd_cluster_upgrade_to is '3.5'. It must be a full version"),
+        ("newest", "It must be a full version"),
         ("", "etcd_cluster_upgrade_to is empty"),
-        ("3.5.30", "etcd_cluster_packages does not name the release 3.5.30"),
+        ("3.5.30", "etcd_cluster_packages does not specify version 3.5.30"),
     ],
     "etcd_cluster_downgrade_to": [
-        ("3.6", "etcd_cluster_downgrade_to is '3.6'. It must be a release with all three numbers"),
-        ("", "etcd_cluster_downgrade_to is empty. It must be a release with all three numbers, such as 3.6.16"),
-        ("3.6.16", "etcd_cluster_packages does not name the release 3.6.16"),
+        ("3.6", "etcd_cluster_downgrade_to is '3.6'. It must be a full version"),
+        ("", "etcd_cluster_downgrade_to is empty. It must be a full version, such as 3.6.16"),
+        ("3.6.16", "etcd_cluster_packages does not specify version 3.6.16"),
         (
             {
                 "etcd_cluster_settings": {"max-learners": 2},
@@ -500,7 +500,7 @@ def test_a_host_with_an_address_has_no_problem(complaints):
 def test_a_host_without_an_address_is_told_what_was_looked_at(complaints):
     facts = {"default_ipv6": {"address": "fe80::9", "scope": "link"}}
     (problem,) = complaints(ansible_host="n1.example.org", ansible_facts=facts)
-    assert problem.startswith("etcd_cluster_address is empty. The address to which Ansible connects is a name")
+    assert problem.startswith("etcd_cluster_address is empty. Ansible connects through a host name")
 
 
 @pytest.mark.parametrize(("tls", "scheme"), [(True, "https"), (False, "http")])

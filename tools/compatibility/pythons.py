@@ -54,7 +54,7 @@ def numbers(python: str) -> tuple[int, ...]:
     return tuple(map(int, python.split(".")))
 
 
-def ends_on(pair: Pair, pythons: Mapping[str, Path]) -> Outcomes:
+def outcomes_for(pair: Pair, pythons: Mapping[str, Path]) -> Outcomes:
     """Runs the tasks on one host per Python version."""
     supported = {version: path for version, path in pythons.items() if numbers(version) >= OLDEST_ON_HOSTS[pair.core]}
     output = run_tasks(pair, supported)
@@ -99,7 +99,7 @@ def run_tasks(pair: Pair, pythons: Mapping[str, Path]) -> str:
     return ran.stdout + ran.stderr
 
 
-def on_hosts() -> dict[str, Path]:
+def host_pythons() -> dict[str, Path]:
     """The installed Python versions that are supported on managed nodes, oldest first."""
     oldest = min(OLDEST_ON_HOSTS.values())
     found = installed()
@@ -110,7 +110,7 @@ def run_all(chosen: Iterable[Pair] | None = None) -> bool:
     """Tests every pair and records the results. Returns whether all passed."""
     data: dict[str, Outcomes] = {}
     for pair in pairs() if chosen is None else chosen:
-        data[pair.name] = ends_on(pair, on_hosts())
+        data[pair.name] = outcomes_for(pair, host_pythons())
         print(
             f"{pair.name:10} {', '.join(f'{python} {status}' for python, status in data[pair.name].items())}",
             flush=True,

@@ -1,30 +1,29 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`python -m tools.drill.picture FILE`: the decision tree of docs/guides/disaster-recovery.md, for light and dark pages."""
+"""The decision tree in docs/guides/disaster-recovery.md, for light and dark pages."""
 
 from __future__ import annotations
 
-import sys
 from pathlib import Path
 from typing import NamedTuple
 
 import matplotlib
 
 matplotlib.use("agg")
-from matplotlib import pyplot as plt  # the backend is chosen before
+from matplotlib import pyplot as plt  # must follow matplotlib.use
 from matplotlib.patches import FancyBboxPatch
 
 WIDTH, HEIGHT = 8.0, 5.9
 INK, LINE = "#1f2328", "#7d8590"
-"""The lines are read on white and on black; all other text has a box behind it."""
+"""LINE is legible on white and on black. INK is used only inside boxes."""
 QUESTIONS, ANSWERS = 0.05, 4.25
 QUESTION_WIDTH, ANSWER_WIDTH = 3.35, 3.7
 BOX_HEIGHT = 0.92
 
 
 class Row(NamedTuple):
-    """A question, or how it stands by then; and the playbook for it, with what that does."""
+    """A question or situation, the playbook to run, and its effect."""
 
     text: str
     playbook: str
@@ -38,21 +37,31 @@ class Row(NamedTuple):
 
 BLUE, GREEN, YELLOW, RED = "#dcebff", "#d2f4d9", "#fff1bd", "#ffd9d6"
 ROWS = (
-    Row("etcd takes no writes", "status", "shows the members, also without a quorum", BLUE),
+    Row("Writes fail", "status", "shows the members, even without quorum", BLUE),
     Row(
-        "Is there a quorum?",
-        "maintain, or replace",
-        "as the lines below the table say\nNothing is lost",
+        "Does the cluster have quorum?",
+        "maintain or replace",
+        "as the status output recommends\nNo data loss",
         GREEN,
     ),
     Row(
-        "Are the disks of a quorum\nstill there?",
+        "Do most voting members\nstill have their data?",
         "deploy",
-        "starts every member that is stopped\nNothing is lost",
+        "starts the stopped members\nNo data loss",
         GREEN,
     ),
-    Row("Is any disk still there?", "recover", "goes on with the best of them\nLost: what it had not received", YELLOW),
-    Row("All disks are gone", "restore", "makes a new cluster from a backup\nLost: all since that backup", RED),
+    Row(
+        "Does any member have its data?",
+        "recover",
+        "creates a new cluster from the best survivor\nLoses writes that it had not received",
+        YELLOW,
+    ),
+    Row(
+        "All data directories are lost",
+        "restore",
+        "creates a new cluster from a backup\nLoses writes since that backup",
+        RED,
+    ),
 )
 
 
@@ -72,10 +81,9 @@ def draw(file: Path) -> None:
         if number < len(ROWS) - 1:
             start = (QUESTIONS + QUESTION_WIDTH / 2, bottom)
             _arrow(axis, start, (start[0], bottom - step + BOX_HEIGHT), "no" if row.is_question else "")
-    file.parent.mkdir(parents=True, exist_ok=True)
-    # No date: the same source gives the same file.
-    metadata = {"Date": None} if file.suffix == ".svg" else None
-    figure.savefig(file, metadata=metadata, dpi=150, transparent=True)
+    # A fixed salt and no date make the file reproducible.
+    with plt.rc_context({"svg.hashsalt": "quorum.etcd"}):
+        figure.savefig(file, metadata={"Date": None}, transparent=True)
     plt.close(figure)
 
 
@@ -110,7 +118,3 @@ def _arrow(axis: plt.Axes, start: tuple[float, float], end: tuple[float, float],
         axis.text(x - 0.03, y + 0.05, word, ha="center", va="bottom", fontsize=10.5, color=LINE, weight="bold")
     else:
         axis.text(x + 0.1, y, word, va="center", fontsize=10.5, color=LINE, weight="bold")
-
-
-if __name__ == "__main__":
-    draw(Path(sys.argv[1]))

@@ -61,7 +61,7 @@ ARITHMETIC = (
     ),
     in_quorum(
         "a voter that the leader does not hear counts as healthy",
-        "    if member.member_id in cluster.unheard_ids:\n",
+        "    if member.member_id in cluster.one_way_partitioned_ids:\n",
         "    if False:\n",
     ),
     in_quorum(
@@ -109,17 +109,17 @@ PLANNER = (
     ),
     in_plans(
         "two members join at once",
-        "            lambda: checks.nothing_pending(cluster, step, None),\n",
+        "            lambda: checks.no_pending_join(cluster, step, None),\n",
         "",
     ),
     in_plans(
         "the release's rule on dead voters is ignored",
-        "            lambda: checks.release_allows_add(cluster, step),\n",
+        "            lambda: checks.version_allows_add(cluster, step),\n",
         "",
     ),
     in_plans(
         "a release without learners is asked for one",
-        "            lambda: checks.learners_known(cluster, step),\n",
+        "            lambda: checks.learners_supported(cluster, step),\n",
         "",
     ),
     in_plans(
@@ -129,7 +129,7 @@ PLANNER = (
     ),
     in_plans(
         "a member joins while the members' data differ",
-        "            lambda: checks.nobody_corrupt(cluster, step),\n",
+        "            lambda: checks.no_corrupt_alarm(cluster, step),\n",
         "",
     ),
     in_plans(
@@ -149,23 +149,23 @@ PLANNER = (
     ),
     in_plans(
         "the only voter is removed",
-        "            lambda: checks.not_the_last(cluster, target),\n",
+        "            lambda: checks.not_last_voter(cluster, target),\n",
         "",
     ),
     in_plans(
         "a voter is removed while another one is still joining",
-        "            lambda: checks.nothing_pending(cluster, remove, target),\n",
+        "            lambda: checks.no_pending_join(cluster, remove, target),\n",
         "",
     ),
     in_plans(
         "the leader is removed before another one leads",
-        "Plan((*_leadership_first(cluster, goal, target), remove), target, warnings)",
-        "Plan((remove, *_leadership_first(cluster, goal, target)), target, warnings)",
+        "Plan((*_transfer_steps(cluster, goal, target), remove), target, warnings)",
+        "Plan((remove, *_transfer_steps(cluster, goal, target)), target, warnings)",
     ),
     in_plans(
         "leadership moves to an unhealthy voter",
-        "    heir = most_caught_up(cluster, tuple(voter for voter in cluster.voters if voter is not target))\n",
-        "    heir = next((voter for voter in cluster.voters if voter is not target), None)\n",
+        "    successor = most_caught_up(cluster, tuple(voter for voter in cluster.voters if voter is not target))\n",
+        "    successor = next((voter for voter in cluster.voters if voter is not target), None)\n",
     ),
     in_plans(
         "a member is sent to an address where it does not listen",
@@ -190,8 +190,8 @@ PLANNER = (
     ),
     in_checks(
         "an unproven learner counts for the quorum",
-        "    proven = is_healthy(cluster, target) and target.member_id in cluster.live_learner_ids\n",
-        "    proven = is_healthy(cluster, target)\n",
+        "    verified = is_healthy(cluster, target) and target.member_id in cluster.live_learner_ids\n",
+        "    verified = is_healthy(cluster, target)\n",
     ),
     in_checks(
         "a newcomer counts as healthy before it has started",
@@ -200,10 +200,10 @@ PLANNER = (
     ),
     in_preconditions(
         "a split cluster is changed",
-        "return is_one_cluster(cluster) or _quorum_present(cluster)",
-        "return _quorum_present(cluster)",
+        "return check_single_cluster(cluster) or _check_quorum(cluster)",
+        "return _check_quorum(cluster)",
     ),
-    in_joiner_release("a member of an older release may join", "if present <= joiner <=", "if joiner <="),
+    in_joiner_release("a member of an older release may join", "if oldest <= joiner <=", "if joiner <="),
     in_gate(
         "a member is stopped while another one is down",
         "    after = Quorum(before.voters, before.healthy - (1 if is_healthy(cluster, member) else 0))\n",
@@ -222,7 +222,7 @@ APPLY_LOOP = (
         "        return False\n\n    def renew_lock",
         "        return True\n\n    def renew_lock",
     ),
-    in_apply("no lock at all", "            if changes.has_lock(cluster):", "            if True:"),
+    in_apply("no lock at all", "            if executor.ensure_lock(cluster):", "            if True:"),
     in_apply(
         "the lock is not given back",
         "            self._release_lock()\n\n    def _run",
@@ -231,8 +231,8 @@ APPLY_LOOP = (
     in_apply("check mode goes on", "if not verdict.steps or self._check_mode:", "if not verdict.steps:"),
     in_apply(
         "the whole plan is carried out without planning again",
-        "                self._take(changes, verdict.steps[0], cluster)\n",
-        "                for step in verdict.steps:\n                    self._take(changes, step, cluster)\n",
+        "                self._execute(executor, verdict.steps[0], cluster)\n",
+        "                for step in verdict.steps:\n                    self._execute(executor, step, cluster)\n",
     ),
     in_apply("a removed member is still asked", "            self._pool.forget(step.member_id)\n", ""),
     in_attempts(
@@ -242,33 +242,33 @@ APPLY_LOOP = (
     ),
     in_attempts(
         "an unknown outcome is asked for again without end",
-        "            return self._look_again(error, step)\n",
-        "            return LookAgain(0.0)\n",
+        "            return self._retry(error, step)\n",
+        "            return Replan(0.0)\n",
     ),
-    in_attempts("retries without end", "        if self._uncertain >= MOST_UNCERTAIN_ATTEMPTS:", "        if False:"),
+    in_attempts("retries without end", "        if self._uncertain >= MAX_UNCERTAIN_ATTEMPTS:", "        if False:"),
     in_attempts(
         "an unknown outcome counts as a failure",
-        "        is_open = error.sent or error.code in errors.UNCERTAIN\n",
-        "        is_open = False\n",
+        "        is_uncertain = error.sent or error.code in errors.UNCERTAIN\n",
+        "        is_uncertain = False\n",
     ),
     in_attempts(
         "somebody else's change counts as ours",
-        "        if error.code in OVERTAKEN and not self._is_retry:",
+        "        if error.code in CONFLICT_ERRORS and not self._is_retry:",
         "        if False:",
     ),
-    in_attempts("the same member is asked again", "            self.turned_down += 1\n", ""),
+    in_attempts("the same member is asked again", "            self.rejections += 1\n", ""),
     in_attempts(
         "a final answer is tried again",
         "        return Fail(error)\n\n    def",
-        "        return self._look_again(error, step)\n\n    def",
+        "        return self._retry(error, step)\n\n    def",
     ),
     in_attempts(
         "an unsettled cluster is waited for without end",
-        "server_words), SECONDS_TO_SETTLE)",
+        "server_words), SETTLE_TIMEOUT_SECONDS)",
         "server_words), 10_000.0)",
     ),
-    in_attempts("the next id is asked for too early", "SECONDS_TO_ANOTHER_ID if is_id_taken", "0.0 if is_id_taken"),
-    in_changes("no pause between attempts", "            self._clock.sleep(reaction.pause)\n", ""),
+    in_attempts("the next id is asked for too early", "NEW_ID_DELAY_SECONDS if is_id_taken", "0.0 if is_id_taken"),
+    in_changes("no pause between attempts", "            self._clock.sleep(decision.pause)\n", ""),
     in_change(
         "a member is asked to remove itself",
         "            if pool.member(voter.member_id) and not (step.action == steps.REMOVE and voter.member_id == "
@@ -297,27 +297,27 @@ APPLY_LOOP = (
     ),
     in_liveness(
         "a learner that is cut off counts as one that follows",
-        "    followed = is_itself and status.raft_index >= newest.raft_index\n",
-        "    followed = is_itself\n",
+        "    replicated = is_same_member and status.raft_index >= newest.raft_index\n",
+        "    replicated = is_same_member\n",
     ),
     in_observe(
         "the member list is read from one member, not from the quorum",
-        "member_list(linearizable=True, timeout=self._patience())",
-        "member_list(linearizable=False, timeout=self._patience())",
+        "member_list(linearizable=True, timeout=self._timeout())",
+        "member_list(linearizable=False, timeout=self._timeout())",
     ),
     in_observe(
         "nobody is asked whether the leader hears it",
-        "unheard_ids=_unheard(pool, cluster, listing.source) if cluster.has_quorum else (),",
-        "unheard_ids=(),",
+        "one_way_partitioned_ids=_one_way_partitioned(pool, cluster, reader.source) if cluster.has_quorum else (),",
+        "one_way_partitioned_ids=(),",
     ),
     in_observe(
         "only the given endpoints are asked",
-        "            _ask_the_listed(inquiry, listing.confirmed)\n    if not inquiry.statuses:",
-        "    if not inquiry.statuses:",
+        "            _query_listed_members(query, reader.confirmed)\n    if not query.statuses:",
+        "    if not query.statuses:",
     ),
     in_waiting(
         "a learner without progress is waited for to the end",
-        "        if stalled < self._stall_timeout + self._seconds_to_begin(cluster):\n",
+        "        if stalled < self._stall_timeout + self._transfer_seconds(cluster):\n",
         "        if True:\n",
     ),
 )

@@ -31,10 +31,10 @@ def test_one_python_is_tried_once(monkeypatch):
 
 def test_newest_core_does_not_fall_back_to_an_older_one(monkeypatch):
     available(monkeypatch, "3.11", "3.12", "3.14")
-    assert [matrix.end(0).name, matrix.end(-1).name] == ["2.18-3.11", "2.22-3.14"]
+    assert [matrix.boundary_pair(0).name, matrix.boundary_pair(-1).name] == ["2.18-3.11", "2.22-3.14"]
     available(monkeypatch, "3.11", "3.12")
-    with pytest.raises(matrix.NotHere, match=r"ansible-core 2\.22 needs Python 3\.13 or 3\.14 or 3\.15"):
-        matrix.end(-1)
+    with pytest.raises(matrix.PythonMissing, match=r"ansible-core 2\.22 needs Python 3\.13 or 3\.14 or 3\.15"):
+        matrix.boundary_pair(-1)
 
 
 def test_unavailable_pair_is_an_error(monkeypatch, capsys):

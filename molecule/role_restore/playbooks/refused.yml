@@ -14,4 +14,4 @@
           - variables: {etcd_cluster_restore_from: "{{ folder }}/part.db", etcd_cluster_forget: etcd}
             says: Refused [(]snapshot_damaged[)]
           - variables: {etcd_cluster_restore_from: "{{ folder }}/whole.db"}
-            says: Refused [(]would_replace_data[)].* has a quorum.*etcd_cluster_forget=etcd
+            says: Refused [(]would_replace_data[)].* has quorum.*etcd_cluster_forget=etcd

@@ -15,7 +15,7 @@ import re
 import time
 import typing as t
 
-from .._core.state.model import OpenFigures, OpenHealth
+from .._core.state.model import EndpointHealth, EndpointMetrics
 from .._formats.prometheus_text import samples
 from . import errors
 from .addresses import parse_endpoint
@@ -41,13 +41,13 @@ _KNOWN_PEERS = "etcd_network_known_peers"
 _UNDECIDED = ("not_decided", "unknown")
 
 
-def open_health(url: str, connection: Connection, timeout: float) -> OpenHealth:
+def open_health(url: str, connection: Connection, timeout: float) -> EndpointHealth:
     """What a member tells of itself without a login, within `timeout` seconds. Raises EtcdError if it tells nothing."""
     with _Pages(url, connection, timeout) as pages:
         versions = pages.json("/version")
         failed_checks = tuple(_FAILED_CHECK.findall(pages.text(_READY)))
         known = [sample for sample in samples(pages.read("/metrics"), (_KNOWN_PEERS,)) if sample.value]
-        return OpenHealth(
+        return EndpointHealth(
             url,
             version=_version(versions, "etcdserver"),
             cluster_version=_version(versions, "etcdcluster"),
@@ -58,13 +58,13 @@ def open_health(url: str, connection: Connection, timeout: float) -> OpenHealth:
         )
 
 
-def open_figures(url: str, connection: Connection, timeout: float) -> OpenFigures:
+def open_figures(url: str, connection: Connection, timeout: float) -> EndpointMetrics:
     """What a member tells in figures that its status lacks, within `timeout` seconds. Raises EtcdError."""
     with _Pages(url, connection, timeout) as pages:
         cluster_version = _version(pages.json("/version"), "etcdcluster")
         found = samples(pages.read("/metrics"), (_FEATURE, _QUOTA))
     features = [sample for sample in found if sample.name == _FEATURE]
-    return OpenFigures(
+    return EndpointMetrics(
         cluster_version=cluster_version,
         quota=next((int(one.value) for one in found if one.name == _QUOTA and 0 <= one.value < 1 << 63), 0),
         feature_gates=tuple(sorted(one.label("name") for one in features if one.value)) if features else None,

@@ -9,9 +9,9 @@ from __future__ import annotations
 
 import typing as t
 
-from .._core.health.alarms import Allowed, Hash, alarms_text, plan_disarming
+from .._core.health.alarms import DisarmOptions, Hash, alarms_text, plan_disarming
 from .._core.member.plan import Plan, Verdict
-from .._core.output.report import cluster_data, in_order, member_data, member_status_data
+from .._core.output.report import cluster_data, member_data, member_status_data, sorted_members
 from .._core.state.model import CORRUPT, Cluster
 from .._core.state.quorum import alarms_of, has_alarm
 from .._core.state.steps import Step
@@ -19,7 +19,7 @@ from .._operations.admin.maintenance import Outcome, maintain
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.keyspace import compare_keyspaces
 from .._operations.cluster.observe import observe
-from .._operations.cluster.unauthenticated import with_figures
+from .._operations.cluster.unauthenticated import with_metrics
 from .arguments import connection_of
 from .maintenance import foreseen, maintenance_data, under_lease
 from .results import Result
@@ -32,17 +32,17 @@ def treat_alarms(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
             cluster = _look(pool)
             nothing = Outcome(cluster, cluster, Plan(), (), (), (), ())
             return _result(nothing, check_mode)
-        allowed = Allowed(params["compact"], frozenset(params["accept"]))
+        allowed = DisarmOptions(params["compact"], frozenset(params["accept"]))
         with under_lease(params, check_mode, lambda cluster, done: _disarming(pool, cluster, allowed, done)) as plan:
             outcome = maintain(pool, plan, params["wait_timeout"], check_mode, _look)
     return _result(outcome, check_mode)
 
 
 def _look(pool: EndpointPool) -> Cluster:
-    return with_figures(pool, observe(pool))
+    return with_metrics(pool, observe(pool))
 
 
-def _disarming(pool: EndpointPool, cluster: Cluster, allowed: Allowed, done: t.Sequence[Step]) -> Verdict:
+def _disarming(pool: EndpointPool, cluster: Cluster, allowed: DisarmOptions, done: t.Sequence[Step]) -> Verdict:
     hashes: list[Hash] = []
     if has_alarm(cluster, CORRUPT):
         comparison = compare_keyspaces(pool, cluster)
@@ -55,7 +55,7 @@ def _result(outcome: Outcome, check_mode: bool) -> Result:
     return {
         **maintenance_data(outcome, check_mode),
         **cluster_data(after),
-        "members": [member_status_data(after, member) for member in in_order(after)],
+        "members": [member_status_data(after, member) for member in sorted_members(after)],
         "alarms": [
             {"kind": alarm.kind, "member": member_data(after, member) if member else None}
             for alarm in alarms_of(after)

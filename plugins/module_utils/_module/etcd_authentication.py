@@ -10,7 +10,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from .._core.deploy.authentication import ROOT, picture
+from .._core.deploy.authentication import ROOT, diff_text
 from .._core.output.report import step_data
 from .._core.state.steps import Step
 from .._operations.admin.authentication import enable_authentication
@@ -31,6 +31,6 @@ def enable(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
         "users": list(outcome.after.users),
         "plan": steps,
         "done": [] if check_mode else steps,
-        "diff": {"before": picture(outcome.before), "after": picture(outcome.after)},
+        "diff": {"before": diff_text(outcome.before), "after": diff_text(outcome.after)},
         "warnings": list(outcome.plan.warnings),
     }

@@ -11,7 +11,7 @@ import os
 import typing as t
 
 from .._operations.backup.backups import remove_leftovers
-from .._operations.backup.snapshot import require_room
+from .._operations.backup.snapshot import require_disk_space
 from .._operations.backup.verification import read_snapshot
 from .._operations.cluster.exceptions import Refused
 from .._operations.restore.rehearsal import rehearse
@@ -47,7 +47,7 @@ def stage_backup(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
 def _existing(params: t.Mapping[str, t.Any]) -> Result:
     """The action plugin calls the module before and after it copies `src` to the host."""
     if params["staging_size"]:
-        require_room(params["staging"], params["staging_size"])
+        require_disk_space(params["staging"], params["staging_size"])
         return {"rehearsed": False}
     return _rehearse(params["staging"], params["rehearse_with"])
 

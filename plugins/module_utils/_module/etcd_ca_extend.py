@@ -13,7 +13,7 @@ import time
 import typing as t
 
 from .._core.tls.ca_directory import CaKey, protection_of
-from .._core.tls.renewal import SECONDS_A_DAY
+from .._core.tls.renewal import SECONDS_PER_DAY
 from .._formats.x509 import NoCertificate, read_certificate
 from .._operations.host.file_facts import read_bytes
 from .._operations.tls.ca_extension import CannotExtend, extend
@@ -54,9 +54,9 @@ def _extend_if_due(module: AnsibleModule, path: str, now: float) -> Result:
         raise CannotExtend("expires_within_days must be at least 0 and less than days. Correct one of them.")
     data = read_bytes(path)
     not_after = read_certificate(data).not_after
-    is_due = not_after <= now + params["expires_within_days"] * SECONDS_A_DAY
+    is_due = not_after <= now + params["expires_within_days"] * SECONDS_PER_DAY
     if is_due:
-        not_after = min(int(now) + params["days"] * SECONDS_A_DAY, _LAST_SECOND)
+        not_after = min(int(now) + params["days"] * SECONDS_PER_DAY, _LAST_SECOND)
         key_path = os.path.splitext(path)[0] + ".key"
         key_text = params["key_content"] or read_bytes(key_path).decode("utf-8", "ignore")
         key = CaKey(key_path, protection_of(key_text))

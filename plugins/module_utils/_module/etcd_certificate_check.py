@@ -11,8 +11,8 @@ import time
 import typing as t
 
 from .._core.refusals.refusal import UNUSABLE_CERTIFICATE, Refusal
-from .._core.tls.certificate_problems import Use
-from .._core.tls.trust import BUNDLE_OF, Chain, TlsFiles, refuse_cut_off
+from .._core.tls.certificate_problems import CertificateUse
+from .._core.tls.trust import BUNDLE_OF, Chain, TlsFiles, check_mutual_trust
 from .._operations.cluster.exceptions import Refused
 from .._operations.tls.certificate_files import Reader, find_problems, read_unchanged
 from .etcd_certificate_plan import read_chain
@@ -44,7 +44,7 @@ def check_certificates(params: t.Mapping[str, t.Any]) -> Result:
 def check_files(certificates: t.Iterable[t.Mapping[str, t.Any]], read: Reader) -> None:
     """Raises Refused with everything that is wrong."""
     uses = [
-        Use(
+        CertificateUse(
             certificate=one["certificate"],
             key=one["key"],
             ca_cert=one["ca_cert"],
@@ -63,7 +63,7 @@ def check_files(certificates: t.Iterable[t.Mapping[str, t.Any]], read: Reader) -
 
 def _check_trust(params: t.Mapping[str, t.Any]) -> Result:
     """The check of the deprecated options `wanted` and `hosts`. Raises Refused, EtcdError."""
-    refusal = refuse_cut_off(_tls_files(params["wanted"]), [_tls_files(host) for host in params["hosts"]])
+    refusal = check_mutual_trust(_tls_files(params["wanted"]), [_tls_files(host) for host in params["hosts"]])
     if refusal is not None:
         raise Refused(refusal)
     return {"changed": False}

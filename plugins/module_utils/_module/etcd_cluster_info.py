@@ -10,15 +10,15 @@ from __future__ import annotations
 import typing as t
 
 from .._core.health.concerns import concerns
-from .._core.member.join import EXISTING, initial_cluster, names_for_joining
-from .._core.output.report import cluster_data, in_order, member_status_data
+from .._core.member.join import EXISTING, initial_cluster, initial_cluster_names
+from .._core.output.report import cluster_data, member_status_data, sorted_members
 from .._core.state.model import Cluster, hex_id
 from .._core.state.quorum import is_healthy_cluster
 from .._core.state.version_skew import versions_data
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.keyspace import KeyspaceComparison, compare_keyspaces
 from .._operations.cluster.observe import observe
-from .._operations.cluster.unauthenticated import with_figures
+from .._operations.cluster.unauthenticated import with_metrics
 from .._operations.tls.expiring import expiring_certificates
 from .arguments import connection_of
 from .results import Result
@@ -35,7 +35,7 @@ def describe_cluster(params: t.Mapping[str, t.Any]) -> Result:
     wanted = None if desired is None else _wanted(desired)
     connection = connection_of(params)
     with EndpointPool(connection) as pool:
-        cluster = with_figures(pool, observe(pool))
+        cluster = with_metrics(pool, observe(pool))
         comparison = compare_keyspaces(pool, cluster) if params["hash"] else None
     return {
         "changed": False,
@@ -49,13 +49,13 @@ def _picture(cluster: Cluster, expiring: t.Sequence[Expiring]) -> Result:
     found = concerns(cluster, expiring)
     return {
         **cluster_data(cluster),
-        "members": [member_status_data(cluster, member) for member in in_order(cluster)],
+        "members": [member_status_data(cluster, member) for member in sorted_members(cluster)],
         "has_quorum": cluster.has_quorum,
         **versions_data(cluster),
         "healthy": is_healthy_cluster(cluster),
         "concerns": [{"code": concern.code, "message": concern.message} for concern in found],
         "warnings": [concern.message for concern in found],
-        "initial_cluster": initial_cluster(cluster, names_for_joining(cluster)),
+        "initial_cluster": initial_cluster(cluster, initial_cluster_names(cluster)),
         "initial_cluster_state": EXISTING,
     }
 

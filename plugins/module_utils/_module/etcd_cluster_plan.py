@@ -10,7 +10,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from .._core.deploy.deployment import BOOTSTRAP, WIPE, Deployment, deploy, serve_both
+from .._core.deploy.deployment import BOOTSTRAP, WIPE, Deployment, deploy, deploy_dual_scheme
 from .._core.deploy.move import DOWNGRADE, RESTART, RESTORE
 from .._core.member.leadership import without_nospace
 from .._core.member.masking import is_masked, masked_result
@@ -19,7 +19,7 @@ from .._core.output.report import cluster_data, finding_data, member_data, move_
 from .._core.refusals.refusal import Refusal
 from .._core.rollout.downgrade_plan import downgrade
 from .._core.rollout.upgrade import UPGRADE, upgrade
-from .._core.state.hosts import Consents, DataDir, FirstStart, Host, Past, RaftFiles
+from .._core.state.hosts import DataDir, Host, InitialClusterConfig, Overrides, PriorConfig, RaftFiles
 from .._core.state.model import Cluster, hex_id
 from .._core.state.quorum import is_healthy, is_healthy_cluster
 from .._operations.admin.deployment import Decision, Planner, decide
@@ -145,12 +145,12 @@ def planner_of(params: t.Mapping[str, t.Any], hosts: tuple[Host, ...]) -> Planne
         from .restoration import restoration_planner  # pylint: disable=import-outside-toplevel
 
         return restoration_planner(params, hosts, consents)
-    decide_for = serve_both if params["serve_both"] else deploy
+    decide_for = deploy_dual_scheme if params["serve_both"] else deploy
     return lambda cluster: decide_for(cluster, hosts, consents)
 
 
-def _consents_of(params: t.Mapping[str, t.Any], accept: frozenset[str]) -> Consents:
-    return Consents(
+def _consents_of(params: t.Mapping[str, t.Any], accept: frozenset[str]) -> Overrides:
+    return Overrides(
         remove_unlisted=params["remove_unlisted"],
         wipe_stale_data=params["wipe_stale_data"],
         accept=accept,
@@ -179,7 +179,7 @@ def host_of(found: t.Mapping[str, t.Any]) -> Host:
         ),
         is_running=found["running"],
         outdated=tuple(found["outdated"]),
-        first_start=FirstStart(first["initial_cluster"], first["state"]) if first else None,
+        first_start=InitialClusterConfig(first["initial_cluster"], first["state"]) if first else None,
         past=_past(found["past"] or {}),
         raft_files=_raft_files(found["raft_files"]) if found["raft_files"] else None,
         release=found["release"] or "",
@@ -200,8 +200,8 @@ def _raft_files(found: t.Mapping[str, t.Any]) -> RaftFiles:
     )
 
 
-def _past(found: t.Mapping[str, t.Any]) -> Past:
-    return Past(
+def _past(found: t.Mapping[str, t.Any]) -> PriorConfig:
+    return PriorConfig(
         files=tuple(found.get("files") or ()),
         data_dir=found.get("data_dir") or "",
         process_data_dir=found.get("process_data_dir") or "",

@@ -9,8 +9,8 @@ from __future__ import annotations
 
 import typing as t
 
-from .._core.health.defragmentation import Skip, Threshold, left_alone, plan_defragmentation
-from .._core.output.report import in_order
+from .._core.health.defragmentation import Skip, Threshold, plan_defragmentation, skipped_members
+from .._core.output.report import sorted_members
 from .._core.state.model import Cluster, hex_id
 from .._operations.admin.maintenance import maintain
 from .._operations.cluster.endpoint_pool import EndpointPool
@@ -31,7 +31,7 @@ def defragment(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     return {
         **maintenance_data(outcome, check_mode),
         # Not `skipped`: of a task that returns that Ansible says that it was.
-        "left_alone": [_skip_data(skip) for skip in left_alone(outcome.before, names, threshold, outcome.done)],
+        "left_alone": [_skip_data(skip) for skip in skipped_members(outcome.before, names, threshold, outcome.done)],
         "diff": {"before": _sizes(outcome.before), "after": _sizes(outcome.after) + foreseen(outcome, check_mode)},
     }
 
@@ -43,7 +43,7 @@ def _skip_data(skip: Skip) -> Result:
 def _sizes(cluster: Cluster) -> str:
     lines = [
         f"{member.label}: {status.db_size} bytes, {status.db_size_in_use} in use"
-        for member in in_order(cluster)
+        for member in sorted_members(cluster)
         for status in (cluster.status_of(member.member_id),)
         if status
     ]

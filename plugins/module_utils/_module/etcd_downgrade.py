@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
-from .._core.output.report import cluster_data, in_order, member_status_data, step_data
+from .._core.output.report import cluster_data, member_status_data, sorted_members, step_data
 from .._core.rollout import downgrade as rules
 from .._core.state.versions import Minor
 from .._operations.admin import downgrade
@@ -23,9 +23,9 @@ from .results import Result, waits_data
 def bring_about(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     """Brings about the state that the task asks for. Raises ApplyFailed, Refused, EtcdError, InvalidEndpoint."""
     operation = _OPERATIONS[params["state"]]
-    minor = rules.minor_of_target(params["release"] or "")
+    minor = rules.parse_target(params["release"] or "")
     if minor is None and params["state"] != "cancelled":
-        raise Refused(rules.not_a_target(params["release"]))
+        raise Refused(rules.invalid_target(params["release"]))
     with EndpointPool(connection_of(params)) as pool:
         outcome = operation(pool, minor or (0, 0), params["wait_timeout"], check_mode)
     return _result(outcome, changes=params["state"] != "validated")
@@ -46,10 +46,10 @@ def _result(outcome: Outcome, changes: bool) -> Result:
         "changed": bool(steps),
         "target": cluster.downgrade_target or None,
         **cluster_data(cluster),
-        "members": [member_status_data(cluster, member) for member in in_order(cluster)],
+        "members": [member_status_data(cluster, member) for member in sorted_members(cluster)],
         "plan": [step_data(step) for step in steps],
         "done": [step_data(step) for step in outcome.done],
         "waits": waits_data(outcome.waits),
         "text": rules.outcome_text(cluster),
-        "diff": {"before": rules.picture(outcome.before), "after": rules.picture(cluster)},
+        "diff": {"before": rules.diff_text(outcome.before), "after": rules.diff_text(cluster)},
     }

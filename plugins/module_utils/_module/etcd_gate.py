@@ -12,7 +12,7 @@ import typing as t
 from .._core.member.identity import Identity
 from .._core.member.plan import STOPPABLE, Goal
 from .._operations.cluster.endpoint_pool import EndpointPool
-from .._operations.cluster.startup import wait_for_answer
+from .._operations.cluster.startup import wait_for_response
 from .._operations.member.apply import apply
 from .arguments import connection_of
 from .outcome import outcome_data
@@ -24,7 +24,7 @@ def pass_gate(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     goal = Goal(params["state"], Identity(name=params["name"] or ""), accept=frozenset(params["accept"]))
     with EndpointPool(connection_of(params)) as pool:
         if params["state"] != STOPPABLE:
-            wait_for_answer(pool, params["wait_timeout"])
+            wait_for_response(pool, params["wait_timeout"])
         outcome = apply(pool, goal, params["wait_timeout"], params["stall_timeout"], check_mode)
     status = outcome.after.status_of(outcome.target.member_id) if outcome.target else None
     return {**outcome_data(outcome, check_mode), "version": status.version if status else None}

@@ -11,7 +11,7 @@ import base64
 import re
 import typing as t
 
-from .._operations.host.host_files import Access, Difference, Directory, File, HostFileProblem, Rename, settle
+from .._operations.host.host_files import Access, Difference, Directory, File, HostFileProblem, Rename, ensure_files
 from .arguments import VERBATIM
 
 if t.TYPE_CHECKING:
@@ -81,7 +81,7 @@ def wanted_files(params: t.Mapping[str, t.Any]) -> tuple[list[Directory], list[F
 
 def settled(params: t.Mapping[str, t.Any], check: bool) -> Result:
     directories, files, renames = wanted_files(params)
-    differences = settle(directories, files, check, renames)
+    differences = ensure_files(directories, files, check, renames)
     paths = list(dict.fromkeys(difference.path for difference in differences))
     return {"changed": bool(paths), "changed_paths": paths, "diff": [_diff(difference) for difference in differences]}
 

@@ -15,20 +15,20 @@ import typing as t
 from .._core.config.environment import environment_of
 from .._core.state.hosts import DATA
 from .._core.state.model import hex_id
-from .._operations.host.data_dir import examine, holds_log, log_directory
-from .._operations.host.file_facts import Wanted, certificate_due, checksum, expiring, is_usable, text_of
+from .._operations.host.data_dir import has_wal, inspect_data_dir, wal_directory
+from .._operations.host.file_facts import CertificateSpec, certificate_due, checksum, expiring, is_usable, text_of
 from .._operations.host.raft_files import examine_raft_files
 from .._operations.host.service import (
-    Places,
+    DataPaths,
     Runner,
+    binary_version,
     can_sandbox,
+    configured_data_paths,
     find_service,
-    marks,
+    marker_variables,
     outdated,
-    places_in,
-    places_of,
-    release_of,
-    variables_in,
+    process_data_paths,
+    read_environment_file,
 )
 from .._operations.host.system_facts import has_group, has_user, packages_not_held
 from .arguments import VERBATIM
@@ -54,9 +54,9 @@ CERTIFICATES: dict[str, dict[str, t.Any]] = {
 def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
     """The host as it is."""
     service = find_service(run, params["service"])
-    told = variables_in(params["first_start_file"]) if params["first_start_file"] else {}
+    told = read_environment_file(params["first_start_file"]) if params["first_start_file"] else {}
     # The program of this release is what a restart starts, whatever runs now.
-    release = release_of(run, params["program"])
+    release = binary_version(run, params["program"])
     wanted = {**environment_of(params["settings"], release), **params["environment"]}
     return {
         "changed": False,
@@ -78,7 +78,7 @@ def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
             "state": service.state,
             "need_daemon_reload": service.needs_reload,
             "sandboxing": can_sandbox(),
-            "marks": marks(service.pid) if service.pid else {},
+            "marks": marker_variables(service.pid) if service.pid else {},
         },
         "system": {
             "user": bool(params["system_user"]) and has_user(params["system_user"]),
@@ -96,7 +96,7 @@ def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
 
 
 def _certificate(one: t.Mapping[str, t.Any]) -> Result:
-    wanted = Wanted(
+    wanted = CertificateSpec(
         names=tuple(one["names"]),
         renew_before_days=one["renew_before_days"],
         key=one["key"] or "",
@@ -132,27 +132,31 @@ def _backups(params: t.Mapping[str, t.Any], run: Runner) -> Result | None:
 
 def _past(params: t.Mapping[str, t.Any], pid: int) -> Result:
     """What shows that the host was configured as a member before."""
-    told = places_in(variables_in(params["settings_file"])) if params["settings_file"] else Places()
-    process = places_of(pid) if pid else Places()
+    told = (
+        configured_data_paths(read_environment_file(params["settings_file"]))
+        if params["settings_file"]
+        else DataPaths()
+    )
+    process = process_data_paths(pid) if pid else DataPaths()
     return {
         "files": [path for path in params["member_files"] if os.path.exists(path)],
         "data_dir": told.data_dir or None,
         "process_data_dir": process.data_dir or None,
-        "holds_data": bool(told.data_dir) and not examine(told.data_dir).is_vacant,
+        "holds_data": bool(told.data_dir) and not inspect_data_dir(told.data_dir).is_vacant,
         "wal_dir": told.wal_dir or None,
         "process_wal_dir": process.wal_dir or None,
-        "holds_log": bool(told.wal_dir) and holds_log(told.wal_dir),
+        "holds_log": bool(told.wal_dir) and has_wal(told.wal_dir),
         "unfinished": bool(params["unfinished_file"]) and os.path.exists(params["unfinished_file"]),
     }
 
 
 def _data_dir(path: str, wal_dir: str, is_running: bool) -> Result:
-    found = examine(path, wal_dir)
+    found = inspect_data_dir(path, wal_dir)
     # Members that run tell their versions themselves, and for less.
     content = None if is_running or found.state != DATA else _database(path)
     return {
         "path": os.path.normpath(path),
-        "wal_dir": log_directory(path, wal_dir),
+        "wal_dir": wal_directory(path, wal_dir),
         "state": found.state,
         "member_id": hex_id(found.member_id) if found.member_id else None,
         "cluster_id": hex_id(found.cluster_id) if found.cluster_id else None,

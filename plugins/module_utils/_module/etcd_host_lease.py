@@ -11,7 +11,7 @@ import re
 import typing as t
 
 from .._core.deploy import run_lease
-from .._core.deploy.run_lease import Holder, Instant, Lease, holder_data, holder_of
+from .._core.deploy.run_lease import Holder, Instant, Lease, holder_from_dict, holder_to_dict
 from .._core.refusals.refusal import Refusal
 from .._operations.host.stored_format import warning_text
 from .._operations.lease.lease_file import DIRECTORY, Decision, LeaseProblem, change
@@ -55,7 +55,7 @@ def settle_lease(module: AnsibleModule) -> None:
     def decide(found: Lease | None, now: Instant) -> Decision:
         if found:
             holders.append(found.holder)
-        return _decided(params, holder_of(params["holder"]), found, now)
+        return _decided(params, holder_from_dict(params["holder"]), found, now)
 
     try:
         _check(params)
@@ -70,12 +70,12 @@ def settle_lease(module: AnsibleModule) -> None:
         module.fail_json(
             msg=f"Refused ({decision.code}): {decision.message}. {decision.next_step}",
             refusal=_refusal_data(decision),
-            holder=holder_data(holders[0]) if holders else None,
+            holder=holder_to_dict(holders[0]) if holders else None,
         )
     elif decision is None or decision.is_released:
         module.exit_json(changed=False, holder=None)
     else:
-        module.exit_json(changed=False, holder=holder_data(decision.holder), directory=params["directory"])
+        module.exit_json(changed=False, holder=holder_to_dict(decision.holder), directory=params["directory"])
 
 
 def _refusal_data(refusal: Refusal) -> dict[str, t.Any]:

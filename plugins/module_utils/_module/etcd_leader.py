@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
-from .._core.member.identity import Identity, InvalidMemberIDError, member_id_readings
+from .._core.member.identity import Identity, InvalidMemberIDError, parse_member_id
 from .._core.member.plan import FOLLOWER, LEADER, Goal
 from .._core.refusals import refusal as codes
 from .._core.refusals.refusal import Refusal
@@ -36,7 +36,7 @@ def move_leadership(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
 def _identity(pool: EndpointPool, text: str) -> Identity:
     """A name where a member has it, else a member id where it can be one."""
     try:
-        readings = member_id_readings(text)
+        readings = parse_member_id(text)
     except InvalidMemberIDError:
         return Identity(name=text)
     if any(member.name == text for member in observe(pool).members):

@@ -10,7 +10,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from .._core.backup.recovery import NOTHING, Consent, Remains
+from .._core.backup.recovery import NOTHING, Consent, SurvivingData
 from .._core.state.data_directory import DataDirectory
 from .._core.state.model import Member
 from .._operations.cluster.endpoint_pool import EndpointPool
@@ -56,10 +56,10 @@ def plan_recovery(params: t.Mapping[str, t.Any]) -> Result:
     }
 
 
-def _remains(found: t.Mapping[str, t.Any]) -> Remains:
+def _remains(found: t.Mapping[str, t.Any]) -> SurvivingData:
     """A host from what etcd_host_info and etcd_data_dir_info returned of it."""
     directory = found["directory"]
-    return Remains(
+    return SurvivingData(
         name=found["name"],
         is_running=found["running"],
         is_vacant=found["state"] in ("absent", "empty"),

@@ -14,7 +14,7 @@ from .._core.member.identity import Identity
 from .._core.member.plan import STOPPABLE, Goal
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.exceptions import ApplyFailed
-from .._operations.member.restart import Patience, restart, roll_back, running_member
+from .._operations.member.restart import Timeouts, restart, roll_back, running_member
 from .._operations.service.activation import Activation
 from .._operations.service.staged_files import STAGED, Change
 from .._operations.service.unit_control import restart_unit
@@ -33,14 +33,14 @@ if t.TYPE_CHECKING:
 def restart_member(module: AnsibleModule) -> Result:
     """Restarts the member of this host between two gates. Raises ApplyFailed, EtcdError, InvalidEndpoint."""
     params, run = module.params, runner_of(module)
-    unit, patience = params["service"], Patience(params["wait_timeout"], params["stall_timeout"])
+    unit, patience = params["service"], Timeouts(params["wait_timeout"], params["stall_timeout"])
 
     awaits_return, check_mode = params["wait_for_return"], module.check_mode
     goal = Goal(
         STOPPABLE,
         Identity(params["name"]),
         accept=frozenset(params["accept"]),
-        runs_here=running_member(run, unit),
+        local_member_id=running_member(run, unit),
     )
     with EndpointPool(connection_of(params)) as pool, contextlib.ExitStack() as stack:
         change = Change("", unit)

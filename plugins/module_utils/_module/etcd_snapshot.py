@@ -14,7 +14,7 @@ import typing as t
 from .._core.backup.snapshots import Retention, Snapshot
 from .._core.state.model import hex_id
 from .._operations.backup.backups import remove_outdated, replacement
-from .._operations.backup.snapshot import Taken, take_snapshot
+from .._operations.backup.snapshot import SnapshotResult, take_snapshot
 from .._operations.backup.snapshot_input import open_snapshot
 from .._operations.backup.snapshot_records import record_warnings, snapshot_data, write_record
 from .._operations.backup.verification import read_snapshot
@@ -56,7 +56,7 @@ def provide_snapshot(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     }
 
 
-def _take(params: t.Mapping[str, t.Any], path: str, check_mode: bool) -> Taken:
+def _take(params: t.Mapping[str, t.Any], path: str, check_mode: bool) -> SnapshotResult:
     with EndpointPool(connection_of(params)) as pool:
         if check_mode or not params["rehearse_with"]:
             return take_snapshot(pool, path, params["stall_timeout"], check_mode)
@@ -70,7 +70,7 @@ def _take(params: t.Mapping[str, t.Any], path: str, check_mode: bool) -> Taken:
     return taken._replace(snapshot=snapshot)
 
 
-def _history(snapshot: Snapshot | None, taken: Taken | None) -> tuple[str | None, int | None]:
+def _history(snapshot: Snapshot | None, taken: SnapshotResult | None) -> tuple[str | None, int | None]:
     """Id and revision of the cluster, in check mode as they are now."""
     if snapshot:
         return snapshot.cluster_id, snapshot.revision
@@ -83,7 +83,7 @@ def _lines(paths: t.Iterable[str]) -> str:
     return "".join(f"{path}\n" for path in sorted(paths))
 
 
-def _speed(taken: Taken | None) -> Result:
+def _speed(taken: SnapshotResult | None) -> Result:
     if taken is None or taken.snapshot is None:
         return {"seconds": None, "bytes_per_second": None}
     return {

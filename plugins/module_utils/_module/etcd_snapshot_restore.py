@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
-from .._core.backup.restore_checks import revision_overflow, shared_address, too_new
+from .._core.backup.restore_checks import check_revision_bump, check_snapshot_version, check_unique_addresses
 from .._core.refusals import refusal as codes
 from .._core.refusals.refusal import Refusal
 from .._core.state.model import hex_id
@@ -17,10 +17,10 @@ from .._core.state.versions import minor_of
 from .._formats.first_files import BUMP, FirstMember, NewCluster, restored_cluster
 from .._operations.backup.snapshot_input import open_snapshot
 from .._operations.backup.snapshot_records import record_warnings
-from .._operations.backup.verification import unusable
+from .._operations.backup.verification import path_error
 from .._operations.cluster.exceptions import Refused
 from .._operations.restore.paths import nearest_existing, require_replaceable, resolve_layout
-from .._operations.restore.restore import Restoration, Restored, restore, stage
+from .._operations.restore.restore import RestoreRequest, RestoreResult, restore, stage
 from .._operations.restore.writer import NewMember
 from .identity_options import peer_urls_of
 from .results import Result
@@ -36,13 +36,13 @@ def restore_member(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     if params["release"] and minor_of(params["release"]) is None:
         message = f"{params['release']!r} is not an etcd version"
         raise Refused(Refusal(codes.VERSION_UNSUPPORTED, message, "Set release to a version such as 3.6.16."))
-    refusal = shared_address(initial_cluster)
+    refusal = check_unique_addresses(initial_cluster)
     if refusal:
         raise Refused(refusal)
     try:
         return _restore(params, initial_cluster, check_mode)
     except OSError as error:
-        raise unusable(params["data_dir"], error) from error
+        raise path_error(params["data_dir"], error) from error
 
 
 def _restore(params: t.Mapping[str, t.Any], members: t.Mapping[str, tuple[str, ...]], check_mode: bool) -> Result:
@@ -51,13 +51,13 @@ def _restore(params: t.Mapping[str, t.Any], members: t.Mapping[str, tuple[str, .
     require_replaceable(layout, path)
     scratch = None if check_mode else nearest_existing(layout.data_dir)
     with open_snapshot(path, scratch, params.get("max_size"), bool(params.get("skip_hash_check"))) as snapshot:
-        refusal = too_new(path, snapshot.storage_version or snapshot.cluster_version, params["release"])
-        refusal = refusal or revision_overflow(snapshot.revision or 0, bump)
+        refusal = check_snapshot_version(path, snapshot.storage_version or snapshot.cluster_version, params["release"])
+        refusal = refusal or check_revision_bump(snapshot.revision or 0, bump)
         if refusal:
             raise Refused(refusal)
         cluster = restored_cluster(members, params["initial_cluster_token"], snapshot.sha256, bump)
         member = NewMember(snapshot, params["name"], cluster, bump)
-        wanted = Restoration(member, layout, params["replace"], params.get("rehearse_with"))
+        wanted = RestoreRequest(member, layout, params["replace"], params.get("rehearse_with"))
         make = stage if params["state"] == "staged" else restore
         return _result(member, make(wanted, check_mode))
 
@@ -70,7 +70,7 @@ def _not_a_member(name: str, initial_cluster: t.Iterable[str]) -> Refusal:
     )
 
 
-def _result(wanted: NewMember, restored: Restored) -> Result:
+def _result(wanted: NewMember, restored: RestoreResult) -> Result:
     before, cluster = restored.before, wanted.cluster
     after = f"member {wanted.name} of the cluster {hex_id(cluster.cluster_id)}\n"
     held = f"data of the cluster {hex_id(before.cluster_id)}\n" if before.cluster_id else "no data\n"

@@ -9,8 +9,8 @@ from __future__ import annotations
 
 import typing as t
 
-from .._core.member.identity import Identity, InvalidMemberIDError, member_id_readings
-from .._core.member.join import is_readable
+from .._core.member.identity import Identity, InvalidMemberIDError, parse_member_id
+from .._core.member.join import is_valid_member_name
 from .._core.member.plan import PRESENT
 from .._core.refusals import refusal as codes
 from .._core.refusals.refusal import Refusal
@@ -33,7 +33,7 @@ def identity_of(params: t.Mapping[str, t.Any]) -> Identity:
                 "Set name, peer_urls or member_id.",
             )
         )
-    if params["state"] == PRESENT and not is_readable(name):
+    if params["state"] == PRESENT and not is_valid_member_name(name):
         raise Refused(
             Refusal(
                 codes.AMBIGUOUS_IDENTITY,
@@ -61,7 +61,7 @@ def member_ids_of(text: str | None) -> tuple[int, ...]:
     if text is None:
         return ()
     try:
-        return member_id_readings(text)
+        return parse_member_id(text)
     except InvalidMemberIDError as problem:
         raise Refused(
             Refusal(

@@ -12,13 +12,13 @@ import typing as t
 from .._core.config.member_address import kept_address
 from .._formats.x509 import NoCertificate, read_certificate
 from .._operations.host.local_address import is_local
-from .._operations.host.service import variables_in
+from .._operations.host.service import read_environment_file
 
 
 def find_address(params: t.Mapping[str, t.Any]) -> str | None:
     """The address that the host's member keeps. Raises OSError and UnicodeError."""
     name = _first_alt_name(params["certificate"]) if params["certificate"] else ""
-    return kept_address(params["urls"], variables_in(params["settings_file"]), name, is_local)
+    return kept_address(params["urls"], read_environment_file(params["settings_file"]), name, is_local)
 
 
 def _first_alt_name(path: str) -> str:

@@ -12,7 +12,7 @@ import os
 import typing as t
 
 from .._client.errors import EtcdError
-from .._core.deploy.run_lease import lost
+from .._core.deploy.run_lease import check_still_held
 from .._core.refusals.refusal import Refusal
 from .._operations.cluster.exceptions import Refused
 from .._operations.host.host_files import HostFileProblem
@@ -161,7 +161,7 @@ def require_lease(module: AnsibleModule, unit: str) -> None:
     """
     try:
         refusal = lease_file.change(
-            lease_file.DIRECTORY, unit, lambda found, _now: lost(found, module.params["run_id"]), check=True
+            lease_file.DIRECTORY, unit, lambda found, _now: check_still_held(found, module.params["run_id"]), check=True
         )
     except lease_file.LeaseProblem as problem:
         module.fail_json(msg=f"{problem}.")

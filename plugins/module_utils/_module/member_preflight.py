@@ -14,7 +14,7 @@ from .._client.errors import PREFLIGHT_FAILED, EtcdError
 from .._core.config.environment import text_of
 from .._core.service.preflight import PreflightFailed
 from .._core.service.unit_check import service_values
-from .._operations.host.service import Runner, find_service, variables_in
+from .._operations.host.service import Runner, find_service, read_environment_file
 from .._operations.service.preflight_ports import check_ports
 from .._operations.service.preflight_quota import check_changed_quota
 from .._operations.service.preflight_systemd import check_calendar, check_unit, live_unit
@@ -68,4 +68,4 @@ def _settings(params: t.Mapping[str, t.Any], staged: t.Mapping[str, str]) -> dic
     path = staged.get(params["settings_file"], params["settings_file"])
     if not os.path.exists(path):
         raise PreflightFailed(f"the settings file {path} does not exist", "Correct etcd_cluster_config_dir.")
-    return variables_in(path)
+    return read_environment_file(path)

@@ -9,13 +9,13 @@ from __future__ import annotations
 
 import typing as t
 
-from .._core.backup.restore_plan import Source, restoration
-from .._core.state.hosts import Consents, Host
+from .._core.backup.restore_plan import Source, plan_restore
+from .._core.state.hosts import Host, Overrides
 from .._formats.first_files import restored_cluster
 from .._operations.admin.deployment import Planner
 
 
-def restoration_planner(params: t.Mapping[str, t.Any], hosts: tuple[Host, ...], consents: Consents) -> Planner:
+def restoration_planner(params: t.Mapping[str, t.Any], hosts: tuple[Host, ...], consents: Overrides) -> Planner:
     """Plans with the cluster that etcd_snapshot_restore makes of these hosts and this snapshot."""
     snapshot = params["restore_from"]
     initial_cluster = {host.name: host.peer_urls for host in hosts}
@@ -25,4 +25,4 @@ def restoration_planner(params: t.Mapping[str, t.Any], hosts: tuple[Host, ...], 
         release=snapshot.get("storage_version") or snapshot.get("cluster_version") or "",
         has_authentication=bool(snapshot.get("authentication")),
     )
-    return lambda cluster: restoration(cluster, hosts, source, consents, bool(params["password"]))
+    return lambda cluster: plan_restore(cluster, hosts, source, consents, bool(params["password"]))

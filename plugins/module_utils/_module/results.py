@@ -13,7 +13,7 @@ from .._client.addresses import InvalidEndpoint
 from .._client.errors import NOT_ETCD, PUBLIC_CODES, SERVER_ERROR, EtcdError
 from .._core.output.report import cluster_data, finding_data, health_data, refusal_data, step_data
 from .._core.state.model import hex_id
-from .._operations.cluster.exceptions import ApplyFailed, Freed, Refused, Wait
+from .._operations.cluster.exceptions import ApplyFailed, DefragResult, Refused, Wait
 from .arguments import out_of_range
 
 if t.TYPE_CHECKING:
@@ -92,7 +92,7 @@ def circumstances(stop: ApplyFailed) -> Result:
     }
 
 
-def freed_data(freed: tuple[Freed, ...]) -> list[Result]:
+def freed_data(freed: tuple[DefragResult, ...]) -> list[Result]:
     return [
         {
             "id": hex_id(one.member_id),

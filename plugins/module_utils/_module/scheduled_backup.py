@@ -23,7 +23,7 @@ from .._client.endpoint import Connection
 from .._client.errors import EtcdError
 from .._core.backup.backups import backup_seconds, offsite_seconds
 from .._core.backup.snapshots import Retention, Snapshot
-from .._operations.backup.backups import place, rehearsal_status, remove_outdated, staging_path
+from .._operations.backup.backups import rehearsal_status, remove_outdated, staging_path, store_snapshot
 from .._operations.backup.offsite import copy_offsite
 from .._operations.backup.scheduled_backups import read_last_run, update_last_run
 from .._operations.backup.snapshot import take_snapshot
@@ -104,7 +104,7 @@ class _Backup:
             taken = take_snapshot(pool, staging_path(directory), silence, check_mode=False)
         self.warnings += taken.warnings
         self.result["damaged_members"] = list(taken.damaged)
-        return place(t.cast(Snapshot, taken.snapshot), directory)
+        return store_snapshot(t.cast(Snapshot, taken.snapshot), directory)
 
     def _limit_time(self, size: int) -> None:
         """The recorded deadline lets `check` report a run that was killed."""

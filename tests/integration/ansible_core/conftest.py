@@ -9,13 +9,13 @@ import os
 
 import pytest
 
-from tools.matrix import NotHere, Pair, end
+from tools.matrix import Pair, PythonMissing, boundary_pair
 
 
 @pytest.fixture(params=[0, -1], ids=["oldest", "newest"])
 def core(request: pytest.FixtureRequest) -> Pair:
     """The oldest and the newest ansible-core. Without a Python for it the test is left out, and on CI it fails."""
     try:
-        return end(request.param)
-    except NotHere as absent:
+        return boundary_pair(request.param)
+    except PythonMissing as absent:
         (pytest.fail if os.environ.get("CI") else pytest.skip)(str(absent))

@@ -13,9 +13,9 @@ import pytest
 
 from tests.ansible_playbook import PROGRAM
 from tests.integration.site import Site, hosts_with_systemd
-from tools.compatibility.pythons import FAILED, PASSED, ends_on, on_hosts
+from tools.compatibility.pythons import FAILED, PASSED, host_pythons, outcomes_for
 from tools.matrix import Pair, prepare
-from tools.release import build_anew, install
+from tools.release import build_artifact, install
 
 SECONDS = 900
 """Each ansible-core is installed first, beside all other tests."""
@@ -24,8 +24,8 @@ pytestmark = [pytest.mark.slow, pytest.mark.timeout(SECONDS)]
 
 
 def test_hosts_change_a_cluster(core: Pair):
-    here = list(on_hosts().items())
-    ends = ends_on(core, dict((here[0], here[-1])))
+    here = list(host_pythons().items())
+    ends = outcomes_for(core, dict((here[0], here[-1])))
     assert PASSED in ends.values()
     assert FAILED not in ends.values()
 
@@ -35,7 +35,7 @@ def test_the_role_of_the_artifact_deploys_a_cluster_and_then_plans_nothing(
 ):
     python = prepare(core)
     monkeypatch.setenv(PROGRAM, str(python.with_name("ansible-playbook")))
-    for name, value in install(build_anew(tmp_path / "artifact"), python, tmp_path / "collections").items():
+    for name, value in install(build_artifact(tmp_path / "artifact"), python, tmp_path / "collections").items():
         monkeypatch.setenv(name, value)
     with hosts_with_systemd(tmp_path, "n1") as hosts:
         site = Site(tmp_path, hosts)

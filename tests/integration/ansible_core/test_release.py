@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from tools.matrix import Pair
-from tools.release import build_anew, try_out
+from tools.release import build_artifact, smoke_test
 
 from .test_cores import SECONDS
 
@@ -19,5 +19,5 @@ from .test_cores import SECONDS
 @pytest.mark.slow
 @pytest.mark.timeout(SECONDS)
 def test_the_demo_runs_from_the_artifact_also_after_a_release_that_failed(core: Pair, tmp_path: Path):
-    build_anew(tmp_path / "1.2.3")
-    try_out(build_anew(tmp_path / "1.2.3"), core)
+    build_artifact(tmp_path / "1.2.3")
+    smoke_test(build_artifact(tmp_path / "1.2.3"), core)

@@ -58,7 +58,7 @@ def test_nobody_listens(client):
     url = f"http://{servers.free_address()}"
     error = failed(errors.CONNECTION_REFUSED, client(url).status)
     assert error.sent is False
-    assert error.message == f"asking the status of {url}: Connection refused"
+    assert error.message == f"requesting the status of {url}: Connection refused"
 
 
 @pytest.mark.parametrize("host", ["no-such-host.invalid", "two..dots", "a" * 64])

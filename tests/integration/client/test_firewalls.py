@@ -62,12 +62,12 @@ def asked_through(firewall: str, transport: str) -> list[str]:
             "connection_refused",
             "No route to host; most likely a firewall",
         ),
-        ("DROP", "timeout", "no connection in time; most likely a firewall drops"),
+        ("DROP", "timeout", "the connection timed out; most likely a firewall drops"),
     ],
 )
 def test_a_firewall_is_named_with_the_ports(firewall, code, words, transport):
     endpoint, probe = asked_through(firewall, transport)
-    assert endpoint.startswith(f"{code}|asking the status of http://127.0.0.1:2379: {words}"), endpoint
+    assert endpoint.startswith(f"{code}|requesting the status of http://127.0.0.1:2379: {words}"), endpoint
     assert "client port (2379" in endpoint
     assert "peer port (2380)" in endpoint
     assert probe.startswith(words)

@@ -250,4 +250,4 @@ def test_a_slow_handshake_leaves_less_time_for_the_answer(clock):
             servers.silent(secured)
 
     with servers.server(answer) as address:
-        assert look_at(f"https://{address}", "", "", timeout=NEVER).problem == "it did not answer in time"
+        assert look_at(f"https://{address}", "", "", timeout=NEVER).problem == "it did not respond in time"

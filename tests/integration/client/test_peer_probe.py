@@ -62,7 +62,7 @@ def test_a_member_of_another_cluster(cluster):
     reason = unreachable(cluster.leader.peer_url, PLAIN, 0xABC)
     assert (
         reason
-        == f"a member of another cluster answers there: cluster id {cluster.leader.status()['cluster_id']:x}, not abc"
+        == f"it belongs to a member of another cluster: cluster ID {cluster.leader.status()['cluster_id']:x}, not abc"
     )
 
 
@@ -85,7 +85,7 @@ def test_a_paused_member_takes_connections_and_that_is_noted(cluster, clock):
     try:
         probe = probe_peer_url(member.peer_url, PLAIN, 1, PATIENCE)
         assert probe.reachable
-        assert "did not say which cluster" in probe.reason
+        assert "did not report its cluster ID" in probe.reason
     finally:
         member.resume()
 
@@ -113,11 +113,11 @@ def test_a_ca_that_only_peers_know(secured):
 
 
 def test_a_tls_member_given_as_http(secured):
-    assert "speaks TLS" in unreachable(secured.leader.peer_url.replace("https:", "http:"))
+    assert "uses TLS" in unreachable(secured.leader.peer_url.replace("https:", "http:"))
 
 
 def test_a_plaintext_member_given_as_https(cluster, trusting):
-    assert "does not speak TLS" in unreachable(cluster.leader.peer_url.replace("http:", "https:"), trusting)
+    assert "does not use TLS" in unreachable(cluster.leader.peer_url.replace("http:", "https:"), trusting)
 
 
 # -- others ------------------------------------------------------------------------------------------------------------
@@ -130,7 +130,7 @@ def test_a_certificate_for_another_host(trusting):
 
 def test_a_web_server():
     with servers.server(servers.http("200 OK", "text/html", "<html>")) as address:
-        assert unreachable(f"http://{address}") == "it answers HTTP 200 OK, not as an etcd peer"
+        assert unreachable(f"http://{address}") == "it responds with HTTP 200 OK, not as an etcd peer"
 
 
 def test_an_ssh_server():

@@ -165,7 +165,7 @@ def test_an_expired_client_certificate(secured, client, write):
             secured.leader.client_url, ca_cert=secured.connection["ca_cert"], client_cert=certificate, client_key=key
         )
     )
-    assert "in date" in error.next_step
+    assert "currently valid" in error.next_step
 
 
 def test_another_ca_than_the_servers(secured, client, tmp_path):
@@ -228,13 +228,13 @@ UNUSABLE = {
         "cannot read ca_cert /nonexistent/ca.pem: No such file or directory",
     ),
     "ca_cert cannot be read": ({"ca_cert": "/"}, "cannot read ca_cert /: Is a directory"),
-    "ca_cert is no PEM": ({"ca_cert": __file__}, "holds no certificate"),
+    "ca_cert is no PEM": ({"ca_cert": __file__}, "contains no certificate"),
     "client_cert is missing": (
         {"client_cert": "/nonexistent/c.pem", "client_key": __file__},
         "cannot read client_cert /nonexistent/c.pem",
     ),
     "client_key without client_cert": ({"client_key": __file__}, "without client_cert"),
-    "client_cert is no PEM": ({"client_cert": __file__, "client_key": __file__}, "holds no certificate"),
+    "client_cert is no PEM": ({"client_cert": __file__, "client_key": __file__}, "contains no certificate"),
 }
 
 

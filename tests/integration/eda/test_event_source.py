@@ -104,7 +104,7 @@ def test_a_lost_quorum_is_told():
     with Cluster(3) as cluster, watching(**cluster.connection, request_timeout=2) as told:
         for follower in cluster.followers:
             follower.kill()
-        assert told.first("quorum_lost")["message"].startswith("Nothing can be written: ")
+        assert told.first("quorum_lost")["message"].startswith("The cluster cannot accept writes: ")
 
 
 @pytest.mark.parametrize(

@@ -117,9 +117,7 @@ def test_without_a_quorum_the_members_are_listed_with_a_warning(etcd_cluster: Cl
         "etcd_unhealthy": names(*etcd_cluster.members),
     }
     assert {variables["etcd_has_quorum"] for variables in found.variables.values()} == {False}
-    assert "The cluster has no quorum: nothing can be written, and the member list may be stale." in " ".join(
-        found.said.split()
-    )
+    assert "The cluster has no quorum: writes fail, and the member list may be stale." in " ".join(found.said.split())
 
 
 @pytest.mark.etcd(size=3, dead=1)
@@ -296,12 +294,12 @@ def test_options_may_be_templates_and_in_a_vault(etcd_cluster: Cluster, file: In
 
 WRONG: list[tuple[dict[str, Any], str]] = [
     ({"password": "wrong"}, "Check username and password."),
-    ({"password": ["wrong"]}, "password has to be a text"),
+    ({"password": ["wrong"]}, "password must be a string"),
     ({"password": None}, "parameters are required together: username, password"),
     ({"ca_cert": "/nowhere/ca.crt"}, "/nowhere/ca.crt"),
     ({"endpoint": "http://10.0.0.1:2379"}, "there is no option endpoint: the options are ansible_host_from,"),
     ({"endpoints": []}, "endpoints is empty"),
-    ({"endpoints": ["http://root:wrong@127.0.0.1:2379"]}, "an endpoint carries a user name before its host"),
+    ({"endpoints": ["http://root:wrong@127.0.0.1:2379"]}, "an endpoint contains a user name"),
     ({"endpoints": "{{ nobody_knows }}"}, "the template in endpoints cannot be filled in: 'nobody_knows' is undefined"),
     ({"group": "not-a-group"}, "group is 'not-a-group'"),
     ({"hostname_from": "moon"}, "hostname_from"),

@@ -238,7 +238,7 @@ def test_without_a_quorum_to_log_in_the_endpoints_say_what_they_tell_anyone(
     run = look_at(cluster, transport=transport, request_timeout=3)
 
     assert run.refusal == "no_quorum", run
-    assert f"{survivor.client_url} answers (etcd {version}, " in run.message
+    assert f"{survivor.client_url} responds (etcd {version}, " in run.message
     told = {found["endpoint"]: found for found in run["endpoints"]}
     assert {url: found["answers"] for url, found in told.items()} == {
         survivor.client_url: True,
@@ -255,7 +255,7 @@ def test_without_a_quorum_to_log_in_the_endpoints_say_what_they_tell_anyone(
 def test_every_refusal_says_who_answers_where_nobody_can_log_in(cluster: Cluster):
     run = ensure(cluster, cluster.spare(), request_timeout=2)
     assert run.refusal == "no_quorum", run
-    assert f"{cluster.live[0].client_url} answers (etcd 3.7.3, RAFT NO LEADER)" in run.message
+    assert f"{cluster.live[0].client_url} responds (etcd 3.7.3, RAFT NO LEADER)" in run.message
 
 
 def storage_other_than(version: str, cluster: Cluster) -> str | None:

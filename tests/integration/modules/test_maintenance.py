@@ -146,7 +146,7 @@ def test_each_member_is_defragmented_the_leader_last(cluster: Cluster, transport
     assert sizes(cluster)[before][0] == made["defragmented"][-1]["after"]
     again = defrag(cluster, transport=transport)
     assert not again.changed
-    assert "per cent" in again["left_alone"][0]["reason"]
+    assert "% free" in again["left_alone"][0]["reason"]
 
 
 @pytest.mark.etcd(size=3, timing="default")
@@ -225,7 +225,7 @@ def test_an_alarm_stays_on_while_the_keys_themselves_are_too_much(cluster: Clust
     refused = disarm(cluster, compact=True)
     assert refused.refusal == "space_not_freed"
     assert "Delete keys" in refused.message
-    assert "per cent of a quota of 16777216" in refused.message
+    assert "% of a quota of 16777216" in refused.message
     assert refuses_writes(cluster)
     cluster.etcdctl("del", "--prefix", "key")
     assert disarm(cluster, compact=True).done[-1] == "disarm_nospace"

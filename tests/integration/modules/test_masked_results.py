@@ -30,7 +30,7 @@ def test_a_member_that_would_start_with_asterisks_is_not_added(cluster: Cluster)
             with untouched(cluster):
                 refused = ensure(cluster, host, check_mode, **as_user(password))
             assert not refused.ok
-            assert "Give the user another" in refused.message.replace("********", "g")
+            assert "Change the password" in refused.message.replace("********", "g")
             assert refused["changed"] is False
     assert ensure(cluster, host, **as_user("127.0.0.1")).refusal == "masked_result"
     assert listed(cluster) == {"etcd1": "voter"}

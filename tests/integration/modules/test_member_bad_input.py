@@ -128,7 +128,7 @@ def test_what_is_no_member_id_is_refused(quiet: Cluster, member_id: str, state: 
     with untouched(quiet):
         run = ensure(quiet, member_id=member_id, state=state)
     assert run.refusal == "ambiguous_identity", run
-    assert "member id" in run.message
+    assert "member ID" in run.message
 
 
 @pytest.mark.parametrize("state", ["present", "promoted", "absent"])
@@ -219,7 +219,7 @@ def test_no_endpoint_at_all_is_said_plainly(quiet: Cluster, endpoints: list[str]
         run = ensure(quiet, name="etcd1", endpoints=endpoints)
     assert run.error == "not_etcd", run
     assert "endpoint" in run.message
-    assert "fault of this module" not in run.message
+    assert "internal module error" not in run.message
 
 
 @pytest.mark.parametrize("transport", ["auto", "gateway", "grpc"])

@@ -123,7 +123,7 @@ def test_the_endpoint_of_a_learner_alone_is_not_enough_and_that_is_said(cluster:
         run = ensure(cluster, learner, state="promoted", endpoints=[learner.client_url], wait_timeout=NEVER)
     assert run.error == "server_error", run
     assert "learner" in run.message
-    assert "voter" in run.message
+    assert "voting member" in run.message
 
 
 @pytest.mark.etcd(size=1, learners=1, auth=True)
@@ -178,7 +178,7 @@ def test_a_voter_that_hears_the_leader_and_is_not_heard_counts_as_down(cluster: 
 
     for run in (added, removed):
         assert run.refusal == "would_lose_quorum", run
-        assert f"{mute.name} hears the leader, but is not heard by it" in run.message
+        assert f"{mute.name} follows the leader but cannot send requests to it" in run.message
     assert ensure(cluster, mute, state="absent", **options).done == ["remove"]
     writable(cluster)
 

@@ -308,7 +308,7 @@ def test_a_lock_whose_answer_was_lost_is_waited_for_until_it_ends_and_taken_agai
     assert run.done == ["add_learner"], run
     assert recording.changes == ["/cluster/member/add"]
     assert run.waited_for == ["cluster_unsettled"]
-    assert "whose answer was lost" in run["waits"][0]["message"]
+    assert "whose response was lost" in run["waits"][0]["message"]
     assert listed(etcd_cluster) == {**voters("etcd1"), host.name: "unstarted learner"}
 
 

@@ -204,7 +204,7 @@ def test_a_learner_that_is_cut_off_is_not_promoted_on_an_idle_cluster(cluster: C
         run = ensure(cluster, learner, state="promoted", wait_timeout=3)
 
     assert run.refusal == "learner_not_live", run
-    assert "cut off" in run.message
+    assert "disconnected from the leader" in run.message
     learner.heal()
     assert ensure(cluster, learner, state="promoted").done == ["promote"]
 
@@ -220,7 +220,7 @@ def test_a_learner_that_stands_still_is_reported_as_stalled(cluster: Cluster):
         run = ensure(cluster, learner, state="promoted", stall_timeout=2, wait_timeout=NEVER)
 
     assert run.refusal == "learner_stalled"
-    assert "per cent" in run.message
+    assert "%)" in run.message
     learner.heal()
     assert ensure(cluster, learner, state="promoted").done == ["promote"]
 

@@ -213,7 +213,7 @@ def test_a_server_with_a_certificate_of_others_is_no_peer_where_members_prove_th
     with servers.server(servers.silent, context) as address, untouched(cluster):
         run = ensure(cluster, name=cluster.followers[0].name, peer_urls=[f"https://{address}"])
     assert run.refusal == "peer_url_unreachable"
-    assert "its certificate is of a CA that ca_cert does not know" in run.message
+    assert "its certificate is not trusted by ca_cert" in run.message
 
 
 @pytest.mark.etcd(size=3)
@@ -248,7 +248,7 @@ def test_the_address_of_another_member_is_recognised_under_another_name(cluster:
     with untouched(cluster):
         run = ensure(cluster, name=member.name, peer_urls=[other.peer_url.replace("127.0.0.1", "localhost")])
     assert run.refusal == "peer_url_unreachable"
-    assert f"{other.name} is there, under another name of its host" in run.message
+    assert f"{other.name} uses this address under another host name" in run.message
 
 
 # -- learners ----------------------------------------------------------------------------------------------------------

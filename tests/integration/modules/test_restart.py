@@ -67,7 +67,7 @@ def test_on_the_host_of_another_member_nothing_is_restarted(cluster, restart, mo
     monkeypatch.setattr(operation, "find_service", lambda _run, _unit: Service(pid=here.pid))
     run = restart(named, unit=pytest.fail)
     assert (run.refusal, run["changed"]) == ("ambiguous_identity", False)
-    assert f"cannot restart {named.name} on this host, whose etcd is {here.name}" in run.message
+    assert f"cannot restart {named.name} on this host, which runs {here.name}" in run.message
     assert restart(here).done == ["restart"]
 
 
@@ -99,7 +99,7 @@ def test_a_member_that_does_not_come_back_is_told_as_changed(cluster, restart):
     follower = cluster.followers[0]
     run = restart(follower, unit=follower.stop, wait_timeout=1)
     assert (run.refusal, run["changed"]) == ("cluster_unsettled", True)
-    assert f"{follower.name} does not answer" in run.message
+    assert f"{follower.name} does not respond" in run.message
 
 
 @pytest.mark.etcd(size=3)

@@ -23,7 +23,7 @@ from typing import Any
 import pytest
 import trustme
 import yaml
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import GROWING
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import PARTIAL_SUFFIX
 
 from etcd_testbed import Cluster
 from etcd_testbed.certificates import ca_of_testbed
@@ -134,7 +134,7 @@ def test_a_snapshot_is_private_from_its_first_byte_on(etcd_cluster: Cluster, tmp
         os.umask(before)
     record_modes()
     assert taken.changed
-    assert f"etcd.db{GROWING}" in modes
+    assert f"etcd.db{PARTIAL_SUFFIX}" in modes
     assert set().union(*modes.values()) == {0o600}
 
 

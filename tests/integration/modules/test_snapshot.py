@@ -176,7 +176,7 @@ def test_a_learner_is_not_asked(cluster: Cluster, tmp_path: Path):
 def test_what_is_left_of_a_cluster_can_still_be_saved(cluster: Cluster, tmp_path: Path):
     run = snapshot(cluster, tmp_path / "etcd.db", request_timeout=1)
     assert run.changed, run
-    assert "so the snapshot may not hold what the other members have" in run.warnings
+    assert "so the snapshot may lack writes that other members have" in run.warnings
 
 
 @pytest.mark.etcd(size=1)
@@ -215,8 +215,8 @@ def flipped(content: bytes, position: int) -> bytes:
 BAD = {
     "empty": (lambda content: b"", "not_a_snapshot", "it is empty"),
     "foreign": (lambda content: b"PK" * 40_000, "not_a_snapshot", "it has no meta page"),
-    "cut off": (lambda content: content[:-4096], "snapshot_damaged", "it was cut off"),
-    "without its checksum": (lambda content: content[:-32], "snapshot_damaged", "has no checksum"),
+    "cut off": (lambda content: content[:-4096], "snapshot_damaged", "it is truncated"),
+    "without its checksum": (lambda content: content[:-32], "snapshot_damaged", "has no trailing checksum"),
     "with another first byte": (lambda content: flipped(content, 0), "snapshot_damaged", "its SHA-256 should be"),
     "with another byte in a meta page": (lambda content: flipped(content, 30), "snapshot_damaged", "its SHA-256"),
     "with another last byte": (lambda content: flipped(content, -1 % len(content)), "snapshot_damaged", "its SHA-256"),

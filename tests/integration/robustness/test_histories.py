@@ -135,7 +135,7 @@ def test_releases_differ_where_the_collections_own_table_says_so():
     difference = compare(*(carry_out(each.setting, steps_of(each), "1") for each in (old, new))).difference
     assert difference
     assert difference.rule
-    assert difference.rule.summary == "no member can be added while any voter is down"
+    assert difference.rule.summary == "no member can be added while any voting member is down"
 
 
 def test_a_search_that_is_killed_leaves_no_workers(tmp_path):

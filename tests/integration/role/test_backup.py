@@ -165,5 +165,5 @@ def test_check_fails_for_a_scheduled_backup_that_failed(etcd_cluster: Cluster, p
     failed = play("quorum.etcd.check", "Stop if somebody has to act", etcd_cluster, *given)
     assert failed["msg"].splitlines() == [
         "FAILURE: The last backup on etcd1 failed: There is no room.",
-        "The newest backup is of 2026-12-17 03:02 UTC on etcd1, 20.5 MB.",
+        "The newest backup is from 2026-12-17 03:02 UTC on etcd1, 20.5 MB.",
     ]

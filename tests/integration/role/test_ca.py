@@ -195,7 +195,7 @@ def test_where_the_inventory_is_in_no_one_place_a_directory_has_to_be_named(cont
     inventories = [word for source in given for word in ("-i", source)]
     variables = [word for name, value in controller.facts().items() for word in ("-e", f"{name}={value}")]
     run = controller.run("quorum.etcd.plan", *inventories, "-e", "etcd_cluster_group=all", *variables)
-    assert "Set etcd_cluster_ca_dir to a directory on localhost that survives" in run.failures[0]
+    assert "Set etcd_cluster_ca_dir to a persistent directory on localhost" in run.failures[0]
     assert reason in run.failures[0]
     assert all(source in run.failures[0] for source in given if "," not in source)
 

@@ -100,12 +100,12 @@ def test_what_etcd_can_use_is_accepted(tmp_path, ca):
 @pytest.mark.parametrize(
     ("fault", "words"),
     [
-        ({"ends": NOW - datetime.timedelta(hours=1)}, "n1.crt has expired less than a day ago"),
-        ({"begins": NOW + 3 * DAY}, "n1.crt is not valid before 2 days from now"),
-        ({"names": ("n1.example.org",)}, "n1.crt does not name 10.0.0.1, but n1.example.org"),
-        ({"names": ()}, "n1.crt does not name 10.0.0.1, but nothing"),
-        ({"usages": (CLIENT,)}, "n1.crt is not for serverAuth, but for clientAuth"),
-        ({"usages": (SERVER,)}, "n1.crt is not for clientAuth, but for serverAuth"),
+        ({"ends": NOW - datetime.timedelta(hours=1)}, "n1.crt expired less than a day ago"),
+        ({"begins": NOW + 3 * DAY}, "n1.crt is not valid until 2 days from now"),
+        ({"names": ("n1.example.org",)}, "n1.crt is not valid for 10.0.0.1 (it covers n1.example.org"),
+        ({"names": ()}, "n1.crt is not valid for 10.0.0.1 (it covers nothing"),
+        ({"usages": (CLIENT,)}, "n1.crt does not allow serverAuth (it allows clientAuth)"),
+        ({"usages": (SERVER,)}, "n1.crt does not allow clientAuth (it allows serverAuth)"),
     ],
 )
 def test_a_certificate_with_one_fault_is_refused_with_that_one(tmp_path, ca, fault, words):
@@ -118,7 +118,7 @@ def test_a_key_of_another_certificate_is_refused(tmp_path, ca):
     files = give(tmp_path, ca)
     (tmp_path / "n1.key").write_bytes(pem_of(ec.generate_private_key(ec.SECP256R1())))
     assert refused(check(files)) == (
-        f"{files['key']} is not the key of {files['certificate']}: the two must belong together"
+        f"{files['key']} is not the key of {files['certificate']}: use a matching key and certificate"
     )
 
 
@@ -149,7 +149,7 @@ def test_a_bundle_that_is_no_ca_is_refused(tmp_path, ca):
 def test_a_signature_that_only_claims_to_be_of_the_ca_is_refused(tmp_path, ca):
     """It says the right names and key identifiers, which is all that can be read of it; TLS finds it out."""
     forged = give(tmp_path, ca, signing_key=ec.generate_private_key(ec.SECP256R1()))
-    assert "a TLS handshake of" in refused(check(forged))
+    assert "the TLS handshake between" in refused(check(forged))
 
 
 def test_a_common_name_is_refused_where_etcd_takes_it_for_a_user(tmp_path, ca):

@@ -69,7 +69,7 @@ def test_a_certificate_that_is_not_the_one_served_is_told_from_it(etcd_cluster, 
     mine = {"certificate": str(tmp_path / "crt"), "key": str(tmp_path / "key")}
     assert proof(etcd_cluster, **mine, accepted_by=both_urls(etcd_cluster)).ok
     run = proof(etcd_cluster, **mine, served_at=both_urls(etcd_cluster))
-    assert (run.error, "serves another certificate than" in run.message) == ("tls_error", True)
+    assert (run.error, "serves a certificate other than" in run.message) == ("tls_error", True)
 
 
 @pytest.mark.etcd(size=1, tls=True)
@@ -125,7 +125,7 @@ def found(given: dict[str, str | None] | None = None, **contents: str | None) ->
         "contents": texts,
         "files": dict.fromkeys((f"/pki/{file}" for file in FILES), "checksum"),
         "certificates": [
-            {"path": f"/pki/{kind}.crt", "due": "another certificate was given", "given": text, "usable": True}
+            {"path": f"/pki/{kind}.crt", "due": "a different certificate was provided", "given": text, "usable": True}
             for kind, text in (given or {}).items()
         ],
         "expiring": [],
@@ -144,7 +144,7 @@ def test_the_plan_reads_real_certificates():
     assert plan(found({"server": leaf(new)}, **has), pem(new), private=False).refusal == "untrusted_certificate"
     assert plan(found({"server": leaf(new)}), pem(new), private=False).ok
     run = plan(found(server="no certificate"), pem(old))
-    assert run.message.startswith("server.crt of n1: it holds no certificate in PEM form")
+    assert run.message.startswith("server.crt of n1: it contains no certificate in PEM format")
 
 
 def test_the_plan_names_what_is_due_and_who_proves_it_one_after_the_other():

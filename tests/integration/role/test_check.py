@@ -94,7 +94,7 @@ def test_all_that_is_wrong_is_listed_in_one_message(etcd_cluster: Cluster, check
     assert code == FAILED
     for words in ("One more failure stops all writes", dead.name, "The host gone cannot be reached"):
         assert words in text
-    assert "has no host in the group" not in text
+    assert "is not in the inventory group" not in text
 
 
 @pytest.mark.etcd(size=1, tls=True)

@@ -16,7 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts impo
     UNREADABLE,
     DataDir,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.data_dir import examine
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.data_dir import inspect_data_dir
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.raft_files import examine_raft_files
 
 from etcd_testbed import Cluster
@@ -32,9 +32,9 @@ def test_a_directory_names_its_member_and_cluster_whether_etcd_runs_or_not(versi
         for member in cluster.members:
             status = member.status()
             expected = DataDir(DATA, status["member_id"], status["cluster_id"])
-            assert examine(str(member.data_dir)) == expected
+            assert inspect_data_dir(str(member.data_dir)) == expected
             member.kill()
-            assert examine(str(member.data_dir)) == expected
+            assert inspect_data_dir(str(member.data_dir)) == expected
 
 
 @pytest.mark.slow
@@ -51,14 +51,14 @@ def test_a_log_that_was_cut_into_segments_and_purged_says_the_same():
         assert (found.reason, found.last_index) == ("", member.status()["index"])
         assert 0 < found.snapshot_index <= found.last_index
         segments[0].unlink()
-        assert examine(str(member.data_dir)).member_id == member.member_id
-        assert "no snapshot of what was before" in examine_raft_files(str(member.data_dir)).reason
+        assert inspect_data_dir(str(member.data_dir)).member_id == member.member_id
+        assert "no snapshot covers the entries before" in examine_raft_files(str(member.data_dir)).reason
 
 
 def test_a_log_apart_from_the_directory_is_found(tmp_path):
     with Cluster(1, flags={"wal_dir": str(tmp_path / "wal")}) as cluster:
         member = cluster.members[0]
-        assert examine(str(member.data_dir), str(tmp_path / "wal")) == DataDir(
+        assert inspect_data_dir(str(member.data_dir), str(tmp_path / "wal")) == DataDir(
             DATA, member.status()["member_id"], member.status()["cluster_id"]
         )
 
@@ -70,20 +70,20 @@ def test_etcd_creates_its_log_in_a_directory_on_its_disk_with_its_database(versi
     (disk / "lost+found").mkdir(parents=True)
     with Cluster(1, version=version, flags={"wal_dir": str(disk / "wal")}) as cluster:
         member = cluster.members[0]
-        assert examine(str(member.data_dir), str(disk / "wal")).state == DATA
+        assert inspect_data_dir(str(member.data_dir), str(disk / "wal")).state == DATA
         assert {path.name for path in disk.iterdir()} == {"wal", "lost+found"}
         member.stop()
         (disk / "wal").rename(disk / "unmounted")
-        cluster_id = examine(str(member.data_dir), str(disk / "unmounted")).cluster_id
-        assert examine(str(member.data_dir), str(disk / "wal")).state != DATA
+        cluster_id = inspect_data_dir(str(member.data_dir), str(disk / "unmounted")).cluster_id
+        assert inspect_data_dir(str(member.data_dir), str(disk / "wal")).state != DATA
         shutil.rmtree(member.data_dir / "member")
-        assert examine(str(member.data_dir), str(disk / "unmounted")).state == INCOMPLETE
+        assert inspect_data_dir(str(member.data_dir), str(disk / "unmounted")).state == INCOMPLETE
         assert cluster_id
 
 
 def test_no_directory_and_an_empty_one_hold_nothing(tmp_path):
-    assert examine(str(tmp_path / "nowhere")) == DataDir(ABSENT)
-    assert examine(str(tmp_path)) == DataDir(EMPTY)
+    assert inspect_data_dir(str(tmp_path / "nowhere")) == DataDir(ABSENT)
+    assert inspect_data_dir(str(tmp_path)) == DataDir(EMPTY)
 
 
 def test_a_join_that_failed_leaves_nothing_worth_keeping():
@@ -100,7 +100,7 @@ def test_a_join_that_failed_leaves_nothing_worth_keeping():
                     "ETCD_INITIAL_CLUSTER_STATE": "existing",
                 }
             )
-        assert examine(str(stranger.data_dir)).state in (EMPTY, ABSENT)
+        assert inspect_data_dir(str(stranger.data_dir)).state in (EMPTY, ABSENT)
 
 
 def test_a_database_without_its_log_is_not_taken_for_nothing():
@@ -110,7 +110,7 @@ def test_a_database_without_its_log_is_not_taken_for_nothing():
             cluster.put(f"key{number}", "x" * 10_000)
         member.stop()
         shutil.rmtree(member.data_dir / "member" / "wal")
-        found = examine(str(member.data_dir))
+        found = inspect_data_dir(str(member.data_dir))
         assert found.state == INCOMPLETE
         assert "a database" in found.reason
 
@@ -122,6 +122,6 @@ def test_a_log_that_cannot_be_read_is_said_to_be_so(tmp_path, content):
     log = tmp_path / "member" / "wal"
     log.mkdir(parents=True)
     (log / "0000000000000000-0000000000000000.wal").write_bytes(content)
-    found = examine(str(tmp_path))
+    found = inspect_data_dir(str(tmp_path))
     assert found.state == UNREADABLE
     assert "0000000000000000-0000000000000000.wal" in found.reason

@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.recovery import Remains, assess
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.recovery import SurvivingData, assess
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.offline import read_data_directory
 
 from etcd_testbed import Cluster, Member, releases
@@ -37,7 +37,7 @@ def kill_under_writer(cluster: Cluster) -> int:
 
 def survivor_of(members: list[Member]) -> Member:
     """The one that the core picks."""
-    remains = [Remains(one.name, False, False, read_data_directory(str(one.data_dir))) for one in members]
+    remains = [SurvivingData(one.name, False, False, read_data_directory(str(one.data_dir))) for one in members]
     best = assess(remains).best.name  # type: ignore[union-attr]
     return next(member for member in members if member.name == best)
 
@@ -132,8 +132,8 @@ def test_what_goes_wrong_is_told_and_leaves_nothing(tmp_path, tmp_path_factory):
         missing = snapshot_of(member, dest, cluster.version, program="/nowhere/etcd")
         assert (missing.error, "cannot be started" in missing.message) == ("server_error", True)
         ended = snapshot_of(member, dest, cluster.version, program="/bin/false")
-        assert "ended with code 1" in ended.message
+        assert "exited with code 1" in ended.message
         hanging = snapshot_of(member, dest, cluster.version, program=str(silent), wait_timeout=0.2)
-        assert "it did not answer in time; its last words: none" in hanging.message
+        assert "it did not respond in time; its log: none" in hanging.message
         assert snapshot_of(member, dest, cluster.version, data_dir=str(tmp_path)).refusal == "data_damaged"
         assert not list(tmp_path.iterdir())

@@ -116,7 +116,7 @@ def test_a_cluster_that_is_stopped_is_not_started_with_a_program_that_is_older_t
     assert plan(etcd_cluster, found(member, release=f"{etcd_cluster.minor}.0"))["start"] == [member.name]
     refused = plan(etcd_cluster, found(member, release="3.3.25"))
     assert refused["refusal"]["code"] == "version_unsupported"
-    assert f"need etcd {etcd_cluster.minor}" in refused["refusal"]["message"]
+    assert f"requires etcd {etcd_cluster.minor}" in refused["refusal"]["message"]
 
 
 @pytest.mark.etcd(size=3, dead=1)
@@ -212,7 +212,7 @@ def test_a_member_whose_data_lie_elsewhere_is_not_started_with_an_empty_memory(
         host["data_dir"] = {"path": other, "state": "absent"}
     run = plan(etcd_cluster, *hosts, cluster_name="etcd", **options)
     assert run.refusal == "data_dir_changed"
-    assert f"{etcd_cluster.members[0].data_dir}, and etcd_cluster_data_dir is {other}" in run.message
+    assert f"{etcd_cluster.members[0].data_dir}, but etcd_cluster_data_dir is {other}" in run.message
 
 
 @pytest.mark.etcd(size=2, learners=1)

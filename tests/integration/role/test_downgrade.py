@@ -122,7 +122,7 @@ def test_check_mode_and_validation_change_nothing(etcd_cluster):
 
 @pytest.mark.etcd(size=3, version=NEWEST)
 @pytest.mark.parametrize(
-    ("release", "words"), [(OLDEST, "would skip a minor release"), ("3.7.4", "would go up"), ("3.6", "not a release")]
+    ("release", "words"), [(OLDEST, "skip a minor version"), ("3.7.4", "be upgraded"), ("3.6", "not an etcd version")]
 )
 def test_a_release_that_etcd_cannot_go_down_to_is_refused(etcd_cluster, release, words):
     with untouched(etcd_cluster):
@@ -144,7 +144,7 @@ def test_an_older_program_that_was_put_on_a_host_by_hand_is_started_only_on_data
     with untouched(etcd_cluster):
         refused = restart()
     assert refused.refusal == "version_unsupported"
-    assert f"cannot restart {replaced.name}: its program is etcd {MIDDLE}, and the data of the cluster need" in (
+    assert f"cannot restart {replaced.name}: its binary is etcd {MIDDLE}, but the cluster's data requires" in (
         refused.message
     )
     replaced.stop()
@@ -185,7 +185,7 @@ def test_a_learner_that_died_stands_in_the_way(etcd_cluster):
     learner.kill()
     run = downgrade(etcd_cluster, wait_timeout=0.5)
     assert run.refusal == "another_learner"
-    assert "learners too" in run.message
+    assert "including learners" in run.message
     assert targets(etcd_cluster) == {""}
 
 
@@ -247,4 +247,4 @@ def test_a_downgrade_to_another_release_is_in_the_way(etcd_cluster):
     downgrade(etcd_cluster)
     run = plan_downgrade(etcd_cluster, "3.7.2")
     assert run.refusal == "downgrade_in_progress"
-    assert "a downgrade to 3.6.0 is on" in run.message
+    assert "a downgrade to 3.6.0 is in progress" in run.message

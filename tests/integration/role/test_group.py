@@ -85,8 +85,8 @@ def test_a_part_of_the_group_gets_no_plan(tmp_path, keywords, absent):
     variables = {"etcd_cluster_remove_unlisted": True}
     ended = run([own_play(tmp_path, **keywords), inventory(tmp_path, **variables), "--check"], tmp_path)
     assert plans(ended) == []
-    assert f"{absent} of the group etcd cannot be reached, or takes no part in this run" in failures(ended)[0]
-    assert "without --limit and without serial" in failures(ended)[0]
+    assert f"group etcd are unreachable or excluded from this run: {absent}." in failures(ended)[0]
+    assert "without --limit and serial" in failures(ended)[0]
 
 
 @pytest.mark.parametrize("playbook", ["deploy", "status"])

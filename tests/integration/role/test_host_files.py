@@ -80,10 +80,10 @@ def test_nothing_that_is_logged_holds_the_secret(tmp_path, log_of_the_host):
 @pytest.mark.parametrize(
     ("file", "said"),
     [
-        ({"mode": "rw"}, "the mode rw is not an octal number"),
+        ({"mode": "rw"}, "the mode rw is not a three-digit octal number"),
         ({"owner": "nobody-at-all"}, "there is no user nobody-at-all on this host"),
-        ({"content": None}, "a has neither a content nor a secret"),
-        ({"path": "key"}, "key has both a content and a secret"),
+        ({"content": None}, "a has neither content nor secret"),
+        ({"path": "key"}, "key has both content and secret"),
         ({"path": "key", "content": None, "mode": "99"}, "the mode 99 is not"),
     ],
 )
@@ -103,7 +103,7 @@ def test_wrong_goals_are_told_and_nothing_is_written(tmp_path, file, said):
 def test_a_secret_of_no_file_is_told(tmp_path):
     run = run_main("etcd_host_files", {"secrets": {str(tmp_path / "key"): SECRET}})
     assert not run.ok
-    assert "is among the secrets and not among the files" in run.message
+    assert "is in secrets but not in files" in run.message
 
 
 def written(folder: Path, *names: str) -> Path:

@@ -140,7 +140,7 @@ ELSEWHERE = {
     "boot_id": "another boot",
     "pid_namespace": "pid:[1]",
 }
-BY_NAME = 'quorum.etcd.upgrade (play "Upgrade"), which bob runs on ci-8 since 2026-11-27 18:40:12 UTC as process 4711'
+BY_NAME = 'quorum.etcd.upgrade (play "Upgrade"), run by bob on ci-8 since 2026-11-27 18:40:12 UTC as process 4711'
 
 
 @pytest.fixture
@@ -200,7 +200,7 @@ def test_the_lease_of_another_controller_ends_by_itself_and_not_before(lab):
     code, said = lab.run()
     assert code == 2
     assert BY_NAME in said.replace('\\"', '"')
-    assert "its lease ends by itself in " in said
+    assert "its lease expires in " in said
     lab.held_elsewhere(ttl=1.0)
     time.sleep(1)
     code, said = lab.run()
@@ -215,7 +215,7 @@ def test_a_run_waits_for_another_one_if_it_may_and_says_for_whom(lab):
     lab.held_elsewhere(state="absent")
     said, _none = process.communicate(timeout=60)
 
-    assert re.fullmatch(rf"Waiting for another run to end \([0-9]+ of at most 60 s\): {re.escape(BY_NAME)}\n", waits)
+    assert re.fullmatch(rf"Waiting for another run to finish \([0-9]+ of at most 60 s\): {re.escape(BY_NAME)}\n", waits)
     assert process.returncode == 0, said
     assert lab.moved.read_text() == "moved\n"
 
@@ -275,8 +275,8 @@ def test_of_two_runs_that_begin_at_once_exactly_one_goes_on(lab):
 @pytest.mark.parametrize(
     ("arguments", "says"),
     [
-        ({"name": "../etcd"}, "'../etcd' is not the name of a unit"),
-        ({"name": "etcd", "ttl": 0}, "ttl is 0: it has to be a number of at least 1"),
+        ({"name": "../etcd"}, "'../etcd' is not a valid unit name"),
+        ({"name": "etcd", "ttl": 0}, "ttl is 0: it must be a number of at least 1"),
         ({"name": "etcd", "holder": None}, "holder is missing"),
     ],
 )

@@ -162,7 +162,7 @@ def test_new_data_are_staged_while_etcd_runs_and_placed_when_it_does_not(tmp_pat
         place = {"name": member.name, "initial_cluster": {member.name: [member.peer_url]}, "replace": True}
         assert restored(path, member.data_dir, state="staged", **place)["changed"]
         assert not restored(path, member.data_dir, state="staged", **place)["changed"]
-        with pytest.raises(Refused, match="an etcd runs with the data"):
+        with pytest.raises(Refused, match="etcd process is using the data"):
             restored(path, member.data_dir, **place)
         member.stop()
         assert restored(path, member.data_dir, **place)["kept"]
@@ -199,7 +199,7 @@ def test_a_database_that_was_damaged_before_the_snapshot_was_taken_is_refused_in
     first_element = database.last_branches(b"key")[-1][-1].number * database.meta.page_size + 16
     content[first_element + 4 : first_element + 8] = b"\xff" * 4
     (tmp_path / "spoilt.db").write_bytes(content + hashlib.sha256(content).digest())
-    with pytest.raises(Refused, match="the member that gave it has a damaged database") as refused:
+    with pytest.raises(Refused, match="the source member has a damaged database") as refused:
         restored(tmp_path / "spoilt.db", tmp_path / "data")
     assert refused.value.refusal.code == "snapshot_damaged"
     assert not (tmp_path / "data/member").exists()
@@ -238,5 +238,5 @@ def test_a_disk_without_room_is_found_before_it_is_full(snapshot, tmp_path, monk
 def test_a_member_needs_a_place_in_the_cluster_and_a_program_that_is_new_enough(snapshot, tmp_path):
     with pytest.raises(Refused, match="n4 is not in initial_cluster, which has n1, n2, n3"):
         restored(snapshot, tmp_path / "data", "n4")
-    with pytest.raises(Refused, match=r"etcd 3\.3\.25 would have to start with it"):
+    with pytest.raises(Refused, match=r"etcd 3\.3\.25 cannot read"):
         restored(snapshot, tmp_path / "data", release="3.3.25")

@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.deployment import deploy
-from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts import Consents, Host, Past
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.data_dir import examine
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts import Host, Overrides, PriorConfig
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.data_dir import inspect_data_dir
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.offline import (
     read_data_directory,
     read_database,
@@ -62,8 +62,8 @@ def test_interrupted_restore_blocks_deploy_and_resumes(snapshot, monkeypatch, wa
         restored(snapshot, "data", replace=True, wal_dir=wal_dir)
     directories = 2 if "wal" in wal_dir + link else 1
     if 0 < killed_at < 2 * directories:
-        host = Host("n1", tuple(URLS["n1"]), examine("data", wal_dir), past=Past(is_unfinished=True))
-        assert deploy(None, [host], Consents()).code == "restore_interrupted"
+        host = Host("n1", tuple(URLS["n1"]), inspect_data_dir("data", wal_dir), past=PriorConfig(is_unfinished=True))
+        assert deploy(None, [host], Overrides()).code == "restore_interrupted"
     made = restored(snapshot, "data", replace=True, wal_dir=wal_dir)
     found = read_data_directory("data", wal_dir)
     assert (f"{found.cluster_id:x}", found.damaged) == (made["cluster_id"], ())

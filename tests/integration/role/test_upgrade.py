@@ -73,10 +73,10 @@ def wait_for_cluster_version(member: Member, version: str) -> None:
     ("release", "code", "words"),
     [
         ("3.6.14", "version_bug", "Upgrade every member to 3.5.32 first"),
-        ("3.7.1", "version_unsupported", "skip a minor release"),
-        ("3.4.45", "version_unsupported", "go down"),
-        ("3.5.15", "version_unsupported", "go down"),
-        ("three", "version_unsupported", "not a release"),
+        ("3.7.1", "version_unsupported", "skip a minor version"),
+        ("3.4.45", "version_unsupported", "be downgraded"),
+        ("3.5.15", "version_unsupported", "be downgraded"),
+        ("three", "version_unsupported", "not an etcd version"),
     ],
 )
 def test_case_50_what_3_5_16_cannot_go_to_is_refused_and_nothing_is_touched(etcd_cluster, release, code, words):
@@ -103,7 +103,7 @@ def test_case_50_authentication_stands_in_the_way_from_3_4_to_3_5(etcd_cluster):
     """etcd's own guide says that this is not supported."""
     run = plan_upgrade(etcd_cluster, newest(NEW))
     assert run.refusal == "version_unsupported"
-    assert "while authentication is on" in run.message
+    assert "while authentication is enabled" in run.message
 
 
 # Case 51: members
@@ -301,7 +301,7 @@ def test_a_key_of_version_2_stands_in_the_way_of_3_6(etcd_cluster):
     with untouched(etcd_cluster):
         run = plan_upgrade(etcd_cluster, "3.6.16")
     assert run.refusal == "v2_keys"
-    assert f"the files of {member.name} (" in run.message
+    assert f"exist on {member.name} (" in run.message
     assert "/foo" in run.message
 
 

@@ -422,7 +422,7 @@ def test_who_starts_with_a_stale_initial_cluster_ends_and_says_so():
     with Cluster(1) as cluster:
         spare = cluster.spare()
         with pytest.raises(
-            MemberExited, match=r"(?s)etcd2 \(etcd .*\) ended with 1; its last words:.*member count is unequal"
+            MemberExited, match=r"(?s)etcd2 \(etcd .*\) exited with code 1; last log lines:.*member count is unequal"
         ):
             spare.start({
                 "ETCD_NAME": "etcd2",
@@ -478,19 +478,19 @@ def named_once(cluster: Cluster, name: str) -> str | None:
 def test_faults_that_make_no_sense_are_refused():
     with Cluster(1) as cluster:
         member, spare = cluster.members[0], cluster.spare()
-        with pytest.raises(WrongFault, match="etcd1 runs; kill or stop it"):
+        with pytest.raises(WrongFault, match="etcd1 is running; kill or stop it"):
             member.wipe()
-        with pytest.raises(WrongFault, match="etcd1 runs; kill or stop it"):
+        with pytest.raises(WrongFault, match="etcd1 is running; kill or stop it"):
             member.roll_back(member.copy_data())
-        with pytest.raises(WrongFault, match="etcd1 runs; kill or stop it"):
+        with pytest.raises(WrongFault, match="etcd1 is running; kill or stop it"):
             spare.exchange_addresses(member)
-        with pytest.raises(WrongFault, match="etcd2 does not run"):
+        with pytest.raises(WrongFault, match="etcd2 is not running"):
             spare.set_clock(ahead=1)
-        with pytest.raises(WrongFault, match="etcd1 runs already"):
+        with pytest.raises(WrongFault, match="etcd1 is already running"):
             member.start()
         with pytest.raises(WrongFault, match="etcd2 was never started"):
             spare.restart()
-        with pytest.raises(WrongFault, match="etcd2 does not run"):
+        with pytest.raises(WrongFault, match="etcd2 is not running"):
             spare.pause()
         with pytest.raises(NotPartitionable, match="partitionable=True"):
             member.cut_off()

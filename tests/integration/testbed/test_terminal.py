@@ -54,11 +54,11 @@ def test_a_cluster_stands_until_it_is_taken_down(testbed):
 
     again = testbed("up", "--detach", "--name", "mine")
     assert (again.returncode, again.stderr.count("\n")) == (2, 1)
-    assert "stands already" in again.stderr
+    assert "is already running" in again.stderr
 
     down = testbed("down")
     assert (down.returncode, down.stdout) == (0, "mine is gone\n")
-    assert "no cluster stands" in testbed("list").stdout
+    assert "no cluster is running" in testbed("list").stdout
 
 
 def test_clusters_that_come_up_at_the_same_moment_get_names_of_their_own(testbed):
@@ -103,13 +103,13 @@ def test_a_cluster_in_the_foreground_ends_with_its_command(number, tmp_path):
         (["up", "--learners", "2", "--version", "3.5"], "allows one at a time"),
         (["up", "--detach", "--size", "0"], "1 to 9 voters"),
         (["up", "--version", "9.9"], "no etcd 9.9 on this machine"),
-        (["down"], "no cluster stands"),
-        (["down", "nobody"], "no cluster named nobody stands"),
-        (["list", "nobody"], "no cluster named nobody stands"),
-        (["kill", "leader"], "no cluster stands"),
-        (["logs"], "no cluster stands"),
-        (["etcdctl", "get", "--prefix", "key"], "no cluster stands"),
-        (["up", "--backend", "docker", "--port", "2379"], "leave --backend docker out"),
+        (["down"], "no cluster is running"),
+        (["down", "nobody"], "no cluster named nobody is running"),
+        (["list", "nobody"], "no cluster named nobody is running"),
+        (["kill", "leader"], "no cluster is running"),
+        (["logs"], "no cluster is running"),
+        (["etcdctl", "get", "--prefix", "key"], "no cluster is running"),
+        (["up", "--backend", "docker", "--port", "2379"], "remove --backend docker"),
     ],
 )
 def test_what_cannot_be_is_said_in_one_line(arguments, said, testbed):
@@ -146,15 +146,15 @@ def test_what_a_test_can_do_to_a_member_the_terminal_can_do(testbed):
 
     assert testbed("stop", leader).stdout == f"stopped {leader}\n"
     refused = testbed("pause", leader)
-    assert (refused.returncode, refused.stderr) == (2, f"etcd-testbed: {leader} does not run and cannot be paused\n")
-    assert "there are etcd1, etcd2, etcd3, and the roles leader" in testbed("kill", "nobody").stderr
+    assert (refused.returncode, refused.stderr) == (2, f"etcd-testbed: {leader} is not running and cannot be paused\n")
+    assert "use one of etcd1, etcd2, etcd3, or the roles leader" in testbed("kill", "nobody").stderr
 
 
 def test_the_terminal_breaks_links_and_disks_as_a_test_does(testbed):
     testbed("up", "--detach")
     assert testbed("degrade", "follower", "--delay", "0.1", "--loss", "0.05").returncode == 0
     assert sorted(links(testbed).values()) == ["", "", "degraded"]
-    assert "say what is wrong with the links" in testbed("degrade", "leader").stderr
+    assert "no link condition was given" in testbed("degrade", "leader").stderr
     testbed("heal")
 
     [leader] = named_in(testbed("cut-off", "leader", "--clients"))
@@ -166,7 +166,7 @@ def test_the_terminal_breaks_links_and_disks_as_a_test_does(testbed):
     waiting.until("another one to lead", lambda: "none" if role_of(mute, testbed) == "leader" else None, SECONDS)
     testbed("heal")
 
-    assert f"{mute} runs; kill or stop it before its disk is wiped" in testbed("wipe", mute).stderr
+    assert f"{mute} is running; kill or stop it before its disk is wiped" in testbed("wipe", mute).stderr
     testbed("kill", mute)
     assert testbed("wipe", mute).stdout == f"wiped {mute}\n"
     [folder] = [Path(member["data_dir"]) for member in members(testbed) if member["name"] == mute]
@@ -238,7 +238,7 @@ def role_of(name: str, testbed) -> str:
 def test_of_several_clusters_one_is_named(testbed):
     testbed("up", "--detach", "--size", "1", "--name", "one")
     testbed("up", "--detach", "--size", "1", "--name", "other")
-    assert "say which one: one, other" in testbed("kill", "etcd1").stderr
+    assert "specify one of: one, other" in testbed("kill", "etcd1").stderr
     assert testbed("--cluster", "other", "etcdctl", "put", "key", "value").stdout == "OK\n"
     assert testbed("--cluster", "other", "etcdctl", "get", "--print-value-only", "key").stdout == "value\n"
     assert testbed("--cluster", "one", "etcdctl", "get", "key").stdout == ""
@@ -269,7 +269,7 @@ def test_a_kept_cluster_stands_again_on_its_ports_with_its_data_and_its_user(tes
     testbed("down")
 
     another = testbed("up", "--keep", folder, "--size", "5")
-    assert "holds a cluster, which stands again as it was" in another.stderr
+    assert "contains a cluster; omit the state options" in another.stderr
     again = json.loads(testbed("up", "--detach", "--json", "--keep", folder).stdout)
     assert again["connection"] == first["connection"]
     assert {member["role"] for member in again["members"]} == {"leader", "follower"}
@@ -279,7 +279,7 @@ def test_a_kept_cluster_stands_again_on_its_ports_with_its_data_and_its_user(tes
 def test_a_folder_with_something_else_in_it_is_left_alone(testbed, tmp_path):
     (tmp_path / "thesis").mkdir()
     (tmp_path / "thesis" / "chapter-1").touch()
-    assert "holds something else than a cluster" in testbed("up", "--keep", str(tmp_path / "thesis")).stderr
+    assert "is not empty and contains no cluster" in testbed("up", "--keep", str(tmp_path / "thesis")).stderr
     assert (tmp_path / "thesis" / "chapter-1").exists()
 
 
@@ -289,4 +289,4 @@ def test_clients_are_served_on_the_chosen_ports(testbed):
     assert up["connection"]["endpoints"] == [f"http://127.0.0.1:{port}"]
     taken = testbed("up", "--size", "1", "--port", str(port))
     assert (taken.returncode, taken.stderr.count("\n")) == (2, 1)
-    assert f"etcd1 is to have port {port}, which is taken" in taken.stderr
+    assert f"etcd1 needs port {port}, which is in use" in taken.stderr

@@ -136,7 +136,7 @@ def test_the_log_is_there_while_etcd_runs_and_after():
 def test_an_etcd_that_cannot_start_is_told_with_its_own_words():
     with Cluster(size=1, backend="docker") as cluster:
         spare = cluster.spare()
-        with pytest.raises(Exception, match=r"(?s)ended with 1.*HEARTBEAT_INTERVAL"):
+        with pytest.raises(Exception, match=r"(?s)exited with code 1.*HEARTBEAT_INTERVAL"):
             spare.start({"ETCD_NAME": "spare", "ETCD_HEARTBEAT_INTERVAL": "soon"})
 
 

@@ -103,7 +103,7 @@ def test_where_none_answers_the_base_is_bootstrapped_and_the_recipe_is_the_same(
     engine: Any = Images(has=[], pull=refusal, build=[{"stream": "done"}])
     build.build(engine, recipe.KINDS, told.append)
     assert engine.bases == ["quorum-etcd-test:base-trixie"] * 2
-    assert "no registry gives it" in told[0]
+    assert "pull failed" in told[0]
     assert all("\n" not in line for line in told)
 
 
@@ -192,7 +192,7 @@ def test_where_apt_cannot_install_it_a_piece_is_missing(machine, monkeypatch, to
     )
     with pytest.raises(
         PieceMissing,
-        match=r"'apt-get update --quiet' failed: E: Could not resolve 'mirror.example'; install mmdebstrap by hand",
+        match=r"'apt-get update --quiet' failed: E: Could not resolve 'mirror.example'; install mmdebstrap manually",
     ):
         bootstrap.require_mmdebstrap(told.append)
 

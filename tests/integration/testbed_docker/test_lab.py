@@ -231,11 +231,11 @@ def test_a_lab_that_cannot_be_made_leaves_nothing(engine, scenario):
         (
             1,
             {"clutser": {}},
-            "driver.options.clutser is unknown; there are: capabilities, cluster, has_etcd, kind, releases",
+            "driver.options.clutser is unknown; use one of: capabilities, cluster, has_etcd, kind, releases",
         ),
-        (1, {"cluster": {"sise": 1}}, "driver.options.cluster.sise is unknown; there are: auth, dead"),
-        (1, {"kind": "systemd", "cluster": {"size": 1}}, "leave driver.options.cluster out"),
-        (1, {"has_etcd": False, "cluster": {"size": 1}}, "leave driver.options.cluster out"),
+        (1, {"cluster": {"sise": 1}}, "driver.options.cluster.sise is unknown; use one of: auth, dead"),
+        (1, {"kind": "systemd", "cluster": {"size": 1}}, "remove driver.options.cluster"),
+        (1, {"has_etcd": False, "cluster": {"size": 1}}, "remove driver.options.cluster"),
     ],
 )
 def test_a_scenario_that_asks_for_what_cannot_be(scenario, hosts, options, line):

@@ -88,7 +88,7 @@ def test_no_permission(monkeypatch):
 @pytest.mark.usefixtures("_short_timeouts")
 def test_an_engine_that_never_answers(fake_engine):
     address = fake_engine({"/version": HANGS})
-    with one_line("does not answer", address, "restart the engine"):
+    with one_line("does not respond", address, "restart the engine"):
         connect()
 
 
@@ -98,14 +98,14 @@ def test_an_engine_that_accepts_no_connection_in_time(tmp_path, monkeypatch):
         silent.bind(str(tmp_path / "silent.sock"))
         silent.listen()
         monkeypatch.setenv("DOCKER_HOST", f"unix://{tmp_path}/silent.sock")
-        with one_line("does not answer"):
+        with one_line("does not respond"):
             Cluster(size=1, backend="docker")
 
 
 @pytest.mark.usefixtures("_short_timeouts")
 def test_an_engine_that_stops_answering_after_its_first_answer(fake_engine):
     fake_engine({"/version": VERSION, "/info": HANGS})
-    with one_line("does not answer"):
+    with one_line("does not respond"):
         preflight.engine_for_clusters("any:image")
 
 
@@ -164,7 +164,7 @@ def test_an_engine_that_stops_answering_in_the_middle_of_a_run(fake_engine):
     address = fake_engine({"/version": VERSION, "/containers/json": HANGS})
     client = connect()
     client.api.timeout = 0.3  # type: ignore[assignment]
-    with one_line("cannot list containers", "does not answer", address, kind=EngineFailed), asking("list containers"):
+    with one_line("cannot list containers", "does not respond", address, kind=EngineFailed), asking("list containers"):
         client.api.containers()
 
 
@@ -198,5 +198,5 @@ def test_from_pytest(fake_engine, tmp_path):
         capture_output=True, text=True, check=False,
     )  # fmt: skip
     assert done.returncode == 1
-    assert "does not answer" in done.stdout
+    assert "does not respond" in done.stdout
     assert "Traceback" not in done.stdout

@@ -49,5 +49,7 @@ def _in_containers(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def test_a_container_keeps_the_etcd_it_was_made_with():
-    with Cluster(1, backend="docker") as cluster, pytest.raises(VersionFixed, match="keeps the etcd it was made with"):
+    with Cluster(1, backend="docker") as cluster, pytest.raises(
+        VersionFixed, match="etcd version of etcd1 cannot be changed"
+    ):
         cluster["etcd1"].install("3.5")

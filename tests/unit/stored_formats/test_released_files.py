@@ -19,8 +19,14 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.sch
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import write_record
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.file_facts import Wanted, certificate_due
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.service import places_in, variables_in
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.file_facts import (
+    CertificateSpec,
+    certificate_due,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.service import (
+    configured_data_paths,
+    read_environment_file,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.lease import lease_file
 
 from tests.integration.modules.driver import run_main
@@ -97,21 +103,21 @@ def test_ca_directory_can_sign_and_matches_the_host(stored, host, now):
     assert (run["exists"], run["problems"], run["keys"]) == (True, [], {"ca": "plain", "peer-ca": "plain"})
     assert run["bundles"] == {name: (host / f"pki/{name}.crt").read_text() for name in ("ca", "peer-ca")}
     # A different value would restart every member.
-    assert run["trust_mark"] == variables_in(str(host / "etcd.env"))["QUORUM_ETCD_TRUST"]
+    assert run["trust_mark"] == read_environment_file(str(host / "etcd.env"))["QUORUM_ETCD_TRUST"]
 
 
 @pytest.mark.parametrize(("kind", "ca"), [("server", "ca"), ("peer", "peer-ca"), ("client", "ca")])
 def test_host_certificates_need_no_renewal(host, now, kind, ca):
     names = () if kind == "client" else ("192.0.2.1", "n1", "localhost", "127.0.0.1", "::1")
-    wanted = Wanted(names, key=str(host / f"pki/{kind}.key"), ca=(host / f"pki/{ca}.crt").read_text())
+    wanted = CertificateSpec(names, key=str(host / f"pki/{kind}.key"), ca=(host / f"pki/{ca}.crt").read_text())
     assert not certificate_due(str(host / f"pki/{kind}.crt"), wanted, now)
 
 
 @pytest.mark.parametrize("name", ["etcd.env", "first_start.env"])
 def test_every_environment_variable_is_read(host, name):
     lines = [line for line in (host / name).read_text().splitlines() if not line.startswith("#")]
-    assert [f'{key}="{value}"' for key, value in variables_in(str(host / name)).items()] == lines
+    assert [f'{key}="{value}"' for key, value in read_environment_file(str(host / name)).items()] == lines
 
 
 def test_data_directory_is_found_in_the_settings(host):
-    assert places_in(variables_in(str(host / "etcd.env"))).data_dir == "/var/lib/etcd/data"
+    assert configured_data_paths(read_environment_file(str(host / "etcd.env"))).data_dir == "/var/lib/etcd/data"

@@ -13,7 +13,7 @@ from unittest import mock
 import pytest
 from ansible_collections.quorum.etcd.plugins.action import etcd_backup, etcd_host_lease
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.backups import backup_problems, backups_on
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.backups import ON_ITS_WAY
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.backups import STAGING_NAME
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.scheduled_backups import (
     find_schedule,
     read_last_run,
@@ -164,7 +164,7 @@ def test_scheduled_backup_continues_and_logs(snapshot, run_backup, capsys, patte
 
 
 def test_interrupted_run_of_a_newer_release_does_not_stop_backups(record, run_backup):
-    leftover = shutil.copy(record, record.with_name(f"{ON_ITS_WAY}.json"))
+    leftover = shutil.copy(record, record.with_name(f"{STAGING_NAME}.json"))
     before = spoil(leftover, NEWER)
     assert run_backup() == 0
     assert leftover.read_bytes() == before

@@ -16,7 +16,7 @@ import typing as t
 from dataclasses import replace
 
 from ..refusals import refusal as codes
-from ..refusals.refusal import Refusal, judge
+from ..refusals.refusal import Refusal, run_checks
 from ..state.data_directory import DataDirectory
 from ..state.model import Cluster, Member, hex_id
 from ..state.quorum import Quorum, is_healthy, quorum_of
@@ -30,7 +30,7 @@ OPTION = "etcd_cluster_recover_from"
 DATABASE_OPTION = "etcd_cluster_recover_database_only"
 
 
-class Remains(t.NamedTuple):
+class SurvivingData(t.NamedTuple):
     """The data on a reachable host, by member name. `is_vacant` means that it never had data or has lost it."""
 
     name: str
@@ -88,8 +88,8 @@ class Loss(t.NamedTuple):
 class Assessment(t.NamedTuple):
     """The hosts with a lost cluster's data, the most up-to-date one, and the possible data loss."""
 
-    candidates: tuple[Remains, ...]
-    best: Remains
+    candidates: tuple[SurvivingData, ...]
+    best: SurvivingData
     loss: Loss
 
 
@@ -97,11 +97,11 @@ class Recovery(t.NamedTuple):
     """The recovery action and the host whose data it uses."""
 
     action: str
-    survivor: Remains | None = None
+    survivor: SurvivingData | None = None
     warnings: tuple[str, ...] = ()
 
 
-def recover(cluster: Cluster | None, hosts: t.Sequence[Remains], consent: Consent) -> Recovery | Refusal:
+def recover(cluster: Cluster | None, hosts: t.Sequence[SurvivingData], consent: Consent) -> Recovery | Refusal:
     """Plans how to regain quorum. `cluster` is None if no member responds."""
     if cluster is not None and cluster.has_quorum:
         return _with_quorum(cluster, hosts, consent)
@@ -119,13 +119,13 @@ def recover(cluster: Cluster | None, hosts: t.Sequence[Remains], consent: Consen
     # No host has used the restored data yet, so the named host is not behind.
     if found.best.is_untouched:
         return Recovery(RECOVER, named)
-    warnings = judge(
+    warnings = run_checks(
         (lambda: _check_quorum_lost(cluster, found), lambda: _check_up_to_date(named, found.best)), consent.accept
     )
     return warnings if isinstance(warnings, Refusal) else Recovery(RECOVER, named, warnings)
 
 
-def assess(hosts: t.Sequence[Remains], survivor: str = "") -> Assessment | Refusal:
+def assess(hosts: t.Sequence[SurvivingData], survivor: str = "") -> Assessment | Refusal:
     """Assesses the survivor's cluster or, if no survivor is named, the only cluster that has data on the hosts."""
     # Intact logs come first, so that they win a tie.
     with_data = [host for host in hosts if host.has_data]
@@ -151,7 +151,7 @@ def has_database_only(found: DataDirectory) -> bool:
     return bool(found.damaged and found.database_readable and found.stored_members)
 
 
-def _from_database(host: Remains, hosts: t.Sequence[Remains]) -> Remains:
+def _from_database(host: SurvivingData, hosts: t.Sequence[SurvivingData]) -> SurvivingData:
     """Takes the host's identity, log position and member list from its database instead of its WAL."""
     found = host.directory
     members = found.stored_members or ()
@@ -175,7 +175,7 @@ def _from_database(host: Remains, hosts: t.Sequence[Remains]) -> Remains:
     )
 
 
-def _loss(best: Remains, candidates: t.Sequence[Remains]) -> Loss:
+def _loss(best: SurvivingData, candidates: t.Sequence[SurvivingData]) -> Loss:
     """The last membership change may be uncommitted, so this uses the worse of the two member lists."""
     read = {host.directory.member_id for host in candidates}
     losses = []
@@ -185,7 +185,7 @@ def _loss(best: Remains, candidates: t.Sequence[Remains]) -> Loss:
     return max(losses, key=lambda loss: loss.is_possible)
 
 
-def _with_quorum(cluster: Cluster, hosts: t.Sequence[Remains], consent: Consent) -> Recovery | Refusal:
+def _with_quorum(cluster: Cluster, hosts: t.Sequence[SurvivingData], consent: Consent) -> Recovery | Refusal:
     """No data is lost, but an interrupted recovery may have left members to start."""
     own = [cluster.member(host.directory.member_id or 0) for host in hosts]
     if all(member and is_healthy(cluster, member) for member in own):
@@ -200,7 +200,7 @@ def _with_quorum(cluster: Cluster, hosts: t.Sequence[Remains], consent: Consent)
     )
 
 
-def _no_survivor(survivor: str, with_data: t.Sequence[Remains]) -> Refusal:
+def _no_survivor(survivor: str, with_data: t.Sequence[SurvivingData]) -> Refusal:
     subject = f"{survivor} is not a" if survivor else "there is no"
     return Refusal(
         codes.NO_SURVIVOR,
@@ -211,7 +211,7 @@ def _no_survivor(survivor: str, with_data: t.Sequence[Remains]) -> Refusal:
     )
 
 
-def _several_clusters(clusters: t.Collection[int], with_data: t.Sequence[Remains]) -> Refusal:
+def _several_clusters(clusters: t.Collection[int], with_data: t.Sequence[SurvivingData]) -> Refusal:
     details = "; ".join(
         f"{hex_id(one) if one else 'unknown'}: "
         + ", ".join(host.name for host in with_data if (host.directory.cluster_id or 0) == one)
@@ -254,7 +254,7 @@ def _unconfirmed(found: Assessment) -> Refusal:
     )
 
 
-def _check_up_to_date(named: Remains, best: Remains) -> Refusal | None:
+def _check_up_to_date(named: SurvivingData, best: SurvivingData) -> Refusal | None:
     if named.position == best.position:
         return None
     (term, index), (best_term, best_index) = named.position, best.position
@@ -267,11 +267,11 @@ def _check_up_to_date(named: Remains, best: Remains) -> Refusal | None:
     )
 
 
-def _source(host: Remains) -> str:
+def _source(host: SurvivingData) -> str:
     return "database" if host.has_database_only else "log"
 
 
-def _arguments(host: Remains) -> str:
+def _arguments(host: SurvivingData) -> str:
     return f"-e {OPTION}={host.name}" + (f" -e {DATABASE_OPTION}=true" if host.has_database_only else "")
 
 
@@ -283,7 +283,7 @@ def database_loss(found: DataDirectory) -> str:
     )
 
 
-def _damaged_wal(host: Remains, found: Assessment) -> Refusal:
+def _damaged_wal(host: SurvivingData, found: Assessment) -> Refusal:
     best = found.best
     return Refusal(
         codes.DATA_DAMAGED,

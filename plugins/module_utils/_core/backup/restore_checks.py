@@ -17,7 +17,7 @@ from ..state import peer_urls, versions
 _MAX_REVISION = 2**62
 
 
-def data_in_the_way(data_dir: str, description: str) -> Refusal:
+def data_dir_not_empty(data_dir: str, description: str) -> Refusal:
     return Refusal(
         codes.STALE_DATA,
         f"{data_dir} already holds data: {description}",
@@ -33,7 +33,7 @@ def data_in_use(data_dir: str) -> Refusal:
     )
 
 
-def too_new(path: str, data_version: str | None, release: str | None) -> Refusal | None:
+def check_snapshot_version(path: str, data_version: str | None, release: str | None) -> Refusal | None:
     """Refuses a snapshot that is newer than the collection supports, or newer than the etcd binary.
 
     `data_version` is its storage version or cluster version. A missing version is accepted.
@@ -43,12 +43,12 @@ def too_new(path: str, data_version: str | None, release: str | None) -> Refusal
         return Refusal(
             codes.VERSION_UNSUPPORTED,
             f"{path} has the storage version {data_version}, and this release of quorum.etcd can restore only "
-            f"snapshots of etcd {versions.minor_words(versions.NEWEST_TESTED)} or older",
+            f"snapshots of etcd {versions.format_minor(versions.NEWEST_TESTED)} or older",
             "Upgrade the collection, or run `etcdutl snapshot restore` of that etcd version on each host.",
         )
     if snapshot is None or binary is None or snapshot <= binary:
         return None
-    needed = versions.minor_words(snapshot)
+    needed = versions.format_minor(snapshot)
     return Refusal(
         codes.VERSION_UNSUPPORTED,
         f"{path} is a snapshot of etcd {needed}, which etcd {release} cannot read",
@@ -56,7 +56,7 @@ def too_new(path: str, data_version: str | None, release: str | None) -> Refusal
     )
 
 
-def shared_address(initial_cluster: t.Mapping[str, tuple[str, ...]]) -> Refusal | None:
+def check_unique_addresses(initial_cluster: t.Mapping[str, tuple[str, ...]]) -> Refusal | None:
     """Refuses two members with the same peer address."""
     owners: dict[str, str] = {}
     for name, urls in initial_cluster.items():
@@ -70,7 +70,7 @@ def shared_address(initial_cluster: t.Mapping[str, tuple[str, ...]]) -> Refusal 
     return None
 
 
-def revision_overflow(revision: int, bump: int) -> Refusal | None:
+def check_revision_bump(revision: int, bump: int) -> Refusal | None:
     if not bump or revision + bump <= _MAX_REVISION:
         return None
     return Refusal(

@@ -20,10 +20,10 @@ from ..deploy.host_checks import check_dirs_unchanged, check_unique_identities, 
 from ..deploy.move import RESTORE, START, Move
 from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal
-from ..state.hosts import DATA, STAGED, Consents, Host
+from ..state.hosts import DATA, STAGED, Host, Overrides
 from ..state.model import Cluster, hex_id
 from ..state.quorum import Quorum, quorum_of
-from .restore_checks import too_new
+from .restore_checks import check_snapshot_version
 
 
 class Source(t.NamedTuple):
@@ -35,8 +35,8 @@ class Source(t.NamedTuple):
     has_authentication: bool = False
 
 
-def restoration(
-    cluster: Cluster | None, hosts: t.Sequence[Host], source: Source, consents: Consents, has_password: bool = False
+def plan_restore(
+    cluster: Cluster | None, hosts: t.Sequence[Host], source: Source, consents: Overrides, has_password: bool = False
 ) -> Verdict:
     """`cluster` is the cluster that currently responds, if any."""
     refusal = check_unique_identities(hosts) or check_dirs_unchanged(hosts, consents)
@@ -77,7 +77,9 @@ def _data_lost_after_restore(others: t.Sequence[Host], source: Source) -> Refusa
 
 
 def _check_snapshot(hosts: t.Sequence[Host], source: Source, has_password: bool) -> Refusal | None:
-    refusal = next(filter(None, (too_new(source.path, source.release, host.release) for host in hosts)), None)
+    refusal = next(
+        filter(None, (check_snapshot_version(source.path, source.release, host.release) for host in hosts)), None
+    )
     if refusal or not source.has_authentication or has_password:
         return refusal
     return Refusal(
@@ -106,7 +108,7 @@ def _check_split_brain(cluster: Cluster | None, hosts: t.Sequence[Host], source:
 
 
 def _check_overwrite(
-    cluster: Cluster | None, others: t.Sequence[Host], source: Source, consents: Consents
+    cluster: Cluster | None, others: t.Sequence[Host], source: Source, consents: Overrides
 ) -> Refusal | None:
     """Refuses to replace an existing cluster's data unless the user confirms the cluster name."""
     if consents.forget and consents.forget == consents.cluster_name:
@@ -134,7 +136,7 @@ def _describe(cluster: Cluster, quorum: Quorum) -> str:
     return f"this group's cluster {hex_id(cluster.cluster_id)} responds and {state}"
 
 
-def _confirmation_required(found: str, consents: Consents, before: Quorum | None = None) -> Refusal:
+def _confirmation_required(found: str, consents: Overrides, before: Quorum | None = None) -> Refusal:
     mismatch = f", not {consents.forget}" if consents.forget else ""
     return Refusal(
         codes.WOULD_REPLACE_DATA,

@@ -17,7 +17,7 @@ def missing(path: str) -> Refusal:
     return Refusal(codes.SNAPSHOT_MISSING, f"{path} does not exist", "Correct the path, or take a snapshot first.")
 
 
-def foreign(path: str, reason: str) -> Refusal:
+def not_a_snapshot(path: str, reason: str) -> Refusal:
     return Refusal(
         codes.NOT_A_SNAPSHOT,
         f"{path} is not an etcd snapshot: {reason}",
@@ -47,7 +47,7 @@ def unusable_path(path: str, reason: str) -> Refusal:
     return Refusal(codes.PATH_UNUSABLE, f"{path} cannot be used: {reason}", "Fix the problem, then run this again.")
 
 
-def too_little_room(directory: str, needed: int, free: int) -> Refusal | None:
+def check_disk_space(directory: str, needed: int, free: int) -> Refusal | None:
     """Sizes are in bytes."""
     if needed <= free:
         return None

@@ -11,7 +11,7 @@ import typing as t
 
 from ..member.leadership import without_nospace
 from ..refusals import refusal as codes
-from ..refusals.preconditions import is_one_cluster
+from ..refusals.preconditions import check_single_cluster
 from ..refusals.refusal import Refusal
 from ..state.model import Cluster, Member
 from ..state.quorum import applied_index, is_healthy, quorum_of, unhealthy_reason
@@ -50,13 +50,13 @@ class Source(t.NamedTuple):
     warning: str = ""
 
 
-def sources_of(cluster: Cluster) -> tuple[Source, ...] | Refusal:
+def snapshot_sources(cluster: Cluster) -> tuple[Source, ...] | Refusal:
     """The members to request a snapshot from, in order of preference.
 
     Healthy followers come first, by applied index, and then the leader, because a snapshot loads the disk. Unhealthy
     members that respond are the last resort, because a failing cluster needs a snapshot most.
     """
-    refusal = is_one_cluster(cluster)
+    refusal = check_single_cluster(cluster)
     if refusal:
         return refusal
     # A member with a NOSPACE alarm can still be read.
@@ -86,7 +86,7 @@ def _warning(cluster: Cluster, voter: Member) -> str:
     return f"{voter.label} {reason}, so the snapshot may lack writes that other members have" if reason else ""
 
 
-class Kept(t.NamedTuple):
+class StoredSnapshot(t.NamedTuple):
     """A stored snapshot, as described by its metadata file. `age` is in seconds; `revision` is None if unknown.
 
     `written` is the file's modification time, which orders snapshots taken in the same second.
@@ -106,8 +106,11 @@ class Retention(t.NamedTuple):
     days: float | None = None
 
 
-def outdated(
-    kept: t.Sequence[Kept], this: Kept, retention: Retention, diverged: t.Callable[[str, str], bool] = lambda *_: False
+def expired_snapshots(
+    kept: t.Sequence[StoredSnapshot],
+    this: StoredSnapshot,
+    retention: Retention,
+    diverged: t.Callable[[str, str], bool] = lambda *_: False,
 ) -> tuple[str, ...]:
     """The paths of the snapshots to delete, the oldest last.
 
@@ -132,7 +135,9 @@ def outdated(
     return tuple(one.path for one in expired if one not in protected)
 
 
-def _protected_by_rebuild(ranked: t.Sequence[Kept], diverged: t.Callable[[str, str], bool]) -> t.Sequence[Kept]:
+def _protected_by_rebuild(
+    ranked: t.Sequence[StoredSnapshot], diverged: t.Callable[[str, str], bool]
+) -> t.Sequence[StoredSnapshot]:
     """All snapshots from before the latest rebuild, and the first two after it, by which later runs detect it again.
 
     Hosts that lost their data and are deployed again have the ID of the old cluster, because etcd computes it from the
@@ -148,14 +153,14 @@ def _protected_by_rebuild(ranked: t.Sequence[Kept], diverged: t.Callable[[str, s
     return ()
 
 
-def _revision_was_reset(revision: int, after: t.Sequence[Kept]) -> bool:
+def _revision_was_reset(revision: int, after: t.Sequence[StoredSnapshot]) -> bool:
     """Whether two consecutive snapshots have a lower revision, or the next is far lower (it may be refilled later)."""
     return _is_below(after[-1], revision // 2) or all(_is_below(one, revision) for one in after)
 
 
-def _is_below(snapshot: Kept, revision: int) -> bool:
+def _is_below(snapshot: StoredSnapshot, revision: int) -> bool:
     return snapshot.revision is not None and snapshot.revision < revision
 
 
-def _including(kept: t.Sequence[Kept], this: Kept) -> tuple[Kept, ...]:
+def _including(kept: t.Sequence[StoredSnapshot], this: StoredSnapshot) -> tuple[StoredSnapshot, ...]:
     return tuple(kept) if any(one.path == this.path for one in kept) else (*kept, this)

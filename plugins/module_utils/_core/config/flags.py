@@ -235,7 +235,7 @@ def _flags() -> t.Iterator[Flag]:
 FLAGS: t.Mapping[str, Flag] = {flag.name: flag for flag in sorted(_flags(), key=lambda flag: flag.name)}
 
 
-def judged(release: str) -> Version | None:
+def supported_version(release: str) -> Version | None:
     """The parsed version, or None if it is unknown or outside the range of the table."""
     version = parse(release)
     return version if version and FIRST_MINOR <= version[:2] <= LAST_MINOR else None
@@ -247,7 +247,7 @@ def naming_version(release: str) -> Version | None:
     A newer version is treated as the newest in the table, because removed flags do not return.
     """
     version = parse(release)
-    return (*LAST_MINOR, 0) if version and version[:2] > LAST_MINOR else judged(release)
+    return (*LAST_MINOR, 0) if version and version[:2] > LAST_MINOR else supported_version(release)
 
 
 def known_to(version: Version | None) -> tuple[str, ...]:

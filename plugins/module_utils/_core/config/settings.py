@@ -164,7 +164,7 @@ def _reserved_hint(name: str) -> str:
 
 
 def _unknown_flag(name: str, release: str, version: Version | None) -> str:
-    if release and flags.judged(release) is None:
+    if release and flags.supported_version(release) is None:
         return ""  # it may belong to a version that is newer than the table
     versions = release or "3.4 to 3.7"
     near = nearest(name, flags.known_to(version))
@@ -233,7 +233,7 @@ def _feature_gates_problem(text: str, release: str) -> str:
 
 def _feature_problem(name: str, on: bool, release: str, version: Version | None) -> str:
     if name not in FEATURES:
-        may_be_newer = release and flags.judged(release) is None
+        may_be_newer = release and flags.supported_version(release) is None
         return "" if may_be_newer else _unknown_feature(name, release)
     # Disabling a feature that the version lacks is harmless.
     if version is None or not on or feature_flag(name, version):

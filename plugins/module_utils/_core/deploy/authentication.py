@@ -15,7 +15,7 @@ import typing as t
 from dataclasses import dataclass
 
 from ..refusals import refusal as codes
-from ..refusals.refusal import Refusal, judge
+from ..refusals.refusal import Refusal, run_checks
 
 ROOT = "root"
 # A marker role without permissions. While it exists, the root user belongs to an unfinished run, and its password may
@@ -63,7 +63,7 @@ def plan_authentication(state: Authentication, accept: t.Container[str]) -> Auth
     """Plans enabling authentication with a known root password."""
     if state.is_enabled:
         return AuthenticationPlan((UNMARK,) if state.is_unfinished else ())
-    verdict = judge((lambda: _check_client_lockout(state), lambda: _check_existing_root(state)), accept)
+    verdict = run_checks((lambda: _check_client_lockout(state), lambda: _check_existing_root(state)), accept)
     if isinstance(verdict, Refusal):
         return verdict
     return AuthenticationPlan(_steps(state), verdict)
@@ -107,7 +107,7 @@ def _check_existing_root(state: Authentication) -> Refusal | None:
     )
 
 
-def picture(state: Authentication) -> str:
+def diff_text(state: Authentication) -> str:
     return (
         f"authentication: {'enabled' if state.is_enabled else 'disabled'}\nusers: {', '.join(state.users) or 'none'}\n"
     )

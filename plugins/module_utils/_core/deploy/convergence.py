@@ -22,12 +22,12 @@ from ..member.identity import Identity
 from ..member.plan import ABSENT, PRESENT, PROMOTED, Goal
 from ..member.planner import joiner_checks
 from ..refusals import refusal as codes
-from ..refusals.preconditions import can_be_changed
-from ..refusals.refusal import Refusal, judge
+from ..refusals.preconditions import check_changeable
+from ..refusals.refusal import Refusal, run_checks
 from ..state.model import Cluster, Member, Probe, Status
 from ..state.peer_urls import addresses, comparable
 from ..state.projection import project
-from ..state.quorum import is_healthy, most_caught_up, quorum_of, raft_index_of_leader
+from ..state.quorum import is_healthy, leader_raft_index, most_caught_up, quorum_of
 from ..state.steps import ADD_LEARNER, PROMOTE, REMOVE, UPDATE_PEER_URLS, Step
 from .move import START, Move
 
@@ -105,7 +105,7 @@ class _Planner:
 
     def _decide(self, attempt: _Attempt) -> tuple[Step, ...] | Refusal:
         if attempt.action == START:
-            refusal = can_be_changed(self.cluster)
+            refusal = check_changeable(self.cluster)
             # Starting members is how quorum is restored.
             blocking = refusal if refusal and refusal.code != codes.NO_QUORUM else None
             return blocking or _check_first_start(self.cluster, attempt) or (attempt.step,)
@@ -280,7 +280,7 @@ def _check_first_start(cluster: Cluster, attempt: _Attempt) -> Refusal | None:
     member, desired = attempt.member, attempt.desired
     if member is None or desired is None or member.is_started:
         return None
-    found = judge(joiner_checks(cluster, attempt.step, _join_goal(desired, attempt.step)), desired.accept)
+    found = run_checks(joiner_checks(cluster, attempt.step, _join_goal(desired, attempt.step)), desired.accept)
     return found if isinstance(found, Refusal) else None
 
 
@@ -321,7 +321,7 @@ def _assume_ready(cluster: Cluster, attempt: _Attempt) -> Cluster:
 
 
 def _assume_caught_up(cluster: Cluster, learner: Member) -> Cluster:
-    newest = raft_index_of_leader(cluster)
+    newest = leader_raft_index(cluster)
     statuses = tuple(
         replace(status, raft_index=max(status.raft_index, newest)) if status.member_id == learner.member_id else status
         for status in cluster.statuses
@@ -331,7 +331,7 @@ def _assume_caught_up(cluster: Cluster, learner: Member) -> Cluster:
 
 def _assume_started(cluster: Cluster, step: Step) -> Cluster:
     """Assumes that the member runs and follows the leader."""
-    newest = raft_index_of_leader(cluster)
+    newest = leader_raft_index(cluster)
     version = next((status.version for status in cluster.statuses if status.cluster_id == cluster.cluster_id), "")
     status = Status(
         cluster.cluster_id,
@@ -348,7 +348,7 @@ def _assume_started(cluster: Cluster, step: Step) -> Cluster:
             for member in cluster.members
         ),
         statuses=(*cluster.statuses, status),
-        silences=tuple(silence for silence in cluster.silences if silence.member_id != step.member_id),
+        status_errors=tuple(silence for silence in cluster.status_errors if silence.member_id != step.member_id),
     )
     return running if cluster.has_quorum and cluster.leader_id else _assume_elected(running)
 

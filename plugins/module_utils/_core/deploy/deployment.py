@@ -17,12 +17,12 @@ from dataclasses import dataclass, replace
 
 from ..member.plan_warnings import untested_warnings
 from ..refusals import refusal as codes
-from ..refusals.check_table import IN_THE_WAY, PASSES, Finding
-from ..refusals.preconditions import can_be_changed
-from ..refusals.refusal import Refusal, judge
+from ..refusals.check_table import BLOCKING, PASSES, Finding
+from ..refusals.preconditions import check_changeable
+from ..refusals.refusal import Refusal, run_checks
 from ..state import versions
-from ..state.hosts import DATA, NEW, Consents, Host
-from ..state.model import Cluster, Member, Silence
+from ..state.hosts import DATA, NEW, Host, Overrides
+from ..state.model import Cluster, Member, StatusError
 from ..state.peer_urls import addresses, are_loopback
 from ..state.projection import project
 from ..state.quorum import Quorum, most_caught_up, quorum_of
@@ -93,7 +93,7 @@ class Deployment:
 Verdict = t.Union[Deployment, Refusal]
 
 
-def deploy(cluster: Cluster | None, hosts: t.Sequence[Host], consents: Consents) -> Verdict:
+def deploy(cluster: Cluster | None, hosts: t.Sequence[Host], consents: Overrides) -> Verdict:
     """Plans making the hosts the cluster's members. `cluster` is None if every endpoint refused the connection."""
     refusal = (
         check_unique_identities(hosts)
@@ -109,9 +109,9 @@ def deploy(cluster: Cluster | None, hosts: t.Sequence[Host], consents: Consents)
     return _plan_online(_assume_down(cluster, consents.rebuild), hosts, consents)
 
 
-def serve_both(cluster: Cluster | None, hosts: t.Sequence[Host], consents: Consents) -> Verdict:
+def deploy_dual_scheme(cluster: Cluster | None, hosts: t.Sequence[Host], consents: Overrides) -> Verdict:
     """Like `deploy`, for members that temporarily serve HTTP and HTTPS on the same addresses."""
-    warnings = judge((lambda: _check_dual_scheme_support(cluster),), consents.accept)
+    warnings = run_checks((lambda: _check_dual_scheme_support(cluster),), consents.accept)
     if isinstance(warnings, Refusal):
         return warnings
     found = deploy(cluster, hosts, consents)
@@ -119,14 +119,14 @@ def serve_both(cluster: Cluster | None, hosts: t.Sequence[Host], consents: Conse
 
 
 def _check_dual_scheme_support(cluster: Cluster | None) -> Refusal | None:
-    rule = versions.MAY_SERVE_TLS_ALONE
+    rule = versions.MAY_REJECT_PLAINTEXT
     old = versions.affected(rule, cluster.versions) if cluster else ()
     if cluster is None or not old:
         return None
     return Refusal(
         codes.VERSION_BUG,
         f"cannot serve both HTTP and HTTPS: on etcd {', '.join(old)} {rule.summary}",
-        f"Upgrade to {rule.fixed_releases} or newer first (quorum.etcd.upgrade).",
+        f"Upgrade to {rule.fixed_versions} or newer first (quorum.etcd.upgrade).",
         before=quorum_of(cluster),
     )
 
@@ -194,7 +194,7 @@ def _startable(hosts: t.Sequence[Host]) -> list[Host]:
 # A cluster responds
 
 
-def _plan_online(cluster: Cluster, hosts: t.Sequence[Host], consents: Consents) -> Verdict:
+def _plan_online(cluster: Cluster, hosts: t.Sequence[Host], consents: Overrides) -> Verdict:
     first = None if cluster.has_quorum else _plan_regain_quorum(cluster, hosts)
     if first:
         return first
@@ -248,7 +248,7 @@ def _plan_regain_quorum(cluster: Cluster, hosts: t.Sequence[Host]) -> Verdict | 
     responding = sum(1 for voter in cluster.voters if cluster.status_of(voter.member_id))
     others = () if Quorum(len(cluster.voters), responding).holds else ours
     stopped = [host for host in listed if not host.is_running] or [host for host in others if not host.is_running]
-    return _plan_start(stopped) if stopped else can_be_changed(cluster)
+    return _plan_start(stopped) if stopped else check_changeable(cluster)
 
 
 # The acceptable codes for a joining member's version. Other codes are accepted when the change is applied.
@@ -258,7 +258,9 @@ _ACCEPTABLE_JOIN_CODES = frozenset((codes.VERSION_BUG, codes.RAFT_FILES_UNREAD))
 def _is_log_clean(cluster: Cluster, hosts: t.Sequence[Host]) -> bool | None:
     """Whether the next minor version can read every member's raft files; None if unknown."""
     present = versions.oldest_minor(cluster.versions)
-    crossing = versions.crossing_to((present[0], present[1] + 1)) if present else versions.Crossing()
+    crossing = (
+        versions.upgrade_requirements((present[0], present[1] + 1)) if present else versions.UpgradeRequirements()
+    )
     by_member = {host.data_dir.member_id: host.raft_files for host in hosts}
     found = [by_member.get(member.member_id) for member in cluster.members]
     if any(files is not None and blocks_upgrade(crossing, files) for files in found):
@@ -277,7 +279,7 @@ def _findings(planned: t.Sequence[Move], hosts: t.Sequence[Host]) -> tuple[Findi
 
 
 def _outcome_of(move: Move) -> tuple[str, str]:
-    return (IN_THE_WAY, move.refusal.code) if move.refusal else (PASSES, "")
+    return (BLOCKING, move.refusal.code) if move.refusal else (PASSES, "")
 
 
 def _assume_down(cluster: Cluster, name: str) -> Cluster:
@@ -289,11 +291,14 @@ def _assume_down(cluster: Cluster, name: str) -> Cluster:
     return replace(
         cluster,
         statuses=tuple(status for status in cluster.statuses if status.member_id not in lost),
-        silences=(*cluster.silences, *(Silence(member_id, "", "is to be replaced") for member_id in sorted(lost))),
+        status_errors=(
+            *cluster.status_errors,
+            *(StatusError(member_id, "", "is to be replaced") for member_id in sorted(lost)),
+        ),
     )
 
 
-def _needs_rebuild(cluster: Cluster, host: Host, consents: Consents) -> bool:
+def _needs_rebuild(cluster: Cluster, host: Host, consents: Overrides) -> bool:
     member = cluster.member(host.data_dir.member_id)
     return host.name == consents.rebuild and member is not None and member.is_voter
 

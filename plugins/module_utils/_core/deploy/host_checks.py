@@ -11,7 +11,7 @@ import typing as t
 
 from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal
-from ..state.hosts import DATA, INCOMPLETE, STAGED, UNREADABLE, Consents, Host
+from ..state.hosts import DATA, INCOMPLETE, STAGED, UNREADABLE, Host, Overrides
 from ..state.model import Cluster, hex_id
 from ..state.peer_urls import addresses
 
@@ -74,7 +74,7 @@ def check_single_cluster(hosts: t.Sequence[Host]) -> Refusal | None:
     )
 
 
-def check_dirs_unchanged(hosts: t.Sequence[Host], consents: Consents) -> Refusal | None:
+def check_dirs_unchanged(hosts: t.Sequence[Host], consents: Overrides) -> Refusal | None:
     """Refuses a changed data or WAL directory, with which the member would start empty.
 
     The change is allowed in a rebuild, which removes the member first, or if the data was already moved and the old
@@ -144,7 +144,7 @@ def check_interrupted_restore(cluster: Cluster | None, hosts: t.Sequence[Host]) 
     )
 
 
-def check_data_present(cluster: Cluster | None, hosts: t.Sequence[Host], consents: Consents) -> Refusal | None:
+def check_data_present(cluster: Cluster | None, hosts: t.Sequence[Host], consents: Overrides) -> Refusal | None:
     """Refuses a former member with an empty data directory, because its disk may not be mounted.
 
     Started empty, the member would lose acknowledged writes. If all members did, they would form a new cluster.
@@ -164,9 +164,9 @@ def check_data_present(cluster: Cluster | None, hosts: t.Sequence[Host], consent
     )
 
 
-def _check_existing_cas(hosts: t.Sequence[Host], consents: Consents) -> Refusal | None:
+def _check_existing_cas(hosts: t.Sequence[Host], consents: Overrides) -> Refusal | None:
     """Refuses a bootstrap if existing CAs suggest an earlier cluster, for example after all hosts were reinstalled."""
-    if not consents.ca_dir or any(host.has_yet_to_begin for host in hosts):
+    if not consents.ca_dir or any(host.awaits_first_start for host in hosts):
         return None
     return Refusal(
         codes.DATA_LOST,
@@ -194,7 +194,7 @@ def _describe_dirs(host: Host) -> str:
     return f"{data.path}, with the WAL in {data.wal_dir}" if has_separate_wal else data.path
 
 
-def _data_loss_advice(lost: t.Sequence[Host], is_bootstrap: bool, consents: Consents) -> str:
+def _data_loss_advice(lost: t.Sequence[Host], is_bootstrap: bool, consents: Overrides) -> str:
     if not is_bootstrap:
         return (
             "If the data is lost, rebuild the member: run quorum.etcd.replace with "
@@ -244,7 +244,7 @@ def is_stale(cluster: Cluster, host: Host) -> bool:
     )
 
 
-def check_data_ownership(cluster: Cluster, host: Host, consents: Consents) -> Refusal | None:
+def check_data_ownership(cluster: Cluster, host: Host, consents: Overrides) -> Refusal | None:
     data = host.data_dir
     if is_stale(cluster, host):
         return _refuse_stale(cluster, host, consents.may_wipe(host))

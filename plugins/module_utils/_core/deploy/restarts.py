@@ -10,11 +10,11 @@ from __future__ import annotations
 import typing as t
 
 from ..refusals import refusal as codes
-from ..refusals.check_table import IN_THE_WAY, Finding
+from ..refusals.check_table import BLOCKING, Finding
 from ..refusals.quorum import labels
 from ..refusals.refusal import Refusal
 from ..state import versions
-from ..state.hosts import DATA, Consents, Host
+from ..state.hosts import DATA, Host, Overrides
 from ..state.model import Cluster, Member
 from ..state.peer_urls import addresses
 from ..state.quorum import Quorum, quorum_of
@@ -24,7 +24,7 @@ from .storage_version import check_binary_against_cluster
 
 
 def plan_restarts(
-    cluster: Cluster, hosts: t.Sequence[Host], planned: t.Sequence[Move], consents: Consents
+    cluster: Cluster, hosts: t.Sequence[Host], planned: t.Sequence[Move], consents: Overrides
 ) -> tuple[Move, ...] | Refusal:
     """Restarts members with outdated settings, the leader last. Skips those that the plan starts or removes."""
     touched = {move.member_id for move in planned if move.action in (START, REMOVE)}
@@ -46,7 +46,7 @@ def plan_restarts(
     return tuple(Move(RESTART, member.member_id, host.name, host.peer_urls) for member, host in known)
 
 
-def _check_quorum(cluster: Cluster, hosts: t.Sequence[Host], name: str, consents: Consents) -> Refusal | None:
+def _check_quorum(cluster: Cluster, hosts: t.Sequence[Host], name: str, consents: Overrides) -> Refusal | None:
     """Refuses a restart that would lose quorum even with a running member on every host in the group."""
     kept = () if consents.remove_unlisted else tuple(one for one in unlisted(cluster, hosts) if one.is_voter)
     down = tuple(member for member in kept if cluster.status_of(member.member_id) is None)
@@ -100,7 +100,7 @@ def with_finding(host: Host, refusal: Refusal | None) -> Refusal | None:
     """Adds the check table row to a refusal of the host's binary."""
     if refusal is None:
         return None
-    found = Finding(host.name, f"starts with the program of etcd {host.release}", IN_THE_WAY, refusal.code)
+    found = Finding(host.name, f"starts with the program of etcd {host.release}", BLOCKING, refusal.code)
     return refusal._replace(findings=(found,))
 
 
@@ -115,7 +115,7 @@ def _check_implicit_upgrade(cluster: Cluster, member: Member, host: Host) -> Ref
         codes.VERSION_UNSUPPORTED,
         f"cannot restart {host.name}: it runs etcd {status.version}, but its binary is etcd {host.release}, so the "
         "restart would be an upgrade",
-        f"Upgrade first (quorum.etcd.upgrade with etcd_cluster_upgrade_to: {versions.plain(host.release)}).",
+        f"Upgrade first (quorum.etcd.upgrade with etcd_cluster_upgrade_to: {versions.base_version(host.release)}).",
     )
 
 

@@ -92,10 +92,10 @@ def renew(current: Lease | None, caller: Holder, ttl: float, now: Instant) -> Le
     # A released lease is still recorded, so a missing one means that the host has rebooted.
     if current is None:
         return Lease(caller, ttl, now)
-    return lost(current, caller.run_id) or Lease(replace(caller, since=current.holder.since), ttl, now)
+    return check_still_held(current, caller.run_id) or Lease(replace(caller, since=current.holder.since), ttl, now)
 
 
-def lost(current: Lease | None, run_id: str) -> Refusal | None:
+def check_still_held(current: Lease | None, run_id: str) -> Refusal | None:
     """Refuses to continue if another run has taken the lease."""
     if current is None or current.holder.run_id == run_id:
         return None
@@ -138,25 +138,25 @@ def _in_progress(holder: Holder, advice: str) -> Refusal:
     )
 
 
-def holder_data(holder: Holder) -> dict[str, t.Any]:
+def holder_to_dict(holder: Holder) -> dict[str, t.Any]:
     return asdict(holder)
 
 
-def holder_of(data: t.Mapping[str, t.Any]) -> Holder:
+def holder_from_dict(data: t.Mapping[str, t.Any]) -> Holder:
     """Raises KeyError or ValueError for invalid data."""
     strings = {field.name: str(data[field.name]) for field in fields(Holder) if field.name != "process"}
     return Holder(process=int(data["process"]), **strings)
 
 
-def lease_data(lease: Lease) -> dict[str, t.Any]:
+def lease_to_dict(lease: Lease) -> dict[str, t.Any]:
     return asdict(lease)
 
 
-def lease_of(data: t.Mapping[str, t.Any]) -> Lease:
+def lease_from_dict(data: t.Mapping[str, t.Any]) -> Lease:
     """Raises KeyError, TypeError or ValueError for invalid data."""
     renewed_at = data["renewed_at"]
     return Lease(
-        holder=holder_of(data["holder"]),
+        holder=holder_from_dict(data["holder"]),
         ttl=float(data["ttl"]),
         renewed_at=Instant(str(renewed_at["boot_id"]), float(renewed_at["uptime"])),
         is_released=bool(data["is_released"]),

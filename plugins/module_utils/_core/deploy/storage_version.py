@@ -20,7 +20,7 @@ from ..state import versions
 from ..state.hosts import DATA, Host
 from ..state.model import Cluster, Status
 from ..state.quorum import Quorum, quorum_of
-from ..state.versions import Minor, minor_words
+from ..state.versions import Minor, format_minor
 
 # 3.5 has no storage version that it could lower (etcd CHANGELOG-3.6).
 FIRST_DOWNGRADABLE: Minor = (3, 6)
@@ -43,7 +43,7 @@ def newer_than(cluster: Cluster, minor: Minor) -> list[Status]:
     return [status for status in cluster.statuses if minor_of(status.version) > minor]
 
 
-def is_lowered(cluster: Cluster, minor: Minor) -> bool:
+def is_storage_downgraded(cluster: Cluster, minor: Minor) -> bool:
     """Whether a binary of this minor version can start on every member's data.
 
     The storage version must also stay lowered. Either the downgrade is in progress, or a member already runs the older
@@ -69,7 +69,9 @@ def check_binary_against_cluster(cluster: Cluster, host: Host) -> Refusal | None
     if not reports_storage:
         is_compatible = not host.is_running or len(newer) < len(cluster.statuses)
     else:
-        is_compatible = is_lowered(cluster, binary) if host.is_running else _have_storage_version(newer, binary)
+        is_compatible = (
+            is_storage_downgraded(cluster, binary) if host.is_running else _have_storage_version(newer, binary)
+        )
     return None if is_compatible else _too_old_for_cluster(cluster, host, binary, newer)
 
 
@@ -88,8 +90,8 @@ def check_skipped_minor(host: Host, running: t.Iterable[Status] = ()) -> Refusal
     return Refusal(
         codes.VERSION_UNSUPPORTED,
         f"cannot start {host.name}: its binary is etcd {host.release}, but the cluster version is "
-        f"{minor_words(cluster)}, so it would skip a minor version",
-        f"Reinstall etcd {minor_words(cluster)} on {host.name}, and run this again. Then run quorum.etcd.upgrade.",
+        f"{format_minor(cluster)}, so it would skip a minor version",
+        f"Reinstall etcd {format_minor(cluster)} on {host.name}, and run this again. Then run quorum.etcd.upgrade.",
     )
 
 
@@ -101,7 +103,7 @@ def offline_upgrade_warnings(hosts: t.Sequence[Host]) -> tuple[str, ...]:
     down = [host for host in hosts if host.data_dir.state == DATA]
     if any(_data_version(host) == UNKNOWN or minor_of(host.release) <= _data_version(host) for host in down):
         return ()
-    data = minor_words(max(map(_data_version, down), default=UNKNOWN))
+    data = format_minor(max(map(_data_version, down), default=UNKNOWN))
     warning = (
         f"The binaries are newer than the cluster's data (etcd {data}), so starting the members is an unchecked "
         "upgrade. If they fail to start, reinstall the old binaries."
@@ -132,8 +134,8 @@ def _too_old(host: Host, needed: Minor, advice: str = "", before: Quorum | None 
     return Refusal(
         codes.VERSION_UNSUPPORTED,
         f"cannot {'restart' if host.is_running else 'start'} {host.name}: its binary is etcd {host.release}, but the "
-        f"cluster's data requires etcd {minor_words(needed)}",
-        f"Reinstall etcd {minor_words(needed)} on {host.name}{advice}.",
+        f"cluster's data requires etcd {format_minor(needed)}",
+        f"Reinstall etcd {format_minor(needed)} on {host.name}{advice}.",
         before=before,
     )
 
@@ -142,5 +144,5 @@ def _downgrade_advice(host: Host, binary: Minor, data: Minor) -> str:
     """Suggests a downgrade if etcd supports it: by one minor version, from 3.6 or newer."""
     if data < FIRST_DOWNGRADABLE or data[1] - binary[1] > 1:
         return ""
-    release = versions.plain(host.release)
+    release = versions.base_version(host.release)
     return f", or downgrade the cluster first (quorum.etcd.downgrade with etcd_cluster_downgrade_to: {release})"

@@ -15,12 +15,12 @@ from dataclasses import dataclass
 
 from ..member import gate
 from ..refusals import refusal as codes
-from ..refusals.check_table import IN_THE_WAY, PUT_RIGHT, Finding
+from ..refusals.check_table import BLOCKING, FIXABLE, Finding
 from ..refusals.refusal import CODES, Refusal
 from ..state import versions
 from ..state.hosts import Host, RaftFiles
 from ..state.model import Cluster, Member
-from ..state.versions import Crossing, Minor, Version
+from ..state.versions import Minor, UpgradeRequirements, Version
 
 
 @dataclass(frozen=True)
@@ -42,8 +42,8 @@ class UpgradeRequest:
         return self.target[0], self.target[1] - 1
 
     @property
-    def crossing(self) -> Crossing:
-        return versions.crossing_to(self.minor)
+    def crossing(self) -> UpgradeRequirements:
+        return versions.upgrade_requirements(self.minor)
 
     def version_text(self, member: Member) -> str:
         """The version string that the member reported; empty if it did not respond."""
@@ -90,7 +90,7 @@ class MemberCheck:
 
     run: CheckFunction
     name: str
-    applies_if: t.Callable[[Crossing], object] | None = None
+    applies_if: t.Callable[[UpgradeRequirements], object] | None = None
 
     def applies_to(self, request: UpgradeRequest, members: t.Sequence[Member]) -> bool:
         if self.applies_if is None:
@@ -142,7 +142,7 @@ def check_minimum_version(request: UpgradeRequest, members: t.Sequence[Member]) 
     )
 
 
-def _rules_for(request: UpgradeRequest, member: Member) -> tuple[versions.ReleaseRule, ...]:
+def _rules_for(request: UpgradeRequest, member: Member) -> tuple[versions.VersionRule, ...]:
     version = request.version_of(member)
     return tuple(rule for rule in request.crossing.rules if version is not None and rule.affects(version))
 
@@ -159,7 +159,7 @@ def check_version_known(request: UpgradeRequest, members: t.Sequence[Member]) ->
 
 
 def check_health(request: UpgradeRequest, members: t.Sequence[Member]) -> Refusal | None:
-    return gate.all_run(request.cluster, tuple(members))
+    return gate.all_healthy(request.cluster, tuple(members))
 
 
 def check_storage_version(request: UpgradeRequest, members: t.Sequence[Member]) -> Refusal | None:
@@ -176,7 +176,7 @@ def check_storage_version(request: UpgradeRequest, members: t.Sequence[Member]) 
     ]
     if not late:
         return None
-    wanted = versions.minor_words(request.below)
+    wanted = versions.format_minor(request.below)
     return request.refused(
         codes.CLUSTER_UNSETTLED,
         f"the storage version of {', '.join(sorted(late))} is not {wanted} yet",
@@ -205,14 +205,14 @@ def check_v2_keys(request: UpgradeRequest, members: t.Sequence[Member]) -> Refus
     )
 
 
-def last_unreadable_index(crossing: Crossing, files: RaftFiles) -> int:
+def last_unreadable_index(crossing: UpgradeRequirements, files: RaftFiles) -> int:
     """The index of the last entry after the newest snapshot that makes the new version panic; 0 if there is none."""
     if crossing.v2_requests_panic:
         return files.last_v2_request_index
     return files.last_v2_read_index if crossing.v2_keys_panic else 0
 
 
-def blocks_upgrade(crossing: Crossing, files: RaftFiles) -> bool:
+def blocks_upgrade(crossing: UpgradeRequirements, files: RaftFiles) -> bool:
     """Whether these files would prevent the new version from starting."""
     return bool(last_unreadable_index(crossing, files) or (crossing.v2_keys_panic and files.v2_keys))
 
@@ -349,17 +349,17 @@ def findings(request: UpgradeRequest, members: t.Sequence[Member], accept: t.Con
 
 
 def _finding(request: UpgradeRequest, check: MemberCheck, member: Member, accept: t.Container[str]) -> Finding:
-    name = check.name.format(minor=versions.minor_words(request.minor), below=versions.minor_words(request.below))
+    name = check.name.format(minor=versions.format_minor(request.minor), below=versions.format_minor(request.below))
     found = check.run(request, (member,))
     if found and _is_fixed_by_snapshots(request, found):
-        return Finding(member.label, name, PUT_RIGHT, found.code)
+        return Finding(member.label, name, FIXABLE, found.code)
     return finding_of(member.label, name, found, accept)
 
 
 def finding_of(host: str, name: str, found: Refusal | None, accept: t.Container[str]) -> Finding:
     if found is None or (found.code in accept and CODES[found.code].acceptable):
         return Finding(host, name)
-    return Finding(host, name, IN_THE_WAY, found.code)
+    return Finding(host, name, BLOCKING, found.code)
 
 
 @dataclass(frozen=True)

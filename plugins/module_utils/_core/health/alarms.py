@@ -16,8 +16,8 @@ from collections import Counter
 
 from ..member.plan import Plan, Verdict
 from ..refusals import refusal as codes
-from ..refusals.preconditions import can_be_changed
-from ..refusals.refusal import Refusal, judge
+from ..refusals.preconditions import check_changeable
+from ..refusals.refusal import Refusal, run_checks
 from ..state.model import CORRUPT, NOSPACE, Alarm, Cluster, Member, Status, hex_id
 from ..state.quorum import alarms_of, has_alarm, quorum_of
 from ..state.steps import COMPACT, DISARM_CORRUPT, DISARM_NOSPACE, Step
@@ -36,7 +36,7 @@ class Hash(t.NamedTuple):
     compact_revision: int
 
 
-class Allowed(t.NamedTuple):
+class DisarmOptions(t.NamedTuple):
     """`compact` allows discarding key history; `accept` holds refusal codes to override."""
 
     compact: bool = False
@@ -44,21 +44,21 @@ class Allowed(t.NamedTuple):
 
 
 def plan_disarming(
-    cluster: Cluster, options: Allowed, hashes: t.Sequence[Hash] = (), done: t.Sequence[Step] = ()
+    cluster: Cluster, options: DisarmOptions, hashes: t.Sequence[Hash] = (), done: t.Sequence[Step] = ()
 ) -> Verdict:
     """Plans the steps that fix the causes of the active alarms, then disarm them.
 
     `hashes` is required for CORRUPT. `done` lists the steps already applied in this run. If compaction is allowed,
     space is freed as soon as a member exceeds the limit, even before NOSPACE is raised.
     """
-    refusal = can_be_changed(cluster)
+    refusal = check_changeable(cluster)
     alarms = alarms_of(cluster)
     needs_space = has_alarm(cluster, NOSPACE) or (
         options.compact and any(exceeds_limit(cluster, member) for member in cluster.members)
     )
     if refusal or not (alarms or needs_space):
         return refusal or Plan()
-    corrupt = judge((lambda: _check_corruption(cluster, hashes),), options.accept)
+    corrupt = run_checks((lambda: _check_corruption(cluster, hashes),), options.accept)
     if isinstance(corrupt, Refusal):
         return corrupt
     space = _plan_free_space(cluster, options, done) if needs_space else Plan()
@@ -134,12 +134,12 @@ def _undecided(cluster: Cluster, why: str) -> Refusal:
 # NOSPACE
 
 
-def _plan_free_space(cluster: Cluster, options: Allowed, done: t.Sequence[Step]) -> Verdict:
+def _plan_free_space(cluster: Cluster, options: DisarmOptions, done: t.Sequence[Step]) -> Verdict:
     """Plans the steps that bring every member below the limit. Refuses if no remaining step can do that."""
     compaction = Step(COMPACT)
     over = [member for member in cluster.members if exceeds_limit(cluster, member)]
     will_compact = options.compact and bool(over) and compaction not in done
-    found = judge(
+    found = run_checks(
         (
             lambda: check_all_ready(cluster),
             lambda: _check_quota_known(cluster),
@@ -150,7 +150,7 @@ def _plan_free_space(cluster: Cluster, options: Allowed, done: t.Sequence[Step])
     if isinstance(found, Refusal):
         return found
     steps = steps_for(cluster, [member for member in over if member.is_voter and not is_defragmented(member, done)])
-    bug = judge((lambda: check_defrag_bug(cluster) if steps else None,), options.accept)
+    bug = run_checks((lambda: check_defrag_bug(cluster) if steps else None,), options.accept)
     if isinstance(bug, Refusal):
         return bug
     return Plan((*((compaction,) if will_compact else ()), *steps), warnings=(*found, *bug))
@@ -186,7 +186,7 @@ def _check_quota_known(cluster: Cluster) -> Refusal | None:
 
 
 def _check_space_freed(
-    cluster: Cluster, over: t.Sequence[Member], options: Allowed, will_compact: bool, done: t.Sequence[Step]
+    cluster: Cluster, over: t.Sequence[Member], options: DisarmOptions, will_compact: bool, done: t.Sequence[Step]
 ) -> Refusal | None:
     """Refuses if defragmentation cannot bring a member below the limit, or has failed to.
 

@@ -18,8 +18,8 @@ from ..member.leadership import is_catching_up, not_ready_reason, without_nospac
 from ..member.plan import Plan, Verdict
 from ..member.suggestions import suggestion
 from ..refusals import refusal as codes
-from ..refusals.preconditions import can_be_changed
-from ..refusals.refusal import Refusal, judge
+from ..refusals.preconditions import check_changeable
+from ..refusals.refusal import Refusal, run_checks
 from ..rollout.rolling import leader_last
 from ..state.model import Cluster, Member, Status
 from ..state.quorum import most_caught_up, quorum_of
@@ -58,7 +58,7 @@ def plan_defragmentation(
 
     `done` lists the steps already applied in this run.
     """
-    refusal = can_be_changed(cluster) or _no_such_member(cluster, names)
+    refusal = check_changeable(cluster) or _no_such_member(cluster, names)
     if refusal:
         return refusal
     due = [
@@ -69,7 +69,7 @@ def plan_defragmentation(
     # An unresponsive member may also need defragmenting, so let the health check report it.
     if not due and all(cluster.status_of(member.member_id) for member in _chosen(cluster, names)):
         return Plan()
-    found = judge(
+    found = run_checks(
         (lambda: check_all_ready(cluster), lambda: check_defrag_bug(cluster), lambda: _stops_writes(cluster, due)),
         accept,
     )
@@ -78,7 +78,7 @@ def plan_defragmentation(
     return Plan(steps_for(cluster, due), warnings=found)
 
 
-def left_alone(
+def skipped_members(
     cluster: Cluster, names: t.Sequence[str], threshold: Threshold, done: t.Sequence[Step]
 ) -> tuple[Skip, ...]:
     chosen = (member for member in _chosen(cluster, names) if not is_defragmented(member, done))
@@ -133,7 +133,7 @@ def check_defrag_bug(cluster: Cluster) -> Refusal | None:
     return Refusal(
         codes.VERSION_BUG,
         f"cannot defragment safely: on etcd {', '.join(old)} {rule.summary} (etcd issue 14685)",
-        f"Upgrade to {rule.fixed_releases} or newer first (quorum.etcd.upgrade).",
+        f"Upgrade to {rule.fixed_versions} or newer first (quorum.etcd.upgrade).",
         before=quorum_of(cluster),
     )
 

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 
 from ..state.model import Cluster, hex_id
 from ..state.quorum import ALARMED, READY_LAG, alarms_of, diagnosis, lag_of, quorum_of
-from ..state.versions import UNSOUND, affected
+from ..state.versions import CRITICAL_BUGS, affected
 from ..tls.expiry import Expiring, expiry_lines
 
 MEMBER_DOWN = "member_down"
@@ -55,7 +55,7 @@ class Event:
 
 
 @dataclass(frozen=True)
-class Known:
+class WatchState:
     """The state kept between polls: the reported conditions (`reported`) and the last known leader.
 
     `pending` counts the consecutive polls in which a condition appeared to have started or ended.
@@ -66,7 +66,7 @@ class Known:
     pending: t.Mapping[Event, int] = field(default_factory=dict)
 
 
-def states_of(cluster: Cluster, expiring: t.Iterable[Expiring] = ()) -> tuple[Event, ...]:
+def current_conditions(cluster: Cluster, expiring: t.Iterable[Expiring] = ()) -> tuple[Event, ...]:
     """The current conditions that need attention."""
     return (
         *(state for find in _FINDERS for state in find(cluster)),
@@ -74,7 +74,7 @@ def states_of(cluster: Cluster, expiring: t.Iterable[Expiring] = ()) -> tuple[Ev
     )
 
 
-def unseen(known: Known, kind: str, reason: str) -> tuple[Event, ...]:
+def unreachable_conditions(known: WatchState, kind: str, reason: str) -> tuple[Event, ...]:
     """The conditions of a cluster that cannot be queried. Those already reported are kept.
 
     `kind` is QUORUM_LOST if no endpoint responds, so writes from this host fail. It is ACCESS_LOST if the connection
@@ -83,9 +83,9 @@ def unseen(known: Known, kind: str, reason: str) -> tuple[Event, ...]:
     return (*known.reported, Event(kind, message=f"The cluster cannot be queried: {reason}"))
 
 
-def happened(
-    known: Known, found: t.Iterable[Event], leader: tuple[int, str] = (0, ""), members: t.Container[str] = ()
-) -> tuple[Known, list[Event]]:
+def detect_events(
+    known: WatchState, found: t.Iterable[Event], leader: tuple[int, str] = (0, ""), members: t.Container[str] = ()
+) -> tuple[WatchState, list[Event]]:
     """Returns the updated state and the events to report.
 
     `leader` is the leader's ID and name, if any. `members` holds the current member labels, so that a removed member is
@@ -104,7 +104,7 @@ def happened(
     if known.leader_id and leader_id not in (0, known.leader_id):
         events.append(Event(LEADER_CHANGED, name, f"{name} is now the leader."))
     return (
-        Known(
+        WatchState(
             reported=known.reported ^ confirmed,
             leader_id=leader_id or known.leader_id,
             pending={state: times for state, times in pending.items() if state not in confirmed},
@@ -140,10 +140,10 @@ def _alarms(cluster: Cluster) -> t.Iterator[Event]:
 
 
 def _versions(cluster: Cluster) -> t.Iterator[Event]:
-    for rule in UNSOUND:
+    for rule in CRITICAL_BUGS:
         releases = ", ".join(affected(rule, cluster.versions))
         if releases:
-            remedy = f" It is fixed in {rule.fixed_releases}." if rule.fixed_releases else ""
+            remedy = f" It is fixed in {rule.fixed_versions}." if rule.fixed_versions else ""
             yield Event(VERSION_RULE, rule.summary, f"With etcd {releases} {rule.summary}.{remedy}")
 
 

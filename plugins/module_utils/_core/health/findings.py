@@ -44,7 +44,7 @@ _ALLOWED = frozenset((REMOVE,))
 
 
 @dataclass(frozen=True)
-class Seen:
+class HealthInputs:
     """The inputs of a health check.
 
     differences: (action, member label) pairs that would make the cluster match its inventory group.
@@ -71,7 +71,7 @@ class Findings:
     warnings: tuple[str, ...]
 
 
-def findings_of(inputs: Seen) -> Findings:
+def findings_of(inputs: HealthInputs) -> Findings:
     """All distinct messages, most severe first."""
     silence = [f"The cluster cannot be queried: {inputs.silence}"] if inputs.silence else []
     hosts = [f"The host {name} cannot be reached." for name in inputs.unreachable]
@@ -92,7 +92,7 @@ def findings_of(inputs: Seen) -> Findings:
     return Findings(tuple(dict.fromkeys(failures)), tuple(dict.fromkeys(warnings)))
 
 
-def _differences(inputs: Seen) -> t.Iterator[tuple[str, str]]:
+def _differences(inputs: HealthInputs) -> t.Iterator[tuple[str, str]]:
     for action, name in inputs.differences:
         # The member on an unreachable host only appears to be missing from the group.
         if action in _DIFFERENCES and not (action == REMOVE and inputs.unreachable):

@@ -29,8 +29,8 @@ from ..state.quorum import (
     has_alarm,
     is_healthy,
     lag_of,
+    leader_raft_index,
     quorum_of,
-    raft_index_of_leader,
 )
 from ..state.steps import ADD_LEARNER, Step
 from .identity import Identity, address_owner
@@ -46,7 +46,7 @@ MaybeRefusal = t.Optional[Refusal]
 # Any change
 
 
-def nothing_pending(cluster: Cluster, step: Step, target: Member | None) -> MaybeRefusal:
+def no_pending_join(cluster: Cluster, step: Step, target: Member | None) -> MaybeRefusal:
     """One change at a time: a pending join blocks every change except those to the joining member."""
     if target is not None and (target.is_learner or not target.is_started) and step.action != ADD_LEARNER:
         return None
@@ -140,12 +140,12 @@ def peer_urls_routable(cluster: Cluster, step: Step) -> MaybeRefusal:
 def learners_supported(cluster: Cluster, step: Step) -> MaybeRefusal:
     if step.action != ADD_LEARNER:
         return None
-    old = versions.affected(versions.LEARNERS_UNKNOWN, cluster.versions)
+    old = versions.affected(versions.LEARNERS_UNSUPPORTED, cluster.versions)
     if not old:
         return None
     return Refusal(
         codes.VERSION_UNSUPPORTED,
-        "cannot {}: on etcd {} {}".format(step, ", ".join(old), versions.LEARNERS_UNKNOWN.summary),
+        "cannot {}: on etcd {} {}".format(step, ", ".join(old), versions.LEARNERS_UNSUPPORTED.summary),
         "Upgrade every member to etcd 3.4 or newer, or add it as a voting member (learner: false).",
     )
 
@@ -177,7 +177,7 @@ def version_allows_add(cluster: Cluster, step: Step) -> MaybeRefusal:
             step, labels(down), ", ".join(old), versions.ADD_NEEDS_EVERY_VOTER.summary
         ),
         f"Remove {labels(down)} first, start it again, or upgrade to etcd "
-        f"{versions.ADD_NEEDS_EVERY_VOTER.fixed_releases}.",
+        f"{versions.ADD_NEEDS_EVERY_VOTER.fixed_versions}.",
         before=before,
         after=Quorum(before.voters + 1, before.healthy),
     )
@@ -213,7 +213,7 @@ def update_keeps_learner(cluster: Cluster, target: Member) -> MaybeRefusal:
             target.label, ", ".join(old), versions.UPDATE_TURNS_LEARNER_INTO_VOTER.summary
         ),
         "Remove the learner and add it again with the correct peer URLs, or upgrade to etcd "
-        f"{versions.UPDATE_TURNS_LEARNER_INTO_VOTER.fixed_releases}.",
+        f"{versions.UPDATE_TURNS_LEARNER_INTO_VOTER.fixed_versions}.",
     )
 
 
@@ -323,7 +323,7 @@ def learner_ready(cluster: Cluster, target: Member) -> MaybeRefusal:
     status = cluster.status_of(target.member_id)
     if status is None or not _is_behind(cluster, target):
         return None
-    newest = raft_index_of_leader(cluster)
+    newest = leader_raft_index(cluster)
     return Refusal(
         codes.LEARNER_NOT_READY,
         f"cannot promote {target.label}: it is catching up, {status.raft_index} of {newest} raft entries "
@@ -349,7 +349,7 @@ def leader_reachable_for_promotion(cluster: Cluster, target: Member) -> MaybeRef
             target.label, leader, ", ".join(old), versions.PROMOTE_NEEDS_LEADER_WITH_AUTH.summary
         ),
         "Add the leader's client URL to endpoints, or upgrade to etcd "
-        f"{versions.PROMOTE_NEEDS_LEADER_WITH_AUTH.fixed_releases}.",
+        f"{versions.PROMOTE_NEEDS_LEADER_WITH_AUTH.fixed_versions}.",
     )
 
 

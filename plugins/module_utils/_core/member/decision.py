@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ..refusals.preconditions import can_be_changed
+from ..refusals.preconditions import check_changeable
 from ..refusals.refusal import Refusal
 from ..state.model import Cluster, Member
 from ..state.peer_urls import comparable
@@ -25,10 +25,10 @@ def plan(cluster: Cluster, goal: Goal) -> Verdict:
     """Returns a Plan, which has no steps if the goal is already reached, or a Refusal."""
     # The member order is arbitrary and must not affect the result or its messages.
     cluster = replace(cluster, members=tuple(sorted(cluster.members, key=lambda member: member.member_id)))
-    refusal = can_be_changed(cluster)
+    refusal = check_changeable(cluster)
     if refusal:
         return refusal
-    target = find(cluster, goal.identity, renames_urls=goal.state == PRESENT)
+    target = find(cluster, goal.identity, updates_urls=goal.state == PRESENT)
     if isinstance(target, Refusal):
         return target
     masked = _check_masking(cluster, goal, target)
@@ -69,18 +69,18 @@ def has_peer_urls(target: Member, goal: Goal) -> bool:
     return not goal.identity.peer_urls or comparable(target.peer_urls) == comparable(goal.identity.peer_urls)
 
 
-def peer_urls_to_prove(cluster: Cluster, goal: Goal) -> tuple[str, ...]:
+def peer_urls_to_probe(cluster: Cluster, goal: Goal) -> tuple[str, ...]:
     """The peer URLs to probe before planning an update of a started member.
 
     This includes unchanged URLs: if one is dead, the member may be reachable only through those being replaced.
     """
-    target = find(cluster, goal.identity, renames_urls=True) if goal.state == PRESENT else None
+    target = find(cluster, goal.identity, updates_urls=True) if goal.state == PRESENT else None
     if not isinstance(target, Member) or not target.is_started:
         return ()
     return () if has_peer_urls(target, goal) else goal.identity.peer_urls
 
 
-def peer_url_to_compare(cluster: Cluster, member_id: int, peer_urls: tuple[str, ...]) -> str:
+def baseline_peer_url(cluster: Cluster, member_id: int, peer_urls: tuple[str, ...]) -> str:
     """A peer URL with the same scheme on another responding voting member; empty if there is none.
 
     It is the baseline for probing new URLs. If members present trusted certificates, a server that presents an
@@ -92,9 +92,9 @@ def peer_url_to_compare(cluster: Cluster, member_id: int, peer_urls: tuple[str, 
     return next((url for url in urls if url not in peer_urls), "")
 
 
-def learner_to_prove(cluster: Cluster, goal: Goal) -> Member | None:
+def learner_to_verify(cluster: Cluster, goal: Goal) -> Member | None:
     """The learner whose liveness must be verified before planning its promotion; None until it has caught up."""
-    target = find(cluster, goal.identity, renames_urls=False) if goal.state == PROMOTED else None
+    target = find(cluster, goal.identity, updates_urls=False) if goal.state == PROMOTED else None
     if not isinstance(target, Member) or target.is_voter or not cluster.has_quorum:
         return None
     status = cluster.status_of(target.member_id)

@@ -18,12 +18,12 @@ from .identity import Identity
 from .suggestions import suggestion
 
 
-def runs_on_host(cluster: Cluster, member: Member, runs_here: int) -> Refusal | None:
+def runs_on_host(cluster: Cluster, member: Member, local_member_id: int) -> Refusal | None:
     """Refuses if the host is known to run a different member, which the restart would stop instead."""
-    if runs_here in (0, member.member_id):
+    if local_member_id in (0, member.member_id):
         return None
-    other = cluster.member(runs_here)
-    local_member = other.label if other else f"a member that is not in this cluster ({hex_id(runs_here)})"
+    other = cluster.member(local_member_id)
+    local_member = other.label if other else f"a member that is not in this cluster ({hex_id(local_member_id)})"
     return Refusal(
         codes.AMBIGUOUS_IDENTITY,
         f"cannot restart {member.label} on this host, which runs {local_member}",
@@ -68,7 +68,7 @@ def may_stop(cluster: Cluster, member: Member) -> Refusal | None:
     )
 
 
-def all_run(cluster: Cluster, members: tuple[Member, ...], as_voters: bool = True) -> Refusal | None:
+def all_healthy(cluster: Cluster, members: tuple[Member, ...], as_voters: bool = True) -> Refusal | None:
     """Requires the members to be healthy and, with `as_voters`, promoted. A newly started member needs a moment."""
     for member in members:
         why = unhealthy_reason(cluster, member) or ("is a learner" if as_voters and member.is_learner else "")

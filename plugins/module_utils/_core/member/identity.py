@@ -27,7 +27,7 @@ class InvalidMemberIDError(ValueError):
     """The text is not a valid member ID."""
 
 
-def member_id_readings(text: str) -> tuple[int, ...]:
+def parse_member_id(text: str) -> tuple[int, ...]:
     """The possible values of a member ID. Text with `0x` or a letter is hexadecimal; digits alone may also be decimal.
 
     Raises InvalidMemberIDError.
@@ -60,10 +60,10 @@ class Identity(t.NamedTuple):
         return " ".join(parts) or "member"
 
 
-def find(cluster: Cluster, identity: Identity, renames_urls: bool) -> Member | Refusal | None:
+def find(cluster: Cluster, identity: Identity, updates_urls: bool) -> Member | Refusal | None:
     """The member that matches the identity, or None. Refuses if the parts of the identity contradict each other.
 
-    With `renames_urls` (state: present), the peer URLs are the desired ones and need not match yet.
+    With `updates_urls` (state: present), the peer URLs are the desired ones and need not match yet.
     """
     by_id = _single_match(
         identity, "ID", [member for member in cluster.members if member.member_id in identity.member_ids]
@@ -81,8 +81,8 @@ def find(cluster: Cluster, identity: Identity, renames_urls: bool) -> Member | R
         if by_id is None and by_urls is None:
             return by_name
         by_name = None
-    found = _reconcile(identity, by_id, by_name, by_urls, renames_urls)
-    return found if found is not None or renames_urls else _check_partial_url_match(cluster, identity)
+    found = _reconcile(identity, by_id, by_name, by_urls, updates_urls)
+    return found if found is not None or updates_urls else _check_partial_url_match(cluster, identity)
 
 
 def _check_partial_url_match(cluster: Cluster, identity: Identity) -> Refusal | None:
@@ -109,7 +109,7 @@ def _single_match(identity: Identity, what: str, found: list[Member]) -> Member 
 
 
 def _reconcile(
-    identity: Identity, by_id: Member | None, by_name: Member | None, by_urls: Member | None, renames_urls: bool
+    identity: Identity, by_id: Member | None, by_name: Member | None, by_urls: Member | None, updates_urls: bool
 ) -> Member | Refusal | None:
     if identity.member_ids and by_id is None:
         other = by_name or by_urls
@@ -131,7 +131,7 @@ def _reconcile(
             f"the ID {hex_id(by_id.member_id)} and the name {identity.name} match different members: {by_id.label} and "
             f"{by_name.label}"
         )
-    if identity.peer_urls and by_urls is not anchor and not renames_urls:
+    if identity.peer_urls and by_urls is not anchor and not updates_urls:
         owner = by_urls.label if by_urls else "no member"
         return _ambiguous(
             "{} has the peer URLs {}; {} belong to {}".format(

@@ -21,12 +21,12 @@ EXISTING = "existing"
 _SEPARATORS = re.compile(r"[,=\s]")
 
 
-def is_readable(name: str) -> bool:
+def is_valid_member_name(name: str) -> bool:
     """Whether etcd can parse this name in ETCD_INITIAL_CLUSTER."""
     return not _SEPARATORS.search(name)
 
 
-def names_for_joining(cluster: Cluster, joiner: Member | None = None, joiner_name: str = "") -> dict[int, str]:
+def initial_cluster_names(cluster: Cluster, joiner: Member | None = None, joiner_name: str = "") -> dict[int, str]:
     """A unique name for each member ID. The joining member's name takes precedence.
 
     A missing, duplicate or unparsable name is replaced with one based on the ID; etcd does not compare these names.
@@ -38,7 +38,7 @@ def names_for_joining(cluster: Cluster, joiner: Member | None = None, joiner_nam
         (member for member in cluster.members if member.member_id not in names), key=lambda member: member.member_id
     )
     for member in others:
-        if member.name and member.name not in names.values() and is_readable(member.name):
+        if member.name and member.name not in names.values() and is_valid_member_name(member.name):
             names[member.member_id] = member.name
     for member in others:
         names.setdefault(member.member_id, _name_from_id(member, names))
@@ -57,7 +57,7 @@ def initial_cluster(cluster: Cluster, names: dict[int, str]) -> str:
 
 def environment(cluster: Cluster, joiner: Member, joiner_name: str = "") -> dict[str, str]:
     """The ETCD_* variables for the joining member's first start, excluding its listen and client URLs."""
-    names = names_for_joining(cluster, joiner, joiner_name)
+    names = initial_cluster_names(cluster, joiner, joiner_name)
     return {
         "ETCD_NAME": names[joiner.member_id],
         "ETCD_INITIAL_ADVERTISE_PEER_URLS": ",".join(joiner.peer_urls),

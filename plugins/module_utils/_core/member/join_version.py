@@ -30,7 +30,7 @@ def version_compatible(cluster: Cluster, step: Step, release: str) -> Refusal | 
         )
     if oldest <= joiner <= (oldest[0], oldest[1] + 1):
         return None
-    minor = versions.minor_words(oldest)
+    minor = versions.format_minor(oldest)
     why = f"its etcd {release} is {'older than' if joiner < oldest else 'more than one minor version above'} {minor}"
     return Refusal(
         codes.VERSION_UNSUPPORTED,
@@ -43,7 +43,7 @@ def no_critical_bug(cluster: Cluster, step: Step, release: str) -> Refusal | Non
     """Refuses a version with a critical bug, unless the cluster already runs it."""
     if not release or release in cluster.versions:
         return None
-    broken = [rule.summary for rule in versions.UNSOUND if versions.affected(rule, (release,))]
+    broken = [rule.summary for rule in versions.CRITICAL_BUGS if versions.affected(rule, (release,))]
     if not broken:
         return None
     return Refusal(
@@ -62,10 +62,10 @@ def log_compatible(cluster: Cluster, step: Step, release: str, is_log_clean: boo
     joiner = versions.minor_of(release)
     if oldest is None or joiner is None or is_log_clean:
         return None
-    unreadable = versions.crossing_to(joiner).unreadable
+    unreadable = versions.upgrade_requirements(joiner).unreadable
     if joiner <= oldest or not unreadable:
         return None
-    minor = versions.minor_words(oldest)
+    minor = versions.format_minor(oldest)
     why = f"cannot {step}: its etcd {release} panics on {unreadable}"
     next_step = f"Install etcd {minor} on its host first, and upgrade it together with the others."
     if is_log_clean is None:

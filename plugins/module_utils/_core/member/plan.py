@@ -34,7 +34,7 @@ class Goal:
     accept: refusal codes to override.
     release: the etcd version that a new member will run; empty if unknown.
     is_log_clean: whether etcd 3.7 can read every entry that the other members would send it; None if unknown.
-    runs_here: the ID of the member on the host that is about to restart etcd; 0 if unknown.
+    local_member_id: the ID of the member on the host that is about to restart etcd; 0 if unknown.
     password: the task's password, which Ansible masks in the result.
     """
 
@@ -46,7 +46,7 @@ class Goal:
     accept: frozenset[str] = frozenset()
     release: str = ""
     is_log_clean: bool | None = None
-    runs_here: int = 0
+    local_member_id: int = 0
     password: str = field(default="", repr=False)
 
 

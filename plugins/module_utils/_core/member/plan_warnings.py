@@ -25,7 +25,7 @@ def promotion_warnings(releases: t.Iterable[str]) -> tuple[str, ...]:
     rule = versions.PROMOTION_NOT_STORED
     return (
         "On etcd {} {} (etcd issue 19557); upgrade to etcd {} before upgrading to 3.6.".format(
-            ", ".join(old), rule.summary, rule.fixed_releases
+            ", ".join(old), rule.summary, rule.fixed_versions
         ),
     )
 
@@ -35,7 +35,7 @@ def untested_warnings(releases: t.Iterable[str]) -> tuple[str, ...]:
     new = versions.untested(releases)
     if not new:
         return ()
-    newest = versions.minor_words(versions.NEWEST_TESTED)
+    newest = versions.format_minor(versions.NEWEST_TESTED)
     return (f"etcd {', '.join(new)} is untested with this collection, which covers versions up to {newest}.",)
 
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..refusals.refusal import Check, Refusal, judge
+from ..refusals.refusal import Check, Refusal, run_checks
 from ..state.model import Cluster, Member
 from ..state.quorum import most_caught_up
 from ..state.steps import ADD_LEARNER, ADD_VOTER, MOVE_LEADER, PROMOTE, REMOVE, UPDATE_PEER_URLS, Step
@@ -31,7 +31,7 @@ def _plan_present(cluster: Cluster, goal: Goal, target: Member | None) -> Verdic
             lambda: checks.peer_url_free(cluster, step),
             lambda: checks.peer_urls_routable(cluster, step),
             lambda: checks.update_keeps_learner(cluster, target),
-            lambda: checks.nothing_pending(cluster, step, target),
+            lambda: checks.no_pending_join(cluster, step, target),
             lambda: checks.new_peer_urls_reachable(cluster, step, target),
             lambda: checks.update_keeps_quorum(cluster, step, target),
         ),
@@ -50,7 +50,7 @@ def _plan_add(cluster: Cluster, goal: Goal) -> Verdict:
             lambda: checks.peer_url_free(cluster, step),
             lambda: checks.peer_urls_routable(cluster, step),
             lambda: checks.learners_supported(cluster, step),
-            lambda: checks.nothing_pending(cluster, step, None),
+            lambda: checks.no_pending_join(cluster, step, None),
             lambda: checks.add_keeps_quorum(cluster, step),
             lambda: checks.no_corrupt_alarm(cluster, step),
             lambda: checks.version_allows_add(cluster, step),
@@ -101,7 +101,7 @@ def _plan_absent(cluster: Cluster, goal: Goal, target: Member | None) -> Verdict
         Plan((*_transfer_steps(cluster, goal, target), remove), target, warnings),
         (
             lambda: checks.not_last_voter(cluster, target),
-            lambda: checks.nothing_pending(cluster, remove, target),
+            lambda: checks.no_pending_join(cluster, remove, target),
             lambda: checks.removal_keeps_quorum(cluster, remove, target),
             lambda: checks.removal_keeps_tolerance(cluster, remove, target, goal.min_fault_tolerance),
         ),
@@ -116,7 +116,7 @@ def _plan_stoppable(cluster: Cluster, goal: Goal, target: Member | None) -> Verd
     return _checked_plan(
         goal,
         Plan(_transfer_steps(cluster, goal, target), target),
-        (lambda: gate.runs_on_host(cluster, target, goal.runs_here), lambda: gate.may_stop(cluster, target)),
+        (lambda: gate.runs_on_host(cluster, target, goal.local_member_id), lambda: gate.may_stop(cluster, target)),
     )
 
 
@@ -126,7 +126,7 @@ def _plan_running(cluster: Cluster, goal: Goal, target: Member | None) -> Verdic
     members = (target,) if target else cluster.members
     cluster = without_nospace(cluster)
     return _checked_plan(
-        goal, Plan(target=target), (lambda: gate.all_run(cluster, members, as_voters=goal.state == RUNNING),)
+        goal, Plan(target=target), (lambda: gate.all_healthy(cluster, members, as_voters=goal.state == RUNNING),)
     )
 
 
@@ -139,7 +139,7 @@ def _transfer_steps(cluster: Cluster, goal: Goal, target: Member) -> tuple[Step,
 
 def _checked_plan(goal: Goal, plan_: Plan, tests: tuple[Check, ...]) -> Verdict:
     """The plan if every check passes or is accepted; otherwise the first refusal."""
-    found = judge(tests, goal.accept)
+    found = run_checks(tests, goal.accept)
     return found if isinstance(found, Refusal) else Plan(plan_.steps, plan_.target, (*plan_.warnings, *found))
 
 

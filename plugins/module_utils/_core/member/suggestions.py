@@ -14,7 +14,7 @@ import re
 
 from ..state.model import Cluster, Member, hex_id
 from ..state.peer_urls import addresses
-from .identity import Identity, InvalidMemberIDError, member_id_readings
+from .identity import Identity, InvalidMemberIDError, parse_member_id
 
 # Shorter prefixes of an ID could be ordinary names, such as db01.
 _MIN_ID_PREFIX = 6
@@ -72,6 +72,6 @@ def _has_id(member: Member, numbers: tuple[int, ...]) -> bool:
 
 def _ids(text: str) -> tuple[int, ...]:
     try:
-        return member_id_readings(text)
+        return parse_member_id(text)
     except InvalidMemberIDError:
         return ()

@@ -62,11 +62,11 @@ def _sentence(problem: str) -> str:
 
 
 def _member_url(value: t.Any) -> str:
-    return _sentence(peer_urls.problem_of(str(value)))
+    return _sentence(peer_urls.url_error(str(value)))
 
 
 def _listen_url(value: t.Any) -> str:
-    return _sentence(peer_urls.problem_of(str(value), to_listen=True))
+    return _sentence(peer_urls.url_error(str(value), to_listen=True))
 
 
 def _endpoint(value: t.Any) -> str:
@@ -90,7 +90,7 @@ def _address(value: t.Any) -> str:
             "Ansible connects through a host name or an address that other members cannot use, and the host has no "
             "IPv4 or IPv6 default route. Set it to the address at which the other members reach the host."
         )
-    if not peer_urls.problem_of(f"https://{host}:1"):
+    if not peer_urls.url_error(f"https://{host}:1"):
         return ""
     return (
         "It must be an IP address or a host name, without scheme and port, at which the other members reach the host."
@@ -100,7 +100,7 @@ def _address(value: t.Any) -> str:
 def _certificate_name(value: t.Any) -> str:
     text = str(value)
     plain = text[2:] if text.startswith("*.") else text
-    is_name = plain and not re.fullmatch(r"[0-9.]+|.*:.*", plain) and not peer_urls.problem_of(f"https://{plain}:1")
+    is_name = plain and not re.fullmatch(r"[0-9.]+|.*:.*", plain) and not peer_urls.url_error(f"https://{plain}:1")
     return "" if is_name or _is_ip(text) else "It must be a host name or an IP address, without scheme and port."
 
 

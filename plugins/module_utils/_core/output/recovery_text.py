@@ -10,7 +10,7 @@ from __future__ import annotations
 import textwrap
 import typing as t
 
-from ..backup.recovery import Assessment, Loss, Remains, assess, database_loss
+from ..backup.recovery import Assessment, Loss, SurvivingData, assess, database_loss
 from ..refusals.refusal import Refusal
 
 _COLUMNS = 80
@@ -19,7 +19,7 @@ _HEAD = ("HOST", "ETCD", "ROLE", "TERM", "LAST ENTRY", "COMMITTED", "REVISION")
 _UNKNOWN = "-"
 
 
-def recovery_text(hosts: t.Sequence[Remains], unreachable: t.Sequence[str], survivor: str = "") -> str:
+def recovery_text(hosts: t.Sequence[SurvivingData], unreachable: t.Sequence[str], survivor: str = "") -> str:
     """The surviving data on each host, the most up-to-date host, and the writes that may be lost."""
     rows = [_HEAD, *map(_row, hosts), *((name, "unreachable", *[_UNKNOWN] * 5) for name in unreachable)]
     widths = [max(map(len, column)) for column in zip(*rows)]
@@ -37,7 +37,7 @@ def recovery_text(hosts: t.Sequence[Remains], unreachable: t.Sequence[str], surv
     return "\n".join(lines) + "\n"
 
 
-def _row(host: Remains) -> tuple[str, ...]:
+def _row(host: SurvivingData) -> tuple[str, ...]:
     found = host.directory
     known = found.members_at_last_index or ()
     role = next(

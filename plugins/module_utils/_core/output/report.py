@@ -9,9 +9,9 @@ from __future__ import annotations
 
 import typing as t
 
-from ..member.join import EXISTING, environment, initial_cluster, names_for_joining
+from ..member.join import EXISTING, environment, initial_cluster, initial_cluster_names
 from ..refusals.refusal import Refusal
-from ..state.model import Cluster, Member, OpenHealth, Status, hex_id
+from ..state.model import Cluster, EndpointHealth, Member, Status, hex_id
 from ..state.quorum import Quorum, alarms_of, lag_of, quorum_of, unhealthy_reason
 from ..state.steps import Step
 
@@ -56,7 +56,7 @@ def member_status_data(cluster: Cluster, member: Member) -> Data:
     """A member's record, health and status. The status fields are None if it did not respond."""
     data = member_data(cluster, member)
     status = cluster.status_of(member.member_id)
-    error = cluster.silence_of(member.member_id)
+    error = cluster.status_error_of(member.member_id)
     data.update(
         reachable=status is not None,
         error={"code": error.code, "message": error.message} if error else None,
@@ -88,7 +88,7 @@ def _names(gates: tuple[str, ...] | None) -> list[str] | None:
     return None if gates is None else list(gates)
 
 
-def health_data(health: OpenHealth) -> Data:
+def health_data(health: EndpointHealth) -> Data:
     return {
         "endpoint": health.url,
         "answers": not health.silence,
@@ -150,7 +150,7 @@ def cluster_data(cluster: Cluster) -> Data:
     return {
         "cluster_id": hex_id(cluster.cluster_id),
         "leader": member_data(cluster, cluster.leader) if cluster.leader else None,
-        "members": [member_data(cluster, member) for member in in_order(cluster)],
+        "members": [member_data(cluster, member) for member in sorted_members(cluster)],
         "quorum": quorum_data(quorum_of(cluster)),
     }
 
@@ -158,7 +158,7 @@ def cluster_data(cluster: Cluster) -> Data:
 def joining_data(cluster: Cluster, joiner: Member | None, joiner_name: str) -> Data:
     """The settings for a member's first start. Without a joining member, `environment` is empty."""
     return {
-        "initial_cluster": initial_cluster(cluster, names_for_joining(cluster, joiner, joiner_name)),
+        "initial_cluster": initial_cluster(cluster, initial_cluster_names(cluster, joiner, joiner_name)),
         "initial_cluster_state": EXISTING,
         "environment": environment(cluster, joiner, joiner_name) if joiner is not None else {},
     }
@@ -170,7 +170,7 @@ def diff_data(before: Cluster, after: Cluster) -> Data:
 
 def cluster_text(cluster: Cluster) -> str:
     """The members and the quorum as text, for diffs and plans."""
-    lines = [_line(cluster, member) for member in in_order(cluster)]
+    lines = [_line(cluster, member) for member in sorted_members(cluster)]
     return "\n".join([*lines, f"quorum: {quorum_of(cluster)}", ""])
 
 
@@ -180,7 +180,7 @@ def _line(cluster: Cluster, member: Member) -> str:
     return f"{member.name or '(no name)'}: {role_of(cluster, member)}, {state}, {' '.join(member.peer_urls)}"
 
 
-def in_order(cluster: Cluster) -> list[Member]:
+def sorted_members(cluster: Cluster) -> list[Member]:
     """Display order: voting members, then learners, each sorted by name with unstarted members last."""
     return sorted(
         cluster.members, key=lambda member: (member.is_learner, not member.is_started, member.name, member.member_id)

@@ -11,8 +11,8 @@ import typing as t
 
 # Check outcomes. Modules return these values, so they must not change.
 PASSES = "passes"
-PUT_RIGHT = "would be put right"
-IN_THE_WAY = "stands in the way"
+FIXABLE = "would be put right"
+BLOCKING = "stands in the way"
 
 
 class Finding(t.NamedTuple):

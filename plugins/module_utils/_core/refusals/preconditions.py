@@ -13,12 +13,12 @@ from . import refusal as codes
 from .refusal import Refusal
 
 
-def can_be_changed(cluster: Cluster) -> Refusal | None:
+def check_changeable(cluster: Cluster) -> Refusal | None:
     """Requires a single cluster that has quorum."""
-    return is_one_cluster(cluster) or _check_quorum(cluster)
+    return check_single_cluster(cluster) or _check_quorum(cluster)
 
 
-def is_one_cluster(cluster: Cluster) -> Refusal | None:
+def check_single_cluster(cluster: Cluster) -> Refusal | None:
     """Requires all endpoints to belong to one cluster, without a split brain."""
     if cluster.foreign_cluster_ids:
         ids = ", ".join(hex_id(number) for number in (cluster.cluster_id, *cluster.foreign_cluster_ids))

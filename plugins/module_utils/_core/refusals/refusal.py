@@ -200,7 +200,7 @@ class Refusal(t.NamedTuple):
 Check = t.Callable[[], t.Optional[Refusal]]
 
 
-def judge(checks: t.Iterable[Check], accept: t.Container[str]) -> Refusal | tuple[str, ...]:
+def run_checks(checks: t.Iterable[Check], accept: t.Container[str]) -> Refusal | tuple[str, ...]:
     """Runs the checks in order. Returns the first unaccepted refusal, or else a warning for each accepted one."""
     warnings: list[str] = []
     for check in checks:

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..state.model import Cluster, OpenHealth
+from ..state.model import Cluster, EndpointHealth
 from ..state.projection import project
 from ..state.quorum import Quorum, quorum_of
 from ..state.steps import Step
@@ -60,7 +60,7 @@ def locked(cluster: Cluster, may_be_our_own: bool) -> Refusal:
     )
 
 
-def nobody_can_log_in(healths: t.Sequence[OpenHealth]) -> Refusal:
+def login_unavailable(healths: t.Sequence[EndpointHealth]) -> Refusal:
     """Authentication is enabled, and no member issues a token.
 
     Issuing a token requires quorum, and listing the members requires a token. The cluster size is therefore the member
@@ -87,7 +87,7 @@ def nobody_can_log_in(healths: t.Sequence[OpenHealth]) -> Refusal:
     )
 
 
-def _describe_health(health: OpenHealth) -> str:
+def _describe_health(health: EndpointHealth) -> str:
     if health.silence:
         return health.silence
     checks = f"failed check {', '.join(health.failed_checks)}" if health.failed_checks else ""
@@ -95,6 +95,6 @@ def _describe_health(health: OpenHealth) -> str:
     return f"{health.url} responds ({', '.join(part for part in (release, health.trouble, checks) if part)})"
 
 
-def silent(cluster: Cluster, message: str, next_step: str) -> Refusal:
+def stopped_responding(cluster: Cluster, message: str, next_step: str) -> Refusal:
     """The cluster responded earlier in this run but no longer does."""
     return Refusal(codes.NO_QUORUM, message, next_step, before=quorum_of(cluster))

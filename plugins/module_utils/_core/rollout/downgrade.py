@@ -20,14 +20,14 @@ import re
 import typing as t
 from dataclasses import replace
 
-from ..deploy.storage_version import is_lowered, minor_of, newer_than
+from ..deploy.storage_version import is_storage_downgraded, minor_of, newer_than
 from ..refusals import refusal as codes
-from ..refusals.preconditions import can_be_changed
+from ..refusals.preconditions import check_changeable
 from ..refusals.refusal import Refusal
 from ..state import versions
 from ..state.model import Cluster, Status
 from ..state.quorum import quorum_of
-from ..state.versions import Minor, minor_words
+from ..state.versions import Minor, format_minor
 from .downgrade_checks import CANCEL_ADVICE, DowngradeChecks, label_with_version, minor_of_member
 
 _TARGET = re.compile(r"(\d+)\.(\d+)(\.\d+)?")
@@ -36,13 +36,13 @@ _TARGET = re.compile(r"(\d+)\.(\d+)(\.\d+)?")
 # Targets
 
 
-def minor_of_target(target: str) -> Minor | None:
+def parse_target(target: str) -> Minor | None:
     """Parses a target such as `3.6` or `3.6.16`; None if it is invalid."""
     match = _TARGET.fullmatch(target)
     return (int(match[1]), int(match[2])) if match else None
 
 
-def not_a_target(target: str) -> Refusal:
+def invalid_target(target: str) -> Refusal:
     return Refusal(
         codes.VERSION_UNSUPPORTED, f"{target!r} is not an etcd version", "Specify a version number, for example 3.6.16."
     )
@@ -51,16 +51,16 @@ def not_a_target(target: str) -> Refusal:
 # Preconditions and wait conditions
 
 
-def obstacle(cluster: Cluster, minor: Minor, release: str = "") -> Refusal | None:
+def check_preconditions(cluster: Cluster, minor: Minor, release: str = "") -> Refusal | None:
     """Checks that a downgrade to this minor version can start or continue."""
-    checks = DowngradeChecks(cluster, minor, release or minor_words(minor))
-    return can_be_changed(cluster) or next(
+    checks = DowngradeChecks(cluster, minor, release or format_minor(minor))
+    return check_changeable(cluster) or next(
         (refusal for refusal in (check() for check in (*checks.version_checks(), *checks.member_checks())) if refusal),
         None,
     )
 
 
-def not_risen(cluster: Cluster, minor: Minor) -> Refusal | None:
+def check_storage_upgraded(cluster: Cluster, minor: Minor) -> Refusal | None:
     """After an upgrade or a cancellation, etcd rejects every target for the seconds it takes to raise its versions."""
     newer = newer_than(cluster, minor)
     behind = [status for status in newer if minor_of(status.storage_version) != minor_of(status.version)]
@@ -68,20 +68,20 @@ def not_risen(cluster: Cluster, minor: Minor) -> Refusal | None:
         return None
     return Refusal(
         codes.CLUSTER_UNSETTLED,
-        f"the downgrade to {minor_words(minor)} cannot be enabled yet: {_describe_storage(cluster, behind)}",
+        f"the downgrade to {format_minor(minor)} cannot be enabled yet: {_describe_storage(cluster, behind)}",
         "etcd raises the storage version a few seconds after the last member is upgraded. If it does not, check the "
         "leader's log.",
         before=quorum_of(cluster),
     )
 
 
-def not_lowered(cluster: Cluster, minor: Minor) -> Refusal | None:
+def check_storage_downgraded(cluster: Cluster, minor: Minor) -> Refusal | None:
     """Checks that the older binary can read every member's data after the downgrade was enabled."""
-    if is_lowered(cluster, minor):
+    if is_storage_downgraded(cluster, minor):
         return None
     return Refusal(
         codes.CLUSTER_UNSETTLED,
-        f"the downgrade to {minor_words(minor)} is enabled, but not every member is ready for it: "
+        f"the downgrade to {format_minor(minor)} is enabled, but not every member is ready for it: "
         f"{_describe_storage(cluster, newer_than(cluster, minor))}",
         "Check the logs of the leader and these members. Then run this again to keep waiting, or "
         + CANCEL_ADVICE
@@ -93,14 +93,14 @@ def not_lowered(cluster: Cluster, minor: Minor) -> Refusal | None:
 def cancelled_by_another(cluster: Cluster, minor: Minor) -> Refusal:
     return Refusal(
         codes.CLUSTER_UNSETTLED,
-        f"this run enabled the downgrade to {minor_words(minor)}, but another client has cancelled it",
+        f"this run enabled the downgrade to {format_minor(minor)}, but another client has cancelled it",
         "Find out why it was cancelled, then run this again.",
         before=quorum_of(cluster),
         final=True,
     )
 
 
-def still_on(cluster: Cluster) -> Refusal:
+def cancellation_failed(cluster: Cluster) -> Refusal:
     """The refusal for a cancellation that had no effect."""
     reporters = [_label(cluster, status) for status in cluster.statuses if status.downgrade_target]
     source = f" (reported by {', '.join(reporters)})" if reporters else ""
@@ -112,7 +112,7 @@ def still_on(cluster: Cluster) -> Refusal:
     )
 
 
-def unfinished(cluster: Cluster, minor: Minor) -> Refusal | None:
+def check_complete(cluster: Cluster, minor: Minor) -> Refusal | None:
     """Checks that the members report the downgrade as complete."""
     return _check_all_downgraded(cluster, minor) or _check_target_cleared(cluster, minor)
 
@@ -124,7 +124,7 @@ def _check_all_downgraded(cluster: Cluster, minor: Minor) -> Refusal | None:
     names = ", ".join(label_with_version(cluster, member) for member in others)
     return Refusal(
         codes.CLUSTER_UNSETTLED,
-        f"the downgrade to {minor_words(minor)} is not complete: {names} does not run {minor_words(minor)}",
+        f"the downgrade to {format_minor(minor)} is not complete: {names} does not run {format_minor(minor)}",
         f"Downgrade every member (quorum.etcd.downgrade), or {CANCEL_ADVICE}.",
         before=quorum_of(cluster),
     )
@@ -134,16 +134,16 @@ def _check_target_cleared(cluster: Cluster, minor: Minor) -> Refusal | None:
     pending = [
         status
         for status in cluster.statuses
-        if status.downgrade_target or minor_of(status.storage_version or minor_words(minor)) != minor
+        if status.downgrade_target or minor_of(status.storage_version or format_minor(minor)) != minor
     ]
-    return awaiting_end(cluster, minor, _describe_storage(cluster, pending)) if pending else None
+    return awaiting_completion(cluster, minor, _describe_storage(cluster, pending)) if pending else None
 
 
-def awaiting_end(cluster: Cluster, minor: Minor, why: str) -> Refusal:
+def awaiting_completion(cluster: Cluster, minor: Minor, why: str) -> Refusal:
     """The refusal while every member runs the older version but the leader has not completed the downgrade."""
     return Refusal(
         codes.CLUSTER_UNSETTLED,
-        f"every member runs {minor_words(minor)}, but etcd has not completed the downgrade yet: {why}",
+        f"every member runs {format_minor(minor)}, but etcd has not completed the downgrade yet: {why}",
         "The leader completes it a few seconds after the last member is downgraded. If it does not, check the "
         "leader's log.",
         before=quorum_of(cluster),
@@ -153,7 +153,7 @@ def awaiting_end(cluster: Cluster, minor: Minor, why: str) -> Refusal:
 def refused_by_etcd(cluster: Cluster, minor: Minor, server_error: str) -> Refusal:
     return Refusal(
         codes.VERSION_UNSUPPORTED,
-        f"cannot downgrade to {minor_words(minor)}: etcd responded with '{server_error}'",
+        f"cannot downgrade to {format_minor(minor)}: etcd responded with '{server_error}'",
         "Specify the minor version just below the cluster version (etcdcluster at /version).",
         before=quorum_of(cluster),
     )
@@ -177,7 +177,7 @@ def _label(cluster: Cluster, status: Status) -> str:
 
 def enabled(cluster: Cluster, minor: Minor) -> Cluster:
     """The cluster once it is ready for the older binaries."""
-    version = f"{minor_words(minor)}.0"
+    version = f"{format_minor(minor)}.0"
     newer = newer_than(cluster, minor)
     return replace(
         cluster,
@@ -194,18 +194,18 @@ def cancelled(cluster: Cluster) -> Cluster:
 
 def outcome_text(cluster: Cluster) -> str:
     """Describes the cluster after a cancellation, and the possible next steps."""
-    lines = picture(cluster)
+    lines = diff_text(cluster)
     minors = sorted({minor_of(status.version) for status in cluster.statuses})
     if len(minors) < 2:
         return lines
     newest = max(cluster.versions, key=lambda version: versions.parse(version) or (0, 0, 0))
     return (
-        f"{lines}Members run {' and '.join(map(minor_words, minors))}. Run either quorum.etcd.upgrade with "
+        f"{lines}Members run {' and '.join(map(format_minor, minors))}. Run either quorum.etcd.upgrade with "
         f"etcd_cluster_upgrade_to: {newest}, or quorum.etcd.downgrade.\n"
     )
 
 
-def picture(cluster: Cluster) -> str:
+def diff_text(cluster: Cluster) -> str:
     """The etcd versions, storage versions and downgrade target, for diffs."""
     lines = [
         f"{_label(cluster, status)}: etcd {status.version}, storage version {status.storage_version or '-'}"

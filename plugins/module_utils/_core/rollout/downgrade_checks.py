@@ -19,8 +19,8 @@ from ..state import versions
 from ..state.model import Cluster, Member
 from ..state.quorum import quorum_of, unhealthy_reason
 from ..state.steps import Step
-from ..state.versions import Minor, Version, minor_words
-from .downgrade_progress import is_on
+from ..state.versions import Minor, Version, format_minor
+from .downgrade_progress import has_downgrade_target
 
 CANCEL_ADVICE = "cancel it (state: cancelled, or quorum.etcd.downgrade with etcd_cluster_downgrade_cancel: true)"
 
@@ -51,7 +51,7 @@ class DowngradeChecks:
         return Refusal(
             codes.VERSION_UNSUPPORTED,
             f"cannot downgrade {self._describe(before)} to {self.release}: etcd supports downgrades only from "
-            f"{minor_words(FIRST_DOWNGRADABLE)} or newer",
+            f"{format_minor(FIRST_DOWNGRADABLE)} or newer",
             "If a member still runs the older version, reinstall that binary on the others manually (see "
             "docs/guides/upgrade.md). Otherwise restore the snapshot from before the upgrade.",
         )
@@ -125,7 +125,11 @@ class DowngradeChecks:
         )
 
     def _cancel_advice(self) -> str:
-        return f" The downgrade is in progress, so you can also {CANCEL_ADVICE}." if is_on(self.cluster) else ""
+        return (
+            f" The downgrade is in progress, so you can also {CANCEL_ADVICE}."
+            if has_downgrade_target(self.cluster)
+            else ""
+        )
 
     def _minor_of(self, member: Member) -> Minor:
         """Defaults to the target if the member's version is unknown."""

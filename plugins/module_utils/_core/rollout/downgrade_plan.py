@@ -13,19 +13,19 @@ from dataclasses import dataclass
 
 from ..deploy.deployment import Deployment, Verdict
 from ..deploy.move import DOWNGRADE, Move
-from ..deploy.storage_version import is_lowered
+from ..deploy.storage_version import is_storage_downgraded
 from ..member import gate
 from ..member.plan_warnings import promotion_warnings
 from ..refusals import refusal as codes
-from ..refusals.preconditions import can_be_changed
-from ..refusals.refusal import Check, Refusal, judge
+from ..refusals.preconditions import check_changeable
+from ..refusals.refusal import Check, Refusal, run_checks
 from ..state import versions
 from ..state.hosts import Host
 from ..state.model import Cluster, Member
 from ..state.steps import ENABLE_DOWNGRADE
-from ..state.versions import Minor, Version, minor_words
+from ..state.versions import Minor, Version, format_minor
 from . import rolling
-from .downgrade import not_a_target
+from .downgrade import invalid_target
 from .downgrade_checks import DowngradeChecks, runs_version, version_of, would_upgrade
 
 _VERSION = re.compile(r"\d+\.\d+\.\d+")
@@ -40,7 +40,7 @@ def downgrade(cluster: Cluster | None, hosts: t.Sequence[Host], release: str, ac
     """
     target = versions.parse(release) if _VERSION.fullmatch(release) else None
     if target is None:
-        return not_a_target(release)
+        return invalid_target(release)
     if cluster is None:
         return Refusal(
             codes.NO_QUORUM,
@@ -64,12 +64,12 @@ class _Downgrade:
     def plan(self, accept: t.Container[str]) -> Verdict:
         checks = DowngradeChecks(self.cluster, self.minor, self.release)
         pending = self._pending_members()
-        refusal = can_be_changed(self.cluster) or _first_refusal((self._check_direction, *checks.version_checks()))
+        refusal = check_changeable(self.cluster) or _first_refusal((self._check_direction, *checks.version_checks()))
         if refusal:
             return refusal
         if not pending:
             return Deployment(release=self.release)
-        warnings = judge(
+        warnings = run_checks(
             (self._check_known_bugs, *checks.member_checks(), *self._host_checks(pending)),
             [code for code in _ACCEPTABLE if code in accept],
         )
@@ -88,7 +88,7 @@ class _Downgrade:
 
     def _enable_moves(self) -> tuple[Move, ...]:
         """Empty within a minor version, or if the storage version is already lowered."""
-        if is_lowered(self.cluster, self.minor):
+        if is_storage_downgraded(self.cluster, self.minor):
             return ()
         return (Move(ENABLE_DOWNGRADE),)
 
@@ -99,22 +99,22 @@ class _Downgrade:
         return would_upgrade(self.cluster, older, self.release) if older else None
 
     def _check_known_bugs(self) -> Refusal | None:
-        broken = [rule for rule in versions.UNSOUND if rule.affects(self.target)]
+        broken = [rule for rule in versions.CRITICAL_BUGS if rule.affects(self.target)]
         if not broken:
             return None
         fixed = max(rule.fixed[self.minor] or 0 for rule in broken)
         return Refusal(
             codes.VERSION_BUG,
             f"cannot downgrade to {self.release}: on this version {'; '.join(rule.summary for rule in broken)}",
-            f"Downgrade to {minor_words(self.minor)}.{fixed} or newer.",
+            f"Downgrade to {format_minor(self.minor)}.{fixed} or newer.",
         )
 
     def _advice(self) -> tuple[str, ...]:
-        old = versions.affected(versions.LOOKS_AT_OLD_SNAPSHOT, self.cluster.versions) if self._enable_moves() else ()
+        old = versions.affected(versions.DOWNGRADE_SCANS_OLD_WAL, self.cluster.versions) if self._enable_moves() else ()
         if not old:
             return ()
-        warning = f"On etcd {', '.join(old)} {versions.LOOKS_AT_OLD_SNAPSHOT.summary} (etcd PR 22201)"
-        return (f"{warning}; if it does not, upgrade to {versions.LOOKS_AT_OLD_SNAPSHOT.fixed_releases} first.",)
+        warning = f"On etcd {', '.join(old)} {versions.DOWNGRADE_SCANS_OLD_WAL.summary} (etcd PR 22201)"
+        return (f"{warning}; if it does not, upgrade to {versions.DOWNGRADE_SCANS_OLD_WAL.fixed_versions} first.",)
 
     def _host_checks(self, pending: tuple[Member, ...]) -> tuple[Check, ...]:
         return (

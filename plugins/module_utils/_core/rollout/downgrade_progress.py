@@ -16,18 +16,18 @@ if t.TYPE_CHECKING:
     from ..state.versions import Minor
 
 
-def is_on(cluster: Cluster, minor: Minor | None = None) -> bool:
+def has_downgrade_target(cluster: Cluster, minor: Minor | None = None) -> bool:
     """Whether a member (3.6 or newer) reports a downgrade in progress, optionally to the given minor version."""
     return any(
         minor is None or is_downgrading_to(status, minor) for status in cluster.statuses if status.downgrade_target
     )
 
 
-def tells_downgrade(cluster: Cluster) -> bool:
+def reports_downgrade_status(cluster: Cluster) -> bool:
     """Whether any member reports its downgrade status. Members before 3.6 do not."""
     return any(minor_of(status.version) >= FIRST_DOWNGRADABLE for status in cluster.statuses)
 
 
-def lowest_of(cluster: Cluster) -> Minor:
+def lowest_minor(cluster: Cluster) -> Minor:
     """The oldest minor version among the responding members, of which there is always at least one."""
     return min(minor_of(status.version) for status in cluster.statuses)

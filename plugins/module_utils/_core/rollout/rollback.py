@@ -13,7 +13,7 @@ from ..deploy.storage_version import UNKNOWN, minor_of
 from ..state.model import Cluster
 from ..state.peer_urls import comparable
 from ..state.quorum import LAGGING, diagnosis
-from ..state.versions import minor_words
+from ..state.versions import format_minor
 
 Settings = t.Mapping[str, str]
 
@@ -72,5 +72,5 @@ def storage_obstacle(previous_release: str, data_versions: t.Iterable[str]) -> s
     """Why the previous binary cannot run on data with these storage and cluster versions; empty if it can."""
     data = max(map(minor_of, data_versions), default=UNKNOWN)
     if UNKNOWN < minor_of(previous_release) < data:
-        return f"the data was migrated to etcd {minor_words(data)}, which etcd {previous_release} cannot read"
+        return f"the data was migrated to etcd {format_minor(data)}, which etcd {previous_release} cannot read"
     return ""

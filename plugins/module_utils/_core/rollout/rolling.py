@@ -14,7 +14,7 @@ from ..deploy.deployment import deploy
 from ..refusals import refusal as codes
 from ..refusals.quorum import labels
 from ..refusals.refusal import Refusal
-from ..state.hosts import Consents, Host
+from ..state.hosts import Host, Overrides
 from ..state.model import Cluster, Member
 from ..state.quorum import quorum_of
 from ..state.steps import ADD_LEARNER, UPDATE_PEER_URLS
@@ -32,7 +32,7 @@ def check_hosts_match_members(
     `attempt` follows "cannot" in the message, for example `upgrade to 3.5.30`. No member joins here, so the versions of
     the binaries are ignored.
     """
-    found = deploy(cluster, [replace(host, outdated=(), release="") for host in hosts], Consents())
+    found = deploy(cluster, [replace(host, outdated=(), release="") for host in hosts], Overrides())
     if isinstance(found, Refusal):
         return found
     by_name = {host.name: host for host in hosts}

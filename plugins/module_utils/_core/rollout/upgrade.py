@@ -25,8 +25,8 @@ from ..member import checks, gate
 from ..member.plan_warnings import promotion_warnings, untested_warnings
 from ..refusals import refusal as codes
 from ..refusals.check_table import Finding
-from ..refusals.preconditions import can_be_changed
-from ..refusals.refusal import Check, Refusal, judge
+from ..refusals.preconditions import check_changeable
+from ..refusals.refusal import Check, Refusal, run_checks
 from ..state import versions
 from ..state.hosts import Host
 from ..state.model import Cluster, Member
@@ -73,14 +73,14 @@ class _Upgrade:
 
     def plan(self, accept: t.Container[str]) -> Verdict:
         request = self.request
-        refusal = can_be_changed(request.cluster) or self._check_direction()
+        refusal = check_changeable(request.cluster) or self._check_direction()
         if refusal:
             return refusal
         pending = self._pending_members()
         if not pending:
             return Deployment(release=request.release)
         found = self._findings(pending, accept)
-        warnings = judge(self._checks(pending), accept)
+        warnings = run_checks(self._checks(pending), accept)
         if isinstance(warnings, Refusal):
             return warnings._replace(findings=found)
         snapshots = upgrade_checks.required_snapshots(request, pending)
@@ -112,9 +112,9 @@ class _Upgrade:
             lambda: upgrade_checks.run_check(request, upgrade_checks.WITHOUT_AUTHENTICATION, pending),
             lambda: upgrade_checks.run_check(request, upgrade_checks.NEW_ENOUGH, pending),
             self._check_known_bugs,
-            lambda: checks.nothing_pending(cluster, step, None),
+            lambda: checks.no_pending_join(cluster, step, None),
             lambda: next(filter(None, (gate.may_stop(cluster, member) for member in pending)), None),
-            lambda: gate.all_run(cluster, cluster.members),
+            lambda: gate.all_healthy(cluster, cluster.members),
             lambda: upgrade_checks.run_check(request, upgrade_checks.KNOWN_VERSION, pending),
             lambda: rolling.check_hosts_match_members(cluster, request.hosts, pending, f"upgrade to {request.release}"),
             lambda: upgrade_checks.run_check(request, upgrade_checks.STORED_MEMBERS, pending),
@@ -132,7 +132,7 @@ class _Upgrade:
         cluster_checks: tuple[tuple[str, Check], ...] = (
             ("no downgrade is on", lambda: checks.no_downgrade(cluster, step)),
             (f"{request.release} is a sound release", self._check_known_bugs),
-            ("no member is joining", lambda: checks.nothing_pending(cluster, step, None)),
+            ("no member is joining", lambda: checks.no_pending_join(cluster, step, None)),
             (
                 "its members are those of the group",
                 lambda: rolling.check_hosts_match_members(
@@ -165,14 +165,14 @@ class _Upgrade:
 
     def _check_known_bugs(self) -> Refusal | None:
         request = self.request
-        broken = [rule for rule in versions.UNSOUND if rule.affects(request.target)]
+        broken = [rule for rule in versions.CRITICAL_BUGS if rule.affects(request.target)]
         if not broken:
             return None
         fixed = max(rule.fixed[request.minor] or 0 for rule in broken)
         return request.refused(
             codes.VERSION_BUG,
             f"on this version {'; '.join(rule.summary for rule in broken)}",
-            f"Upgrade to {versions.minor_words(request.minor)}.{fixed} or newer.",
+            f"Upgrade to {versions.format_minor(request.minor)}.{fixed} or newer.",
         )
 
     def _advice(self, pending: tuple[Member, ...]) -> tuple[str, ...]:
@@ -194,7 +194,7 @@ class _Upgrade:
 
     def _target_version_advice(self) -> tuple[str, ...]:
         request = self.request
-        better = versions.ADVISED.get(request.minor)
+        better = versions.RECOMMENDED_VERSIONS.get(request.minor)
         advised = (
             (f"Prefer {better.release} or newer to {request.release}: {better.reason}.",)
             if better and request.target < (versions.parse(better.release) or request.target)

@@ -75,7 +75,7 @@ class RaftFiles:
 
 
 @dataclass(frozen=True)
-class FirstStart:
+class InitialClusterConfig:
     """The initial cluster settings of a member that has not become ready since they were written."""
 
     initial_cluster: str
@@ -83,7 +83,7 @@ class FirstStart:
 
 
 @dataclass(frozen=True)
-class Past:
+class PriorConfig:
     """Evidence that a host was previously configured as a member.
 
     files: the existing configuration, unit and certificate files.
@@ -118,26 +118,26 @@ class Host:
     data_dir: DataDir = field(default_factory=lambda: DataDir(ABSENT))
     is_running: bool = False
     outdated: tuple[str, ...] = ()
-    first_start: FirstStart | None = None
-    past: Past = field(default_factory=Past)
+    first_start: InitialClusterConfig | None = None
+    past: PriorConfig = field(default_factory=PriorConfig)
     raft_files: RaftFiles | None = None
     release: str = ""
 
     @property
-    def has_yet_to_begin(self) -> bool:
+    def awaits_first_start(self) -> bool:
         """Whether the host was configured as a new member and has not become ready since."""
         return self.past.is_unfinished or self.first_start is not None
 
     @property
     def has_lost_data(self) -> bool:
         """Whether the host was a member and some or all of its data is missing, as with a lost or unmounted disk."""
-        if self.has_yet_to_begin:
+        if self.awaits_first_start:
             return False
         return self.data_dir.state == INCOMPLETE or (self.data_dir.is_vacant and bool(self.past.files))
 
 
 @dataclass(frozen=True)
-class Consents:
+class Overrides:
     """Destructive or risky actions that the user has allowed.
 
     accept: refusal codes to override.

@@ -81,7 +81,7 @@ class Status:
     errors: tuple[str, ...] = ()
 
 
-class OpenHealth(t.NamedTuple):
+class EndpointHealth(t.NamedTuple):
     """A member's health according to its unauthenticated endpoints (etcd server/etcdserver/api/etcdhttp).
 
     trouble: etcd's reason for being unhealthy, such as `RAFT NO LEADER`.
@@ -100,7 +100,7 @@ class OpenHealth(t.NamedTuple):
     silence: str = ""
 
 
-class OpenFigures(t.NamedTuple):
+class EndpointMetrics(t.NamedTuple):
     """Values from a member's unauthenticated endpoints that its status lacks.
 
     `quota` is in bytes, 0 if unknown. `feature_gates` lists the enabled gates; None before 3.6, which has none.
@@ -125,7 +125,7 @@ class Alarm(t.NamedTuple):
     kind: str
 
 
-class Silence(t.NamedTuple):
+class StatusError(t.NamedTuple):
     """The error from a member's failed status request."""
 
     member_id: int
@@ -146,12 +146,12 @@ class Cluster:
     """A point-in-time observation of a cluster.
 
     members: the member list according to the quorum.
-    statuses, silences: status responses and failed status requests. Each member appears in one of the two.
+    statuses, status_errors: status responses and failed status requests. Each member appears in one of the two.
     has_quorum: whether a linearizable read confirmed the member list.
     foreign_cluster_ids: other clusters that some of the endpoints belong to.
     rival_leader_ids: leaders that each have a verified quorum of their own (split brain).
     live_learner_ids: learners that replicated a raft entry written during the liveness check.
-    unheard_ids: voting members that follow the leader but whose own requests do not reach it.
+    one_way_partitioned_ids: voting members that follow the leader but whose own requests do not reach it.
     removed_ids: members that respond but are no longer in the member list.
     cluster_version, feature_gates: empty unless requested. The version has the form 3.6.0.
     """
@@ -159,7 +159,7 @@ class Cluster:
     cluster_id: int
     members: tuple[Member, ...]
     statuses: tuple[Status, ...] = ()
-    silences: tuple[Silence, ...] = ()
+    status_errors: tuple[StatusError, ...] = ()
     leader_id: int = 0
     has_quorum: bool = True
     alarms: tuple[Alarm, ...] = ()
@@ -167,7 +167,7 @@ class Cluster:
     foreign_cluster_ids: tuple[int, ...] = ()
     rival_leader_ids: tuple[int, ...] = ()
     live_learner_ids: tuple[int, ...] = ()
-    unheard_ids: tuple[int, ...] = ()
+    one_way_partitioned_ids: tuple[int, ...] = ()
     removed_ids: tuple[int, ...] = ()
     authenticated: bool = False
     cluster_version: str = ""
@@ -205,5 +205,5 @@ class Cluster:
         """None if unknown."""
         return next((gates.enabled for gates in self.feature_gates if gates.member_id == member_id), None)
 
-    def silence_of(self, member_id: int) -> Silence | None:
-        return next((silence for silence in self.silences if silence.member_id == member_id), None)
+    def status_error_of(self, member_id: int) -> StatusError | None:
+        return next((silence for silence in self.status_errors if silence.member_id == member_id), None)

@@ -63,7 +63,7 @@ def normalise_one(url: str) -> str:
     return f"{match['scheme'].lower()}://{_normalise_host(match['host'])}:{int(match['port'])}"
 
 
-def problem_of(url: str, to_listen: bool = False) -> str:
+def url_error(url: str, to_listen: bool = False) -> str:
     """The reason why a member URL is invalid, or an empty string.
 
     A listen URL (`to_listen`) needs an IP address, which may be a wildcard, instead of a host name.

@@ -71,7 +71,7 @@ def has_unreachable_live_voters(cluster: Cluster) -> bool:
     """
     voters = {voter.member_id for voter in cluster.voters}
     answering = voters & {status.member_id for status in cluster.statuses}
-    answering |= voters & {error.member_id for error in cluster.silences if not error.code}
+    answering |= voters & {error.member_id for error in cluster.status_errors if not error.code}
     return cluster.has_quorum and not Quorum(len(voters), len(answering)).holds
 
 
@@ -100,7 +100,7 @@ def diagnosis(cluster: Cluster, member: Member) -> Diagnosis | None:
         return Diagnosis(UNSTARTED, "never started")
     status = cluster.status_of(member.member_id)
     if status is None:
-        error = cluster.silence_of(member.member_id)
+        error = cluster.status_error_of(member.member_id)
         return Diagnosis(UNRESPONSIVE, error.message if error else "was not queried")
     if status.cluster_id != cluster.cluster_id:
         return Diagnosis(FOREIGN, f"belongs to another cluster ({status.cluster_id:x})")
@@ -108,7 +108,7 @@ def diagnosis(cluster: Cluster, member: Member) -> Diagnosis | None:
         return Diagnosis(NOT_FOLLOWING, "sees no leader")
     if cluster.leader_id and status.leader_id != cluster.leader_id:
         return Diagnosis(NOT_FOLLOWING, f"follows another leader ({status.leader_id:x})")
-    if member.member_id in cluster.unheard_ids:
+    if member.member_id in cluster.one_way_partitioned_ids:
         return Diagnosis(NOT_FOLLOWING, "follows the leader but cannot send requests to it")
     kinds = [alarm.kind for alarm in alarms_of(cluster) if alarm.member_id == member.member_id]
     if kinds:
@@ -145,7 +145,7 @@ def has_alarm(cluster: Cluster, kind: str) -> bool:
     return any(alarm.kind == kind for alarm in alarms_of(cluster))
 
 
-def raft_index_of_leader(cluster: Cluster) -> int:
+def leader_raft_index(cluster: Cluster) -> int:
     """The leader's raft index, or the highest reported one if the leader did not respond."""
     leader = cluster.status_of(cluster.leader_id)
     if leader:
@@ -155,7 +155,7 @@ def raft_index_of_leader(cluster: Cluster) -> int:
 
 def lag_of(cluster: Cluster, status: Status) -> int:
     """How many raft entries a member is behind the leader."""
-    return max(raft_index_of_leader(cluster) - status.raft_index, 0)
+    return max(leader_raft_index(cluster) - status.raft_index, 0)
 
 
 def most_caught_up(cluster: Cluster, candidates: tuple[Member, ...]) -> Member | None:

@@ -10,7 +10,7 @@ from __future__ import annotations
 import typing as t
 
 from .model import Cluster
-from .versions import minor_of, minor_words, parse
+from .versions import format_minor, minor_of, parse
 
 
 def version_counts(cluster: Cluster) -> tuple[tuple[str, int], ...]:
@@ -50,4 +50,4 @@ def _run(count: int) -> str:
 def minor_text(version: str) -> str:
     """`3.6` for `3.6.16`. Text that is not a version is returned unchanged."""
     minor = minor_of(version)
-    return minor_words(minor) if minor else version
+    return format_minor(minor) if minor else version

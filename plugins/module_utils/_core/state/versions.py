@@ -43,18 +43,18 @@ def same_release(text: str, release: str) -> bool:
     return version is not None and version == parse(release)
 
 
-def plain(text: str) -> str:
+def base_version(text: str) -> str:
     """`3.5.21` for `3.5.21+vendor`. Text that is not a version is returned unchanged."""
     version = parse(text)
     return ".".join(map(str, version)) if version else text
 
 
-def minor_words(minor: Minor) -> str:
+def format_minor(minor: Minor) -> str:
     return f"{minor[0]}.{minor[1]}"
 
 
 @dataclass(frozen=True)
-class ReleaseRule:
+class VersionRule:
     """A bug or limitation, and the etcd versions that have it.
 
     `fixed` maps a minor version to its first fixed patch, or to None if it was never fixed. Minor versions below the
@@ -75,7 +75,7 @@ class ReleaseRule:
         return minor < min(self.fixed)
 
     @property
-    def fixed_releases(self) -> str:
+    def fixed_versions(self) -> str:
         """For messages: `3.5.30 and 3.6.11`."""
         return " and ".join(
             f"{minor[0]}.{minor[1]}.{patch}" for minor, patch in sorted(self.fixed.items()) if patch is not None
@@ -83,59 +83,59 @@ class ReleaseRule:
 
 
 # etcd 3.4 CHANGELOG: learners were added in 3.4.0; an older server ignores `isLearner` and adds a voter.
-LEARNERS_UNKNOWN = ReleaseRule("learners are not supported and a voting member would be added instead", {(3, 4): 0})
+LEARNERS_UNSUPPORTED = VersionRule("learners are not supported and a voting member would be added instead", {(3, 4): 0})
 
 # server/etcdserver/server.go mayAddMember: isConnectedFullySince, later isConnectedToQuorumAfterAddingNewMemberSince
 # (PR 21641, 21667, 21669).
-ADD_NEEDS_EVERY_VOTER = ReleaseRule(
+ADD_NEEDS_EVERY_VOTER = VersionRule(
     "no member can be added while any voting member is down", {(3, 4): None, (3, 5): 30, (3, 6): 11}
 )
 
 # etcd issue 21694 (PR 21736, 21737): MemberUpdate of a learner stores it as a voter, while raft keeps the learner.
-UPDATE_TURNS_LEARNER_INTO_VOTER = ReleaseRule(
+UPDATE_TURNS_LEARNER_INTO_VOTER = VersionRule(
     "updating a learner records it as a voting member, after which it cannot be promoted",
     {(3, 4): None, (3, 5): 31, (3, 6): 12},
 )
 
 # etcd issue 19557: a promotion is not written to the v3 store, which breaks the later upgrade to 3.6.
-PROMOTION_NOT_STORED = ReleaseRule(
+PROMOTION_NOT_STORED = VersionRule(
     "a promotion is not stored in the v3 store, which breaks the later upgrade to 3.6", {(3, 5): 20}, since=(3, 5, 1)
 )
 
 # server/etcdserver/server.go PromoteMember: forwarding to the leader drops the credentials (fixed in 3.5.28, 3.6.6).
-PROMOTE_NEEDS_LEADER_WITH_AUTH = ReleaseRule(
+PROMOTE_NEEDS_LEADER_WITH_AUTH = VersionRule(
     "a promotion sent to a follower fails while authentication is enabled", {(3, 4): None, (3, 5): 28, (3, 6): 6}
 )
 
 # etcd issues 20793 and 19557: followers that received a snapshot keep a promoted member as a learner (fixed in 3.5.24).
-PROMOTION_LOST_IN_SNAPSHOT = ReleaseRule(
+PROMOTION_LOST_IN_SNAPSHOT = VersionRule(
     "members that received a snapshot lose a promotion, which breaks the later upgrade to 3.6",
     {(3, 5): 24},
     since=(3, 5, 0),
 )
 
 # etcd.io/blog, "upgrade from 3.5 to 3.6": the v3 store may still hold members that were removed; 3.6 restores them.
-ZOMBIE_MEMBERS = ReleaseRule("removed members may reappear after the upgrade to 3.6", {(3, 5): 26}, since=(3, 5, 0))
+ZOMBIE_MEMBERS = VersionRule("removed members may reappear after the upgrade to 3.6", {(3, 5): 26}, since=(3, 5, 0))
 
 # etcd.io/docs/v3.7/upgrades/upgrade_3_7: earlier patch releases may not be compatible with a rolling upgrade.
-INCOMPATIBLE_WITH_3_7 = ReleaseRule(
+INCOMPATIBLE_WITH_3_7 = VersionRule(
     "members may be incompatible with 3.7 members during a rolling upgrade", {(3, 6): 11}, since=(3, 6, 0)
 )
 
 # etcd issue 13766 (upstream's postmortem v3.5-data-inconsistency).
-INCONSISTENT_AFTER_CRASH = ReleaseRule(
+INCONSISTENT_AFTER_CRASH = VersionRule(
     "the data of a member that crashed under load may differ from that of the others", {(3, 5): 3}, since=(3, 5, 0)
 )
 
 # etcd issue 14685.
-REVISION_DIFFERS_AFTER_DEFRAG = ReleaseRule(
+REVISION_DIFFERS_AFTER_DEFRAG = VersionRule(
     "the revision of a member that crashed during a defragmentation may differ from that of the others",
     {(3, 5): 6},
     since=(3, 5, 0),
 )
 
 # etcd issues 14355 and 14571; upstream's minimum for production is 3.4.22 and 3.5.6.
-AUTH_NOT_IN_SNAPSHOT = ReleaseRule(
+AUTH_NOT_IN_SNAPSHOT = VersionRule(
     "the data of a member that gets a snapshot may differ from that of the others while authentication is on",
     {(3, 4): 22, (3, 5): 6},
     since=(3, 4, 0),
@@ -143,22 +143,22 @@ AUTH_NOT_IN_SNAPSHOT = ReleaseRule(
 
 
 # etcd issue 20340: a member that replays the promotion of a learner panics on startup (fixed in 3.6.4).
-PROMOTION_REPLAY_PANICS = ReleaseRule(
+PROMOTION_REPLAY_PANICS = VersionRule(
     "a member may panic when it starts and replays the promotion of a learner", {(3, 6): 4}, since=(3, 6, 0)
 )
 
 # Security advisories GHSA-6vch and GHSA-xg4h of etcd-io/etcd.
-SECURITY_ADVISORIES = ReleaseRule("there are the security holes GHSA-6vch and GHSA-xg4h", {(3, 7): 1}, since=(3, 7, 0))
+SECURITY_ADVISORIES = VersionRule("there are the security holes GHSA-6vch and GHSA-xg4h", {(3, 7): 1}, since=(3, 7, 0))
 
 # etcd PR 20650, 20653 and 20659: a snapshot is sent while the database is defragmented.
-SNAPSHOT_DEFRAG_RACE = ReleaseRule(
+SNAPSHOT_DEFRAG_RACE = VersionRule(
     "a member may be corrupted if it receives a snapshot while the sender is being defragmented",
     {(3, 4): 38, (3, 5): 23, (3, 6): 5},
     since=(3, 4, 0),
 )
 
 # etcd PR 22171 and 22201, server/storage/wal/wal.go LatestSnapshotEntry.
-LOOKS_AT_OLD_SNAPSHOT = ReleaseRule(
+DOWNGRADE_SCANS_OLD_WAL = VersionRule(
     "a member may scan an obsolete part of its WAL for 3.7 entries and fail to lower its storage version",
     {(3, 7): 2},
     since=(3, 7, 0),
@@ -166,12 +166,12 @@ LOOKS_AT_OLD_SNAPSHOT = ReleaseRule(
 
 # 3.5.7 server/embed/serve.go: the goroutine that serves plaintext requests may read the variable `gs` after it has been
 # reassigned to the TLS server. Observed on 3.4.23.
-MAY_SERVE_TLS_ALONE = ReleaseRule(
+MAY_REJECT_PLAINTEXT = VersionRule(
     "a member that serves http and https on the same address may reject all non-TLS clients",
     {(3, 4): None, (3, 5): 8},
 )
 
-UNSOUND = (
+CRITICAL_BUGS = (
     INCONSISTENT_AFTER_CRASH,
     REVISION_DIFFERS_AFTER_DEFRAG,
     AUTH_NOT_IN_SNAPSHOT,
@@ -188,7 +188,7 @@ class Recommendation(t.NamedTuple):
     reason: str
 
 
-ADVISED: t.Mapping[Minor, Recommendation] = {
+RECOMMENDED_VERSIONS: t.Mapping[Minor, Recommendation] = {
     # etcd issues 19557 and 20793; etcd.io/blog, "upgrade from 3.5 to 3.6", requires 3.5.32.
     (3, 5): Recommendation("3.5.33", "in earlier versions, membership changes may block the upgrade to 3.6"),
     # etcd issue 21694 (PR 21736, 21737).
@@ -199,7 +199,7 @@ ADVISED: t.Mapping[Minor, Recommendation] = {
 
 
 @dataclass(frozen=True)
-class Crossing:
+class UpgradeRequirements:
     """The requirements for upgrading to a minor version from the previous one.
 
     rules: bugs that the running version must not have.
@@ -213,7 +213,7 @@ class Crossing:
     reads_removed: the new version rejects members that the database marks as removed.
     """
 
-    rules: tuple[ReleaseRule, ...] = ()
+    rules: tuple[VersionRule, ...] = ()
     first: str = ""
     without_authentication: bool = False
     v2_keys_panic: bool = False
@@ -230,17 +230,17 @@ class Crossing:
         return "v2 API requests" if self.v2_keys_panic else ""
 
 
-CROSSINGS: t.Mapping[Minor, Crossing] = {
+UPGRADE_REQUIREMENTS: t.Mapping[Minor, UpgradeRequirements] = {
     # etcd.io/docs/v3.4/upgrades/upgrade_3_4
-    (3, 4): Crossing(),
+    (3, 4): UpgradeRequirements(),
     # etcd.io/docs/v3.5/upgrades/upgrade_3_5: 3.5 changed how authentication is written to the log (PR 11943).
     # 3.4.23 persists the consistent index only with the next key write (mvcc/kvstore_txn.go End), and
     # 3.5.34 server/etcdserver/api/membership/cluster.go logs "Removing zombie member from v3store".
-    (3, 5): Crossing(without_authentication=True, replays_changes=True),
+    (3, 5): UpgradeRequirements(without_authentication=True, replays_changes=True),
     # etcd.io/docs/v3.6/upgrades/upgrade_3_6; 3.6.16 server/etcdserver/apply_v2.go: "detected disallowed v2 WAL", and
     # server/storage/util.go: "detected disallowed custom content in v2store".
     # 3.6 reads the members from the database (server/etcdserver/api/membership/cluster.go Recover).
-    (3, 6): Crossing(
+    (3, 6): UpgradeRequirements(
         (PROMOTION_NOT_STORED, PROMOTION_LOST_IN_SNAPSHOT, ZOMBIE_MEMBERS),
         "3.5.32",
         v2_keys_panic=True,
@@ -249,20 +249,20 @@ CROSSINGS: t.Mapping[Minor, Crossing] = {
     # etcd.io/docs/v3.7/upgrades/upgrade_3_7; PR 21263 removed apply_v2.go, so 3.7.3
     # server/etcdserver/apply/apply.go panics (MustUnmarshalMessage); 3.6.16 server/etcdserver/version/monitor.go
     # UpdateStorageVersionIfNeeded.
-    (3, 7): Crossing((INCOMPATIBLE_WITH_3_7,), "3.6.11", v2_requests_panic=True, needs_storage_version=True),
+    (3, 7): UpgradeRequirements((INCOMPATIBLE_WITH_3_7,), "3.6.11", v2_requests_panic=True, needs_storage_version=True),
 }
 """Keyed by target minor version."""
 
-UNTESTED_REQUIREMENTS = Crossing(needs_storage_version=True)
+UNTESTED_REQUIREMENTS = UpgradeRequirements(needs_storage_version=True)
 """For newer minor versions, assume the storage version requirement of 3.7."""
 
-NEWEST_TESTED: Minor = max(CROSSINGS)
+NEWEST_TESTED: Minor = max(UPGRADE_REQUIREMENTS)
 
 
-def crossing_to(minor: Minor) -> Crossing:
+def upgrade_requirements(minor: Minor) -> UpgradeRequirements:
     if minor > NEWEST_TESTED:
         return UNTESTED_REQUIREMENTS
-    return CROSSINGS.get(minor, Crossing())
+    return UPGRADE_REQUIREMENTS.get(minor, UpgradeRequirements())
 
 
 def oldest_minor(texts: t.Iterable[str]) -> Minor | None:
@@ -278,7 +278,7 @@ def untested(versions: t.Iterable[str]) -> tuple[str, ...]:
     )
 
 
-def affected(rule: ReleaseRule, versions: t.Iterable[str]) -> tuple[str, ...]:
+def affected(rule: VersionRule, versions: t.Iterable[str]) -> tuple[str, ...]:
     """The distinct versions that the rule affects, as given, oldest first."""
     known = {text: version for text, version in ((text, parse(text)) for text in versions) if version is not None}
     return tuple(text for text in sorted(known, key=lambda text: (known[text], text)) if rule.affects(known[text]))

@@ -10,7 +10,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass
 
-from .renewal import SECONDS_A_DAY, Issued, comparable
+from .renewal import SECONDS_PER_DAY, IssuedCertificate, comparable
 from .trust import is_trusted
 
 SERVER_AUTH = "serverAuth"
@@ -19,7 +19,7 @@ ANY_USAGE = "anyExtendedKeyUsage"
 
 
 @dataclass(frozen=True)
-class Use:
+class CertificateUse:
     """The paths of a certificate, its key and its CA bundle, with the required names and extended key usages.
 
     `is_anonymous` forbids a common name, which etcd treats as a user name while authentication is enabled.
@@ -33,7 +33,9 @@ class Use:
     is_anonymous: bool = False
 
 
-def problems_of(use: Use, chain: t.Sequence[Issued], cas: t.Sequence[Issued], now: float) -> tuple[str, ...]:
+def problems_of(
+    use: CertificateUse, chain: t.Sequence[IssuedCertificate], cas: t.Sequence[IssuedCertificate], now: float
+) -> tuple[str, ...]:
     """All problems at `now` (seconds since the epoch).
 
     `chain` and `cas` are the contents of the certificate file and the CA bundle. Neither may be empty.
@@ -46,7 +48,7 @@ def problems_of(use: Use, chain: t.Sequence[Issued], cas: t.Sequence[Issued], no
     )
 
 
-def _leaf_problems(use: Use, leaf: Issued, now: float) -> t.Iterator[str]:
+def _leaf_problems(use: CertificateUse, leaf: IssuedCertificate, now: float) -> t.Iterator[str]:
     yield from _validity_problems(leaf, now)
     missing = sorted({name for name in map(comparable, use.names) if not covers(leaf.names, name)})
     if missing:
@@ -65,7 +67,7 @@ def _leaf_problems(use: Use, leaf: Issued, now: float) -> t.Iterator[str]:
         )
 
 
-def _validity_problems(leaf: Issued, now: float) -> t.Iterator[str]:
+def _validity_problems(leaf: IssuedCertificate, now: float) -> t.Iterator[str]:
     if leaf.not_after <= now:
         yield f"expired {_days(now - leaf.not_after)} ago: renew it"
     elif leaf.not_before > now:
@@ -73,7 +75,7 @@ def _validity_problems(leaf: Issued, now: float) -> t.Iterator[str]:
 
 
 def _days(seconds: float) -> str:
-    days = int(seconds / SECONDS_A_DAY)
+    days = int(seconds / SECONDS_PER_DAY)
     return "less than a day" if days == 0 else "1 day" if days == 1 else f"{days} days"
 
 
@@ -82,11 +84,11 @@ def covers(names: t.Collection[str], name: str) -> bool:
     return name in names or f"*.{name.partition('.')[2]}" in names
 
 
-def _allows(leaf: Issued, usage: str) -> bool:
+def _allows(leaf: IssuedCertificate, usage: str) -> bool:
     return leaf.usages is None or bool(leaf.usages & {usage, ANY_USAGE})
 
 
-def _bundle_problems(use: Use, cas: t.Sequence[Issued]) -> t.Iterator[str]:
+def _bundle_problems(use: CertificateUse, cas: t.Sequence[IssuedCertificate]) -> t.Iterator[str]:
     for one in cas:
         if not one.is_ca:
             yield (
@@ -95,7 +97,9 @@ def _bundle_problems(use: Use, cas: t.Sequence[Issued]) -> t.Iterator[str]:
             )
 
 
-def _chain_problems(use: Use, chain: t.Sequence[Issued], cas: t.Sequence[Issued], now: float) -> t.Iterator[str]:
+def _chain_problems(
+    use: CertificateUse, chain: t.Sequence[IssuedCertificate], cas: t.Sequence[IssuedCertificate], now: float
+) -> t.Iterator[str]:
     signers = [one.signed for one in cas]
     valid = [one.signed for one in cas if one.not_before <= now < one.not_after]
     links = tuple(one.signed for one in chain)

@@ -22,7 +22,7 @@ from ..state.quorum import Quorum
 from .ca_expiry import CaExpiry, ca_expiry_of, has_expired
 from .expiry import Expiring, expiry_lines
 from .renewal import CA_REPLACED
-from .trust import Chain, Signed, TlsFiles, refuse_cut_off
+from .trust import Chain, Signed, TlsFiles, check_mutual_trust
 
 CA = "ca"
 PEER_CA = "peer-ca"
@@ -311,7 +311,7 @@ def plan_certificates(
     plans = tuple(_plan_host(ca, host, intent) for host in hosts)
     installed = [_installed_files(host, read) for host in hosts]
     for host, plan in zip(hosts, plans):
-        refusal = refuse_cut_off(_planned_files(ca, host, plan, intent, read), installed) if plan.is_due else None
+        refusal = check_mutual_trust(_planned_files(ca, host, plan, intent, read), installed) if plan.is_due else None
         if refusal is not None:
             return refusal
     has_arrived = all(plan.has_arrived for plan in plans)

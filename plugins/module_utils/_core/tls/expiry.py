@@ -11,7 +11,7 @@ import math
 import typing as t
 from dataclasses import dataclass
 
-from .renewal import SECONDS_A_DAY, Issued
+from .renewal import SECONDS_PER_DAY, IssuedCertificate
 
 _RECOVER_CA = "If it is a private CA of the role, run quorum.etcd.rotate_certificates."
 
@@ -31,9 +31,9 @@ class Expiring:
         return self.is_ca and self.days < 0
 
 
-def days_left(issued: Issued, now: float) -> int:
+def days_left(issued: IssuedCertificate, now: float) -> int:
     """Whole days from `now` (seconds since the epoch) until a certificate expires, negative once it has."""
-    return math.floor((issued.not_after - now) / SECONDS_A_DAY)
+    return math.floor((issued.not_after - now) / SECONDS_PER_DAY)
 
 
 def expiry_lines(found: t.Iterable[Expiring], advice: str = "") -> tuple[str, ...]:

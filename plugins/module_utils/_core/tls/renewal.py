@@ -13,11 +13,11 @@ from dataclasses import dataclass
 
 from .trust import Signed
 
-SECONDS_A_DAY = 24 * 60 * 60
+SECONDS_PER_DAY = 24 * 60 * 60
 
 
 @dataclass(frozen=True)
-class Issued:
+class IssuedCertificate:
     """An issued certificate. Times are seconds since the epoch.
 
     `names` are DNS names and IP addresses, formatted as by Python's socket module. `usages` are the extended key
@@ -45,13 +45,13 @@ class Requirement:
 CA_REPLACED = "the CA that signed it has been replaced"
 
 
-def reason_to_renew(issued: Issued, required: Requirement, now: float) -> str:
+def reason_to_renew(issued: IssuedCertificate, required: Requirement, now: float) -> str:
     """The first reason, at the time `now` in seconds since the epoch; empty if there is none."""
     return next((reason for reason in _reasons(issued, required, now) if reason), "")
 
 
-def _reasons(issued: Issued, required: Requirement, now: float) -> t.Iterator[str]:
-    days = (issued.not_after - now) / SECONDS_A_DAY
+def _reasons(issued: IssuedCertificate, required: Requirement, now: float) -> t.Iterator[str]:
+    days = (issued.not_after - now) / SECONDS_PER_DAY
     if days <= 0:
         yield "it has expired"
     # Precedes the less urgent reasons, because it is used to detect an interrupted CA rotation.

@@ -92,7 +92,7 @@ def is_trusted(chain: Chain, cas: t.Iterable[Signed]) -> bool:
     return False
 
 
-def refuse_cut_off(wanted: TlsFiles, hosts: t.Sequence[TlsFiles]) -> Refusal | None:
+def check_mutual_trust(wanted: TlsFiles, hosts: t.Sequence[TlsFiles]) -> Refusal | None:
     """Refuses the `wanted` files if they are incompatible with the files installed on `hosts`."""
     installed = next((host for host in hosts if host.name == wanted.name), TlsFiles(wanted.name))
     new = {file: chain for file, chain in wanted.certificates.items() if installed.certificates.get(file) != chain}

@@ -19,14 +19,14 @@ from ..._client import errors
 from ..._client.errors import EtcdError
 from ..._core.deploy import authentication
 from ..._core.deploy.authentication import Authentication, AuthenticationPlan, plan_authentication
-from ..._core.refusals.preconditions import can_be_changed
+from ..._core.refusals.preconditions import check_changeable
 from ..._core.refusals.refusal import Refusal
 from ..._core.state.model import Cluster
 from ..._core.state.steps import Step
 from ..cluster.endpoint_pool import EndpointPool
 from ..cluster.exceptions import ApplyFailed, Refused
 from ..cluster.observe import observe
-from ..cluster.waiting import UNKNOWN_CLUSTER, Clock, Waiting
+from ..cluster.waiting import UNKNOWN_CLUSTER, Clock, Waiter
 
 if t.TYPE_CHECKING:
     from ..._client.endpoint import Endpoint
@@ -58,11 +58,11 @@ def enable_authentication(
 
     Raises Refused or EtcdError if no step was completed, and ApplyFailed otherwise.
     """
-    return _Run(pool, accept, Waiting(clock, wait_timeout, wait_timeout), clock).run(check_mode)
+    return _Run(pool, accept, Waiter(clock, wait_timeout, wait_timeout), clock).run(check_mode)
 
 
 class _Run:
-    def __init__(self, pool: EndpointPool, accept: t.Container[str], waiter: Waiting, clock: Clock) -> None:
+    def __init__(self, pool: EndpointPool, accept: t.Container[str], waiter: Waiter, clock: Clock) -> None:
         self._pool = pool
         self._accept = accept
         self._waiter = waiter
@@ -115,7 +115,7 @@ class _Run:
             except Refused as refused:
                 self._waiter.wait_out(refused.refusal, self._cluster or UNKNOWN_CLUSTER)
                 continue
-            refusal = can_be_changed(cluster)
+            refusal = check_changeable(cluster)
             if refusal is None:
                 return t.cast("Endpoint", self._pool.voter_of(cluster))  # with quorum, a voting member responds
             self._waiter.wait_out(refusal, cluster)

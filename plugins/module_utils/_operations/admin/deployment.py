@@ -21,7 +21,7 @@ from ..._core.state.model import Cluster
 from ..cluster.endpoint_pool import EndpointPool
 from ..cluster.exceptions import Refused
 from ..cluster.observe import observe
-from ..cluster.waiting import UNKNOWN_CLUSTER, Clock, Waiting
+from ..cluster.waiting import UNKNOWN_CLUSTER, Clock, Waiter
 
 # Receives None if no cluster responds.
 Planner = t.Callable[[t.Optional[Cluster]], Verdict]
@@ -37,7 +37,7 @@ class Decision:
 
 def decide(pool: EndpointPool, planner: Planner, wait_timeout: float, clock: Clock = time) -> Decision:
     """Waits up to `wait_timeout` seconds for a plan. Raises Refused, EtcdError, InvalidEndpoint."""
-    waiter = Waiting(clock, wait_timeout, wait_timeout)
+    waiter = Waiter(clock, wait_timeout, wait_timeout)
     while True:
         try:
             cluster, error = _try_observe(pool)

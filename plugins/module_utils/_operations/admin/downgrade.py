@@ -17,20 +17,20 @@ from dataclasses import dataclass
 
 from ..._client import errors
 from ..._client.errors import EtcdError
-from ..._core.deploy.storage_version import is_lowered
+from ..._core.deploy.storage_version import is_storage_downgraded
 from ..._core.refusals import server
-from ..._core.refusals.preconditions import can_be_changed
+from ..._core.refusals.preconditions import check_changeable
 from ..._core.refusals.refusal import Refusal
 from ..._core.rollout import downgrade
-from ..._core.rollout.downgrade_progress import is_on, lowest_of, tells_downgrade
+from ..._core.rollout.downgrade_progress import has_downgrade_target, lowest_minor, reports_downgrade_status
 from ..._core.state.model import Cluster
 from ..._core.state.steps import CANCEL_DOWNGRADE, ENABLE_DOWNGRADE, Step
-from ..._core.state.versions import Minor, minor_words
+from ..._core.state.versions import Minor, format_minor
 from ..cluster.endpoint_pool import EndpointPool
 from ..cluster.exceptions import ApplyFailed, Refused, Wait
 from ..cluster.lock import MembershipLock
 from ..cluster.observe import observe
-from ..cluster.waiting import ELECTION_WAIT_SECONDS, UNKNOWN_CLUSTER, Clock, Waiting
+from ..cluster.waiting import ELECTION_WAIT_SECONDS, UNKNOWN_CLUSTER, Clock, Waiter
 
 if t.TYPE_CHECKING:
     from ..._client.endpoint import Endpoint
@@ -80,7 +80,7 @@ class _Run:
         self._pool = pool
         self._check_mode = check_mode
         self._clock = clock
-        self._waiter = Waiting(clock, wait_timeout, wait_timeout)
+        self._waiter = Waiter(clock, wait_timeout, wait_timeout)
         self._lock = MembershipLock(clock.monotonic, pool.connection.request_timeout)
         self._before: Cluster | None = None
         self._latest: Cluster | None = None
@@ -101,27 +101,31 @@ class _Run:
     def enable(self, minor: Minor) -> Outcome:
         step = Step(ENABLE_DOWNGRADE)
         while True:
-            cluster = self._observe_until(lambda seen: downgrade.obstacle(seen, minor))
-            is_downgrading = is_on(cluster, minor)
+            cluster = self._observe_until(lambda seen: downgrade.check_preconditions(seen, minor))
+            is_downgrading = has_downgrade_target(cluster, minor)
             if is_downgrading:
                 self._record_if_requested(step)
             if self._done and not is_downgrading:
                 raise Refused(downgrade.cancelled_by_another(cluster, minor))
-            if is_lowered(cluster, minor) or (is_downgrading and self._check_mode):
+            if is_storage_downgraded(cluster, minor) or (is_downgrading and self._check_mode):
                 return self._outcome(cluster)
-            refusal = downgrade.not_lowered(cluster, minor) if is_downgrading else downgrade.not_risen(cluster, minor)
+            refusal = (
+                downgrade.check_storage_downgraded(cluster, minor)
+                if is_downgrading
+                else downgrade.check_storage_upgraded(cluster, minor)
+            )
             if refusal:
                 self._waiter.wait_out(refusal, cluster)
             elif self._is_valid(minor, cluster):
                 if self._check_mode:
                     return self._outcome(downgrade.enabled(cluster, minor), (step,))
                 if self._ensure_lock(cluster):
-                    self._request(step, lambda: self._voter().downgrade_enable(minor_words(minor)))
+                    self._request(step, lambda: self._voter().downgrade_enable(format_minor(minor)))
 
     def cancel(self) -> Outcome:
         step = Step(CANCEL_DOWNGRADE)
         while True:
-            cluster = self._observe_until(can_be_changed)
+            cluster = self._observe_until(check_changeable)
             if not self._is_in_progress(cluster):
                 self._record_if_requested(step)
                 return self._outcome(cluster)
@@ -129,24 +133,24 @@ class _Run:
                 return self._outcome(downgrade.cancelled(cluster), (step,))
             self._request(step, lambda: self._voter().downgrade_cancel())
             if self._done:
-                cluster = self._observe_until(can_be_changed)
+                cluster = self._observe_until(check_changeable)
                 if self._is_in_progress(cluster):
-                    self._waiter.wait_out(downgrade.still_on(cluster), cluster)
+                    self._waiter.wait_out(downgrade.cancellation_failed(cluster), cluster)
 
     def wait_for_end(self, minor: Minor) -> Outcome:
         while True:
-            cluster = self._observe_until(lambda seen: can_be_changed(seen) or downgrade.unfinished(seen, minor))
+            cluster = self._observe_until(lambda seen: check_changeable(seen) or downgrade.check_complete(seen, minor))
             why = self._why_incomplete(minor)
             if not why:
                 return self._outcome(cluster)
-            self._waiter.wait_out(downgrade.awaiting_end(cluster, minor, why), cluster)
+            self._waiter.wait_out(downgrade.awaiting_completion(cluster, minor, why), cluster)
 
     # -- requests ------------------------------------------------------------------------------------------------------
 
     def _is_valid(self, minor: Minor, cluster: Cluster) -> bool:
         """Validates the target without enabling it. False means that the caller must retry. Raises Refused."""
         try:
-            self._voter().downgrade_validate(minor_words(minor))
+            self._voter().downgrade_validate(format_minor(minor))
         except EtcdError as error:
             if error.code == errors.BAD_DOWNGRADE_TARGET:
                 raise Refused(downgrade.refused_by_etcd(cluster, minor, error.server_words)) from error
@@ -156,9 +160,9 @@ class _Run:
 
     def _is_in_progress(self, cluster: Cluster) -> bool:
         """Members report a downgrade from 3.6 on. If all are older, validating a further downgrade reveals it."""
-        if tells_downgrade(cluster):
-            return is_on(cluster)
-        error = self._validate_next_downgrade(lowest_of(cluster))
+        if reports_downgrade_status(cluster):
+            return has_downgrade_target(cluster)
+        error = self._validate_next_downgrade(lowest_minor(cluster))
         if error is not None and error.code not in (*_INCOMPLETE_REASONS, errors.UNIMPLEMENTED):
             raise error
         return error is not None and error.code == errors.DOWNGRADE_IN_PROGRESS
@@ -175,7 +179,7 @@ class _Run:
     def _validate_next_downgrade(self, minor: Minor) -> EtcdError | None:
         """Validates a downgrade to the version before `minor`, a linearizable request. Returns the error, if any."""
         try:
-            self._voter().downgrade_validate(minor_words((minor[0], minor[1] - 1)))
+            self._voter().downgrade_validate(format_minor((minor[0], minor[1] - 1)))
         except EtcdError as error:
             return error
         return None
@@ -237,7 +241,7 @@ class _Run:
             except EtcdError as error:
                 if self._latest is None or error.code not in errors.UNCERTAIN:
                     raise
-                silence = server.silent(self._latest, error.message, error.next_step)
+                silence = server.stopped_responding(self._latest, error.message, error.next_step)
                 self._waiter.wait_out(silence, self._latest, limit=ELECTION_WAIT_SECONDS)
 
     def _voter(self) -> Endpoint:

@@ -23,10 +23,10 @@ from ..._core.state import steps
 from ..._core.state.model import Alarm, Cluster
 from ..._core.state.steps import Step
 from ..cluster.endpoint_pool import EndpointPool
-from ..cluster.exceptions import ApplyFailed, Freed, Refused, Wait
+from ..cluster.exceptions import ApplyFailed, DefragResult, Refused, Wait
 from ..cluster.lock import MembershipLock
 from ..cluster.observe import observe
-from ..cluster.waiting import ELECTION_WAIT_SECONDS, SLOWEST_BYTES_PER_SECOND, UNKNOWN_CLUSTER, Clock, Waiting
+from ..cluster.waiting import ELECTION_WAIT_SECONDS, SLOWEST_BYTES_PER_SECOND, UNKNOWN_CLUSTER, Clock, Waiter
 from ..member.request import endpoint_for, request, wait_for_propagation
 
 if t.TYPE_CHECKING:
@@ -49,7 +49,7 @@ class Outcome(t.NamedTuple):
     after: Cluster
     plan: Plan
     done: tuple[Step, ...]
-    freed: tuple[Freed, ...]
+    freed: tuple[DefragResult, ...]
     waits: tuple[Wait, ...]
     warnings: tuple[str, ...]
 
@@ -66,7 +66,7 @@ def maintain(
 
     `wait_timeout` is in seconds. Raises ApplyFailed.
     """
-    return _Run(pool, plan, Waiting(clock, wait_timeout, wait_timeout), check_mode, observer, clock).run()
+    return _Run(pool, plan, Waiter(clock, wait_timeout, wait_timeout), check_mode, observer, clock).run()
 
 
 class _Run:
@@ -74,7 +74,7 @@ class _Run:
         self,
         pool: EndpointPool,
         plan: t.Callable[[Cluster, t.Sequence[Step]], Verdict],
-        waiter: Waiting,
+        waiter: Waiter,
         check_mode: bool,
         observer: t.Callable[[EndpointPool], Cluster],
         clock: Clock,
@@ -88,7 +88,7 @@ class _Run:
         self._lock: MembershipLock | None = None
         self._latest: Cluster | None = None
         self._done: list[Step] = []
-        self._freed: list[Freed] = []
+        self._freed: list[DefragResult] = []
         self._failures = 0
 
     def run(self) -> Outcome:
@@ -128,7 +128,7 @@ class _Run:
             except EtcdError as error:
                 if self._latest is None or error.code not in errors.UNCERTAIN:
                     raise
-                silence = server.silent(self._latest, error.message, error.next_step)
+                silence = server.stopped_responding(self._latest, error.message, error.next_step)
                 self._waiter.wait_out(silence, self._latest, limit=ELECTION_WAIT_SECONDS)
 
     def _ensure_lock(self, cluster: Cluster) -> bool:
@@ -189,7 +189,7 @@ class _Run:
         began = self._clock.monotonic()
         endpoint.defragment(timeout=DEFRAG_START_SECONDS + before / SLOWEST_BYTES_PER_SECOND)
         seconds = round(self._clock.monotonic() - began, 3)
-        self._freed.append(Freed(step.member_id, step.name, before, endpoint.status().db_size, seconds))
+        self._freed.append(DefragResult(step.member_id, step.name, before, endpoint.status().db_size, seconds))
 
     def _move_leader(self, step: Step, cluster: Cluster) -> None:
         request(t.cast("Endpoint", endpoint_for(self._pool, cluster, step)), step)

@@ -12,7 +12,15 @@ import typing as t
 from ..._client import errors
 from ..._client.errors import EtcdError
 from ..._client.tls import client_context
-from ..._core.health.events import ACCESS_LOST, QUORUM_LOST, Event, Known, happened, states_of, unseen
+from ..._core.health.events import (
+    ACCESS_LOST,
+    QUORUM_LOST,
+    Event,
+    WatchState,
+    current_conditions,
+    detect_events,
+    unreachable_conditions,
+)
 from ..._core.output.report import member_data, quorum_data
 from ..._core.state.model import hex_id
 from ..._core.state.quorum import quorum_of
@@ -45,7 +53,7 @@ class Watch:
         self._connection = connection
         self._within_days = expires_within_days
         self._pool = EndpointPool(connection)
-        self._known = Known()
+        self._known = WatchState()
         self._was_seen = False
 
     def next_events(self) -> list[Data]:
@@ -60,13 +68,13 @@ class Watch:
             if is_client_error and not self._was_seen:
                 raise
             kind = ACCESS_LOST if is_client_error else QUORUM_LOST
-            self._known, events = happened(self._known, unseen(self._known, kind, str(reason)))
+            self._known, events = detect_events(self._known, unreachable_conditions(self._known, kind, str(reason)))
             return [_event_data(event, None) for event in events]
         self._was_seen = True
         expiring = expiring_certificates(self._connection, cluster, self._within_days)
         leader = (cluster.leader_id, cluster.leader.label if cluster.leader else "")
         labels = {member.label for member in cluster.members}
-        self._known, events = happened(self._known, states_of(cluster, expiring), leader, labels)
+        self._known, events = detect_events(self._known, current_conditions(cluster, expiring), leader, labels)
         return [_event_data(event, cluster) for event in events]
 
     def close(self) -> None:

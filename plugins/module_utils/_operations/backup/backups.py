@@ -18,12 +18,12 @@ import time
 import typing as t
 
 from ..._core.backup.snapshot_refusals import unusable_path
-from ..._core.backup.snapshots import SECONDS_PER_DAY, Kept, Retention, Snapshot, outdated
+from ..._core.backup.snapshots import SECONDS_PER_DAY, Retention, Snapshot, StoredSnapshot, expired_snapshots
 from ..._formats.database import NoDatabase
 from ..._formats.key_history import histories_differ
 from ..cluster.exceptions import Refused
 from ..host.host_files import sync_directory
-from .snapshot import require_room
+from .snapshot import require_disk_space
 from .snapshot_records import (
     SUFFIX,
     differs_from_record,
@@ -37,26 +37,26 @@ from .snapshot_records import (
     time_text,
     write_record,
 )
-from .verification import read_snapshot, unusable
+from .verification import path_error, read_snapshot
 
 # The name of a snapshot during its transfer.
-ON_ITS_WAY = "etcd-backup.db"
+STAGING_NAME = "etcd-backup.db"
 _STAGING_PREFIX = ".arriving-"
 _METADATA_FIELDS = ("hash", "cluster_id", "member", "taken_at")
 
 
 @contextlib.contextmanager
-def arrival(directory: str, size: int) -> t.Iterator[str]:
+def staging_file(directory: str, size: int) -> t.Iterator[str]:
     """Yields a hidden temporary path for an unverified file of `size` bytes.
 
     Raises Refused if disk space is insufficient, and OSError.
     """
     os.makedirs(directory, mode=0o700, exist_ok=True)
     remove_leftovers(os.path.join(directory, f"{_STAGING_PREFIX}*"))
-    require_room(os.path.join(directory, ON_ITS_WAY), size)
+    require_disk_space(os.path.join(directory, STAGING_NAME), size)
     staging = tempfile.mkdtemp(prefix=_STAGING_PREFIX, dir=directory)
     try:
-        yield os.path.join(staging, ON_ITS_WAY)
+        yield os.path.join(staging, STAGING_NAME)
     finally:
         shutil.rmtree(staging, ignore_errors=True)
 
@@ -69,17 +69,17 @@ def replacement(path: str) -> t.Iterator[str]:
     if os.path.isdir(path) or not os.path.isdir(directory):
         raise Refused(unusable_path(path, "it is not a file in an existing directory"))
     try:
-        with arrival(directory, 0) as candidate:
+        with staging_file(directory, 0) as candidate:
             yield candidate
             os.rename(candidate, path)
             sync_directory(directory)
     except OSError as error:
-        raise unusable(path, error) from error
+        raise path_error(path, error) from error
 
 
 def remove_leftovers(pattern: str) -> None:
     """Removes the staging directories of killed runs: those that match the pattern and were unused for a day."""
-    for path in glob.glob(os.path.join(pattern, f"{ON_ITS_WAY}*")):
+    for path in glob.glob(os.path.join(pattern, f"{STAGING_NAME}*")):
         with contextlib.suppress(FileNotFoundError):
             if time.time() - os.path.getmtime(path) > SECONDS_PER_DAY:
                 shutil.rmtree(os.path.dirname(path), ignore_errors=True)
@@ -88,23 +88,23 @@ def remove_leftovers(pattern: str) -> None:
 def staging_path(directory: str) -> str:
     """Where a scheduled backup is written first. Avoids files that an interrupted run of a newer release has left."""
     for number in itertools.count(1):
-        path = os.path.join(directory, ON_ITS_WAY if number == 1 else f"{ON_ITS_WAY}.{number}")
+        path = os.path.join(directory, STAGING_NAME if number == 1 else f"{STAGING_NAME}.{number}")
         with contextlib.suppress(Refused):
             require_replaceable(path)
             break
     return path
 
 
-def accept(fetched: str, directory: str, metadata: t.Mapping[str, t.Any]) -> Snapshot:
+def verify_and_store(fetched: str, directory: str, metadata: t.Mapping[str, t.Any]) -> Snapshot:
     """Verifies a fetched snapshot and stores it with the `metadata` from its host. Raises Refused, OSError."""
     os.chmod(fetched, 0o600)
     found = read_snapshot(fetched)
     with open(fetched, "rb") as file:
         os.fsync(file.fileno())
-    return place(found._replace(**{name: metadata[name] for name in _METADATA_FIELDS}), directory)
+    return store_snapshot(found._replace(**{name: metadata[name] for name in _METADATA_FIELDS}), directory)
 
 
-def place(snapshot: Snapshot, directory: str) -> Snapshot:
+def store_snapshot(snapshot: Snapshot, directory: str) -> Snapshot:
     """Moves a snapshot to a timestamped name in a directory on the same file system. Raises OSError."""
     placed = snapshot._replace(path=_reserve_path(directory, snapshot.taken_at or ""))
     try:
@@ -152,7 +152,7 @@ def remove_outdated(
     """Applies retention in the directory of a verified snapshot, which stays. Raises Refused."""
     if retention == Retention():
         return Pruned([], [])
-    newest = Kept(path, cluster_id or "", 0, revision)
+    newest = StoredSnapshot(path, cluster_id or "", 0, revision)
     try:
         expired, replaced = _expired(newest, retention)
         paths = [*expired, *list_abandoned(path)]
@@ -161,10 +161,10 @@ def remove_outdated(
         others = (one for one in list_recorded_paths(path) if one != path)
         return Pruned(paths, [*map(mismatch_warning, replaced), *record_warnings(*others)])
     except OSError as error:
-        raise unusable(path, error) from error
+        raise path_error(path, error) from error
 
 
-def _expired(newest: Kept, retention: Retention) -> tuple[tuple[str, ...], list[str]]:
+def _expired(newest: StoredSnapshot, retention: Retention) -> tuple[tuple[str, ...], list[str]]:
     """The snapshots to remove, and those that were left out because they differ from their records.
 
     Only files that the result depends on are hashed: those to be removed, and those that indicate a rebuild.
@@ -179,7 +179,7 @@ def _expired(newest: Kept, retention: Retention) -> tuple[tuple[str, ...], list[
         return found
 
     while True:
-        expired = outdated([one for one in kept if one.path not in replaced], newest, retention, diverged)
+        expired = expired_snapshots([one for one in kept if one.path not in replaced], newest, retention, diverged)
         more = sorted(filter(differs, {*expired, *evidence} - {newest.path, *replaced}))
         if not more:
             return expired, replaced

@@ -19,16 +19,16 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from ..._client import errors, rpcs
 from ..._client.errors import EtcdError
 from ..._client.transport import failure
-from ..._core.backup.snapshot_refusals import no_intact_copy, too_little_room, unusable_path
-from ..._core.backup.snapshots import Snapshot, Source, sources_of
+from ..._core.backup.snapshot_refusals import check_disk_space, no_intact_copy, unusable_path
+from ..._core.backup.snapshots import Snapshot, Source, snapshot_sources
 from ..._core.refusals.refusal import Refusal
 from ..._core.state.model import Cluster, Member, hex_id
 from ..cluster.endpoint_pool import EndpointPool
 from ..cluster.exceptions import Refused
 from ..cluster.observe import observe
 from ..host.host_files import sync_directory
-from .snapshot_records import GROWING, require_replaceable, time_text, write_record
-from .verification import CHECKSUM_BYTES, DamagedDatabase, unusable, verify_contents
+from .snapshot_records import PARTIAL_SUFFIX, require_replaceable, time_text, write_record
+from .verification import CHECKSUM_BYTES, DamagedDatabase, path_error, verify_contents
 
 if t.TYPE_CHECKING:
     from ..._client.endpoint import Endpoint
@@ -42,7 +42,7 @@ _HASH_UNAVAILABLE = (errors.COMPACTED_REVISION, errors.UNIMPLEMENTED, errors.TRA
 _CHUNK_BYTES = 1024 * 1024
 
 
-class Taken(t.NamedTuple):
+class SnapshotResult(t.NamedTuple):
     """A new snapshot, None in check mode, and how long its transfer took.
 
     `damaged` names the members that were skipped because their database failed verification.
@@ -55,30 +55,30 @@ class Taken(t.NamedTuple):
     damaged: tuple[str, ...] = ()
 
 
-def take_snapshot(pool: EndpointPool, path: str, idle_timeout: float, check_mode: bool) -> Taken:
+def take_snapshot(pool: EndpointPool, path: str, idle_timeout: float, check_mode: bool) -> SnapshotResult:
     """Writes a snapshot to `path`, replacing any existing file. Raises Refused, EtcdError.
 
     `idle_timeout` is the number of seconds for which a member may send no data.
     """
     require_replaceable(path)
     cluster = observe(pool)
-    sources = sources_of(cluster)
+    sources = snapshot_sources(cluster)
     if isinstance(sources, Refusal):
         raise Refused(sources)
     try:
         _require_writable(path)
-        require_room(path, max(status.db_size for status in cluster.statuses))
+        require_disk_space(path, max(status.db_size for status in cluster.statuses))
         if check_mode:
-            return Taken(cluster, None)
-        with partial_file(path + GROWING) as descriptor:
+            return SnapshotResult(cluster, None)
+        with partial_file(path + PARTIAL_SUFFIX) as descriptor:
             taken = _take(pool, cluster, sources, _Target(path, descriptor, idle_timeout))
             # Write the record before the rename, so that a killed run never leaves a snapshot without one.
             write_record(t.cast(Snapshot, taken.snapshot))
-            os.rename(path + GROWING, path)
+            os.rename(path + PARTIAL_SUFFIX, path)
             sync_directory(os.path.dirname(path))
             return taken
     except OSError as error:
-        raise unusable(path, error) from error
+        raise path_error(path, error) from error
 
 
 class _Target(t.NamedTuple):
@@ -89,7 +89,7 @@ class _Target(t.NamedTuple):
     idle_timeout: float
 
 
-def _take(pool: EndpointPool, cluster: Cluster, sources: t.Sequence[Source], target: _Target) -> Taken:
+def _take(pool: EndpointPool, cluster: Cluster, sources: t.Sequence[Source], target: _Target) -> SnapshotResult:
     """Tries each member in turn until one provides an intact snapshot."""
     failures: list[EtcdError] = []
     damaged: list[Member] = []
@@ -130,7 +130,7 @@ def _take(pool: EndpointPool, cluster: Cluster, sources: t.Sequence[Source], tar
                     f"({error.code}): {error}. Check that member's health and log."
                 )
         warnings += filter(None, (source.warning,))
-        return Taken(cluster, snapshot, seconds, tuple(warnings), tuple(member.name for member in damaged))
+        return SnapshotResult(cluster, snapshot, seconds, tuple(warnings), tuple(member.name for member in damaged))
     if damaged:
         raise Refused(no_intact_copy("; ".join(warnings)))
     raise failures[0]
@@ -156,7 +156,7 @@ def _receive(endpoint: Endpoint, target: _Target) -> str:
         for blob in endpoint.snapshot(target.idle_timeout):
             if not received:
                 size = len(blob.content) + blob.remaining
-                require_room(target.path, size)
+                require_disk_space(target.path, size)
             # The checksum follows the database.
             data = blob.content[: size - received]
             trailer += blob.content[len(data) :]
@@ -244,11 +244,11 @@ def _require_writable(path: str) -> None:
         raise PermissionError(errno.EACCES, os.strerror(errno.EACCES), directory)
 
 
-def require_room(path: str, needed: int) -> None:
+def require_disk_space(path: str, needed: int) -> None:
     """Requires `needed` free bytes in the path's directory. Raises Refused, OSError."""
     directory = os.path.dirname(path)
     found = os.statvfs(directory)
-    refusal = too_little_room(directory, needed, found.f_bavail * found.f_frsize)
+    refusal = check_disk_space(directory, needed, found.f_bavail * found.f_frsize)
     if refusal:
         raise Refused(refusal)
 

@@ -20,7 +20,7 @@ from ..._core.backup.snapshots import Snapshot
 from ..._formats import archives
 from ..cluster.exceptions import Refused
 from ..host.scratch import NoSpace, scratch_directory
-from .verification import read_snapshot, unusable
+from .verification import path_error, read_snapshot
 
 DEFAULT_MAX_SIZE = 16 * 1024**3
 # The size of a database is a multiple of this; that of a snapshot is not (etcdutl/snapshot/v3_snapshot.go hasChecksum).
@@ -48,7 +48,7 @@ def open_snapshot(
         except NoSpace as error:
             raise Refused(restore_checks.no_scratch_space(f"unpack {path}", str(error))) from error
         except OSError as error:
-            raise unusable(path, error) from error
+            raise path_error(path, error) from error
         except Refused as error:
             message = error.refusal.message.replace(plain, path)
             raise Refused(error.refusal._replace(message=message)) from error

@@ -15,7 +15,7 @@ import os
 import time
 import typing as t
 
-from ..._core.backup.snapshots import Kept, Snapshot
+from ..._core.backup.snapshots import Snapshot, StoredSnapshot
 from ..._core.refusals.refusal import RECORD_UNREADABLE, Refusal
 from ..._core.state.model import Member, hex_id
 from ..._formats.database import NoDatabase, newest_meta
@@ -24,7 +24,7 @@ from ..host.stored_format import Fields, StoredFormat, field, warning_text
 
 SUFFIX = ".json"
 # The suffix of a snapshot that is still being written.
-GROWING = ".partial"
+PARTIAL_SUFFIX = ".partial"
 _TIME = "%Y-%m-%dT%H:%M:%SZ"
 _FORMAT = StoredFormat(
     "backup record",
@@ -177,13 +177,13 @@ def list_recorded_paths(path: str) -> list[str]:
     return [one for one in paths if os.path.isfile(one)]
 
 
-def list_backups(path: str, now: float) -> list[Kept]:
+def list_backups(path: str, now: float) -> list[StoredSnapshot]:
     """The snapshots in the path's directory that have a record with a matching size. Raises OSError."""
     found = (_read_backup(one, now) for one in list_recorded_paths(path))
     return [one for one in found if one]
 
 
-def _read_backup(path: str, now: float) -> Kept | None:
+def _read_backup(path: str, now: float) -> StoredSnapshot | None:
     record = read_record(path)
     try:
         if record is None or os.path.getsize(path) != record.size:
@@ -191,13 +191,13 @@ def _read_backup(path: str, now: float) -> Kept | None:
         taken_at, written = _parse_time(record.taken_at or ""), os.path.getmtime(path)
     except (OSError, ValueError):
         return None
-    return Kept(path, record.cluster_id or "", now - taken_at, record.revision, written)
+    return StoredSnapshot(path, record.cluster_id or "", now - taken_at, record.revision, written)
 
 
 def list_abandoned(path: str) -> list[str]:
     """The unlocked partial snapshots that killed tasks left in the path's directory. Raises OSError."""
     directory = os.path.dirname(path)
-    names = (name for name in sorted(os.listdir(directory)) if name.endswith(GROWING))
+    names = (name for name in sorted(os.listdir(directory)) if name.endswith(PARTIAL_SUFFIX))
     return [found for found in (os.path.join(directory, name) for name in names) if _is_abandoned(found)]
 
 

@@ -55,7 +55,7 @@ def read_snapshot(path: str) -> Snapshot:
     except FileNotFoundError as error:
         raise Refused(snapshot_refusals.missing(path)) from error
     except OSError as error:
-        raise unusable(path, error) from error
+        raise path_error(path, error) from error
 
 
 def verify_contents(path: str, descriptor: int, checksum: str) -> Snapshot:
@@ -90,7 +90,7 @@ def _with_record(snapshot: Snapshot) -> Snapshot:
     return record.apply_to(snapshot) if record else snapshot
 
 
-def unusable(path: str, error: OSError) -> Refused:
+def path_error(path: str, error: OSError) -> Refused:
     return Refused(snapshot_refusals.unusable_path(error.filename or path, error.strerror or str(error)))
 
 
@@ -101,11 +101,11 @@ def damaged_at_source(path: str, problem: str) -> Refused:
 
 def _meta(path: str, descriptor: int, size: int) -> Meta:
     if not size:
-        raise Refused(snapshot_refusals.foreign(path, "it is empty"))
+        raise Refused(snapshot_refusals.not_a_snapshot(path, "it is empty"))
     try:
         return newest_meta(_reader(descriptor))
     except NoDatabase as error:
-        raise Refused(snapshot_refusals.foreign(path, str(error))) from error
+        raise Refused(snapshot_refusals.not_a_snapshot(path, str(error))) from error
 
 
 def _reader(descriptor: int) -> t.Callable[[int, int], bytes]:

@@ -12,7 +12,7 @@ import typing as t
 if t.TYPE_CHECKING:
     from ..._client.errors import EtcdError
     from ..._core.refusals.refusal import Refusal
-    from ..._core.state.model import Cluster, OpenHealth
+    from ..._core.state.model import Cluster, EndpointHealth
     from ..._core.state.steps import Step
 
 
@@ -24,7 +24,7 @@ class Wait(t.NamedTuple):
     seconds: float
 
 
-class Freed(t.NamedTuple):
+class DefragResult(t.NamedTuple):
     """A member's database size in bytes before and after defragmentation, and the duration."""
 
     member_id: int
@@ -41,7 +41,7 @@ class Refused(Exception):
     for the refusal.
     """
 
-    def __init__(self, refusal: Refusal, healths: tuple[OpenHealth, ...] = (), text: str = "") -> None:
+    def __init__(self, refusal: Refusal, healths: tuple[EndpointHealth, ...] = (), text: str = "") -> None:
         super().__init__(refusal.message)
         self.refusal = refusal
         self.healths = healths
@@ -57,7 +57,7 @@ class ApplyFailed(Exception):
         done: tuple[Step, ...],
         waits: tuple[Wait, ...],
         cluster: Cluster | None,
-        freed: tuple[Freed, ...] = (),
+        freed: tuple[DefragResult, ...] = (),
     ) -> None:
         super().__init__(str(cause))
         self.cause = cause

@@ -13,7 +13,7 @@ from dataclasses import replace
 from ..._client import errors
 from ..._client.addresses import InvalidEndpoint, parse_endpoint
 from ..._client.errors import EtcdError
-from ..._core.state.model import Cluster, Member, MemberList, Silence, Status
+from ..._core.state.model import Cluster, Member, MemberList, Status, StatusError
 from .endpoint_pool import SHORT_TIMEOUT_SECONDS, EndpointPool, StatusQuery
 from .exceptions import Refused
 from .parallel import in_parallel
@@ -50,11 +50,11 @@ def observe(pool: EndpointPool) -> Cluster:
             raise
         failures = dict(sorted({**dict.fromkeys(query.statuses, error), **query.errors}.items()))
         # Imported lazily: rarely needed.
-        from ..._core.refusals.server import nobody_can_log_in  # pylint: disable=import-outside-toplevel
+        from ..._core.refusals.server import login_unavailable  # pylint: disable=import-outside-toplevel
         from .unauthenticated import query_health  # pylint: disable=import-outside-toplevel
 
         found = query_health(pool, failures)
-        raise Refused(nobody_can_log_in(found), found) from error
+        raise Refused(login_unavailable(found), found) from error
 
 
 def _observe(pool: EndpointPool, query: StatusQuery) -> Cluster:
@@ -180,7 +180,7 @@ def _build_cluster(pool: EndpointPool, query: StatusQuery, reader: _MemberListRe
         cluster_id=listed.cluster_id,
         members=members,
         statuses=tuple(own[member.member_id] for member in members if member.member_id in own),
-        silences=tuple(
+        status_errors=tuple(
             _unresponsive_reason(query, member, listed.cluster_id) for member in members if member.member_id not in own
         ),
         leader_id=_leader(reader, own),
@@ -192,7 +192,7 @@ def _build_cluster(pool: EndpointPool, query: StatusQuery, reader: _MemberListRe
     return replace(
         cluster,
         rival_leader_ids=_rival_leaders(pool, query, cluster),
-        unheard_ids=_one_way_partitioned(pool, cluster, reader.source) if cluster.has_quorum else (),
+        one_way_partitioned_ids=_one_way_partitioned(pool, cluster, reader.source) if cluster.has_quorum else (),
     )
 
 
@@ -208,9 +208,9 @@ def _leader(reader: _MemberListReader, own: dict[int, Status]) -> int:
     return newest.leader_id if newest.raft_term > reader.source.raft_term else reader.source.leader_id
 
 
-def _unresponsive_reason(query: StatusQuery, member: Member, cluster_id: int) -> Silence:
+def _unresponsive_reason(query: StatusQuery, member: Member, cluster_id: int) -> StatusError:
     if not member.is_started:
-        return Silence(member.member_id, errors.CONNECTION_REFUSED, "has never started")
+        return StatusError(member.member_id, errors.CONNECTION_REFUSED, "has never started")
     urls = list(_client_urls(member))
     for url in urls:
         status = query.statuses.get(url)
@@ -218,15 +218,17 @@ def _unresponsive_reason(query: StatusQuery, member: Member, cluster_id: int) ->
             responder = (
                 f"cluster {status.cluster_id:x}" if status.cluster_id != cluster_id else f"member {status.member_id:x}"
             )
-            return Silence(
+            return StatusError(
                 member.member_id,
                 errors.SERVER_ERROR,
                 f"does not respond: its advertised client URL {url} is served by {responder}",
             )
     for url in urls:
         if url in query.errors:
-            return Silence(member.member_id, query.errors[url].code, f"does not respond: {query.errors[url].message}")
-    return Silence(member.member_id, errors.CONNECTION_REFUSED, "advertises no usable client URL")
+            return StatusError(
+                member.member_id, query.errors[url].code, f"does not respond: {query.errors[url].message}"
+            )
+    return StatusError(member.member_id, errors.CONNECTION_REFUSED, "advertises no usable client URL")
 
 
 def _one_way_partitioned(pool: EndpointPool, cluster: Cluster, confirmed: Status) -> tuple[int, ...]:

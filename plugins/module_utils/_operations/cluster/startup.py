@@ -21,7 +21,7 @@ _POLL_SECONDS = 0.25
 _STARTING = frozenset((errors.CONNECTION_REFUSED, errors.TIMEOUT))
 
 
-def wait_for_answer(pool: EndpointPool, seconds: float, clock: Clock = time) -> None:
+def wait_for_response(pool: EndpointPool, seconds: float, clock: Clock = time) -> None:
     """Waits until the cluster can be observed through one of the endpoints.
 
     After `seconds`, raises EtcdError, or Refused if login is impossible. Permanent errors are raised immediately.

@@ -12,40 +12,40 @@ from dataclasses import replace
 
 from ..._client.errors import EtcdError
 from ..._client.open_pages import open_figures, open_health
-from ..._core.state.model import Cluster, FeatureGates, OpenFigures, OpenHealth, Status
+from ..._core.state.model import Cluster, EndpointHealth, EndpointMetrics, FeatureGates, Status
 from .parallel import in_parallel
 
 if t.TYPE_CHECKING:
     from .endpoint_pool import EndpointPool
 
 
-def query_health(pool: EndpointPool, failures: t.Mapping[str, EtcdError]) -> tuple[OpenHealth, ...]:
+def query_health(pool: EndpointPool, failures: t.Mapping[str, EtcdError]) -> tuple[EndpointHealth, ...]:
     """The health or error of each endpoint whose status request failed. Takes at most one request timeout."""
     connection, limit = pool.connection, pool.connection.request_timeout
 
-    def query(url: str) -> OpenHealth:
+    def query(url: str) -> EndpointHealth:
         try:
             return open_health(url, connection, limit)
         except EtcdError as error:
-            return OpenHealth(url, silence=error.message)
+            return EndpointHealth(url, silence=error.message)
 
     lacking = [url for url, error in failures.items() if error.lacks_token]
     found = in_parallel(lacking, query, limit)
-    return tuple(found.get(url) or OpenHealth(url, silence=error.message) for url, error in failures.items())
+    return tuple(found.get(url) or EndpointHealth(url, silence=error.message) for url, error in failures.items())
 
 
-def with_figures(pool: EndpointPool, cluster: Cluster) -> Cluster:
+def with_metrics(pool: EndpointPool, cluster: Cluster) -> Cluster:
     """Adds the cluster version and each responding member's quota and feature gates, where available.
 
     Takes at most one request timeout.
     """
     connection, limit = pool.connection, pool.connection.request_timeout
 
-    def query(url: str) -> OpenFigures:
+    def query(url: str) -> EndpointMetrics:
         try:
             return open_figures(url, connection, limit)
         except EtcdError:
-            return OpenFigures()
+            return EndpointMetrics()
 
     by_url = in_parallel(list(pool.found), query, limit)
     by_member = {pool.found[url]: metrics for url, metrics in by_url.items()}
@@ -62,6 +62,6 @@ def with_figures(pool: EndpointPool, cluster: Cluster) -> Cluster:
     )
 
 
-def _with_quota(status: Status, metrics: OpenFigures | None) -> Status:
+def _with_quota(status: Status, metrics: EndpointMetrics | None) -> Status:
     """Before 3.6, the status does not include the quota."""
     return status if metrics is None or status.db_size_quota else replace(status, db_size_quota=metrics.quota)

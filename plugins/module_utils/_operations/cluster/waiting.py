@@ -38,7 +38,7 @@ class Clock(t.Protocol):
     def sleep(self, seconds: float) -> None: ...
 
 
-class Waiting:
+class Waiter:
     """Tracks the waits of one run.
 
     `wait_timeout` limits the run, excluding long steps. `stall_timeout` limits how long a learner may make no progress.

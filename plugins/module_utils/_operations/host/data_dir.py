@@ -21,9 +21,9 @@ _BLOCK_BYTES = 512
 STAGED_SUFFIX = ".new"
 
 
-def examine(data_dir: str, wal_dir: str = "") -> DataDir:
+def inspect_data_dir(data_dir: str, wal_dir: str = "") -> DataDir:
     """The state of a data directory. `wal_dir` is the separate WAL directory, if any."""
-    log = log_directory(data_dir, wal_dir)
+    log = wal_directory(data_dir, wal_dir)
     try:
         segments = _names(log, ".wal")
         snap = os.path.join(data_dir, "member", "snap")
@@ -45,11 +45,11 @@ def examine(data_dir: str, wal_dir: str = "") -> DataDir:
         return DataDir(UNREADABLE, reason=f"{error.filename or data_dir} cannot be read: {error.strerror}")
 
 
-def holds_log(wal_dir: str) -> bool:
+def has_wal(wal_dir: str) -> bool:
     return bool(_names(wal_dir, ".wal"))
 
 
-def log_directory(data_dir: str, wal_dir: str = "") -> str:
+def wal_directory(data_dir: str, wal_dir: str = "") -> str:
     """The WAL directory that results from `--data-dir` and `--wal-dir`."""
     return os.path.normpath(wal_dir or os.path.join(data_dir, "member", "wal"))
 

@@ -12,14 +12,14 @@ from dataclasses import dataclass
 
 from ..._client.tls_loading import load_identity
 from ..._core.tls.expiry import Expiring, days_left
-from ..._core.tls.renewal import Issued, Requirement, reason_to_renew, reason_to_replace
+from ..._core.tls.renewal import IssuedCertificate, Requirement, reason_to_renew, reason_to_replace
 from ..._core.tls.trust import Signed
 from ..._formats.tls_files import CERTIFICATE, KEY, contents, format_problem
 from ..._formats.x509 import Certificate, NoCertificate, read_certificate, read_certificates
 
 
 @dataclass(frozen=True)
-class Wanted:
+class CertificateSpec:
     """The requirements for a certificate: names, remaining validity, key (a path) and signing CA (PEM).
 
     They are ignored for a user-supplied certificate: `given` is its PEM, and `given_key` the SHA-256 of its key.
@@ -71,9 +71,9 @@ def signed(certificate: Certificate) -> Signed:
     )
 
 
-def issued(certificate: Certificate) -> Issued:
+def issued(certificate: Certificate) -> IssuedCertificate:
     """Converts a certificate to the core type."""
-    return Issued(
+    return IssuedCertificate(
         not_after=certificate.not_after,
         names=certificate.names,
         signed=signed(certificate),
@@ -108,7 +108,7 @@ def is_usable(path: str, key: str, now: float) -> bool:
     return certificate.not_after > now and not _pair_problem(path, key)
 
 
-def certificate_due(path: str, wanted: Wanted, now: float) -> str:
+def certificate_due(path: str, wanted: CertificateSpec, now: float) -> str:
     """Why the certificate must be issued or replaced at `now`; empty if it meets the requirements."""
     if wanted.given:
         return reason_to_replace(text_of(path) == wanted.given, checksum(wanted.key) == wanted.given_key)

@@ -73,7 +73,7 @@ class Difference:
     is_content: bool = False
 
 
-def settle(
+def ensure_files(
     directories: t.Sequence[Directory], files: t.Sequence[File], check: bool = False, renames: t.Sequence[Rename] = ()
 ) -> tuple[Difference, ...]:
     """Applies the desired state and returns the differences. With `check`, changes nothing.

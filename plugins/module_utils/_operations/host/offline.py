@@ -25,7 +25,7 @@ from ..._formats.database_content import DatabaseContent, count_keys, read_conte
 from ..._formats.database_pages import DamagedPage
 from ..._formats.raft_log import RaftLog
 from ..._formats.stored_members import Members, NoMember, StoredMember, applied, members_in_v2
-from .data_dir import examine
+from .data_dir import inspect_data_dir
 from .raft_files import Raft, Unreadable, read_raft
 
 # A running member commits to its database at most ten times per second, and only after a change.
@@ -45,7 +45,7 @@ def read_directory_and_log(
     data_dir: str, wal_dir: str = "", counts_keys: bool = False
 ) -> tuple[DataDirectory, RaftLog | None]:
     """Like `read_data_directory`, but also returns the raft log, or None if it is unreadable."""
-    found = examine(data_dir, wal_dir)
+    found = inspect_data_dir(data_dir, wal_dir)
     content, directory = _with_database(DataDirectory(), database_path(data_dir), counts_keys)
     directory = replace(
         directory,

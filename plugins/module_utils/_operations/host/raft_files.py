@@ -21,7 +21,7 @@ from ..._formats.snapshot_file import SnapshotFile, named, read_snapshot
 from ..._formats.stored_members import ATTRIBUTES
 from ..._formats.v2_store import NoStore, custom_keys, is_custom, key_of, only_reads
 from ..._formats.wire_format import Malformed
-from .data_dir import log_directory
+from .data_dir import wal_directory
 
 _SEGMENT_NAME = re.compile(r"([0-9a-f]{16})-([0-9a-f]{16})\.wal")
 _CHUNK_BYTES = 1 << 20
@@ -75,7 +75,7 @@ def examine_raft_files(data_dir: str, wal_dir: str = "") -> RaftFiles:
 
 
 def _read_with_retries(data_dir: str, wal_dir: str, read: t.Callable[[list[_Segment], str], T]) -> T:
-    log = log_directory(data_dir, wal_dir)
+    log = wal_directory(data_dir, wal_dir)
     problem = ""
     for _attempt in range(_ATTEMPTS):
         try:

@@ -13,7 +13,7 @@ import re
 import typing as t
 from dataclasses import dataclass
 
-from .data_dir import log_directory
+from .data_dir import wal_directory
 
 # Runs a command and returns its exit code, stdout and stderr.
 Runner = t.Callable[[t.List[str]], t.Tuple[int, str, str]]
@@ -109,7 +109,7 @@ def open_binary(pid: int) -> t.BinaryIO:
     return _read_proc(pid, lambda: open(f"/proc/{pid}/exe", "rb"))
 
 
-def marks(pid: int) -> dict[str, str]:
+def marker_variables(pid: int) -> dict[str, str]:
     """The marker variables that the role set in the process environment; empty if the process has exited."""
     try:
         return {name: value for name, value in _environment(pid).items() if name.startswith(_MARKER_PREFIX)}
@@ -118,14 +118,14 @@ def marks(pid: int) -> dict[str, str]:
 
 
 @dataclass(frozen=True)
-class Places:
+class DataPaths:
     """The data directory and the WAL directory; empty if not configured."""
 
     data_dir: str = ""
     wal_dir: str = ""
 
 
-def places_of(pid: int) -> Places:
+def process_data_paths(pid: int) -> DataPaths:
     """The directories that an etcd process was started with; empty if it has exited.
 
     Command-line flags take precedence over the environment (etcd server/etcdmain/config.go).
@@ -135,24 +135,24 @@ def places_of(pid: int) -> Places:
             words = cmdline.read().decode("utf-8", "replace").split("\0")
         settings = _environment(pid)
     except FileNotFoundError:
-        return Places()
+        return DataPaths()
     for word, following in zip(words, [*words[1:], ""]):
         flag, equals, value = word.partition("=")
         variable = _PATH_FLAGS.get(flag.lstrip("-")) if flag.startswith("-") else None
         if variable:
             settings[variable] = value if equals else following
-    return places_in(settings)
+    return configured_data_paths(settings)
 
 
 _PATH_FLAGS = {"data-dir": _DATA_DIR, "wal-dir": _WAL_DIR}
 
 
-def places_in(settings: t.Mapping[str, str]) -> Places:
+def configured_data_paths(settings: t.Mapping[str, str]) -> DataPaths:
     """The directories that these environment variables configure."""
     data_dir, wal_dir = settings.get(_DATA_DIR, ""), settings.get(_WAL_DIR, "")
-    return Places(
+    return DataPaths(
         os.path.normpath(data_dir) if data_dir else "",
-        log_directory(data_dir, wal_dir) if data_dir or wal_dir else "",
+        wal_directory(data_dir, wal_dir) if data_dir or wal_dir else "",
     )
 
 
@@ -196,7 +196,7 @@ def _as_process_owner(pid: int) -> t.Iterator[None]:
         os.setegid(group)
 
 
-def variables_in(path: str) -> dict[str, str]:
+def read_environment_file(path: str) -> dict[str, str]:
     """Parses a systemd environment file; empty if it does not exist."""
     try:
         with open(path, encoding="utf-8") as file:
@@ -212,7 +212,7 @@ def _unquoted(value: str) -> str:
     return re.sub(r'\\(["\\])', r"\1", value[1:-1]) if is_quoted else value
 
 
-def release_of(run: Runner, binary: str) -> str:
+def binary_version(run: Runner, binary: str) -> str:
     """The etcd version of a binary, such as 3.5.16; empty if the binary does not exist."""
     code, output, _errors = run([binary, "--version"])
     words = output.split("etcd Version:", 1)

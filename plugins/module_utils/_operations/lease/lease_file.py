@@ -19,7 +19,7 @@ import stat
 import time
 import typing as t
 
-from ..._core.deploy.run_lease import Instant, Lease, lease_data, lease_of
+from ..._core.deploy.run_lease import Instant, Lease, lease_from_dict, lease_to_dict
 from ..._core.refusals.refusal import Refusal
 from ..cluster.exceptions import Refused
 from ..host.stored_format import StoredFormat
@@ -125,7 +125,7 @@ def _read(dir_fd: int, directory: str, name: str) -> Lease | None:
     except FileNotFoundError:
         return None
     with os.fdopen(descriptor, "rb") as file:
-        return _FORMAT.decode(path, file.read(), lease_of)
+        return _FORMAT.decode(path, file.read(), lease_from_dict)
 
 
 def _write(dir_fd: int, name: str, lease: Lease) -> None:
@@ -134,5 +134,5 @@ def _write(dir_fd: int, name: str, lease: Lease) -> None:
         os.unlink(temporary, dir_fd=dir_fd)
     flags = os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW | os.O_CLOEXEC
     with os.fdopen(os.open(temporary, flags, 0o600, dir_fd=dir_fd), "w", encoding="utf-8") as file:
-        file.write(_FORMAT.encode(lease_data(lease)))
+        file.write(_FORMAT.encode(lease_to_dict(lease)))
     os.rename(temporary, name + _SUFFIX, src_dir_fd=dir_fd, dst_dir_fd=dir_fd)

@@ -47,7 +47,7 @@ class LeaseRenewal:
         raise Refused(decision or Refusal(LEASE_LOST, message, "Take it first with quorum.etcd.etcd_host_lease."))
 
     def _decide(self, found: Lease | None, now: Instant) -> Decision:
-        lost = run_lease.lost(found, self._run_id)
+        lost = run_lease.check_still_held(found, self._run_id)
         if lost or found is None or found.is_released:
             return lost
         return run_lease.renew(found, found.holder, found.ttl, now)

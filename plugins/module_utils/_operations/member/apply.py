@@ -17,7 +17,7 @@ from dataclasses import replace
 
 from ..._client import errors
 from ..._client.errors import EtcdError
-from ..._core.member.decision import learner_to_prove, peer_url_to_compare, peer_urls_to_prove, plan
+from ..._core.member.decision import baseline_peer_url, learner_to_verify, peer_urls_to_probe, plan
 from ..._core.member.identity import Identity, find
 from ..._core.member.plan import ABSENT, PRESENT, Goal, Plan
 from ..._core.refusals import refusal as codes
@@ -28,7 +28,7 @@ from ..._core.state.steps import Step
 from ..cluster.endpoint_pool import EndpointPool
 from ..cluster.exceptions import ApplyFailed, Refused, Wait
 from ..cluster.observe import observe
-from ..cluster.waiting import ELECTION_WAIT_SECONDS, UNKNOWN_CLUSTER, Clock, Waiting
+from ..cluster.waiting import ELECTION_WAIT_SECONDS, UNKNOWN_CLUSTER, Clock, Waiter
 
 if t.TYPE_CHECKING:
     from .executor import Executor
@@ -55,7 +55,7 @@ def apply(
     clock: Clock = time,
 ) -> Outcome:
     """Converges the cluster to the goal. Timeouts are in seconds. Raises ApplyFailed."""
-    return _Loop(pool, goal, Waiting(clock, wait_timeout, stall_timeout), check_mode, clock).run()
+    return _Loop(pool, goal, Waiter(clock, wait_timeout, stall_timeout), check_mode, clock).run()
 
 
 class _Progress:
@@ -80,7 +80,7 @@ class _Progress:
 
 
 class _Loop:
-    def __init__(self, pool: EndpointPool, goal: Goal, waiter: Waiting, check_mode: bool, clock: Clock) -> None:
+    def __init__(self, pool: EndpointPool, goal: Goal, waiter: Waiter, check_mode: bool, clock: Clock) -> None:
         self._pool = pool
         self._goal = goal
         self._waiter = waiter
@@ -153,9 +153,9 @@ class _Loop:
                     raise
                 # Imported lazily, as in _with_liveness and _get_executor: most tasks change nothing, and each import
                 # slows down every task.
-                from ..._core.refusals.server import silent  # pylint: disable=import-outside-toplevel
+                from ..._core.refusals.server import stopped_responding  # pylint: disable=import-outside-toplevel
 
-                silence = silent(latest, error.message, error.next_step)
+                silence = stopped_responding(latest, error.message, error.next_step)
                 try:
                     self._waiter.wait_out(silence, latest, limit=ELECTION_WAIT_SECONDS)
                 except Refused:
@@ -163,14 +163,14 @@ class _Loop:
 
     def _with_liveness(self, cluster: Cluster) -> Cluster:
         """Adds peer URL probes and learner liveness if the goal depends on them."""
-        peer_urls, learner = peer_urls_to_prove(cluster, self._goal), learner_to_prove(cluster, self._goal)
+        peer_urls, learner = peer_urls_to_probe(cluster, self._goal), learner_to_verify(cluster, self._goal)
         if not peer_urls and learner is None:
             return cluster
         from ..cluster.liveness import with_live_learner, with_probes  # pylint: disable=import-outside-toplevel
 
         target = self._target(cluster)
         member_id = target.member_id if target else 0
-        to_compare = peer_url_to_compare(cluster, member_id, peer_urls)
+        to_compare = baseline_peer_url(cluster, member_id, peer_urls)
         cluster = with_probes(self._pool, cluster, peer_urls, member_id, to_compare)
         return with_live_learner(self._pool, cluster, learner) if learner else cluster
 
@@ -218,7 +218,7 @@ class _Loop:
     # -- reporting -----------------------------------------------------------------------------------------------------
 
     def _target(self, cluster: Cluster) -> Member | None:
-        found = find(cluster, self._goal.identity, renames_urls=self._goal.state == PRESENT)
+        found = find(cluster, self._goal.identity, updates_urls=self._goal.state == PRESENT)
         return found if isinstance(found, Member) else None
 
     def _outcome(self, cluster: Cluster) -> Outcome:

@@ -25,7 +25,7 @@ if t.TYPE_CHECKING:
     from ..._core.state.model import Cluster
     from ..._core.state.steps import Step
     from ..cluster.endpoint_pool import EndpointPool
-    from ..cluster.waiting import Clock, Waiting
+    from ..cluster.waiting import Clock, Waiter
 
 # If the lock expires during observation this many times in one run, the cluster is too slow to change safely.
 MAX_LOCK_ACQUISITIONS = 8
@@ -41,7 +41,7 @@ class Executor:
     def __init__(
         self,
         pool: EndpointPool,
-        waiter: Waiting,
+        waiter: Waiter,
         clock: Clock,
         observe: t.Callable[[], Cluster],
         wait_out: t.Callable[[Refusal, Cluster, float], None],

@@ -18,10 +18,10 @@ from ..._core.state.steps import Step
 from ..cluster.endpoint_pool import EndpointPool
 from ..cluster.exceptions import ApplyFailed, Refused
 from ..cluster.observe import observe
-from ..cluster.startup import wait_for_answer
+from ..cluster.startup import wait_for_response
 from ..cluster.waiting import Clock
-from ..host.data_dir import examine
-from ..host.service import Runner, find_service, places_of
+from ..host.data_dir import inspect_data_dir
+from ..host.service import Runner, find_service, process_data_paths
 from .apply import Outcome, apply
 
 if t.TYPE_CHECKING:
@@ -29,7 +29,7 @@ if t.TYPE_CHECKING:
     from ..service.activation import Activation
 
 
-class Patience(t.NamedTuple):
+class Timeouts(t.NamedTuple):
     """The limits for each wait and for a member that makes no progress, in seconds."""
 
     wait_timeout: float
@@ -48,7 +48,7 @@ def restart(
     goal: Goal,
     restart_unit: t.Callable[[Member], None],
     awaits_return: bool,
-    timeouts: Patience,
+    timeouts: Timeouts,
     check_mode: bool,
     clock: Clock = time,
 ) -> RestartResult:
@@ -78,10 +78,10 @@ def restart(
     return RestartResult(outcome, seconds)
 
 
-def _wait_for_rejoin(pool: EndpointPool, goal: Goal, restarted: Outcome, timeouts: Patience, clock: Clock) -> Outcome:
+def _wait_for_rejoin(pool: EndpointPool, goal: Goal, restarted: Outcome, timeouts: Timeouts, clock: Clock) -> Outcome:
     """Waits for the member to rejoin, and returns the combined outcome."""
     try:
-        wait_for_answer(pool, timeouts.wait_timeout, clock)
+        wait_for_response(pool, timeouts.wait_timeout, clock)
         rejoined = apply(pool, goal, *timeouts, False, clock)
     except ApplyFailed as failure:
         waits = (*restarted.waits, *failure.waits)
@@ -98,13 +98,13 @@ def _wait_for_rejoin(pool: EndpointPool, goal: Goal, restarted: Outcome, timeout
 
 
 def roll_back(
-    pool: EndpointPool, goal: Goal, failure: ApplyFailed, activation: Activation, timeouts: Patience
+    pool: EndpointPool, goal: Goal, failure: ApplyFailed, activation: Activation, timeouts: Timeouts
 ) -> EtcdError | Refused:
     """Handles a failed restart with new files. Returns the error to report."""
 
     def verify() -> None:
         try:
-            wait_for_answer(pool, timeouts.wait_timeout)
+            wait_for_response(pool, timeouts.wait_timeout)
             apply(pool, Goal(STARTED, goal.identity), *timeouts, False, time)
         except (ApplyFailed, Refused) as cause:
             raise EtcdError(RESTART_FAILED, str(cause)) from cause
@@ -126,7 +126,7 @@ def roll_back(
 def running_member(run: Runner, unit: str) -> int:
     """The ID of the member that a unit runs; 0 if it runs none or permission is denied."""
     try:
-        places = places_of(find_service(run, unit).pid)
+        places = process_data_paths(find_service(run, unit).pid)
     except OSError:
         return 0
-    return examine(places.data_dir, places.wal_dir).member_id if places.data_dir else 0
+    return inspect_data_dir(places.data_dir, places.wal_dir).member_id if places.data_dir else 0

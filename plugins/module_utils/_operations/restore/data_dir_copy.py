@@ -13,7 +13,7 @@ import os
 import shutil
 import typing as t
 
-from ..host.data_dir import log_directory
+from ..host.data_dir import wal_directory
 from ..host.offline import database_path
 
 # etcd deletes these files but never modifies them, so a hard link is sufficient.
@@ -37,7 +37,7 @@ def max_copy_size(data_dir: str, wal_dir: str, end: LogEnd) -> int:
     """The maximum size of the copy in bytes, including database growth while etcd replays the WAL."""
     snap = _snap(data_dir)
     databases = sum(os.stat(os.path.join(snap, name)).st_size for name in os.listdir(snap) if _is_mutable(name))
-    return databases + len(_segments(log_directory(data_dir, wal_dir))) * _RESERVED_BYTES + end.position
+    return databases + len(_segments(wal_directory(data_dir, wal_dir))) * _RESERVED_BYTES + end.position
 
 
 def copy_data_dir(data_dir: str, wal_dir: str, copy: str, end: LogEnd, in_use: bool = False) -> None:
@@ -45,7 +45,7 @@ def copy_data_dir(data_dir: str, wal_dir: str, copy: str, end: LogEnd, in_use: b
 
     A running etcd locks its segments, and a hard link would share the lock, so they are copied if `in_use`.
     """
-    snap, log, copied_log = _snap(data_dir), log_directory(data_dir, wal_dir), log_directory(copy)
+    snap, log, copied_log = _snap(data_dir), wal_directory(data_dir, wal_dir), wal_directory(copy)
     os.makedirs(_snap(copy), 0o700)
     os.mkdir(copied_log, 0o700)
     for name in os.listdir(snap):

@@ -27,10 +27,10 @@ from ..._formats.database import NoDatabase
 from ..._formats.database_pages import DamagedPage
 from ..._formats.database_records import verify_database
 from ..._formats.stored_members import StoredMember
-from ..backup.snapshot import partial_file, require_room
+from ..backup.snapshot import partial_file, require_disk_space
 from ..backup.snapshot_input import append_checksum
-from ..backup.snapshot_records import GROWING, require_replaceable, time_text, write_record
-from ..backup.verification import unusable, verify_contents
+from ..backup.snapshot_records import PARTIAL_SUFFIX, require_replaceable, time_text, write_record
+from ..backup.verification import path_error, verify_contents
 from ..cluster.exceptions import Refused
 from ..host.offline import database_path, read_database, read_directory_and_log
 from .data_dir_copy import LogEnd, copy_data_dir, copy_database, max_copy_size
@@ -82,7 +82,7 @@ def save_stopped_member(
         move(database_path(copy), path)
         return snapshot
     except OSError as error:
-        raise unusable(path, error) from error
+        raise path_error(path, error) from error
     finally:
         if not check:
             shutil.rmtree(work, ignore_errors=True)
@@ -102,7 +102,7 @@ def _inspect(member: StoppedMember, path: str, may_run: bool) -> tuple[DataDirec
         end = LogEnd(log.end, committed_end(log, _promoted(local)))
         needed = max_copy_size(member.data_dir, member.wal_dir, end)
     for destination in (os.path.join(member.data_dir, _WORK), path):
-        require_room(destination, needed)
+        require_disk_space(destination, needed)
     return found, end
 
 
@@ -162,9 +162,9 @@ def move(file: str, path: str) -> None:
     except OSError as error:
         if error.errno != errno.EXDEV:
             raise
-        with open(file, "rb") as source, partial_file(path + GROWING) as descriptor:
+        with open(file, "rb") as source, partial_file(path + PARTIAL_SUFFIX) as descriptor:
             os.ftruncate(descriptor, 0)
             with os.fdopen(descriptor, "wb", closefd=False) as target:
                 shutil.copyfileobj(source, target, _CHUNK_BYTES)
             os.fsync(descriptor)
-            os.rename(path + GROWING, path)
+            os.rename(path + PARTIAL_SUFFIX, path)

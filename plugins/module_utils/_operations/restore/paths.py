@@ -13,7 +13,7 @@ import typing as t
 
 from ..._core.refusals.refusal import PATH_UNUSABLE, Refusal
 from ..cluster.exceptions import Refused
-from ..host.data_dir import STAGED_SUFFIX, holds_log, real_directories
+from ..host.data_dir import STAGED_SUFFIX, has_wal, real_directories
 
 
 class Layout(t.NamedTuple):
@@ -95,7 +95,7 @@ def _rename_problems(layout: Layout) -> t.Iterator[tuple[str, str]]:
 
 
 def _has_only_other_files(wal: str) -> bool:
-    names = os.listdir(wal) if os.path.isdir(wal) and not holds_log(wal) else []
+    names = os.listdir(wal) if os.path.isdir(wal) and not has_wal(wal) else []
     return any(not name.endswith((".tmp", ".broken")) for name in names)
 
 

@@ -13,7 +13,7 @@ import typing as t
 from ..._client import errors
 from ..._client.ask import ask_each
 from ..._client.errors import EtcdError
-from ..._core.backup.recovery import Consent, Recovery, Remains, recover
+from ..._core.backup.recovery import Consent, Recovery, SurvivingData, recover
 from ..._core.output.recovery_text import recovery_text
 from ..._core.refusals import refusal as codes
 from ..._core.refusals.refusal import Refusal
@@ -30,7 +30,11 @@ _NO_RESPONSE = (errors.CONNECTION_REFUSED, errors.TIMEOUT)
 
 
 def decide(
-    pool: EndpointPool, hosts: t.Sequence[Remains], unreachable: t.Sequence[str], consent: Consent, clock: Clock = time
+    pool: EndpointPool,
+    hosts: t.Sequence[SurvivingData],
+    unreachable: t.Sequence[str],
+    consent: Consent,
+    clock: Clock = time,
 ) -> tuple[Recovery, str]:
     """Returns the recovery plan and its report. Raises Refused, EtcdError, InvalidEndpoint."""
     verdict = recover(_observe_after_election(pool, clock), hosts, consent)

@@ -13,11 +13,11 @@ import typing as t
 
 from ..._client import rpcs
 from ..._client.http2 import Http2Call, NotHttp2, Reset
-from ..._core.backup.restore_checks import no_scratch_space, rehearsal_failed, too_new
+from ..._core.backup.restore_checks import check_snapshot_version, no_scratch_space, rehearsal_failed
 from ..._core.backup.snapshots import Snapshot
 from ..._formats import wire_format
 from ..._formats.first_files import BUMP, new_cluster
-from ..backup.verification import unusable
+from ..backup.verification import path_error
 from ..cluster.exceptions import Refused
 from ..host.scratch import NoSpace, scratch_directory
 from ..host.throwaway import UNREACHABLE_URL, NotReady, NotStarted, running
@@ -46,7 +46,7 @@ def rehearse(snapshot: Snapshot, binary: str, directory: str | None = None, memb
     """Restores a verified snapshot below `directory`, or in a temporary directory, and reads it with the etcd binary
     `binary`. Leaves nothing behind. Raises Refused.
     """
-    refusal = too_new(snapshot.path, snapshot.storage_version or snapshot.cluster_version, None)
+    refusal = check_snapshot_version(snapshot.path, snapshot.storage_version or snapshot.cluster_version, None)
     if refusal:
         raise Refused(refusal)
     # The passwords are unknown. Only the current user can reach the sockets, and can read the snapshot anyway.
@@ -61,7 +61,7 @@ def rehearse(snapshot: Snapshot, binary: str, directory: str | None = None, memb
     except NotStarted as error:
         raise Refused(rehearsal_failed(str(error))) from error
     except OSError as error:
-        raise unusable(snapshot.path, error) from error
+        raise path_error(snapshot.path, error) from error
 
 
 def _start_and_read(member: NewMember, binary: str, work: str) -> None:

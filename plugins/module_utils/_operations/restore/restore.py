@@ -18,15 +18,15 @@ import shutil
 import time
 import typing as t
 
-from ..._core.backup.restore_checks import data_in_the_way, data_in_use
-from ..._core.backup.snapshot_refusals import too_little_room
+from ..._core.backup.restore_checks import data_dir_not_empty, data_in_use
+from ..._core.backup.snapshot_refusals import check_disk_space
 from ..._core.state.hosts import DATA, DataDir
 from ..._core.state.model import hex_id
 from ..._formats.first_files import LOG_NAME
 from ..._formats.write_ahead_log import HEAD_BYTES, NoIdentity, identity_of
 from ..backup.snapshot_input import is_in_use
 from ..cluster.exceptions import Refused
-from ..host.data_dir import STAGED_SUFFIX, examine
+from ..host.data_dir import STAGED_SUFFIX, inspect_data_dir
 from ..host.host_files import sync_directory
 from .paths import Layout, nearest_existing
 from .rehearsal import rehearse
@@ -35,7 +35,7 @@ from .writer import WAL_SEGMENT_BYTES, NewMember, write_member
 _KEPT = "-before-restore-"
 
 
-class Restoration(t.NamedTuple):
+class RestoreRequest(t.NamedTuple):
     """`may_replace` allows existing data to be renamed. `rehearse_with` is an etcd binary."""
 
     member: NewMember
@@ -48,7 +48,7 @@ class Restoration(t.NamedTuple):
         return found.state == DATA and (found.member_id, found.cluster_id) == self.member.identity
 
 
-class Restored(t.NamedTuple):
+class RestoreResult(t.NamedTuple):
     """`kept` lists the new paths of the old data. `was_in_place` means that the member was already restored."""
 
     before: DataDir
@@ -58,33 +58,33 @@ class Restored(t.NamedTuple):
     rehearsed: bool = False
 
 
-def stage(wanted: Restoration, check: bool = False) -> Restored:
+def stage(wanted: RestoreRequest, check: bool = False) -> RestoreResult:
     """Rehearses and stages the new data, unless it is staged or in place. etcd may run. Raises Refused, OSError."""
     layout = wanted.layout
-    found = examine(layout.data_dir, layout.wal_dir)
+    found = inspect_data_dir(layout.data_dir, layout.wal_dir)
     if wanted.is_in(found) or _is_staged(wanted):
-        return Restored(found, False, was_in_place=wanted.is_in(found))
+        return RestoreResult(found, False, was_in_place=wanted.is_in(found))
     if not wanted.may_replace and not found.is_vacant and any(map(os.path.exists, layout.replaced)):
         detail = f"it belongs to cluster {hex_id(found.cluster_id)}" if found.state == DATA else found.reason
-        raise Refused(data_in_the_way(layout.data_dir, detail))
+        raise Refused(data_dir_not_empty(layout.data_dir, detail))
     if not check:
         _remove_staged(layout)
     _require_disk_space(wanted)
     if check:
-        return Restored(found, True)
+        return RestoreResult(found, True)
     # Before staging, so that both use the same disk space in turn.
     if wanted.rehearse_with:
         rehearse(wanted.member.snapshot, wanted.rehearse_with, nearest_existing(os.path.dirname(layout.member)))
     _write_staged(wanted)
-    return Restored(found, True, rehearsed=bool(wanted.rehearse_with))
+    return RestoreResult(found, True, rehearsed=bool(wanted.rehearse_with))
 
 
-def restore(wanted: Restoration, check: bool = False) -> Restored:
+def restore(wanted: RestoreRequest, check: bool = False) -> RestoreResult:
     """Stages the new data and moves it into place, unless it is there. Raises Refused, OSError."""
     layout = wanted.layout
-    found = examine(layout.data_dir, layout.wal_dir)
+    found = inspect_data_dir(layout.data_dir, layout.wal_dir)
     if wanted.is_in(found):
-        return Restored(found, False, was_in_place=True)
+        return RestoreResult(found, False, was_in_place=True)
     _require_stopped(layout)
     staged = stage(wanted, check)
     # Staging can take minutes.
@@ -107,7 +107,7 @@ def _require_stopped(layout: Layout) -> None:
         raise Refused(data_in_use(layout.data_dir))
 
 
-def _is_staged(wanted: Restoration) -> bool:
+def _is_staged(wanted: RestoreRequest) -> bool:
     """Whether the new data is complete. Its database may already be in place, but only once the old WAL is gone."""
     layout = wanted.layout
     is_half_placed = os.path.exists(layout.database) and not os.path.exists(layout.wal)
@@ -120,7 +120,7 @@ def _is_staged(wanted: Restoration) -> bool:
         return False
 
 
-def _require_disk_space(wanted: Restoration) -> None:
+def _require_disk_space(wanted: RestoreRequest) -> None:
     """Raises Refused if disk space is insufficient. The WAL and the database may share a file system."""
     needed: dict[int, tuple[str, int]] = {}
     for target, size in ((wanted.layout.member, wanted.member.snapshot.size), (wanted.layout.wal, WAL_SEGMENT_BYTES)):
@@ -129,7 +129,7 @@ def _require_disk_space(wanted: Restoration) -> None:
         first, before = needed.get(device, (directory, 0))
         needed[device] = first, before + size
     for directory, size in needed.values():
-        refusal = too_little_room(directory, size, shutil.disk_usage(directory).free)
+        refusal = check_disk_space(directory, size, shutil.disk_usage(directory).free)
         if refusal:
             raise Refused(refusal)
 
@@ -147,7 +147,7 @@ def _remove_staged(layout: Layout) -> None:
             shutil.rmtree(directory)
 
 
-def _write_staged(wanted: Restoration) -> None:
+def _write_staged(wanted: RestoreRequest) -> None:
     layout = wanted.layout
     member = layout.member + STAGED_SUFFIX
     for directory in (layout.data_dir, member):

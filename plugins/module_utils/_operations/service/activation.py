@@ -18,7 +18,7 @@ from ..._client.tcp import open_tcp
 from ..._core.rollout import rollback
 from ..._core.service.etcd_log import failure_cause
 from ..host.offline import read_database
-from ..host.service import Runner, find_service, open_binary, release_of, replaced_binary, variables_in
+from ..host.service import Runner, binary_version, find_service, open_binary, read_environment_file, replaced_binary
 from .staged_files import ACTIVATED, ROLLING_BACK, STAGED, STARTING, Change, previous_path, rejected_path
 from .unit_control import NotReady, log_since, restart_unit, run_job, systemctl
 
@@ -203,7 +203,7 @@ class Activation:
                     raise NotReady(RESTART_FAILED, message, next_step=error.next_step) from None
 
     def _settings(self) -> dict[str, str]:
-        return rollback.relevant(variables_in(self._change.settings_file))
+        return rollback.relevant(read_environment_file(self._change.settings_file))
 
     def _storage_obstacle(self, versions: t.Sequence[str]) -> str:
         change = self._change
@@ -212,7 +212,7 @@ class Activation:
             return ""
         database = read_database(change.data_dir)
         local = (database.storage_version, database.cluster_version) if database else ()
-        return rollback.storage_obstacle(release_of(self._run, binary), filter(None, (*local, *versions)))
+        return rollback.storage_obstacle(binary_version(self._run, binary), filter(None, (*local, *versions)))
 
 
 def _listens(url: str) -> bool:

@@ -12,7 +12,7 @@ import typing as t
 
 from ..._core.service.preflight import QUOTA, check_quota
 from ..._formats.database import NoDatabase, newest_meta
-from ..host.service import outdated, variables_in
+from ..host.service import outdated, read_environment_file
 
 
 def check_changed_quota(settings: t.Mapping[str, str], pid: int, live_files: t.Sequence[str]) -> None:
@@ -20,7 +20,7 @@ def check_changed_quota(settings: t.Mapping[str, str], pid: int, live_files: t.S
     if pid:
         is_changed = QUOTA in outdated(pid, settings)
     else:
-        live = {name: value for path in live_files for name, value in variables_in(path).items()}
+        live = {name: value for path in live_files for name, value in read_environment_file(path).items()}
         is_changed = live.get(QUOTA) != settings.get(QUOTA)
     if is_changed and settings.get("ETCD_DATA_DIR"):
         check_quota(settings, _database_size(settings["ETCD_DATA_DIR"]))

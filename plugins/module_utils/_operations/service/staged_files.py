@@ -20,7 +20,7 @@ import stat
 import time
 import typing as t
 
-from ..host.host_files import Access, Directory, File, HostFileProblem, Rename, settle, sync_directory
+from ..host.host_files import Access, Directory, File, HostFileProblem, Rename, ensure_files, sync_directory
 from ..host.stored_format import StoredFormat
 
 # The phases of a change.
@@ -80,14 +80,14 @@ class Change:
             os.unlink(path)
         existing = [one for one in directories if os.path.isdir(one.path)]
         self.directories = {one.path: (one.access.owner, one.access.group, one.access.mode) for one in existing}
-        settle([one for one in directories if one not in existing], ())
+        ensure_files([one for one in directories if one not in existing], ())
         self.paths = list(dict.fromkeys([*self.paths, *(one.path for one in binaries), *(one.path for one in files)]))
         self.enter(self.phase)
         for binary in binaries:
             os.makedirs(os.path.dirname(binary.path), exist_ok=True)
             shutil.move(binary.source, staged_path(binary.path))
             _sync(staged_path(binary.path))
-        settle((), [dataclasses.replace(file, path=staged_path(file.path)) for file in files])
+        ensure_files((), [dataclasses.replace(file, path=staged_path(file.path)) for file in files])
 
     def activate(self, only: t.Container[str] | None = None) -> list[str]:
         """Makes the staged files live, keeps the previous ones, and returns the paths that changed."""
@@ -229,7 +229,7 @@ def _lock(directory: int, record: str, seconds: float) -> None:
 
 
 def _set_permissions(directories: Permissions) -> None:
-    settle([Directory(path, Access(*access)) for path, access in directories.items()], ())
+    ensure_files([Directory(path, Access(*access)) for path, access in directories.items()], ())
 
 
 def _remove(*paths: str) -> None:

@@ -12,7 +12,7 @@ import typing as t
 
 from ..._client import tls
 from ..._client.tls_loading import load_cas, load_identity
-from ..._core.tls.certificate_problems import CLIENT_AUTH, SERVER_AUTH, Use, problems_of
+from ..._core.tls.certificate_problems import CLIENT_AUTH, SERVER_AUTH, CertificateUse, problems_of
 from ..._formats.algorithms import EXPLICIT_CURVE, OTHER_CURVE, SUPPORTED_KEYS, unsupported_private_key
 from ..._formats.pem import TEXT_FOR_PATH, Block, PemError, is_text
 from ..._formats.tls_files import BUNDLE, CERTIFICATE, KEY, contents, format_problem
@@ -32,7 +32,7 @@ def read_unchanged(path: str, _kind: str) -> bytes:
     return read_bytes(path)
 
 
-def find_problems(uses: t.Sequence[Use], now: float, read: Reader = read_unchanged) -> list[str]:
+def find_problems(uses: t.Sequence[CertificateUse], now: float, read: Reader = read_unchanged) -> list[str]:
     """The problems with these certificates at the time `now`; empty if etcd can use all of them."""
     files, found = _read_files(uses, read)
     for use in uses:
@@ -41,7 +41,7 @@ def find_problems(uses: t.Sequence[Use], now: float, read: Reader = read_unchang
     return list(dict.fromkeys(found or _handshake_problems(uses, files)))
 
 
-def _read_files(uses: t.Sequence[Use], read: Reader) -> tuple[Files, list[str]]:
+def _read_files(uses: t.Sequence[CertificateUse], read: Reader) -> tuple[Files, list[str]]:
     files: Files = {}
     problems = []
     needed = (one for use in uses for one in ((use.certificate, CERTIFICATE), (use.ca_cert, BUNDLE), (use.key, KEY)))
@@ -59,7 +59,7 @@ def _read_files(uses: t.Sequence[Use], read: Reader) -> tuple[Files, list[str]]:
     return files, problems
 
 
-def _file_problems(use: Use, files: Files, now: float) -> t.Iterator[str]:
+def _file_problems(use: CertificateUse, files: Files, now: float) -> t.Iterator[str]:
     chain = [read_der(block.content) for block in files.get((use.certificate, CERTIFICATE), ())]
     cas = [read_der(block.content) for block in files.get((use.ca_cert, BUNDLE), ())]
     if not chain:
@@ -72,7 +72,9 @@ def _file_problems(use: Use, files: Files, now: float) -> t.Iterator[str]:
         yield from _key_problems(use, files)
 
 
-def _algorithm_problems(use: Use, chain: t.Sequence[Certificate], cas: t.Sequence[Certificate]) -> t.Iterator[str]:
+def _algorithm_problems(
+    use: CertificateUse, chain: t.Sequence[Certificate], cas: t.Sequence[Certificate]
+) -> t.Iterator[str]:
     leaf = chain[0]
     if leaf.unsupported_key:
         yield _unsupported(f"the key of {use.certificate}", leaf.unsupported_key)
@@ -95,7 +97,7 @@ def _unsupported(subject: str, algorithm: str) -> str:
     return f"{subject} uses {algorithm}, which etcd does not support: it needs {SUPPORTED_KEYS}"
 
 
-def _key_problems(use: Use, files: Files) -> t.Iterator[str]:
+def _key_problems(use: CertificateUse, files: Files) -> t.Iterator[str]:
     key = files[use.key, KEY]
     try:
         load_identity(ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER), files[use.certificate, CERTIFICATE] + key)
@@ -112,19 +114,19 @@ def _key_problems(use: Use, files: Files) -> t.Iterator[str]:
         yield _unsupported(use.key, algorithm)
 
 
-def _handshake_problems(uses: t.Sequence[Use], files: Files) -> t.Iterator[str]:
+def _handshake_problems(uses: t.Sequence[CertificateUse], files: Files) -> t.Iterator[str]:
     servers = [use for use in uses if SERVER_AUTH in use.usages]
     for client in (use for use in uses if CLIENT_AUTH in use.usages):
         # A server is also its own client, as etcd's JSON gateway and its peers are.
         server = next((use for use in (client, *servers) if use in servers and use.ca_cert == client.ca_cert), None)
         for name in (server.names or ("localhost",)) if server else ():
-            problem = _try_handshake(t.cast(Use, server), client, name, files)
+            problem = _try_handshake(t.cast(CertificateUse, server), client, name, files)
             if problem:
                 yield problem
                 break
 
 
-def _try_handshake(server: Use, client: Use, name: str, files: Files) -> str:
+def _try_handshake(server: CertificateUse, client: CertificateUse, name: str, files: Files) -> str:
     """Runs a TLS handshake in memory against the server name `name`. Returns the error, or ""."""
     to_server, to_client = ssl.MemoryBIO(), ssl.MemoryBIO()
     client_context = _context(ssl.PROTOCOL_TLS_CLIENT, client, files)
@@ -158,7 +160,7 @@ _SAME_SUBJECT = (
 )
 
 
-def _context(protocol: t.Any, use: Use, files: Files) -> ssl.SSLContext:
+def _context(protocol: t.Any, use: CertificateUse, files: Files) -> ssl.SSLContext:
     context = ssl.SSLContext(protocol)
     load_identity(context, files[use.certificate, CERTIFICATE] + files[use.key, KEY])
     load_cas(context, files[use.ca_cert, BUNDLE])

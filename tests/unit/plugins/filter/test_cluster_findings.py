@@ -34,7 +34,7 @@ def test_failures_are_listed_before_warnings():
         "FAILURE: https://10.0.0.2:2380 refuses it.\n"
         "FAILURE: The certificate server.crt on n1 expires in 3 days.\n"
         "WARNING: m4 is a learner.\n"
-        "WARNING: c9 is a member, but has no host in the group."
+        "WARNING: c9 is a member but is not in the inventory group."
     )
     assert (len(found["failures"]), len(found["warnings"])) == (4, 2)
 
@@ -42,7 +42,9 @@ def test_failures_are_listed_before_warnings():
 def test_refused_plan_is_a_failure():
     """For example, two hosts with the same peer URL produce neither a plan nor a concern."""
     blocked = {**HEALTHY, "plan": [], "refusal": {"code": "ambiguous_identity", "message": "two members share a name"}}
-    assert cluster_findings(blocked)["failures"] == ["The cluster and its group differ: two members share a name."]
+    assert cluster_findings(blocked)["failures"] == [
+        "The cluster and its inventory group differ: two members share a name."
+    ]
 
 
 def test_a_cluster_that_cannot_be_queried_is_a_failure():

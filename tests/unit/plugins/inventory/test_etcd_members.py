@@ -152,7 +152,7 @@ def test_template_syntax_is_never_evaluated(text):
         "",
         "n1",
         "http://10.0.0.1:2379",
-        "does not answer: asking the status of http://[fd00::1]:2379: Connection refused",
+        "does not answer: requesting the status of http://[fd00::1]:2379: Connection refused",
         "3.5.30",
     ],
 )

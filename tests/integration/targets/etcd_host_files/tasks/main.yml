@@ -40,4 +40,4 @@
       quorum.etcd.etcd_host_files:
         secrets: {}
       register: failure
-      failed_when: "'neither a content nor a secret' not in failure.msg"
+      failed_when: "'neither content nor secret' not in failure.msg"

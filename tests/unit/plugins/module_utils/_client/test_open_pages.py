@@ -14,7 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
 from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
 from ansible_collections.quorum.etcd.plugins.module_utils._client.open_pages import open_figures, open_health
-from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import OpenFigures, OpenHealth
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import EndpointHealth, EndpointMetrics
 
 METRICS = """etcd_network_known_peers{Local="a",Remote="a"} 1
 etcd_network_known_peers{Local="a",Remote="b"} 1
@@ -71,7 +71,7 @@ def health_of(pages, seconds=60.0):
 
 def test_a_member_without_a_leader():
     health, url = health_of(LEADERLESS)
-    assert health == OpenHealth(url, "3.7.3", "3.7.0", "3.6.0", "RAFT NO LEADER", ("non_learner",), 2)
+    assert health == EndpointHealth(url, "3.7.3", "3.7.0", "3.6.0", "RAFT NO LEADER", ("non_learner",), 2)
 
 
 def test_a_healthy_member_of_a_release_that_tells_less():
@@ -80,7 +80,7 @@ def test_a_healthy_member_of_a_release_that_tells_less():
         "/health": (200, '{"health":"true"}'),
     }
     health, url = health_of(pages)
-    assert health == OpenHealth(url, "3.4.23")
+    assert health == EndpointHealth(url, "3.4.23")
 
 
 @pytest.mark.parametrize(
@@ -105,9 +105,9 @@ def test_who_is_no_etcd_tells_nothing():
 
 def test_figures():
     with serving(LEADERLESS) as url:
-        assert open_figures(url, Connection(), 60.0) == OpenFigures("3.7.0", 1 << 31, ("LeaseCheckpoint",))
+        assert open_figures(url, Connection(), 60.0) == EndpointMetrics("3.7.0", 1 << 31, ("LeaseCheckpoint",))
     with serving({"/version": (200, '{"etcdserver":"3.5.34","etcdcluster":"3.5.0"}')}) as url:
-        assert open_figures(url, Connection(), 60.0) == OpenFigures("3.5.0")
+        assert open_figures(url, Connection(), 60.0) == EndpointMetrics("3.5.0")
 
 
 @pytest.mark.parametrize("quota", ["+Inf", "NaN", "-1"])

@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.decision import plan
-from ansible_collections.quorum.etcd.plugins.module_utils._core.member.identity import Identity, member_id_readings
+from ansible_collections.quorum.etcd.plugins.module_utils._core.member.identity import Identity, parse_member_id
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import ABSENT, PRESENT, PROMOTED, Goal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import (
@@ -18,8 +18,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model impo
     Cluster,
     Member,
     Probe,
-    Silence,
     Status,
+    StatusError,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.peer_urls import normalise
 
@@ -125,14 +125,16 @@ def cluster(
         for host in hosts
         if host.status
     )
-    silences = tuple(
-        Silence(host.record.member_id, "connection_refused", "refuses connections") for host in hosts if not host.status
+    status_errors = tuple(
+        StatusError(host.record.member_id, "connection_refused", "refuses connections")
+        for host in hosts
+        if not host.status
     )
     observed = Cluster(
         CLUSTER_ID,
         tuple(host.record for host in hosts),
         statuses,
-        silences,
+        status_errors,
         leader_id,
         has_quorum,
         alarms=tuple(Alarm(host.record.member_id, host.alarm) for host in hosts if host.alarm),
@@ -163,7 +165,7 @@ def unreached(*urls: str) -> tuple[Probe, ...]:
 def identity(name: str = "", peer_urls: list[str] | None = None, member_id: str | int = "") -> Identity:
     """An Identity from module option values."""
     return Identity(
-        name, normalise(peer_urls) if peer_urls else (), member_id_readings(str(member_id)) if member_id else ()
+        name, normalise(peer_urls) if peer_urls else (), parse_member_id(str(member_id)) if member_id else ()
     )
 
 

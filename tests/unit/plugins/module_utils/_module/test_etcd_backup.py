@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_backup, etcd_snapshot
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.backups import ON_ITS_WAY
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.backups import STAGING_NAME
 
 OF_A_KILLED_RUN = "ansible-tmp-1734600000.0-77-123"
 OF_SOMEBODY_ELSE = "backups-of-orders"
@@ -25,14 +25,14 @@ def test_only_what_killed_runs_have_left_is_removed(monkeypatch, tmp_path: Path,
     two_days_ago = time.time() - 2 * 86400
     for name in (OF_A_KILLED_RUN, OF_SOMEBODY_ELSE):
         (tmp_path / name).mkdir()
-        (tmp_path / name / ON_ITS_WAY).touch()
-        os.utime(tmp_path / name / ON_ITS_WAY, (two_days_ago, two_days_ago))
+        (tmp_path / name / STAGING_NAME).touch()
+        os.utime(tmp_path / name / STAGING_NAME, (two_days_ago, two_days_ago))
     now = tmp_path / "ansible-tmp-1734700000.0-78-456"
     now.mkdir()
-    (now / ON_ITS_WAY).touch()
+    (now / STAGING_NAME).touch()
     monkeypatch.setattr(etcd_snapshot, "provide_snapshot", lambda _params, _check_mode: {})
 
     etcd_backup.stage_backup(
-        {"staging": str(now / ON_ITS_WAY), "data_dir": None, "src": None, "rehearse_with": None}, check_mode
+        {"staging": str(now / STAGING_NAME), "data_dir": None, "src": None, "rehearse_with": None}, check_mode
     )
     assert {path.name for path in tmp_path.iterdir()} == {now.name, *left}

@@ -12,7 +12,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.backup import re
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.recovery import (
     Consent,
     Recovery,
-    Remains,
+    SurvivingData,
     data_damaged,
     recover,
     unusable_directory,
@@ -36,7 +36,7 @@ def left(
     cluster_id: int = CLUSTER_ID,
     running: bool = False,
     **more: object,
-) -> Remains:
+) -> SurvivingData:
     """A host whose log ends with this entry."""
     directory = DataDirectory(
         cluster_id=cluster_id,
@@ -48,27 +48,27 @@ def left(
         members=members,
         members_at_last_index=members,
     )
-    return Remains(name, running, False, replace(directory, **more))  # type: ignore[arg-type]
+    return SurvivingData(name, running, False, replace(directory, **more))  # type: ignore[arg-type]
 
 
-def blank(name: str) -> Remains:
-    return Remains(name, directory=DataDirectory(damaged=("there is no write-ahead log",)))
+def blank(name: str) -> SurvivingData:
+    return SurvivingData(name, directory=DataDirectory(damaged=("there is no write-ahead log",)))
 
 
-def verdict(hosts: list[Remains], survivor: str = "", accept: tuple[str, ...] = (), observed=None) -> str:
+def verdict(hosts: list[SurvivingData], survivor: str = "", accept: tuple[str, ...] = (), observed=None) -> str:
     found = recover(observed, hosts, Consent(survivor, frozenset(accept)))
     if isinstance(found, Refusal):
         return found.code
     return f"{found.action} {found.survivor.name}" if found.survivor else found.action
 
 
-def refused(hosts: list[Remains], survivor: str = "", observed=None) -> Refusal:
+def refused(hosts: list[SurvivingData], survivor: str = "", observed=None) -> Refusal:
     found = recover(observed, hosts, Consent(survivor))
     assert isinstance(found, Refusal), found
     return found
 
 
-def words(hosts: list[Remains], unreachable: tuple[str, ...] = (), survivor: str = "") -> str:
+def words(hosts: list[SurvivingData], unreachable: tuple[str, ...] = (), survivor: str = "") -> str:
     return " ".join(recovery_text(hosts, unreachable, survivor).split())
 
 
@@ -282,7 +282,7 @@ def without_log(name, index=100, members=THREE, **more):
         database_readable=True,
         damaged=("no log",),
     )
-    return Remains(name, False, False, replace(directory, **more))
+    return SurvivingData(name, False, False, replace(directory, **more))
 
 
 @pytest.mark.parametrize("consent", [Consent(), Consent("m1"), Consent(database_only=True)])

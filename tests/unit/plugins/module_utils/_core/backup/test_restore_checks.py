@@ -10,11 +10,11 @@ from dataclasses import replace
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup import restore_checks as rules
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.restore_checks import (
-    data_in_the_way,
+    check_snapshot_version,
+    data_dir_not_empty,
     data_in_use,
-    too_new,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.restore_plan import Source, restoration
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.restore_plan import Source, plan_restore
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.deployment import deploy
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.deployment_text import plan_text
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
@@ -24,18 +24,18 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts impo
     EMPTY,
     INCOMPLETE,
     STAGED,
-    Consents,
     DataDir,
     Host,
-    Past,
+    Overrides,
+    PriorConfig,
 )
 
 from tests.unit.plugins.module_utils._core.clusters import CLUSTER_ID, cluster, dead, healthy, id_of, url, voters
 
 RESTORED = 0xAB
 SOURCE = Source("/backups/monday.db", RESTORED, "3.6.0")
-NONE = Consents(cluster_name="orders")
-NAMED = Consents(cluster_name="orders", forget="orders")
+NONE = Overrides(cluster_name="orders")
+NAMED = Overrides(cluster_name="orders", forget="orders")
 ALIVE = cluster(*voters(3))
 ALL = "restore m1, restore m2, restore m3"
 
@@ -52,25 +52,25 @@ def member(name: str, **facts) -> Host:
 
 def emptied(name: str) -> Host:
     """A host that was a member, and whose data directory is empty now."""
-    return fresh(name, data_dir=DataDir(EMPTY), past=Past(files=("/etc/etcd/etcd.env",)))
+    return fresh(name, data_dir=DataDir(EMPTY), past=PriorConfig(files=("/etc/etcd/etcd.env",)))
 
 
 def restored(name: str, has_been_ready: bool = True) -> Host:
     """A host with the data of the new cluster."""
-    data_dir, past = DataDir(DATA, id_of(name), RESTORED), Past(is_unfinished=not has_been_ready)
+    data_dir, past = DataDir(DATA, id_of(name), RESTORED), PriorConfig(is_unfinished=not has_been_ready)
     return fresh(name, data_dir=data_dir, past=past, is_running=True)
 
 
-def verdict(observed, *hosts: Host, consents: Consents = NONE, source: Source = SOURCE, **options) -> str:
+def verdict(observed, *hosts: Host, consents: Overrides = NONE, source: Source = SOURCE, **options) -> str:
     """The moves as text, or the code of the refusal."""
-    found = restoration(observed, hosts, source, consents, **options)
+    found = plan_restore(observed, hosts, source, consents, **options)
     if isinstance(found, Refusal):
         return found.code
     return ", ".join(f"{move.action} {move.name}" for move in found.moves) or "nothing to do"
 
 
-def refusal(observed, *hosts: Host, consents: Consents = NONE, source: Source = SOURCE) -> Refusal:
-    found = restoration(observed, hosts, source, consents)
+def refusal(observed, *hosts: Host, consents: Overrides = NONE, source: Source = SOURCE) -> Refusal:
+    found = plan_restore(observed, hosts, source, consents)
     assert isinstance(found, Refusal)
     return found
 
@@ -109,7 +109,9 @@ def test_already_restored_cluster_is_unchanged():
 
 
 def test_interrupted_restore_starts_remaining_members():
-    found = restoration(None, [restored("m1"), restored("m2"), replace(restored("m3"), is_running=False)], SOURCE, NONE)
+    found = plan_restore(
+        None, [restored("m1"), restored("m2"), replace(restored("m3"), is_running=False)], SOURCE, NONE
+    )
     assert not isinstance(found, Refusal)
     assert ([move.action for move in found.moves], found.starts, found.sequence) == (["start"], ("m3",), ())
 
@@ -147,7 +149,7 @@ def test_snapshot_newer_than_the_binary_is_refused():
     ],
 )
 def test_binary_may_be_newer_than_the_snapshot(held, program, fits):
-    assert (too_new("/backups/monday.db", held, program) is None) is fits
+    assert (check_snapshot_version("/backups/monday.db", held, program) is None) is fits
 
 
 def test_snapshot_with_authentication_requires_the_password():
@@ -176,21 +178,21 @@ def test_an_incomplete_directory_counts_as_data():
 
 
 def test_existing_data_and_data_in_use_are_refused():
-    found = data_in_the_way("/var/lib/etcd", "those of the cluster c1")
+    found = data_dir_not_empty("/var/lib/etcd", "those of the cluster c1")
     assert found.message == "/var/lib/etcd already holds data: those of the cluster c1"
     assert found.code == "stale_data"
     assert data_in_use("/var/lib/etcd").code == "data_in_use"
 
 
 def test_the_plan_as_text():
-    found = restoration(None, trio(fresh), SOURCE, NONE)
+    found = plan_restore(None, trio(fresh), SOURCE, NONE)
     assert not isinstance(found, Refusal)
     assert found.sequence == ()
     assert f"    + m1  restore               {url('m1')}" in plan_text(None, trio(fresh), found).splitlines()
 
 
 def staged(name):
-    return fresh(name, data_dir=DataDir(STAGED), past=Past(is_unfinished=True))
+    return fresh(name, data_dir=DataDir(STAGED), past=PriorConfig(is_unfinished=True))
 
 
 @pytest.mark.parametrize("other", [staged, fresh, emptied, member, restored])
@@ -214,14 +216,14 @@ def test_unknown_storage_version_is_refused_with_any_binary(version):
 
 
 def test_members_cannot_share_an_address():
-    assert rules.shared_address({"a": ("http://a:1", "https://a:1"), "b": ("http://a:2",)}) is None
-    assert rules.shared_address({"a": ("http://a:1",), "b": ("https://a:1",)}).code == "invalid_peer_url"
+    assert rules.check_unique_addresses({"a": ("http://a:1", "https://a:1"), "b": ("http://a:2",)}) is None
+    assert rules.check_unique_addresses({"a": ("http://a:1",), "b": ("https://a:1",)}).code == "invalid_peer_url"
 
 
 def test_revision_limit():
-    assert rules.revision_overflow(5, 2**62 - 5) is None
-    assert rules.revision_overflow(2**62 + 1, 0) is None
-    assert rules.revision_overflow(6, 2**62 - 5).code == "revision_too_large"
+    assert rules.check_revision_bump(5, 2**62 - 5) is None
+    assert rules.check_revision_bump(2**62 + 1, 0) is None
+    assert rules.check_revision_bump(6, 2**62 - 5).code == "revision_too_large"
 
 
 def test_input_refusals_name_their_subject():

@@ -8,13 +8,13 @@ from __future__ import annotations
 from itertools import product
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.snapshot_refusals import too_little_room
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.snapshot_refusals import check_disk_space
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.snapshots import (
     SECONDS_PER_DAY,
-    Kept,
     Retention,
-    outdated,
-    sources_of,
+    StoredSnapshot,
+    expired_snapshots,
+    snapshot_sources,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import refusal as codes
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
@@ -39,13 +39,13 @@ SOURCES = {
 @pytest.mark.parametrize("case", SOURCES)
 def test_source_order(case):
     observed, expected = SOURCES[case]
-    assert [source.member.name for source in sources_of(observed)] == expected
+    assert [source.member.name for source in snapshot_sources(observed)] == expected
 
 
 def test_a_member_that_is_not_healthy_may_lack_writes():
-    found = sources_of(cluster(leaderless("m1"), dead("m2"), dead("m3")))
+    found = snapshot_sources(cluster(leaderless("m1"), dead("m2"), dead("m3")))
     assert found[0].warning == "m1 sees no leader, so the snapshot may lack writes that other members have"
-    assert not any(source.warning for source in sources_of(cluster(*voters(3))))
+    assert not any(source.warning for source in snapshot_sources(cluster(*voters(3))))
 
 
 @pytest.mark.parametrize(
@@ -53,19 +53,19 @@ def test_a_member_that_is_not_healthy_may_lack_writes():
     [({"foreign_cluster_ids": (0xC2,)}, codes.CLUSTER_ID_MISMATCH), ({"rival_leader_ids": (1, 2)}, codes.SPLIT_BRAIN)],
 )
 def test_multiple_clusters_are_refused(facts, code):
-    found = sources_of(cluster(*voters(3), **facts))
+    found = snapshot_sources(cluster(*voters(3), **facts))
     assert isinstance(found, Refusal)
     assert found.code == code
 
 
 def test_learner_is_not_a_source():
-    found = sources_of(cluster(dead("m1"), learner("m2")))
+    found = snapshot_sources(cluster(dead("m1"), learner("m2")))
     assert isinstance(found, Refusal)
     assert found.code == codes.NO_QUORUM
 
 
-def kept(days: float, cluster_id: str = "c1") -> Kept:
-    return Kept(f"/backup/{days}", cluster_id, days * SECONDS_PER_DAY)
+def kept(days: float, cluster_id: str = "c1") -> StoredSnapshot:
+    return StoredSnapshot(f"/backup/{days}", cluster_id, days * SECONDS_PER_DAY)
 
 
 NOW = kept(0)
@@ -82,23 +82,23 @@ RETENTIONS = {
 @pytest.mark.parametrize("case", RETENTIONS)
 def test_retention(case):
     retention, expected = RETENTIONS[case]
-    assert outdated(FIVE, NOW, retention) == tuple(f"/backup/{days}" for days in expected)
+    assert expired_snapshots(FIVE, NOW, retention) == tuple(f"/backup/{days}" for days in expected)
 
 
 def test_newest_is_kept_when_an_older_one_is_verified():
     old = kept(3)._replace(age=0)
-    assert outdated(FIVE, old, Retention(keep=1)) == ("/backup/1", "/backup/2", "/backup/4")
-    assert outdated([kept(40), kept(50)], kept(50)._replace(age=0), Retention(days=30)) == ()
+    assert expired_snapshots(FIVE, old, Retention(keep=1)) == ("/backup/1", "/backup/2", "/backup/4")
+    assert expired_snapshots([kept(40), kept(50)], kept(50)._replace(age=0), Retention(days=30)) == ()
 
 
 def test_current_snapshot_wins_a_timestamp_tie():
-    before = Kept("/backup/0.db", "c1", 0)
-    assert outdated([before, NOW], NOW, Retention(keep=1)) == (before.path,)
+    before = StoredSnapshot("/backup/0.db", "c1", 0)
+    assert expired_snapshots([before, NOW], NOW, Retention(keep=1)) == (before.path,)
 
 
 @pytest.mark.parametrize(("ours", "theirs"), [("c1", "c2"), ("", ""), ("", "c1"), ("c1", "")])
 def test_snapshots_of_other_clusters_stay(ours, theirs):
-    assert outdated([kept(5, theirs)], kept(0, ours), Retention(keep=1, days=1)) == ()
+    assert expired_snapshots([kept(5, theirs)], kept(0, ours), Retention(keep=1, days=1)) == ()
 
 
 @pytest.mark.parametrize(
@@ -111,10 +111,10 @@ def test_snapshots_of_other_clusters_stay(ours, theirs):
 )
 def test_backups_from_before_a_rebuild_are_kept(revisions, left):
     """With daily backups and a retention of two, the old cluster's backups are kept indefinitely."""
-    there: list[Kept] = []
+    there: list[StoredSnapshot] = []
     for day, revision in zip(range(len(revisions), 0, -1), revisions):
         new = kept(day)._replace(revision=revision)
-        gone = outdated(there, new, Retention(keep=2))
+        gone = expired_snapshots(there, new, Retention(keep=2))
         there = [one for one in (*there, new) if one.path not in gone]
     assert [one.revision for one in there] == left
 
@@ -122,29 +122,31 @@ def test_backups_from_before_a_rebuild_are_kept(revisions, left):
 def test_single_backup_of_a_lagging_member_is_not_a_rebuild():
     there = [kept(day)._replace(revision=revision) for day, revision in {4: 700, 3: 600, 2: 800, 1: 900}.items()]
     new = kept(0)._replace(revision=1000)
-    assert outdated(there, new, Retention(keep=2)) == tuple(f"/backup/{day}" for day in (2, 3, 4))
+    assert expired_snapshots(there, new, Retention(keep=2)) == tuple(f"/backup/{day}" for day in (2, 3, 4))
 
 
 def test_newest_snapshots_are_kept():
     for count, days in product((1, 2, 3, 9), (0.5, 2, 9)):
-        gone = outdated(FIVE, NOW, Retention(count, days))
+        gone = expired_snapshots(FIVE, NOW, Retention(count, days))
         left = [one.age for one in FIVE if one.path not in gone]
         assert NOW.age in left
         assert all(one.age > max(left) for one in FIVE if one.path in gone)
 
 
 def test_disk_space():
-    assert too_little_room("/backup", 5, 5) is None
-    found = too_little_room("/backup", 2147483680, 1073741824)
+    assert check_disk_space("/backup", 5, 5) is None
+    found = check_disk_space("/backup", 2147483680, 1073741824)
     assert found.message == "the snapshot needs 2147483680 bytes in /backup, but only 1073741824 are free"
 
 
 def test_contents_reveal_a_rebuild_that_revisions_do_not():
     there = [kept(day)._replace(revision=100 - day) for day in range(6)]
-    gone = outdated(there, there[0], Retention(keep=1, days=0), lambda *pair: pair == ("/backup/4", "/backup/3"))
+    gone = expired_snapshots(
+        there, there[0], Retention(keep=1, days=0), lambda *pair: pair == ("/backup/4", "/backup/3")
+    )
     assert gone == ("/backup/1",)
 
 
 def test_backups_of_one_second_are_not_mistaken_for_a_rebuild():
-    there = [Kept(f"/backup/{number}", "c1", 0, revision=10**number, written=number) for number in range(3)]
-    assert outdated(there, there[2], Retention(keep=1)) == ("/backup/1", "/backup/0")
+    there = [StoredSnapshot(f"/backup/{number}", "c1", 0, revision=10**number, written=number) for number in range(3)]
+    assert expired_snapshots(there, there[2], Retention(keep=1)) == ("/backup/1", "/backup/0")

@@ -11,10 +11,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.config.flags imp
     CHANGED_DEFAULTS,
     FLAGS,
     flag_name,
-    judged,
     known_to,
     name_for,
     naming_version,
+    supported_version,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.spelling import nearest
 
@@ -34,7 +34,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.config.spelling 
     ],
 )
 def test_flag_support_by_version(name, releases, others):
-    assert [text for text in (releases + " " + others).split() if name in known_to(judged(text))] == releases.split()
+    assert [
+        text for text in (releases + " " + others).split() if name in known_to(supported_version(text))
+    ] == releases.split()
 
 
 @pytest.mark.parametrize(
@@ -47,8 +49,8 @@ def test_newer_version_uses_the_latest_known_names(release, version):
 
 @pytest.mark.parametrize("release", ["", "three", "3.3.25", "3.8.0", "4.0.0"])
 def test_version_outside_the_table_allows_all_flags(release):
-    assert judged(release) is None
-    assert set(known_to(judged(release))) == set(FLAGS)
+    assert supported_version(release) is None
+    assert set(known_to(supported_version(release))) == set(FLAGS)
 
 
 def test_types_and_features_refer_to_known_flags():
@@ -83,7 +85,7 @@ def test_successor_is_supported_once_a_flag_is_removed():
     ],
 )
 def test_flag_name_by_version(name, names):
-    assert {release: name_for(name, judged(release)) for release in names} == names
+    assert {release: name_for(name, supported_version(release)) for release in names} == names
 
 
 def test_flag_names_are_normalised():

@@ -16,8 +16,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.authentic
     UNMARK,
     Authentication,
     AuthenticationPlan,
+    diff_text,
     enabled,
-    picture,
     plan_authentication,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
@@ -86,7 +86,7 @@ def test_lockout_refusal_lists_existing_users(users, words):
 
 def test_diff():
     before = Authentication(False, ("zoe",))
-    assert picture(before) == "authentication: disabled\nusers: zoe\n"
-    assert picture(enabled(before)) == "authentication: enabled\nusers: root, zoe\n"
+    assert diff_text(before) == "authentication: disabled\nusers: zoe\n"
+    assert diff_text(enabled(before)) == "authentication: enabled\nusers: root, zoe\n"
     assert enabled(enabled(before)) == enabled(before)
-    assert picture(Authentication(False)) == "authentication: disabled\nusers: none\n"
+    assert diff_text(Authentication(False)) == "authentication: disabled\nusers: none\n"

@@ -8,7 +8,11 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.deployment import Deployment, deploy, serve_both
+from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.deployment import (
+    Deployment,
+    deploy,
+    deploy_dual_scheme,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.deployment_text import DueCertificate, plan_text
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import FINAL, Refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts import (
@@ -16,10 +20,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts impo
     DATA,
     EMPTY,
     UNREADABLE,
-    Consents,
     DataDir,
-    FirstStart,
     Host,
+    InitialClusterConfig,
+    Overrides,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Cluster
 
@@ -39,8 +43,8 @@ from tests.unit.plugins.module_utils._core.clusters import (
 )
 
 ANOTHER_CLUSTER = 0xC2
-A_BEGINNING = FirstStart("m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380", "new")
-NONE = Consents()
+A_BEGINNING = InitialClusterConfig("m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380", "new")
+NONE = Overrides()
 
 
 def fresh(name: str, state: str = ABSENT, **facts) -> Host:
@@ -62,7 +66,7 @@ def with_data_of(name: str, member: str = "", cluster_id: int = CLUSTER_ID, **fa
     return stopped(name, data_dir=DataDir(DATA, id_of(member or name), cluster_id), **facts)
 
 
-def verdict(observed: Cluster | None, *hosts: Host, consents: Consents = NONE) -> str:
+def verdict(observed: Cluster | None, *hosts: Host, consents: Overrides = NONE) -> str:
     """The moves as text, or the code of the refusal."""
     found = deploy(observed, hosts, consents)
     if isinstance(found, Refusal):
@@ -70,13 +74,13 @@ def verdict(observed: Cluster | None, *hosts: Host, consents: Consents = NONE) -
     return ", ".join(f"{move.action} {move.name}" for move in found.moves) or "nothing to do"
 
 
-def deployment(observed: Cluster | None, *hosts: Host, consents: Consents = NONE) -> Deployment:
+def deployment(observed: Cluster | None, *hosts: Host, consents: Overrides = NONE) -> Deployment:
     found = deploy(observed, hosts, consents)
     assert isinstance(found, Deployment), found
     return found
 
 
-def refusal(observed: Cluster | None, *hosts: Host, consents: Consents = NONE) -> Refusal:
+def refusal(observed: Cluster | None, *hosts: Host, consents: Overrides = NONE) -> Refusal:
     found = deploy(observed, hosts, consents)
     assert isinstance(found, Refusal), found
     return found
@@ -119,7 +123,7 @@ def test_bootstrap_does_not_resume_after_a_member_was_ready():
 
 
 def test_only_hosts_of_the_same_bootstrap_resume_it():
-    another = FirstStart("m4=http://10.0.0.4:2380", "new")
+    another = InitialClusterConfig("m4=http://10.0.0.4:2380", "new")
     assert (
         verdict(
             None,
@@ -153,7 +157,7 @@ def test_hosts_of_two_clusters_are_refused():
     assert "c1: m1, m2; c2: m3" in found.message
 
 
-@pytest.mark.parametrize("consents", [NONE, Consents(wipe_stale_data=True)])
+@pytest.mark.parametrize("consents", [NONE, Overrides(wipe_stale_data=True)])
 def test_nothing_is_wiped_while_no_member_responds(consents):
     odd = fresh("m3", UNREADABLE, data_dir=DataDir(UNREADABLE, reason="/var/lib/etcd holds a database"))
     assert verdict(None, fresh("m1"), fresh("m2"), odd, consents=consents) == "stale_data"
@@ -166,7 +170,7 @@ def test_nothing_is_wiped_while_no_member_responds(consents):
 ODD = fresh("m3", data_dir=DataDir(UNREADABLE, reason="its log is damaged"))
 
 
-@pytest.mark.parametrize("consents", [NONE, Consents(wipe_stale_data=True)])
+@pytest.mark.parametrize("consents", [NONE, Overrides(wipe_stale_data=True)])
 @pytest.mark.parametrize("observed", [None, cluster(healthy("m1"), dead("m2"), dead("m3"))])
 def test_other_members_start_before_a_damaged_disk_is_checked(observed, consents):
     one = running("m1") if observed else stopped("m1")
@@ -186,7 +190,7 @@ OLD_LIST = cluster(healthy("m1"), *(dead(f"m{number}") for number in (2, 3, 4, 5
 JOINED_SINCE = with_data_of("m5", "the second m5")
 
 
-@pytest.mark.parametrize("consents", [NONE, Consents(wipe_stale_data=True)])
+@pytest.mark.parametrize("consents", [NONE, Overrides(wipe_stale_data=True)])
 def test_no_member_is_considered_removed_without_quorum(consents):
     others = [stopped(name) for name in ("m2", "m3", "m4")]
     found = deployment(OLD_LIST, running("m1"), *others, JOINED_SINCE, consents=consents)
@@ -216,7 +220,7 @@ def test_a_member_at_etcd_s_default_address_moves_before_others_join():
 def test_an_election_does_not_start_a_member_that_was_removed():
     electing = cluster(*map(leaderless, ("m1", "m2", "m3")))
     removed = with_data_of("m4", "somebody removed")
-    found = refusal(electing, *THREE, removed, consents=Consents(wipe_stale_data=True))
+    found = refusal(electing, *THREE, removed, consents=Overrides(wipe_stale_data=True))
     assert (found.code, found.patience == FINAL) == ("no_quorum", False)
 
 
@@ -267,7 +271,7 @@ def test_a_dead_host_is_replaced_by_another():
     hosts = (running("m1"), running("m2"), fresh("m4"))
     assert verdict(observed, *hosts) == "would_lose_quorum"
     assert (
-        verdict(observed, *hosts, consents=Consents(remove_unlisted=True))
+        verdict(observed, *hosts, consents=Overrides(remove_unlisted=True))
         == "remove m3, add_learner m4, start m4, promote m4"
     )
 
@@ -294,7 +298,7 @@ def test_a_member_with_another_members_data_is_refused():
 # One run
 
 
-def sequence(observed: Cluster, *hosts: Host, consents: Consents = NONE) -> tuple[tuple[str, ...], str]:
+def sequence(observed: Cluster, *hosts: Host, consents: Overrides = NONE) -> tuple[tuple[str, ...], str]:
     """The members that start first in parallel, and the sequential moves that follow."""
     found = deployment(observed, *hosts, consents=consents)
     return found.starts, ", ".join(f"{move.action} {move.name}" for move in found.sequence)
@@ -353,7 +357,7 @@ def readdressed(name: str, place: int, **facts) -> Host:
     ],
 )
 def test_one_run_makes_all_moves(observed, hosts, starts, moves):
-    consents = Consents(remove_unlisted=True)
+    consents = Overrides(remove_unlisted=True)
     assert sequence(observed, *hosts, consents=consents) == (starts, moves)
 
 
@@ -369,14 +373,14 @@ STALE = [
 def test_stale_data_is_wiped_with_consent_only(host):
     assert verdict(cluster(*voters(3)), *THREE, host) == "stale_data"
     assert (
-        verdict(cluster(*voters(3)), *THREE, host, consents=Consents(wipe_stale_data=True))
+        verdict(cluster(*voters(3)), *THREE, host, consents=Overrides(wipe_stale_data=True))
         == "wipe m4, add_learner m4, start m4, promote m4"
     )
 
 
 def test_data_of_another_cluster_is_wiped_with_consent_unless_its_etcd_runs():
     foreign = with_data_of("m4", cluster_id=ANOTHER_CLUSTER)
-    consents = Consents(wipe_stale_data=True)
+    consents = Overrides(wipe_stale_data=True)
     assert verdict(cluster(*voters(3)), *THREE, foreign) == "cluster_id_mismatch"
     assert verdict(cluster(*voters(3)), *THREE, foreign, consents=consents).startswith("wipe m4")
     assert (
@@ -388,7 +392,7 @@ def test_data_of_another_cluster_is_wiped_with_consent_unless_its_etcd_runs():
 def test_wipe_follows_its_prerequisite_moves():
     """The data of a member that was removed, on a host whose successor is dead too."""
     host = with_data_of("m3", "an earlier m3")
-    consents = Consents(wipe_stale_data=True)
+    consents = Overrides(wipe_stale_data=True)
     moves = "remove m3, wipe m3, add_learner m3, start m3, promote m3"
     assert (
         verdict(
@@ -400,7 +404,7 @@ def test_wipe_follows_its_prerequisite_moves():
 
 # Rebuilding
 
-REBUILD_M3 = Consents(rebuild="m3")
+REBUILD_M3 = Overrides(rebuild="m3")
 REBUILT = "remove m3, wipe m3, add_learner m3, start m3, promote m3"
 
 
@@ -434,7 +438,7 @@ def test_rebuild_never_loses_quorum():
     hosts = (running("m1"), stopped("m2"), running("m3"))
     observed = cluster(healthy("m1"), dead("m2"), healthy("m3"))
     assert verdict(observed, *hosts, consents=REBUILD_M3).startswith("start m2, remove m3")
-    assert verdict(cluster(healthy("m1")), running("m1"), consents=Consents(rebuild="m1")) == "last_member"
+    assert verdict(cluster(healthy("m1")), running("m1"), consents=Overrides(rebuild="m1")) == "last_member"
 
 
 # Restarts
@@ -478,7 +482,7 @@ def test_one_of_two_is_not_restarted_without_consent():
     hosts = (running("m1", outdated=("ETCD_DEBUG",)), running("m2"))
     observed = cluster(*voters(2))
     assert verdict(observed, *hosts) == "would_lose_quorum"
-    assert verdict(observed, *hosts, consents=Consents(accept=frozenset({"would_lose_quorum"}))) == "restart m1"
+    assert verdict(observed, *hosts, consents=Overrides(accept=frozenset({"would_lose_quorum"}))) == "restart m1"
 
 
 def test_a_dead_member_without_a_host_is_removed_before_anybody_is_restarted():
@@ -486,12 +490,12 @@ def test_a_dead_member_without_a_host_is_removed_before_anybody_is_restarted():
     hosts = (running("m1", outdated=("ETCD_DEBUG",)), running("m2"))
     observed = cluster(*voters(3, dead_ones=1))
     for accepted in (frozenset(), frozenset({"would_lose_quorum"})):
-        found = refusal(observed, *hosts, consents=Consents(accept=accepted))
+        found = refusal(observed, *hosts, consents=Overrides(accept=accepted))
         assert found.message.endswith("not responding: m3")
         assert "1 of 3 voting members would be healthy, and quorum requires 2" in found.message
     # A lagging member is waited for during the restart.
     assert verdict(cluster(healthy("m1"), healthy("m2"), lagging("m3")), *hosts) == "restart m1"
-    both = Consents(remove_unlisted=True, accept=frozenset({"would_lose_quorum"}))
+    both = Overrides(remove_unlisted=True, accept=frozenset({"would_lose_quorum"}))
     assert verdict(observed, *hosts, consents=both) == "remove m3, restart m1"
 
 
@@ -526,7 +530,7 @@ def test_a_single_member_is_restarted():
 def test_dual_scheme_requires_a_supporting_version(release, accept, outcome):
     observed = cluster(*voters(3), version=release)
     hosts = (running("m1", outdated=("ETCD_LISTEN_CLIENT_URLS",)), running("m2"), running("m3"))
-    found = serve_both(observed, hosts, Consents(accept=frozenset(accept)))
+    found = deploy_dual_scheme(observed, hosts, Overrides(accept=frozenset(accept)))
     if isinstance(found, Refusal):
         assert found.code == outcome
         assert "on etcd " + release + " a member that serves http and https" in found.message
@@ -538,13 +542,13 @@ def test_dual_scheme_requires_a_supporting_version(release, accept, outcome):
 
 def test_dual_scheme_check_needs_responding_members():
     hosts = (stopped("m1"), stopped("m2"), stopped("m3"))
-    assert serve_both(None, hosts, NONE) == deploy(None, hosts, NONE)
+    assert deploy_dual_scheme(None, hosts, NONE) == deploy(None, hosts, NONE)
 
 
 # Plan text
 
 
-def text(observed: Cluster | None, *hosts: Host, consents: Consents = NONE) -> str:
+def text(observed: Cluster | None, *hosts: Host, consents: Overrides = NONE) -> str:
     return plan_text(observed, hosts, deployment(observed, *hosts, consents=consents))
 
 
@@ -555,7 +559,7 @@ def test_plan_fits_80_columns():
         running("m1", outdated=("ETCD_A", "ETCD_B", "ETCD_C")),
         running("m2"),
         fresh("m4"),
-        consents=Consents(remove_unlisted=True),
+        consents=Overrides(remove_unlisted=True),
     )
     assert found == (
         "The etcd cluster c1:\n"

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.deployment import Deployment, deploy
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.move import RESTART, START
-from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts import DATA, Consents, DataDir, Host
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts import DATA, DataDir, Host, Overrides
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.steps import PROMOTE, UPDATE_PEER_URLS
 from hypothesis import event, given
 from hypothesis import strategies as st
@@ -79,7 +79,7 @@ def planned(found: list[ModelMember]) -> Deployment:
         )
         for seat in found
     ]
-    verdict = deploy(observed, hosts, Consents(accept=frozenset({"would_lose_quorum"})))
+    verdict = deploy(observed, hosts, Overrides(accept=frozenset({"would_lose_quorum"})))
     assert isinstance(verdict, Deployment), verdict
     return verdict
 

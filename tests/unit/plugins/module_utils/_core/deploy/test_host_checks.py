@@ -15,11 +15,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts impo
     DATA,
     EMPTY,
     INCOMPLETE,
-    Consents,
     DataDir,
-    FirstStart,
     Host,
-    Past,
+    InitialClusterConfig,
+    Overrides,
+    PriorConfig,
 )
 
 from tests.unit.plugins.module_utils._core.clusters import CLUSTER_ID, cluster, dead, id_of, url, voters
@@ -27,8 +27,8 @@ from tests.unit.plugins.module_utils._core.clusters import CLUSTER_ID, cluster, 
 PLACE, ELSEWHERE = "/var/lib/etcd", "/srv/etcd"
 LOG, OTHER_LOG = "/srv/log/wal", "/var/lib/etcd/member/wal"
 SETTINGS = "/etc/etcd/etcd.env"
-CONFIGURED = Past(files=(SETTINGS,), data_dir=PLACE)
-NONE = Consents(cluster_name="orders")
+CONFIGURED = PriorConfig(files=(SETTINGS,), data_dir=PLACE)
+NONE = Overrides(cluster_name="orders")
 
 
 def fresh(name: str, state: str = ABSENT, **facts) -> Host:
@@ -47,7 +47,7 @@ def member(name: str, **facts) -> Host:
     return replace(Host(name, (url(name),), data, is_running=True, past=CONFIGURED), **facts)
 
 
-def verdict(observed, *hosts: Host, consents: Consents = NONE) -> str:
+def verdict(observed, *hosts: Host, consents: Overrides = NONE) -> str:
     """The moves as text, or the code of the refusal."""
     found = deploy(observed, hosts, consents)
     if isinstance(found, Refusal):
@@ -69,7 +69,7 @@ def test_two_hosts_at_one_address_are_refused():
     assert "etcd_cluster_address" in found.next_step
 
 
-def refusal(observed, *hosts: Host, consents: Consents = NONE) -> Refusal:
+def refusal(observed, *hosts: Host, consents: Overrides = NONE) -> Refusal:
     found = deploy(observed, hosts, consents)
     assert isinstance(found, Refusal)
     return found
@@ -118,7 +118,7 @@ def test_existing_cas_prevent_bootstrap():
     assert "etcd_cluster_forget=orders" in found.next_step
     assert "a unique etcd_cluster_name" in found.next_step
     assert verdict(None, *hosts, consents=replace(known, forget="orders")) == BOOTSTRAP
-    begun = fresh("m2", past=Past(is_unfinished=True))
+    begun = fresh("m2", past=PriorConfig(is_unfinished=True))
     assert verdict(None, hosts[0], begun, hosts[2], consents=known) == BOOTSTRAP
     assert verdict(cluster(*voters(1)), member("m1"), fresh("m2"), consents=known).startswith("add_learner m2")
 
@@ -154,8 +154,8 @@ def test_the_others_are_not_started_either_while_a_disk_is_missing():
     "unfinished",
     [
         {"past": replace(CONFIGURED, is_unfinished=True)},
-        {"past": CONFIGURED, "first_start": FirstStart("m1=http://10.0.0.1:2380", "new")},
-        {"past": Past()},
+        {"past": CONFIGURED, "first_start": InitialClusterConfig("m1=http://10.0.0.1:2380", "new")},
+        {"past": PriorConfig()},
     ],
     ids=["its first deployment was interrupted", "it was told how to begin", "it was never configured"],
 )
@@ -176,7 +176,9 @@ def without_wal(name: str, **facts) -> Host:
 
 
 @pytest.mark.parametrize("observed", [None, THREE, WITHOUT_M3])
-@pytest.mark.parametrize("past", [replace(CONFIGURED, wal_dir=LOG), Past()], ids=["configured", "never configured"])
+@pytest.mark.parametrize(
+    "past", [replace(CONFIGURED, wal_dir=LOG), PriorConfig()], ids=["configured", "never configured"]
+)
 def test_missing_wal_advises_mounting_and_never_wiping(observed, past):
     hosts = (member("m1"), member("m2"), without_wal("m3", past=past))
     for consents in (NONE, replace(NONE, wipe_stale_data=True, forget="orders")):
@@ -215,7 +217,7 @@ def test_incomplete_data_of_a_removed_member_needs_both_confirmations():
     "unfinished",
     [
         {"past": replace(CONFIGURED, is_unfinished=True)},
-        {"first_start": FirstStart("m1=http://10.0.0.1:2380", "existing")},
+        {"first_start": InitialClusterConfig("m1=http://10.0.0.1:2380", "existing")},
     ],
     ids=["it was wiped in part", "its join was interrupted"],
 )
@@ -231,11 +233,11 @@ def test_new_host_has_not_lost_its_wal(unfinished):
 @pytest.mark.parametrize(
     ("past", "words"),
     [
-        (Past((SETTINGS,), ELSEWHERE, holds_data=True), "is configured with"),
-        (Past((SETTINGS,), ELSEWHERE), "is configured with"),
-        (Past((SETTINGS,), PLACE, ELSEWHERE), "runs with"),
-        (Past((), "", ELSEWHERE), "runs with"),
-        (Past((SETTINGS,), ELSEWHERE, holds_data=True, is_unfinished=True), "is configured with"),
+        (PriorConfig((SETTINGS,), ELSEWHERE, holds_data=True), "is configured with"),
+        (PriorConfig((SETTINGS,), ELSEWHERE), "is configured with"),
+        (PriorConfig((SETTINGS,), PLACE, ELSEWHERE), "runs with"),
+        (PriorConfig((), "", ELSEWHERE), "runs with"),
+        (PriorConfig((SETTINGS,), ELSEWHERE, holds_data=True, is_unfinished=True), "is configured with"),
     ],
 )
 @pytest.mark.parametrize("observed", [None, THREE])
@@ -247,13 +249,13 @@ def test_changed_data_directory_is_refused(observed, past, words):
 
 
 def test_typo_in_a_first_deployment_can_be_corrected():
-    unfinished = Past((SETTINGS,), ELSEWHERE, is_unfinished=True)
+    unfinished = PriorConfig((SETTINGS,), ELSEWHERE, is_unfinished=True)
     hosts = [fresh(name, past=unfinished) for name in ("m1", "m2", "m3")]
     assert verdict(None, *hosts) == BOOTSTRAP
 
 
 def test_a_member_moves_to_another_data_directory_by_a_rebuild():
-    moved = fresh("m3", past=Past((SETTINGS,), ELSEWHERE, ELSEWHERE, holds_data=True), is_running=True)
+    moved = fresh("m3", past=PriorConfig((SETTINGS,), ELSEWHERE, ELSEWHERE, holds_data=True), is_running=True)
     found = deploy(THREE, (member("m1"), member("m2"), moved), replace(NONE, rebuild="m3"))
     assert isinstance(found, Deployment)
     assert next(move.action for move in found.moves) == "remove"
@@ -262,7 +264,7 @@ def test_a_member_moves_to_another_data_directory_by_a_rebuild():
 def with_wal_dir(place: str, **facts) -> Host:
     """A host whose desired WAL directory is LOG."""
     data = DataDir(DATA, id_of("m3"), CLUSTER_ID, path=PLACE, wal_dir=LOG)
-    past = Past((SETTINGS,), PLACE, PLACE, holds_data=True, wal_dir=place, process_wal_dir=place, holds_log=True)
+    past = PriorConfig((SETTINGS,), PLACE, PLACE, holds_data=True, wal_dir=place, process_wal_dir=place, holds_log=True)
     return replace(member("m3"), data_dir=data, past=past, **facts)
 
 
@@ -281,7 +283,7 @@ def test_changed_wal_directory_is_refused_without_advising_deletion(observed, st
     changed = replace(
         host,
         data_dir=replace(host.data_dir, state=state),
-        past=replace(Past((SETTINGS,), PLACE, holds_data=True), **past),
+        past=replace(PriorConfig((SETTINGS,), PLACE, holds_data=True), **past),
     )
     found = refusal(observed, member("m1"), member("m2"), changed, consents=replace(NONE, wipe_stale_data=True))
     assert found.code == "wal_dir_changed"
@@ -299,7 +301,7 @@ def test_changed_wal_directory_is_refused_while_its_disk_is_missing():
     lost = replace(
         host,
         data_dir=replace(host.data_dir, state=INCOMPLETE),
-        past=Past((SETTINGS,), PLACE, holds_data=True, wal_dir=OTHER_LOG),
+        past=PriorConfig((SETTINGS,), PLACE, holds_data=True, wal_dir=OTHER_LOG),
     )
     assert verdict(THREE, member("m1"), member("m2"), lost) == "wal_dir_changed"
 

@@ -13,11 +13,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.run_lease
     Holder,
     Instant,
     Lease,
-    holder_data,
-    holder_of,
+    holder_from_dict,
+    holder_to_dict,
     is_fresh,
-    lease_data,
-    lease_of,
+    lease_from_dict,
+    lease_to_dict,
     release,
     renew,
     take,
@@ -144,14 +144,14 @@ def test_seconds_left(lease, now, left):
 
 @pytest.mark.parametrize("lease", [HELD, RELEASED])
 def test_lease_round_trip(lease):
-    assert lease_of(lease_data(lease)) == lease
-    assert holder_of(holder_data(lease.holder)) == lease.holder
+    assert lease_from_dict(lease_to_dict(lease)) == lease
+    assert holder_from_dict(holder_to_dict(lease.holder)) == lease.holder
 
 
 @pytest.mark.parametrize("missing", ["holder", "ttl", "renewed_at", "is_released"])
 def test_invalid_lease_data_is_rejected(missing):
     with pytest.raises(KeyError):
-        lease_of({name: value for name, value in lease_data(HELD).items() if name != missing})
+        lease_from_dict({name: value for name, value in lease_to_dict(HELD).items() if name != missing})
 
 
 @pytest.mark.parametrize("refused", [take(HELD, BOB, TTL, SOON), renew(HELD, BOB, TTL, SOON)])

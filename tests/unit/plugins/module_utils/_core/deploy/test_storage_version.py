@@ -10,9 +10,9 @@ from typing import Any
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.deployment import Deployment, deploy
-from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.check_table import IN_THE_WAY, Finding
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.check_table import BLOCKING, Finding
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
-from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts import DATA, Consents, DataDir, Host
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts import DATA, DataDir, Host, Overrides
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Cluster
 
 from tests.unit.plugins.module_utils._core.clusters import CLUSTER_ID, cluster, downgrading, id_of, url, voters
@@ -32,12 +32,12 @@ def host(name: str, release: str = "", **facts: Any) -> Host:
 
 def restarted(observed: Cluster, release: str) -> str:
     """The plan for restarting m3 with a binary of this version."""
-    return outcome(deploy(observed, [host("m1"), host("m2"), host("m3", release, outdated=("etcd",))], Consents()))
+    return outcome(deploy(observed, [host("m1"), host("m2"), host("m3", release, outdated=("etcd",))], Overrides()))
 
 
 def started(observed: Cluster, release: str) -> str:
     """The plan for starting m3, which is stopped and has data."""
-    return outcome(deploy(observed, [host("m1"), host("m2"), host("m3", release, is_running=False)], Consents()))
+    return outcome(deploy(observed, [host("m1"), host("m2"), host("m3", release, is_running=False)], Overrides()))
 
 
 def outcome(found: Deployment | Refusal) -> str:
@@ -124,18 +124,16 @@ def test_member_that_was_down_during_an_upgrade_is_started(observed, release):
 
 
 def test_check_table_names_the_binary():
-    found = deploy(ALL_3_7, [host("m1"), host("m2"), host("m3", "3.6.16", outdated=("etcd",))], Consents())
+    found = deploy(ALL_3_7, [host("m1"), host("m2"), host("m3", "3.6.16", outdated=("etcd",))], Overrides())
     assert isinstance(found, Refusal)
-    assert found.findings == (
-        Finding("m3", "starts with the program of etcd 3.6.16", IN_THE_WAY, "version_unsupported"),
-    )
+    assert found.findings == (Finding("m3", "starts with the program of etcd 3.6.16", BLOCKING, "version_unsupported"),)
 
 
 def restarted_alone(release: str, storage: str = "", cluster_version: str = "") -> str:
     """The plan for three stopped hosts, one of which has a binary of this version."""
     data = DataDir(DATA, id_of("m3"), CLUSTER_ID, storage_version=storage, cluster_version=cluster_version)
     down = [host("m1", is_running=False), host("m2", is_running=False)]
-    return outcome(deploy(None, [*down, host("m3", release, is_running=False, data_dir=data)], Consents()))
+    return outcome(deploy(None, [*down, host("m3", release, is_running=False, data_dir=data)], Overrides()))
 
 
 @pytest.mark.parametrize(
@@ -158,7 +156,7 @@ def down_with(name: str, release: str, data: str) -> Host:
 
 def warnings_of(*hosts: Host) -> tuple[str, ...]:
     """The warnings for starting a fully stopped cluster."""
-    found = deploy(None, hosts, Consents())
+    found = deploy(None, hosts, Overrides())
     assert isinstance(found, Deployment)
     assert len(found.starts) == len(hosts)
     return found.warnings
@@ -182,7 +180,7 @@ def test_initial_cluster_version_is_ignored():
 
 def test_stopped_cluster_cannot_skip_a_minor_version():
     hosts = [down_with("m1", "3.4.23", "3.4.0"), down_with("m2", "3.6.16", "3.4.0")]
-    found = deploy(None, hosts, Consents())
+    found = deploy(None, hosts, Overrides())
     assert isinstance(found, Refusal)
     assert found.message.startswith("cannot start m2: its binary is etcd 3.6.16, but the cluster version is 3.4")
     assert found.next_step.startswith("Reinstall etcd 3.4 on m2")

@@ -10,10 +10,10 @@ from dataclasses import replace
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.events import (
     KINDS,
-    Known,
-    happened,
-    states_of,
-    unseen,
+    WatchState,
+    current_conditions,
+    detect_events,
+    unreachable_conditions,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.expiry import Expiring
 
@@ -34,11 +34,13 @@ EXPIRES = Expiring("m1", "server.crt", 7)
 
 def reported_events(*polls):
     """The (kind, subject) pairs reported after each poll."""
-    known, events = Known(), []
+    known, events = WatchState(), []
     for observed in polls:
         leader = observed.leader
         leads = (observed.leader_id, leader.label if leader else "")
-        known, new = happened(known, states_of(observed), leads, {member.label for member in observed.members})
+        known, new = detect_events(
+            known, current_conditions(observed), leads, {member.label for member in observed.members}
+        )
         events.append([(event.kind, event.subject) for event in new])
     return events
 
@@ -59,11 +61,11 @@ def reported_events(*polls):
     ],
 )
 def test_conditions(observed, expected):
-    assert [state.kind for state in states_of(observed)] == expected
+    assert [state.kind for state in current_conditions(observed)] == expected
 
 
 def test_certificate_event_names_the_host_and_file():
-    (state,) = states_of(HEALTHY, [EXPIRES])
+    (state,) = current_conditions(HEALTHY, [EXPIRES])
     assert (state.kind, state.subject) == ("certificate_expires", "m1: server.crt")
     assert state.message == "The certificate server.crt on m1 expires in 7 days."
 
@@ -95,15 +97,15 @@ def test_leader_change_is_reported_immediately():
 
 
 def test_message_includes_the_quorum():
-    messages = [state.message for state in states_of(ONE_DOWN)]
+    messages = [state.message for state in current_conditions(ONE_DOWN)]
     assert messages[0] == "One more failure stops all writes: 2 of 3 voters healthy, quorum 2, tolerates 0."
 
 
 def test_unreachable_cluster_keeps_its_member_conditions():
-    known, _events = happened(Known(), states_of(ONE_DOWN))
-    known, _events = happened(known, states_of(ONE_DOWN))
+    known, _events = detect_events(WatchState(), current_conditions(ONE_DOWN))
+    known, _events = detect_events(known, current_conditions(ONE_DOWN))
     for expected in ([], ["quorum_lost"], []):
-        known, events = happened(known, unseen(known, "quorum_lost", "Connection refused"))
+        known, events = detect_events(known, unreachable_conditions(known, "quorum_lost", "Connection refused"))
         assert [event.kind for event in events] == expected
 
 
@@ -113,6 +115,6 @@ def test_event_kinds_are_distinct():
 
 def test_quorum_with_unreachable_members_is_at_risk():
     """The cluster has quorum, but this host cannot reach most members."""
-    (state, *_members) = states_of(replace(cluster(*voters(5, 3)), has_quorum=True))
+    (state, *_members) = current_conditions(replace(cluster(*voters(5, 3)), has_quorum=True))
     assert state.kind == "quorum_at_risk"
     assert state.message.startswith("Too few members can be reached from here: ")

@@ -7,14 +7,18 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import Concern, concerns
-from ansible_collections.quorum.etcd.plugins.module_utils._core.health.findings import Findings, Seen, findings_of
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health.findings import (
+    Findings,
+    HealthInputs,
+    findings_of,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.expiry import Expiring
 
 from ..clusters import cluster, learner, unstarted, voters
 
 
 def of(observed) -> Findings:
-    return findings_of(Seen(concerns=concerns(observed)))
+    return findings_of(HealthInputs(concerns=concerns(observed)))
 
 
 def test_healthy_cluster_has_no_findings():
@@ -55,24 +59,26 @@ def test_certificate_expiry_is_the_last_concern():
 
 
 def test_unknown_concern_is_a_failure():
-    assert findings_of(Seen(concerns=(Concern("new", "Something is wrong."),))).failures == ("Something is wrong.",)
+    assert findings_of(HealthInputs(concerns=(Concern("new", "Something is wrong."),))).failures == (
+        "Something is wrong.",
+    )
 
 
 @pytest.mark.parametrize(
     ("seen", "failure"),
     [
-        (Seen(silence="no answer."), "The cluster cannot be queried: no answer."),
-        (Seen(unreachable=("n3",)), "The host n3 cannot be reached."),
+        (HealthInputs(silence="no answer."), "The cluster cannot be queried: no answer."),
+        (HealthInputs(unreachable=("n3",)), "The host n3 cannot be reached."),
         (
-            Seen(differences=(("add_learner", "n4"), ("start", "n4"))),
+            HealthInputs(differences=(("add_learner", "n4"), ("start", "n4"))),
             "n4 is in the inventory group but is not a member. Run quorum.etcd.deploy.",
         ),
         (
-            Seen(differences=(("update_peer_urls", "n2"),)),
+            HealthInputs(differences=(("update_peer_urls", "n2"),)),
             "n2 has peer URLs that differ from the inventory. Run quorum.etcd.deploy.",
         ),
-        (Seen(handshakes=("https://10.0.0.2:2380 refuses.",) * 2), "https://10.0.0.2:2380 refuses."),
-        (Seen(expiring=(Expiring("n1", "ca.crt", 3, True),)), "A CA in ca.crt on n1 expires in 3 days."),
+        (HealthInputs(handshakes=("https://10.0.0.2:2380 refuses.",) * 2), "https://10.0.0.2:2380 refuses."),
+        (HealthInputs(expiring=(Expiring("n1", "ca.crt", 3, True),)), "A CA in ca.crt on n1 expires in 3 days."),
     ],
 )
 def test_each_kind_of_failure_is_named_once(seen, failure):
@@ -80,21 +86,21 @@ def test_each_kind_of_failure_is_named_once(seen, failure):
 
 
 def test_blocked_plan_is_reported_unless_a_member_problem_explains_it():
-    seen = Seen(blocked="n4 has etcd 3.4", handshakes=("https://10.0.0.2:2380 refuses.",))
+    seen = HealthInputs(blocked="n4 has etcd 3.4", handshakes=("https://10.0.0.2:2380 refuses.",))
     assert findings_of(seen).failures == (
         "The cluster and its inventory group differ: n4 has etcd 3.4.",
         "https://10.0.0.2:2380 refuses.",
     )
-    assert findings_of(Seen(blocked="n3 is silent", unreachable=("n3",))).failures == (
+    assert findings_of(HealthInputs(blocked="n3 is silent", unreachable=("n3",))).failures == (
         "The host n3 cannot be reached.",
     )
 
 
 def test_unlisted_member_is_a_warning():
-    seen = Seen(differences=(("remove", "n9"), ("move_leader", "n1")))
+    seen = HealthInputs(differences=(("remove", "n9"), ("move_leader", "n1")))
     assert findings_of(seen) == Findings((), ("n9 is a member but is not in the inventory group.",))
 
 
 def test_member_on_an_unreachable_host_is_not_reported_as_unlisted():
-    seen = Seen(differences=(("remove", "n3"),), unreachable=("n3",))
+    seen = HealthInputs(differences=(("remove", "n3"),), unreachable=("n3",))
     assert findings_of(seen) == Findings(("The host n3 cannot be reached.",), ())

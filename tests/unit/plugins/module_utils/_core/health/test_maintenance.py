@@ -9,15 +9,15 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.alarms import (
-    Allowed,
+    DisarmOptions,
     Hash,
     alarms_text,
     plan_disarming,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.defragmentation import (
     Threshold,
-    left_alone,
     plan_defragmentation,
+    skipped_members,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.identity import Identity
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import FOLLOWER, LEADER, Goal, Verdict
@@ -147,7 +147,7 @@ def test_members_are_defragmented_while_every_other_one_is_healthy(observed, nam
 def test_small_databases_are_skipped():
     observed = sized(THREE, size=MIB, used=0)
     assert summary(plan_defragmentation(observed, (), Threshold())) == "nothing to do"
-    assert "has 1048576 of 1048576 bytes free (100%)" in left_alone(observed, (), Threshold(), ())[0].reason
+    assert "has 1048576 of 1048576 bytes free (100%)" in skipped_members(observed, (), Threshold(), ())[0].reason
 
 
 def test_no_member_is_defragmented_twice_in_a_run():
@@ -163,7 +163,7 @@ def test_defragmenting_the_only_voter_can_be_accepted():
 
 def test_skip_reasons():
     observed = sized(cluster(healthy("m1"), healthy("m2"), dead("m3"), learner("m4")), m1=(100, 90), m2=(0, 0))
-    found = {skip.member.name: skip.reason for skip in left_alone(observed, (), ALWAYS._replace(percent=50), ())}
+    found = {skip.member.name: skip.reason for skip in skipped_members(observed, (), ALWAYS._replace(percent=50), ())}
     assert found["m1"].startswith("has 10 of 100 bytes free (10%)")
     assert found["m2"].startswith("has 0 of 0 bytes free (0%)")
     assert found["m3"] == "does not respond"
@@ -215,27 +215,27 @@ def defragmented(*names: str) -> list[Step]:
     ],
 )
 def test_nospace_is_disarmed_once_every_member_is_below_the_limit(observed, compact, done, expected):
-    assert summary(plan_disarming(observed, Allowed(compact), (), done)) == expected
+    assert summary(plan_disarming(observed, DisarmOptions(compact), (), done)) == expected
 
 
 def test_the_alarm_of_a_member_that_was_removed_is_disarmed_too():
     observed = replace(sized(THREE), alarms=(Alarm(0xABC, "NOSPACE"),))
-    assert summary(plan_disarming(observed, Allowed())) == "disarm_nospace abc"
+    assert summary(plan_disarming(observed, DisarmOptions())) == "disarm_nospace abc"
     assert "NOSPACE raised by abc" in alarms_text(observed)
 
 
 def test_unknown_quota_can_be_accepted():
-    found = plan_disarming(sized(FULL, quota=0), Allowed(accept=("quota_unknown",)))
+    found = plan_disarming(sized(FULL, quota=0), DisarmOptions(accept=("quota_unknown",)))
     assert summary(found) == "disarm_nospace m1"
     assert "Accepted quota_unknown" in found.warnings[0]
 
 
 def test_space_refusal_has_a_next_step():
-    full = refused(plan_disarming(sized(FULL, m2=(200, 180)), Allowed()))
+    full = refused(plan_disarming(sized(FULL, m2=(200, 180)), DisarmOptions()))
     assert "m2 has 200 bytes, 180 in use, 100% of a quota of 200" in full.message
     assert "compact: true" in full.next_step
     of_learner = sized(cluster(alarmed("m1"), learner("m2")), m2=(200, 20))
-    assert "m2 is a learner" in refused(plan_disarming(of_learner, Allowed(True))).next_step
+    assert "m2 is a learner" in refused(plan_disarming(of_learner, DisarmOptions(True))).next_step
 
 
 def test_alarms_as_text():
@@ -270,16 +270,16 @@ def hashes(*values: int, compacted: tuple[int, ...] = ()) -> list[Hash]:
     ],
 )
 def test_corrupt_stays_active_until_the_data_is_verified(observed, found, expected):
-    assert summary(plan_disarming(sized(observed), Allowed(), found)) == expected
+    assert summary(plan_disarming(sized(observed), DisarmOptions(), found)) == expected
     if expected != "corruption_passed":
-        assert summary(plan_disarming(sized(observed), Allowed(accept=("corruption_passed",)), found)) == expected
+        assert summary(plan_disarming(sized(observed), DisarmOptions(accept=("corruption_passed",)), found)) == expected
 
 
 def test_corrupt_with_matching_hashes_can_be_accepted():
-    found = plan_disarming(sized(CORRUPT), Allowed(accept=("corruption_passed",)), hashes(7, 7, 7))
+    found = plan_disarming(sized(CORRUPT), DisarmOptions(accept=("corruption_passed",)), hashes(7, 7, 7))
     assert not isinstance(found, Refusal)
     assert found.steps == (Step(DISARM_CORRUPT, id_of("m3"), "m3"),)
 
 
 def test_refusal_names_the_corrupt_member():
-    assert "Remove m3" in refused(plan_disarming(sized(CORRUPT), Allowed(), hashes(7, 7, 8))).next_step
+    assert "Remove m3" in refused(plan_disarming(sized(CORRUPT), DisarmOptions(), hashes(7, 7, 8))).next_step

@@ -9,9 +9,9 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.decision import (
-    learner_to_prove,
-    peer_url_to_compare,
-    peer_urls_to_prove,
+    baseline_peer_url,
+    learner_to_verify,
+    peer_urls_to_probe,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import ELECTION, FINAL, WAIT
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Alarm, Probe
@@ -324,10 +324,10 @@ def test_loopback_member_needs_a_routable_url_before_another_joins(local):
 
 def test_baseline_url_comes_from_another_responding_voter():
     observed = cluster(dead("m1"), healthy("m2"), healthy("m3"))
-    assert peer_url_to_compare(observed, id_of("m2"), (url(22),)) == url(3)
-    assert peer_url_to_compare(observed, id_of("m2"), (url(22).replace("http:", "https:"),)) == ""
-    assert peer_url_to_compare(observed, id_of("m2"), (url(3),)) == ""
-    assert peer_url_to_compare(observed, id_of("m2"), ()) == ""
+    assert baseline_peer_url(observed, id_of("m2"), (url(22),)) == url(3)
+    assert baseline_peer_url(observed, id_of("m2"), (url(22).replace("http:", "https:"),)) == ""
+    assert baseline_peer_url(observed, id_of("m2"), (url(3),)) == ""
+    assert baseline_peer_url(observed, id_of("m2"), ()) == ""
 
 
 @pytest.mark.parametrize("goal", [present("m3", [url(3)]), promoted("m3")])
@@ -509,17 +509,17 @@ def test_unchanged_peer_urls_must_also_be_verified(verified):
 def test_dropping_the_only_working_peer_url_is_refused():
     """m2 advertises .2 and .22. If .2 is dead, dropping .22 disconnects it."""
     observed = cluster(healthy("m1"), healthy("m2", [url(2), url(22)]), healthy("m3"))
-    assert peer_urls_to_prove(observed, present("m2", [url(2)])) == (url(2),)
+    assert peer_urls_to_probe(observed, present("m2", [url(2)])) == (url(2),)
     assert verdict(observed, present("m2", [url(2)])) == "peer_url_unreachable"
 
 
 def test_only_updates_of_started_members_are_probed():
     observed = cluster(*voters(3), unstarted_learner(4))
-    assert peer_urls_to_prove(observed, present("m2", [url(2)])) == ()
-    assert peer_urls_to_prove(observed, present("m9", [url(9)])) == ()
-    assert peer_urls_to_prove(observed, present(peer_urls=[url(44)], member_id=f"{id_of('unstarted 4'):x}")) == ()
-    assert peer_urls_to_prove(observed, absent("m2")) == ()
-    assert peer_urls_to_prove(observed, present("m2", [url(22)])) == (url(22),)
+    assert peer_urls_to_probe(observed, present("m2", [url(2)])) == ()
+    assert peer_urls_to_probe(observed, present("m9", [url(9)])) == ()
+    assert peer_urls_to_probe(observed, present(peer_urls=[url(44)], member_id=f"{id_of('unstarted 4'):x}")) == ()
+    assert peer_urls_to_probe(observed, absent("m2")) == ()
+    assert peer_urls_to_probe(observed, present("m2", [url(22)])) == (url(22),)
 
 
 def test_unstarted_member_url_can_be_corrected():
@@ -660,7 +660,7 @@ def test_a_member_whose_address_is_served_by_another_cluster_is_not_healthy():
 
 def test_caught_up_learner_gets_a_liveness_check():
     observed = cluster(*voters(3), learner("m4", live=False))
-    assert learner_to_prove(observed, promoted("m4")) == observed.learners[0]
+    assert learner_to_verify(observed, promoted("m4")) == observed.learners[0]
 
 
 @pytest.mark.parametrize(
@@ -676,7 +676,7 @@ def test_caught_up_learner_gets_a_liveness_check():
     ],
 )
 def test_liveness_check_is_skipped_unless_a_promotion_needs_it(observed, goal):
-    assert learner_to_prove(observed, goal) is None
+    assert learner_to_verify(observed, goal) is None
 
 
 @pytest.mark.parametrize("version", ["3.5.1", "3.5.16", "3.5.19"])

@@ -61,15 +61,15 @@ def test_member_can_stop_if_the_others_keep_quorum(observed, name, expected):
 
 
 @pytest.mark.parametrize(
-    ("runs_here", "says"),
+    ("local_member_id", "says"),
     [
         ("m2", ""),
         ("m3", "cannot restart m2 on this host, which runs m3"),
         ("m9", f"which runs a member that is not in this cluster ({id_of('m9'):x})"),
     ],
 )
-def test_restart_requires_the_members_own_host(runs_here, says):
-    found = plan(cluster(*voters(3)), replace(stoppable("m2"), runs_here=id_of(runs_here)))
+def test_restart_requires_the_members_own_host(local_member_id, says):
+    found = plan(cluster(*voters(3)), replace(stoppable("m2"), local_member_id=id_of(local_member_id)))
     assert says in (found.message if isinstance(found, Refusal) else "")
     assert isinstance(found, Refusal) == bool(says)
 

@@ -9,7 +9,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.identity import (
     InvalidMemberIDError,
     find,
-    member_id_readings,
+    parse_member_id,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
 
@@ -31,9 +31,9 @@ from tests.unit.plugins.module_utils._core.clusters import (
 )
 
 
-def lookup(observed, renames_urls=False, **goal):
+def lookup(observed, updates_urls=False, **goal):
     """The matching member's name (its first peer URL if unstarted), a refusal code, or None."""
-    found = find(observed, identity(**goal), renames_urls)
+    found = find(observed, identity(**goal), updates_urls)
     if isinstance(found, Refusal):
         return found.code
     return (found.name or found.peer_urls[0]) if found else None
@@ -124,7 +124,7 @@ def test_unstarted_member_is_found_by_peer_urls():
     waiting = cluster(healthy("m1"), healthy("m2"), unstarted(3))
     assert lookup(waiting, peer_urls=[url(3)]) == url(3)
     assert lookup(waiting, name="m3", peer_urls=[url(3)]) == url(3)
-    assert lookup(waiting, name="m3", peer_urls=[url(3)], renames_urls=True) == url(3)
+    assert lookup(waiting, name="m3", peer_urls=[url(3)], updates_urls=True) == url(3)
 
 
 def test_unstarted_member_is_not_found_by_name():
@@ -158,7 +158,7 @@ def test_duplicate_name_is_ambiguous():
     "more", [{"member_id": "b2"}, {"peer_urls": [url(2)]}, {"member_id": "b2", "peer_urls": [url(2)]}]
 )
 def test_id_or_url_resolves_a_duplicate_name(more):
-    found = find(DUPLICATE_NAMES, identity("m1", **more), renames_urls=False)
+    found = find(DUPLICATE_NAMES, identity("m1", **more), updates_urls=False)
     assert getattr(found, "member_id", None) == 0xB2
 
 
@@ -175,9 +175,9 @@ def test_duplicate_name_with_another_members_id_is_ambiguous():
         {"name": "m2", "peer_urls": [url(2)], "member_id": f"{id_of('m2'):x}"},
     ],
 )
-@pytest.mark.parametrize("renames_urls", [False, True])
-def test_parts_that_agree(agreeing, renames_urls):
-    assert lookup(THREE, renames_urls, **agreeing) == "m2"
+@pytest.mark.parametrize("updates_urls", [False, True])
+def test_parts_that_agree(agreeing, updates_urls):
+    assert lookup(THREE, updates_urls, **agreeing) == "m2"
 
 
 @pytest.mark.parametrize(
@@ -227,7 +227,7 @@ def test_hex_prefix_resolves_an_ambiguous_id():
 
 
 def test_present_allows_new_peer_urls():
-    assert lookup(THREE, renames_urls=True, name="m1", peer_urls=[url(9)]) == "m1"
+    assert lookup(THREE, updates_urls=True, name="m1", peer_urls=[url(9)]) == "m1"
     assert verdict(THREE, present("m1", [url(2)])) == "peer_url_in_use"
 
 
@@ -258,7 +258,7 @@ def test_dead_members_name_with_its_replacements_url_is_ambiguous():
     }.items(),
 )
 def test_member_id_parsing(text, readings):
-    assert member_id_readings(text) == readings
+    assert parse_member_id(text) == readings
 
 
 @pytest.mark.parametrize(
@@ -281,7 +281,7 @@ def test_member_id_parsing(text, readings):
 )
 def test_invalid_member_id_is_rejected(text):
     with pytest.raises(InvalidMemberIDError) as caught:
-        member_id_readings(text)
+        parse_member_id(text)
     assert "is not a member ID" in str(caught.value)
 
 

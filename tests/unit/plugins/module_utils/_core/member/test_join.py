@@ -9,7 +9,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.join import (
     environment,
     initial_cluster,
-    names_for_joining,
+    initial_cluster_names,
 )
 
 from tests.unit.plugins.module_utils._core.clusters import (
@@ -76,7 +76,7 @@ def test_joiner_keeps_a_duplicate_name():
 
 def test_duplicate_names_are_made_unique():
     observed = cluster(healthy("m1"), healthy("m1", [url(2)], member_id=0xB2), unstarted_learner(4))
-    names = names_for_joining(observed)
+    names = initial_cluster_names(observed)
     assert names[0xB2] == "m1"
     assert names[id_of("m1")] == f"member-{id_of('m1'):x}"
 
@@ -88,13 +88,13 @@ def test_generated_name_avoids_existing_names(swapped):
         healthy(f"member-{id_of('unstarted 3'):x}", [url(2)], member_id=1 if swapped else 1 << 63),
     )
     observed = cluster(healthy("m1"), healthy("m4"), *((other, one) if swapped else (one, other)))
-    names = list(names_for_joining(observed).values())
+    names = list(initial_cluster_names(observed).values())
     assert len(set(names)) == len(names) == 4
 
 
 def test_generated_name_avoids_the_joiners_name():
     observed = cluster(healthy("m1"), healthy("m2"), unstarted(3), unstarted_learner(4))
-    names = names_for_joining(observed, observed.learners[0], f"member-{id_of('unstarted 3'):x}")
+    names = initial_cluster_names(observed, observed.learners[0], f"member-{id_of('unstarted 3'):x}")
     assert len(set(names.values())) == 4
 
 
@@ -107,4 +107,6 @@ def test_unparsable_name_is_replaced(name):
 def test_the_order_of_the_list_does_not_matter():
     hosts = [healthy("m2"), healthy("m1"), healthy("m1", [url(7)], member_id=0xB2), unstarted_learner(4)]
     observed, turned = cluster(*hosts), cluster(*reversed(hosts))
-    assert initial_cluster(observed, names_for_joining(observed)) == initial_cluster(turned, names_for_joining(turned))
+    assert initial_cluster(observed, initial_cluster_names(observed)) == initial_cluster(
+        turned, initial_cluster_names(turned)
+    )

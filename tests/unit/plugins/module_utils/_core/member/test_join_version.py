@@ -9,13 +9,13 @@ from typing import Any
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.deployment import Deployment, deploy
-from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.check_table import IN_THE_WAY, PASSES, Finding
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.check_table import BLOCKING, PASSES, Finding
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts import (
     DATA,
-    Consents,
     DataDir,
     Host,
+    Overrides,
     RaftFiles,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Cluster
@@ -141,7 +141,7 @@ def newcomer(release: str) -> Host:
 
 
 def planned(observed: Cluster, *hosts: Host, **consents: Any) -> Deployment | Refusal:
-    return deploy(observed, hosts, Consents(**consents))
+    return deploy(observed, hosts, Overrides(**consents))
 
 
 def moves(observed: Cluster, *hosts: Host, **consents: Any) -> str:
@@ -161,7 +161,7 @@ def three(*files: RaftFiles | None) -> list[Host]:
 def test_old_binary_is_refused_and_listed_in_the_checks():
     found = planned(of("3.6.16"), *three(), newcomer("3.5.34"))
     assert isinstance(found, Refusal)
-    assert found.findings == (Finding("m4", "joins with etcd 3.5.34", IN_THE_WAY, "version_unsupported"),)
+    assert found.findings == (Finding("m4", "joins with etcd 3.5.34", BLOCKING, "version_unsupported"),)
 
 
 def test_compatible_binary_is_listed_in_the_checks():

@@ -260,9 +260,9 @@ def matches(member: Member, identity: Identity) -> bool:
     st.sets(st.integers(1, 0x1111), max_size=2),
     st.booleans(),
 )
-def test_lookup_never_matches_partially(observed, name, urls, ids, renames_urls):
+def test_lookup_never_matches_partially(observed, name, urls, ids, updates_urls):
     identity = Identity(name, tuple(sorted({normalise_one(url) for url in urls})), tuple(sorted(ids)))
-    found = find(observed, identity, renames_urls)
+    found = find(observed, identity, updates_urls)
     exact = [member for member in observed.members if matches(member, identity)]
     if isinstance(found, Member):
         assert found in exact
@@ -276,7 +276,7 @@ def test_lookup_never_matches_partially(observed, name, urls, ids, renames_urls)
 @given(clusters())
 def test_every_member_is_found_by_its_id(observed):
     for member in observed.members:
-        assert find(observed, Identity(member_ids=(member.member_id,)), renames_urls=False) == member
+        assert find(observed, Identity(member_ids=(member.member_id,)), updates_urls=False) == member
 
 
 # Peer URLs

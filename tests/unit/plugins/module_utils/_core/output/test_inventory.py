@@ -18,8 +18,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.output.inventory
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.report import (
     cluster_data,
-    in_order,
     member_status_data,
+    sorted_members,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import hex_id
 from hypothesis import given
@@ -45,7 +45,7 @@ def described(*hosts: Host, leader: str = "m1") -> dict:
 
 def data_of(observed) -> dict:
     """The cluster data after a round trip through the inventory cache."""
-    members = [member_status_data(observed, member) for member in in_order(observed)]
+    members = [member_status_data(observed, member) for member in sorted_members(observed)]
     return json.loads(json.dumps({**cluster_data(observed), "members": members, "has_quorum": observed.has_quorum}))
 
 

@@ -11,7 +11,7 @@ from dataclasses import replace
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.move import Move
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output import report
-from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.check_table import IN_THE_WAY, Finding
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.check_table import BLOCKING, Finding
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import FeatureGates, Status
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.projection import project
@@ -283,7 +283,7 @@ def test_ids_are_lower_case_hexadecimal_without_prefix():
 
 
 def test_check_result_has_a_host_or_none_for_the_cluster():
-    passed, stopped = Finding("m1", "is a healthy voter"), Finding("", "no downgrade is on", IN_THE_WAY, "some_code")
+    passed, stopped = Finding("m1", "is a healthy voter"), Finding("", "no downgrade is on", BLOCKING, "some_code")
     assert report.finding_data(passed) == {
         "host": "m1",
         "check": "is a healthy voter",

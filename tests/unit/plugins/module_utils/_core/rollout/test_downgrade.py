@@ -9,26 +9,26 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.deployment import Deployment
-from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.storage_version import is_lowered
+from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.storage_version import is_storage_downgraded
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.deployment_text import plan_text
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import FINAL, WAIT, Refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.rollout import downgrade as rules
 from ansible_collections.quorum.etcd.plugins.module_utils._core.rollout.downgrade import (
+    cancellation_failed,
     cancelled_by_another,
+    check_complete,
+    check_preconditions,
+    check_storage_downgraded,
+    check_storage_upgraded,
+    diff_text,
     enabled,
-    minor_of_target,
-    not_lowered,
-    not_risen,
-    obstacle,
-    picture,
-    still_on,
-    unfinished,
+    parse_target,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.rollout.downgrade_plan import downgrade
 from ansible_collections.quorum.etcd.plugins.module_utils._core.rollout.downgrade_progress import (
-    is_on,
-    lowest_of,
-    tells_downgrade,
+    has_downgrade_target,
+    lowest_minor,
+    reports_downgrade_status,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts import DATA, DataDir
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts import Host as FoundHost
@@ -192,7 +192,7 @@ def test_failed_member_is_reported_with_counts_and_retried():
 
 def test_failed_member_during_a_downgrade_suggests_cancelling():
     observed = running({"m1": "3.7.3", "m2": "3.7.3"}, *voters(3, dead_ones=1), target="3.6.0")
-    refusal = obstacle(observed, V36)
+    refusal = check_preconditions(observed, V36)
     assert refusal is not None
     assert "etcd_cluster_downgrade_cancel" in refusal.next_step
 
@@ -227,52 +227,52 @@ def test_known_version_issues_are_warnings():
     ("target", "expected"), [("3.6", (3, 6)), ("3.6.16", (3, 6)), ("3", None), ("3.6.x", None), ("", None)]
 )
 def test_target_is_parsed_as_a_minor_version(target, expected):
-    assert minor_of_target(target) == expected
+    assert parse_target(target) == expected
 
 
 def test_downgrade_is_in_progress_if_any_member_reports_it():
     observed = of("3.7.3", "3.5.34", target="3.6.0")
-    assert is_on(observed)
-    assert is_on(observed, V36)
-    assert not is_on(observed, V35)
-    assert not is_on(of("3.7.3"))
+    assert has_downgrade_target(observed)
+    assert has_downgrade_target(observed, V36)
+    assert not has_downgrade_target(observed, V35)
+    assert not has_downgrade_target(of("3.7.3"))
 
 
 def test_members_before_3_6_report_no_downgrade():
-    assert tells_downgrade(of("3.5.34", "3.6.16"))
-    assert not tells_downgrade(of("3.5.34", "3.5.34"))
-    assert lowest_of(of("3.6.16", "3.5.34")) == V35
+    assert reports_downgrade_status(of("3.5.34", "3.6.16"))
+    assert not reports_downgrade_status(of("3.5.34", "3.5.34"))
+    assert lowest_minor(of("3.6.16", "3.5.34")) == V35
 
 
 def test_member_without_the_downgrade_target_is_not_ready():
     observed = of("3.7.3/3.6", "3.7.3/3.6", target="3.6.0")
     late = replace(observed.statuses[1], downgrade_target="")
-    assert is_lowered(observed, V36)
-    assert not is_lowered(replace(observed, statuses=(observed.statuses[0], late)), V36)
+    assert is_storage_downgraded(observed, V36)
+    assert not is_storage_downgraded(replace(observed, statuses=(observed.statuses[0], late)), V36)
 
 
 def test_pending_members_are_listed_with_their_status():
-    refusal = not_lowered(of("3.7.3/3.6", "3.7.3", target="3.6.0"), V36)
+    refusal = check_storage_downgraded(of("3.7.3/3.6", "3.7.3", target="3.6.0"), V36)
     assert refusal is not None
     assert refusal.patience == WAIT
     assert "m2 runs 3.7.3 with storage version 3.7.0 and downgrade target 3.6.0" in refusal.message
-    assert not_lowered(of("3.7.3/3.6", "3.7.3/3.6", target="3.6.0"), V36) is None
+    assert check_storage_downgraded(of("3.7.3/3.6", "3.7.3/3.6", target="3.6.0"), V36) is None
 
 
 def test_right_after_an_upgrade_it_cannot_be_enabled_yet():
-    refusal = not_risen(of("3.7.3/3.6", "3.7.3"), V36)
+    refusal = check_storage_upgraded(of("3.7.3/3.6", "3.7.3"), V36)
     assert refusal is not None
     assert refusal.patience == WAIT
     assert "m1 runs 3.7.3 with storage version 3.6.0" in refusal.message
     assert "m2" not in refusal.message
-    assert not_risen(of("3.7.3", "3.7.3"), V36) is None
+    assert check_storage_upgraded(of("3.7.3", "3.7.3"), V36) is None
 
 
 def test_unreported_storage_version_is_not_upgraded():
     observed = of("3.6.16")
     mute = replace(observed, statuses=(replace(observed.statuses[0], storage_version=""),))
-    assert "storage version unknown" in str(not_risen(mute, V35))
-    assert "storage version -" in picture(mute)
+    assert "storage version unknown" in str(check_storage_upgraded(mute, V35))
+    assert "storage version -" in diff_text(mute)
 
 
 @pytest.mark.parametrize(
@@ -285,7 +285,7 @@ def test_unreported_storage_version_is_not_upgraded():
     ],
 )
 def test_incomplete_downgrade(observed, words):
-    refusal = unfinished(observed, V36)
+    refusal = check_complete(observed, V36)
     assert refusal is not None
     assert refusal.patience == WAIT
     assert words in refusal.message
@@ -293,38 +293,40 @@ def test_incomplete_downgrade(observed, words):
 
 @pytest.mark.parametrize(("observed", "minor"), [(of("3.6.16", "3.6.12"), V36), (of("3.5.34", "3.5.34"), V35)])
 def test_complete_downgrade(observed, minor):
-    assert unfinished(observed, minor) is None
+    assert check_complete(observed, minor) is None
 
 
 def test_cancellation_is_verified_on_the_members():
-    assert "(reported by m1, m2)" in still_on(of("3.7.3", "3.7.3", target="3.6.0")).message
-    assert "is still in progress after" in still_on(of("3.5.34")).message
+    assert "(reported by m1, m2)" in cancellation_failed(of("3.7.3", "3.7.3", target="3.6.0")).message
+    assert "is still in progress after" in cancellation_failed(of("3.5.34")).message
     assert cancelled_by_another(of("3.7.3"), V36).patience == FINAL
 
 
 def test_check_mode_projection():
     before = of("3.7.3", "3.6.16")
     after = enabled(before, V36)
-    assert picture(before) == (
+    assert diff_text(before) == (
         "m1: etcd 3.7.3, storage version 3.7.0\nm2: etcd 3.6.16, storage version 3.6.0\ndowngrade: off\n"
     )
-    assert picture(after) == (
+    assert diff_text(after) == (
         "m1: etcd 3.7.3, storage version 3.6.0\nm2: etcd 3.6.16, storage version 3.6.0\ndowngrade: 3.6.0\n"
     )
-    assert is_lowered(after, V36)
-    assert picture(rules.cancelled(after)).endswith("downgrade: off\n")
+    assert is_storage_downgraded(after, V36)
+    assert diff_text(rules.cancelled(after)).endswith("downgrade: off\n")
 
 
 def test_mixed_versions_suggest_next_steps():
     half_way = rules.outcome_text(of("3.7.3/3.6", "3.6.16"))
     assert "Members run 3.6 and 3.7." in half_way
     assert "etcd_cluster_upgrade_to: 3.7.3" in half_way
-    assert rules.outcome_text(of("3.7.3", "3.7.3")) == picture(of("3.7.3", "3.7.3"))
+    assert rules.outcome_text(of("3.7.3", "3.7.3")) == diff_text(of("3.7.3", "3.7.3"))
 
 
 def test_unlisted_member_is_labelled_by_id():
     observed = of("3.7.3", target="3.6.0")
-    assert f"reported by {observed.statuses[0].member_id:x}" in still_on(replace(observed, members=())).message
+    assert (
+        f"reported by {observed.statuses[0].member_id:x}" in cancellation_failed(replace(observed, members=())).message
+    )
 
 
 def test_etcd_error_is_quoted():

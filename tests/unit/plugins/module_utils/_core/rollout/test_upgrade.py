@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.deployment import Deployment
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.deployment_text import plan_text
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.check_table import (
-    IN_THE_WAY,
+    BLOCKING,
     Finding,
     checks_text,
 )
@@ -273,7 +273,7 @@ def test_upgrade_is_refused_during_a_downgrade():
     observed = downgrading(of("3.7.1", "3.7.1", "3.7.1"))
     assert refusal(observed, "3.7.3").code == "downgrade_in_progress"
     assert refusal(observed, "3.7.3").findings[0] == Finding(
-        "", "no downgrade is on", IN_THE_WAY, "downgrade_in_progress"
+        "", "no downgrade is on", BLOCKING, "downgrade_in_progress"
     )
     assert verdict(observed, "3.7.1") == "nothing to do"
 

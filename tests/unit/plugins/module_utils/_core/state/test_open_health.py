@@ -6,17 +6,17 @@
 from __future__ import annotations
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.report import health_data
-from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.server import nobody_can_log_in
-from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import OpenHealth
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.server import login_unavailable
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import EndpointHealth
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.quorum import Quorum
 
-GONE = OpenHealth("http://n1:2379", silence="asking the status of http://n1:2379: Connection refused")
-LEADERLESS = OpenHealth("http://n2:2379", "3.7.3", "3.7.0", "3.7.0", "RAFT NO LEADER", ("non_learner",), 5)
-UNKNOWN = OpenHealth("http://n3:2379")
+GONE = EndpointHealth("http://n1:2379", silence="asking the status of http://n1:2379: Connection refused")
+LEADERLESS = EndpointHealth("http://n2:2379", "3.7.3", "3.7.0", "3.7.0", "RAFT NO LEADER", ("non_learner",), 5)
+UNKNOWN = EndpointHealth("http://n3:2379")
 
 
 def test_each_endpoint_is_reported_and_counted():
-    refused = nobody_can_log_in((GONE, LEADERLESS))
+    refused = login_unavailable((GONE, LEADERLESS))
     assert refused.code == "no_quorum"
     assert refused.message == (
         "cannot authenticate without quorum: 1 of 5 members respond, 3 are needed (asking the status of "
@@ -27,7 +27,7 @@ def test_each_endpoint_is_reported_and_counted():
 
 
 def test_cluster_size_falls_back_to_the_endpoint_count():
-    refused = nobody_can_log_in((GONE, UNKNOWN))
+    refused = login_unavailable((GONE, UNKNOWN))
     assert "1 of 2 members respond, 2 are needed" in refused.message
     assert refused.message.endswith("http://n3:2379 responds (unknown version))")
     assert refused.before == Quorum(2, 1)
@@ -35,8 +35,8 @@ def test_cluster_size_falls_back_to_the_endpoint_count():
 
 def test_healthy_majority_without_a_token_is_not_quorum_loss():
     """Advising a recovery would make the user discard a working cluster."""
-    healthy = tuple(OpenHealth(f"http://n{number}:2379", "3.7.3", known_members=3) for number in (2, 3))
-    refused = nobody_can_log_in((GONE, *healthy))
+    healthy = tuple(EndpointHealth(f"http://n{number}:2379", "3.7.3", known_members=3) for number in (2, 3))
+    refused = login_unavailable((GONE, *healthy))
     assert refused.code == "cluster_unsettled"
     assert "though 2 of 3 members are healthy and 2 are needed" in refused.message
     assert "recover" not in refused.next_step

@@ -15,9 +15,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.quorum imp
     is_healthy_cluster,
     is_settled,
     lag_of,
+    leader_raft_index,
     most_caught_up,
     quorum_of,
-    raft_index_of_leader,
     unhealthy_reason,
 )
 
@@ -124,7 +124,7 @@ def test_both_alarms_of_one_member():
 
 
 def test_unqueried_member_is_unhealthy():
-    observed = replace(cluster(*voters(3)), statuses=(), silences=())
+    observed = replace(cluster(*voters(3)), statuses=(), status_errors=())
     assert unhealthy_reason(observed, observed.members[0]) == "was not queried"
 
 
@@ -148,24 +148,24 @@ def test_alarm_does_not_match_an_id_prefix():
 
 def test_the_lag_is_measured_from_the_leader():
     observed = cluster(healthy("m1", lag=10), healthy("m2"), healthy("m3", lag=25), leader="m1")
-    assert raft_index_of_leader(observed) == NEWEST_INDEX - 10
+    assert leader_raft_index(observed) == NEWEST_INDEX - 10
     assert [lag_of(observed, status) for status in observed.statuses] == [0, 0, 15]
 
 
 def test_lag_uses_the_highest_index_if_the_leader_is_unreachable():
     observed = cluster(dead("m1"), healthy("m2"), healthy("m3", lag=25), leader="m1")
-    assert raft_index_of_leader(observed) == NEWEST_INDEX
+    assert leader_raft_index(observed) == NEWEST_INDEX
 
 
 def test_raft_index_of_another_cluster_is_ignored():
     observed = with_status(
         cluster(dead("m1"), healthy("m2", lag=5), healthy("m3"), leader="m1"), "m3", cluster_id=CLUSTER_ID + 1
     )
-    assert raft_index_of_leader(observed) == NEWEST_INDEX - 5
+    assert leader_raft_index(observed) == NEWEST_INDEX - 5
 
 
 def test_leader_index_is_zero_without_responses():
-    assert raft_index_of_leader(replace(cluster(*voters(3)), statuses=())) == 0
+    assert leader_raft_index(replace(cluster(*voters(3)), statuses=())) == 0
 
 
 @pytest.mark.parametrize(
@@ -218,6 +218,6 @@ def test_responding_member_without_a_name_is_unstarted():
 
 
 def test_member_that_cannot_reach_the_leader_is_unhealthy():
-    observed = replace(cluster(*voters(3)), unheard_ids=(id_of("m3"),))
+    observed = replace(cluster(*voters(3)), one_way_partitioned_ids=(id_of("m3"),))
     assert quorum_of(observed) == Quorum(3, 2)
     assert unhealthy_reason(observed, observed.members[2]) == "follows the leader but cannot send requests to it"

@@ -29,7 +29,7 @@ def test_an_added_member_has_not_started(action, voters_after, learners_after, q
 def test_removal_drops_the_member_and_its_status():
     after = project(cluster(*voters(3, 1)), Step("remove", id_of("m3")))
     assert [member.name for member in after.members] == ["m1", "m2"]
-    assert after.silences == ()
+    assert after.status_errors == ()
     assert quorum_of(after) == Quorum(2, 2)
 
 

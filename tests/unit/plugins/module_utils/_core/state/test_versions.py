@@ -29,7 +29,7 @@ def test_parse(text, numbers):
 
 # rule: (affected versions, unaffected versions)
 TABLE = {
-    "LEARNERS_UNKNOWN": ("2.3.8 3.0.17 3.2.32 3.3.0 3.3.27", "3.4.0 3.4.45 3.5.0 3.6.0 3.7.0 4.0.0"),
+    "LEARNERS_UNSUPPORTED": ("2.3.8 3.0.17 3.2.32 3.3.0 3.3.27", "3.4.0 3.4.45 3.5.0 3.6.0 3.7.0 4.0.0"),
     "ADD_NEEDS_EVERY_VOTER": (
         "3.3.27 3.4.0 3.4.23 3.4.45 3.5.0 3.5.16 3.5.29 3.6.0 3.6.10",
         "3.5.30 3.5.33 3.6.11 3.6.14 3.7.0 3.10.0 4.0.0",
@@ -47,9 +47,9 @@ TABLE = {
     "REVISION_DIFFERS_AFTER_DEFRAG": ("3.5.0 3.5.2 3.5.5", "3.4.0 3.4.45 3.5.6 3.5.33 3.6.0"),
     "PROMOTION_REPLAY_PANICS": ("3.6.0 3.6.3", "3.5.34 3.6.4 3.6.16 3.7.0"),
     "SECURITY_ADVISORIES": ("3.7.0", "3.6.16 3.7.1 3.7.3 3.8.0"),
-    "LOOKS_AT_OLD_SNAPSHOT": ("3.7.0 3.7.1", "3.5.34 3.6.16 3.7.2 3.7.3 3.8.0"),
+    "DOWNGRADE_SCANS_OLD_WAL": ("3.7.0 3.7.1", "3.5.34 3.6.16 3.7.2 3.7.3 3.8.0"),
     "SNAPSHOT_DEFRAG_RACE": ("3.4.0 3.4.37 3.5.0 3.5.22 3.6.0 3.6.4", "3.3.27 3.4.38 3.5.23 3.6.5 3.7.0"),
-    "MAY_SERVE_TLS_ALONE": ("3.4.23 3.4.45 3.5.0 3.5.7", "3.5.8 3.5.34 3.6.0 3.7.3"),
+    "MAY_REJECT_PLAINTEXT": ("3.4.23 3.4.45 3.5.0 3.5.7", "3.5.8 3.5.34 3.6.0 3.7.3"),
     "AUTH_NOT_IN_SNAPSHOT": ("3.4.0 3.4.21 3.5.0 3.5.5", "3.3.27 3.4.22 3.4.45 3.5.6 3.5.33 3.6.0"),
 }
 
@@ -62,7 +62,7 @@ def test_affected_versions(name):
 
 
 def test_every_rule_is_in_the_table():
-    assert set(TABLE) == {name for name, value in vars(versions).items() if isinstance(value, versions.ReleaseRule)}
+    assert set(TABLE) == {name for name, value in vars(versions).items() if isinstance(value, versions.VersionRule)}
 
 
 def test_affected_versions_are_distinct_and_sorted():
@@ -80,7 +80,7 @@ def test_unparsable_version_is_not_affected():
 @pytest.mark.parametrize(
     ("name", "words"),
     {
-        "LEARNERS_UNKNOWN": "3.4.0",
+        "LEARNERS_UNSUPPORTED": "3.4.0",
         "ADD_NEEDS_EVERY_VOTER": "3.5.30 and 3.6.11",
         "UPDATE_TURNS_LEARNER_INTO_VOTER": "3.5.31 and 3.6.12",
         "PROMOTION_NOT_STORED": "3.5.20",
@@ -88,7 +88,7 @@ def test_unparsable_version_is_not_affected():
     }.items(),
 )
 def test_fixed_versions_text(name, words):
-    assert getattr(versions, name).fixed_releases == words
+    assert getattr(versions, name).fixed_versions == words
 
 
 @pytest.mark.parametrize(
@@ -119,7 +119,11 @@ def test_comparison_ignores_vendor_suffixes(text, release, is_same):
 
 
 def test_prefix_and_suffix_are_stripped():
-    assert [versions.plain(text) for text in ("3.5.21+vendor", "v3.6.16", "three")] == ["3.5.21", "3.6.16", "three"]
+    assert [versions.base_version(text) for text in ("3.5.21+vendor", "v3.6.16", "three")] == [
+        "3.5.21",
+        "3.6.16",
+        "three",
+    ]
 
 
 def test_affected_versions_keep_their_suffixes():
@@ -131,8 +135,13 @@ def test_newer_minor_version_is_untested():
 
 
 def test_older_minor_version_has_no_upgrade_requirements():
-    assert versions.crossing_to((3, 3)) == versions.Crossing()
+    assert versions.upgrade_requirements((3, 3)) == versions.UpgradeRequirements()
 
 
 def test_recommended_versions_have_no_critical_bugs():
-    assert not [one for one in versions.ADVISED.values() for rule in versions.UNSOUND if affected(rule, [one.release])]
+    assert not [
+        one
+        for one in versions.RECOMMENDED_VERSIONS.values()
+        for rule in versions.CRITICAL_BUGS
+        if affected(rule, [one.release])
+    ]

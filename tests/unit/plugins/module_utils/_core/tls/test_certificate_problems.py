@@ -10,23 +10,26 @@ from dataclasses import replace
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.certificate_problems import (
     CLIENT_AUTH,
-    Use,
+    CertificateUse,
     problems_of,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.renewal import SECONDS_A_DAY, Issued
+from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.renewal import SECONDS_PER_DAY, IssuedCertificate
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.trust import Signed
 
-NOW = 100 * SECONDS_A_DAY
-CA = Issued(200 * SECONDS_A_DAY, frozenset(), Signed("ca", "ca", "1", "1"), is_ca=True, common_name="a CA")
-LEAF = Issued(
-    150 * SECONDS_A_DAY, frozenset({"n1", "10.0.0.1"}), Signed("leaf", "ca", "2", "1"), usages=frozenset({"serverAuth"})
+NOW = 100 * SECONDS_PER_DAY
+CA = IssuedCertificate(200 * SECONDS_PER_DAY, frozenset(), Signed("ca", "ca", "1", "1"), is_ca=True, common_name="a CA")
+LEAF = IssuedCertificate(
+    150 * SECONDS_PER_DAY,
+    frozenset({"n1", "10.0.0.1"}),
+    Signed("leaf", "ca", "2", "1"),
+    usages=frozenset({"serverAuth"}),
 )
 BOTH = replace(LEAF, usages=frozenset({"serverAuth", "clientAuth"}))
-USE = Use("n1.crt", "n1.key", "ca.crt", ("10.0.0.1",))
+USE = CertificateUse("n1.crt", "n1.key", "ca.crt", ("10.0.0.1",))
 
 
 def days(number):
-    return (100 + number) * SECONDS_A_DAY
+    return (100 + number) * SECONDS_PER_DAY
 
 
 @pytest.mark.parametrize("usages", [{"serverAuth", "clientAuth"}, {"anyExtendedKeyUsage"}, None])
@@ -105,7 +108,7 @@ def test_client_certificate_must_have_no_common_name_with_authentication():
 
 @pytest.mark.parametrize("common_name", ["n7", ""])
 def test_a_bundle_holds_nothing_but_cas(common_name):
-    other = Issued(days(5), frozenset(), Signed("n7", "ca", "7", "1"), common_name=common_name)
+    other = IssuedCertificate(days(5), frozenset(), Signed("n7", "ca", "7", "1"), common_name=common_name)
     assert problems_of(USE, [BOTH], [CA, other], NOW) == (
         (
             f"ca.crt holds a certificate that is not a CA ({common_name or 'without a common name'}): it must hold "

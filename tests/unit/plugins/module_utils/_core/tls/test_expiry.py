@@ -12,14 +12,14 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.expiry impor
     expiring_on,
     expiry_lines,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.renewal import SECONDS_A_DAY, Issued
+from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.renewal import SECONDS_PER_DAY, IssuedCertificate
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.trust import Signed
 
 
 @pytest.mark.parametrize(("days", "left"), [(0, 10), (9.5, 0), (10, 0), (10.1, -1), (12, -2)])
 def test_days_left_rounds_down(days, left):
-    issued = Issued(10 * SECONDS_A_DAY, frozenset(), Signed("n1", "ca"))
-    assert days_left(issued, days * SECONDS_A_DAY) == left
+    issued = IssuedCertificate(10 * SECONDS_PER_DAY, frozenset(), Signed("n1", "ca"))
+    assert days_left(issued, days * SECONDS_PER_DAY) == left
 
 
 def test_hosts_are_grouped_and_sorted_by_expiry():

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.renewal import (
-    SECONDS_A_DAY,
-    Issued,
+    SECONDS_PER_DAY,
+    IssuedCertificate,
     Requirement,
     reason_to_renew,
     reason_to_replace,
@@ -17,11 +17,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.trust import
 
 CA, NEW_CA = Signed("a CA", "a CA", "key 1", "key 1"), Signed("a CA", "a CA", "key 2", "key 2")
 OTHER_CA = Signed("another CA", "another CA", "key 1", "key 1")
-ISSUED = Issued(100 * SECONDS_A_DAY, frozenset({"n1", "fd00::1"}), Signed("n1", "a CA", "key 3", "key 1"))
+ISSUED = IssuedCertificate(100 * SECONDS_PER_DAY, frozenset({"n1", "fd00::1"}), Signed("n1", "a CA", "key 3", "key 1"))
 
 
 def due(days=0.0, **required):
-    return reason_to_renew(ISSUED, Requirement(**required), days * SECONDS_A_DAY)
+    return reason_to_renew(ISSUED, Requirement(**required), days * SECONDS_PER_DAY)
 
 
 @pytest.mark.parametrize(

@@ -9,8 +9,8 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.trust import (
     Signed,
     TlsFiles,
+    check_mutual_trust,
     is_trusted,
-    refuse_cut_off,
 )
 
 OLD = Signed("etcd ca", "etcd ca", key="old")
@@ -33,7 +33,7 @@ def tls_files(name: str, signer: Signed, *trusted: Signed, is_current: bool = Tr
 
 
 def message(wanted: TlsFiles, *hosts: TlsFiles) -> str:
-    refusal = refuse_cut_off(wanted, hosts)
+    refusal = check_mutual_trust(wanted, hosts)
     return refusal.message if refusal else ""
 
 

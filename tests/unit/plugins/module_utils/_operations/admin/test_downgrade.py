@@ -10,8 +10,8 @@ from collections.abc import Callable
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
-from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.server import nobody_can_log_in
-from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import OpenHealth
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.server import login_unavailable
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import EndpointHealth
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.admin import downgrade as downgrade_module
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.admin.downgrade import (
     Outcome,
@@ -330,8 +330,8 @@ def test_denied_completion_check_is_an_error():
 
 
 def test_login_failure_gets_time_for_an_election(monkeypatch):
-    leaderless = OpenHealth("http://10.0.0.1:2379", trouble="RAFT NO LEADER")
-    refused = [nobody_can_log_in((leaderless,))] * 3
+    leaderless = EndpointHealth("http://10.0.0.1:2379", trouble="RAFT NO LEADER")
+    refused = [login_unavailable((leaderless,))] * 3
     observe = downgrade_module.observe
 
     def look(pool):

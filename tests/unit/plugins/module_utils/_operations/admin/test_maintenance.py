@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
-from ansible_collections.quorum.etcd.plugins.module_utils._core.health.alarms import Allowed, plan_disarming
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health.alarms import DisarmOptions, plan_disarming
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.defragmentation import (
     Threshold,
     plan_defragmentation,
@@ -41,7 +41,7 @@ def disarm(cluster: ScriptedCluster) -> Outcome:
     cluster.alarms = {Alarm(1, "NOSPACE")}
 
     def plan(observed, done):
-        return plan_disarming(observed, Allowed(compact=True), done=done)
+        return plan_disarming(observed, DisarmOptions(compact=True), done=done)
 
     return maintain(cluster.pool(), plan, 30, False, clock=cluster.clock)
 

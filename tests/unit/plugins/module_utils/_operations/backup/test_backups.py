@@ -11,13 +11,17 @@ import time
 from pathlib import Path
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.snapshots import Kept, Retention, Snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.snapshots import (
+    Retention,
+    Snapshot,
+    StoredSnapshot,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import backups
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.backups import (
-    ON_ITS_WAY,
-    accept,
-    arrival,
-    place,
+    STAGING_NAME,
+    staging_file,
+    store_snapshot,
+    verify_and_store,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.scheduled_backups import (
     LAST_RUN,
@@ -35,24 +39,24 @@ YESTERDAY = time.time() - 25 * 3600
 
 
 def test_damaged_download_is_refused_and_removed(tmp_path: Path):
-    with arrival(str(tmp_path), 9) as path:
+    with staging_file(str(tmp_path), 9) as path:
         Path(path).write_bytes(b"truncated")
         with pytest.raises(Refused, match="is not an etcd snapshot"):
-            accept(path, str(tmp_path), METADATA)
+            verify_and_store(path, str(tmp_path), METADATA)
     assert list(tmp_path.iterdir()) == []
 
 
 def test_download_is_refused_without_disk_space(tmp_path: Path):
-    with pytest.raises(Refused, match="free"), arrival(str(tmp_path), 10**18):
+    with pytest.raises(Refused, match="free"), staging_file(str(tmp_path), 10**18):
         pytest.fail("the disk space check passed")
 
 
 def test_leftovers_of_a_killed_run_are_removed_after_a_day(tmp_path: Path):
     for name in ("old", "new"):
         (tmp_path / f".arriving-{name}").mkdir()
-        (tmp_path / f".arriving-{name}" / ON_ITS_WAY).touch()
-    os.utime(tmp_path / ".arriving-old" / ON_ITS_WAY, (YESTERDAY, YESTERDAY))
-    with arrival(str(tmp_path), 1):
+        (tmp_path / f".arriving-{name}" / STAGING_NAME).touch()
+    os.utime(tmp_path / ".arriving-old" / STAGING_NAME, (YESTERDAY, YESTERDAY))
+    with staging_file(str(tmp_path), 1):
         pass
     assert [path.name for path in tmp_path.iterdir()] == [".arriving-new"]
 
@@ -61,9 +65,9 @@ def test_backups_of_two_clusters_in_one_second_are_both_kept(tmp_path: Path):
     """A playbook may back up several clusters to one directory."""
     places = []
     for cluster_id in ("c1", "c2"):
-        (tmp_path / ON_ITS_WAY).write_text(cluster_id)
-        taken = Snapshot(str(tmp_path / ON_ITS_WAY), 2, "", cluster_id=cluster_id, taken_at=TAKEN_AT)
-        places.append(Path(place(taken, str(tmp_path)).path))
+        (tmp_path / STAGING_NAME).write_text(cluster_id)
+        taken = Snapshot(str(tmp_path / STAGING_NAME), 2, "", cluster_id=cluster_id, taken_at=TAKEN_AT)
+        places.append(Path(store_snapshot(taken, str(tmp_path)).path))
     assert [path.read_text() for path in places] == ["c1", "c2"]
     assert [path.name for path in places] == ["2026-12-18T03-02-11Z.db", "2026-12-18T03-02-11Z_2.db"]
     assert [one.cluster_id for one in sorted(list_backups(str(places[0]), 0))] == ["c1", "c2"]
@@ -72,15 +76,15 @@ def test_backups_of_two_clusters_in_one_second_are_both_kept(tmp_path: Path):
 def test_directory_is_synced_after_storing_a_backup(monkeypatch, tmp_path: Path):
     synced: list[tuple[str, list[str]]] = []
     monkeypatch.setattr(backups, "sync_directory", lambda path: synced.append((path, sorted(os.listdir(path)))))
-    (tmp_path / ON_ITS_WAY).touch()
-    place(Snapshot(str(tmp_path / ON_ITS_WAY), 0, "", taken_at=TAKEN_AT), str(tmp_path))
+    (tmp_path / STAGING_NAME).touch()
+    store_snapshot(Snapshot(str(tmp_path / STAGING_NAME), 0, "", taken_at=TAKEN_AT), str(tmp_path))
     assert synced == [(str(tmp_path), ["2026-12-18T03-02-11Z.db", "2026-12-18T03-02-11Z.db.json"])]
 
 
 def test_pruning_tolerates_concurrent_removal(monkeypatch, tmp_path: Path):
     """It must not fail the new backup."""
     old = str(tmp_path / "old.db")
-    monkeypatch.setattr(backups, "list_backups", lambda _path, _now: [Kept(old, "c1", 60)])
+    monkeypatch.setattr(backups, "list_backups", lambda _path, _now: [StoredSnapshot(old, "c1", 60)])
     assert backups.remove_outdated(str(tmp_path / "new.db"), "c1", 7, Retention(keep=1)).removed == [old]
 
 

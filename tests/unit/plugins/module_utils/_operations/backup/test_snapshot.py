@@ -18,8 +18,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
 from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Blob, KeyspaceHash
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import snapshot
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot import Taken, take_snapshot
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import GROWING
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot import (
+    SnapshotResult,
+    take_snapshot,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import PARTIAL_SUFFIX
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
 
@@ -69,7 +72,7 @@ def taking(monkeypatch, tmp_path):
 
     def take(
         streams: dict[str, Stream], content: bytes = DATABASE, path: Path = tmp_path / "etcd.db", hash_kv=fixed_hash
-    ) -> Taken:
+    ) -> SnapshotResult:
         def stream(endpoint: ScriptedEndpoint, _silence: float) -> Iterator[Blob]:
             return iter(streams.get(f"m{endpoint._number}", blobs)(content))
 
@@ -203,7 +206,7 @@ def test_two_tasks_do_not_write_one_file(taking, tmp_path):
 
 
 def test_leftover_partial_file_is_overwritten(taking, tmp_path):
-    (tmp_path / f"etcd.db{GROWING}").write_bytes(b"x" * 10 * len(DATABASE))
+    (tmp_path / f"etcd.db{PARTIAL_SUFFIX}").write_bytes(b"x" * 10 * len(DATABASE))
     taking({})
     assert sorted(path.name for path in tmp_path.iterdir()) == ["etcd.db", "etcd.db.json"]
     assert (tmp_path / "etcd.db").stat().st_size == len(DATABASE) + 32

@@ -8,9 +8,9 @@ from __future__ import annotations
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts import EMPTY, INCOMPLETE
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.data_dir import (
-    examine,
-    holds_log,
-    log_directory,
+    has_wal,
+    inspect_data_dir,
+    wal_directory,
 )
 
 from tests.unit.plugins.module_utils._formats.database_bytes import PAGE_SIZES, database
@@ -29,29 +29,29 @@ def disks(tmp_path):
 def test_a_database_without_its_log_is_incomplete(disks):
     data, log = disks
     (data / "member" / "snap" / "db").write_bytes(b"x" * 100_000)
-    found = examine(str(data), str(log))
+    found = inspect_data_dir(str(data), str(log))
     assert (found.state, found.reason) == (
         INCOMPLETE,
         f"{data} contains a database, but there is no WAL in {log}",
     )
-    assert not holds_log(str(log))
+    assert not has_wal(str(log))
 
 
 def test_a_snapshot_without_its_log_is_incomplete(disks):
     data, _log = disks
     (data / "member" / "snap" / "1.snap").touch()
-    assert examine(str(data)).state == INCOMPLETE
+    assert inspect_data_dir(str(data)).state == INCOMPLETE
 
 
 def test_a_log_without_its_database_is_incomplete(disks):
     data, log = disks
     (log / SEGMENT).write_bytes(b"x")
-    found = examine(str(data), str(log))
+    found = inspect_data_dir(str(data), str(log))
     assert (found.state, found.reason) == (
         INCOMPLETE,
         f"the WAL is in {log}, but there is no database in {data}",
     )
-    assert holds_log(str(log))
+    assert has_wal(str(log))
 
 
 @pytest.mark.parametrize("page_size", PAGE_SIZES)
@@ -59,17 +59,17 @@ def test_a_log_without_its_database_is_incomplete(disks):
 def test_new_database_counts_as_empty(disks, page_size, buckets, state):
     data, log = disks
     (data / "member" / "snap" / "db").write_bytes(database(page_size, buckets))
-    assert examine(str(data), str(log)).state == state
+    assert inspect_data_dir(str(data), str(log)).state == state
 
 
 def test_partially_written_database_counts_as_empty(disks):
     data, log = disks
     with (data / "member" / "snap" / "db").open("wb") as file:
         file.truncate(16 << 20)
-    assert examine(str(data), str(log)).state == EMPTY
+    assert inspect_data_dir(str(data), str(log)).state == EMPTY
 
 
 def test_wal_directory_defaults_to_the_data_directory():
-    assert log_directory("/var/lib/etcd/") == "/var/lib/etcd/member/wal"
-    assert log_directory("/var/lib/etcd", "/srv/log/") == "/srv/log"
-    assert not holds_log("/nowhere")
+    assert wal_directory("/var/lib/etcd/") == "/var/lib/etcd/member/wal"
+    assert wal_directory("/var/lib/etcd", "/srv/log/") == "/srv/log"
+    assert not has_wal("/nowhere")

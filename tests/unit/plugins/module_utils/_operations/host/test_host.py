@@ -16,7 +16,7 @@ from pathlib import Path
 import pytest
 import trustme
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.file_facts import (
-    Wanted,
+    CertificateSpec,
     certificate_due,
     checksum,
     expiring,
@@ -24,14 +24,14 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.file_
     text_of,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.service import (
-    Places,
+    DataPaths,
+    binary_version,
+    configured_data_paths,
     find_service,
-    marks,
+    marker_variables,
     outdated,
-    places_in,
-    places_of,
-    release_of,
-    variables_in,
+    process_data_paths,
+    read_environment_file,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.system_facts import (
     has_group,
@@ -44,12 +44,15 @@ NOW = datetime.datetime(2026, 6, 1, tzinfo=datetime.timezone.utc)
 
 def test_missing_or_invalid_certificate_is_due(tmp_path):
     (tmp_path / "text").write_text("no certificate")
-    assert certificate_due(str(tmp_path / "nothing"), Wanted(), time.time()) == "it does not exist"
-    assert certificate_due(str(tmp_path / "text"), Wanted(), time.time()) == "it contains no certificate in PEM format"
+    assert certificate_due(str(tmp_path / "nothing"), CertificateSpec(), time.time()) == "it does not exist"
+    assert (
+        certificate_due(str(tmp_path / "text"), CertificateSpec(), time.time())
+        == "it contains no certificate in PEM format"
+    )
 
 
 def due(certificate, **wanted):
-    return certificate_due(str(certificate), Wanted(**wanted), NOW.timestamp())
+    return certificate_due(str(certificate), CertificateSpec(**wanted), NOW.timestamp())
 
 
 def test_certificate_is_due_after_a_ca_change(tmp_path):
@@ -116,7 +119,7 @@ def test_root_can_inspect_a_process_with_capabilities():
         of_process = Path(f"/proc/{running.pid}")
         while (of_process / "comm").read_text() != "sleep\n" or not (of_process / "environ").read_bytes():
             time.sleep(0.01)
-        found, due = marks(running.pid), outdated(running.pid, SETTINGS)
+        found, due = marker_variables(running.pid), outdated(running.pid, SETTINGS)
         running.kill()
     assert (found, due) == ({"QUORUM_ETCD_UNIT": "abc"}, [])
 
@@ -162,15 +165,15 @@ def test_process_is_outdated_if_its_binary_was_replaced(process, tmp_path):
 
 
 def test_markers_are_read_from_the_process_environment(process):
-    assert marks(process.pid) == {"QUORUM_ETCD_UNIT": "abc"}
+    assert marker_variables(process.pid) == {"QUORUM_ETCD_UNIT": "abc"}
 
 
 def test_exited_process_is_not_outdated():
     with subprocess.Popen(["true"]) as ended:
         ended.wait()
     assert outdated(ended.pid, {"ETCD_NAME": "n1"}) == []
-    assert marks(ended.pid) == {}
-    assert places_of(ended.pid) == Places()
+    assert marker_variables(ended.pid) == {}
+    assert process_data_paths(ended.pid) == DataPaths()
 
 
 DATA_AND_LOG = {"ETCD_DATA_DIR": "/srv/etcd/", "ETCD_WAL_DIR": "/srv//log"}
@@ -179,30 +182,30 @@ DATA_AND_LOG = {"ETCD_DATA_DIR": "/srv/etcd/", "ETCD_WAL_DIR": "/srv//log"}
 @pytest.mark.parametrize(
     ("settings", "places"),
     [
-        ({}, Places()),
-        ({"ETCD_DATA_DIR": "/srv/etcd/"}, Places("/srv/etcd", "/srv/etcd/member/wal")),
-        (DATA_AND_LOG, Places("/srv/etcd", "/srv/log")),
-        ({"ETCD_WAL_DIR": "/srv/log"}, Places("", "/srv/log")),
+        ({}, DataPaths()),
+        ({"ETCD_DATA_DIR": "/srv/etcd/"}, DataPaths("/srv/etcd", "/srv/etcd/member/wal")),
+        (DATA_AND_LOG, DataPaths("/srv/etcd", "/srv/log")),
+        ({"ETCD_WAL_DIR": "/srv/log"}, DataPaths("", "/srv/log")),
     ],
 )
 def test_directories_are_derived_from_settings(settings, places):
-    assert places_in(settings) == places
+    assert configured_data_paths(settings) == places
 
 
 @pytest.mark.parametrize(
     ("flags", "places"),
     [
-        ([], Places("/srv/etcd", "/srv/log")),
-        (["--name", "data-dir"], Places("/srv/etcd", "/srv/log")),
-        (["--wal-dir", "/other/log"], Places("/srv/etcd", "/other/log")),
-        (["-data-dir=/other", "--wal-dir="], Places("/other", "/other/member/wal")),
+        ([], DataPaths("/srv/etcd", "/srv/log")),
+        (["--name", "data-dir"], DataPaths("/srv/etcd", "/srv/log")),
+        (["--wal-dir", "/other/log"], DataPaths("/srv/etcd", "/other/log")),
+        (["-data-dir=/other", "--wal-dir="], DataPaths("/other", "/other/member/wal")),
     ],
 )
 def test_directory_flags_override_the_process_environment(flags, places):
     sleeping = [sys.executable, "-c", "print(flush=True); import time; time.sleep(60)", *flags]
     with subprocess.Popen(sleeping, env=DATA_AND_LOG, stdout=subprocess.PIPE) as running:
         running.stdout.readline()
-        assert places_of(running.pid) == places
+        assert process_data_paths(running.pid) == places
         running.kill()
 
 
@@ -210,11 +213,11 @@ def test_environment_file_is_parsed_like_systemd(tmp_path):
     (tmp_path / "first_start.env").write_text(
         '# for the first start\nETCD_INITIAL_CLUSTER="n1=http://a:2380,n2=http://b:2380"\n\nETCD_INITIAL_CLUSTER_STATE=new\n'
     )
-    assert variables_in(str(tmp_path / "first_start.env")) == {
+    assert read_environment_file(str(tmp_path / "first_start.env")) == {
         "ETCD_INITIAL_CLUSTER": "n1=http://a:2380,n2=http://b:2380",
         "ETCD_INITIAL_CLUSTER_STATE": "new",
     }
-    assert variables_in(str(tmp_path / "nothing")) == {}
+    assert read_environment_file(str(tmp_path / "nothing")) == {}
 
 
 def answering(code, output):
@@ -293,7 +296,7 @@ def test_without_dpkg_no_package_can_be_held():
     ],
 )
 def test_version_is_parsed_from_the_binary_output(code, output, release):
-    assert release_of(answering(code, output), "etcd") == release
+    assert binary_version(answering(code, output), "etcd") == release
 
 
 def test_the_certificates_in_a_bundle_that_expire_are_found(tmp_path):
@@ -324,4 +327,4 @@ def test_etcd_cannot_serve_with_a_certificate_that_has_expired_or_without_its_ke
 
 def test_escapes_in_an_environment_file_are_undone(tmp_path):
     (tmp_path / "env").write_text(r'A="x\\y \"z\""')
-    assert variables_in(str(tmp_path / "env")) == {"A": r'x\y "z"'}
+    assert read_environment_file(str(tmp_path / "env")) == {"A": r'x\y "z"'}

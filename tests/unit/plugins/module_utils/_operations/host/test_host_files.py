@@ -19,7 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.host_
     File,
     HostFileProblem,
     Rename,
-    settle,
+    ensure_files,
 )
 
 USER = pwd.getpwuid(os.geteuid()).pw_name
@@ -52,20 +52,20 @@ def test_missing_paths_are_created_idempotently(tmp_path):
         file(tmp_path / "etcd" / "pki" / "peer.crt", mode=0o644),
     ]
 
-    assert [Path(one.path).name for one in settle(directories, files)] == ["pki", "peer.key", "peer.crt"]
+    assert [Path(one.path).name for one in ensure_files(directories, files)] == ["pki", "peer.key", "peer.crt"]
     assert tree(tmp_path) == {
         "etcd": (0o755, None),
         "etcd/pki": (0o750, None),
         "etcd/pki/peer.crt": (0o644, "new\n"),
         "etcd/pki/peer.key": (0o600, "new\n"),
     }
-    assert settle(directories, files) == ()
+    assert ensure_files(directories, files) == ()
 
 
 def test_created_parents_are_world_readable_regardless_of_umask(tmp_path):
     before = os.umask(0o077)
     try:
-        settle([Directory(str(tmp_path / "opt" / "etcd" / "bin"), mine(0o755))], [])
+        ensure_files([Directory(str(tmp_path / "opt" / "etcd" / "bin"), mine(0o755))], [])
         assert os.umask(0o077) == 0o077
     finally:
         os.umask(before)
@@ -81,16 +81,16 @@ def test_check_mode_reports_the_same_differences_without_changes(tmp_path, is_th
     before = tree(tmp_path)
     wanted = [Directory(str(tmp_path / "pki"), mine(0o755))], [file(tmp_path / "pki" / "a.crt")]
 
-    predicted = settle(*wanted, check=True)
+    predicted = ensure_files(*wanted, check=True)
     assert tree(tmp_path) == before
-    assert settle(*wanted) == predicted
+    assert ensure_files(*wanted) == predicted
 
 
 def test_wrong_permissions_are_fixed_without_changing_content(tmp_path):
     path = tmp_path / "peer.key"
     path.write_text("new\n")
     path.chmod(0o644)
-    [difference] = settle([], [file(path, mode=0o600)])
+    [difference] = ensure_files([], [file(path, mode=0o600)])
     assert (difference.before, difference.after) == (f"{USER}:{GROUP} 0644", f"{USER}:{GROUP} 0600")
     assert (mode_of(path), path.read_text()) == (0o600, "new\n")
 
@@ -100,7 +100,7 @@ def test_secret_content_is_not_reported(tmp_path, before):
     path = tmp_path / "peer.key"
     if before:
         path.write_text(before)
-    [difference] = settle([], [file(path, "new key\n", secret=True)])
+    [difference] = ensure_files([], [file(path, "new key\n", secret=True)])
     assert "key" not in f"{difference.before} {difference.after}"
     assert path.read_text() == "new key\n"
 
@@ -113,18 +113,18 @@ def test_exclusive_directory_is_purged_idempotently(tmp_path):
     (directory / "a.crt").write_text("new\n")
     wanted = [Directory(str(directory), mine(0o700), is_exclusive=True)], [file(directory / "a.crt")]
 
-    predicted = settle(*wanted, check=True)
-    assert settle(*wanted) == predicted
+    predicted = ensure_files(*wanted, check=True)
+    assert ensure_files(*wanted) == predicted
     assert tree(directory) == {"a.crt": (0o640, "new\n")}
     assert tmp_path.exists()
-    assert settle(*wanted) == ()
+    assert ensure_files(*wanted) == ()
 
 
 def test_no_file_is_renamed_before_all_are_written(tmp_path):
     first, second = tmp_path / "peer.key", tmp_path / "nowhere" / "peer.crt"
     first.write_text("old\n")
     with pytest.raises(HostFileProblem, match="nowhere"):
-        settle([], [file(first), file(second)])
+        ensure_files([], [file(first), file(second)])
     assert first.read_text() == "old\n"
 
 
@@ -134,7 +134,7 @@ def test_files_are_renamed_in_their_order(tmp_path, monkeypatch):
     monkeypatch.setattr(
         host_files.os, "rename", lambda before, after: (rename(before, after), renamed.append(Path(after).name))
     )
-    settle([], [file(tmp_path / name) for name in ("b.key", "b.crt", "a.key", "a.crt")])
+    ensure_files([], [file(tmp_path / name) for name in ("b.key", "b.crt", "a.key", "a.crt")])
     assert renamed == ["b.key", "b.crt", "a.key", "a.crt"]
 
 
@@ -143,7 +143,7 @@ def test_leftover_temporary_file_is_overwritten_or_removed(tmp_path, wanted_cont
     path = tmp_path / "peer.key"
     path.write_text("new\n")
     (tmp_path / "peer.key.new").write_text("half of a key")
-    settle([], [file(path, wanted_content)])
+    ensure_files([], [file(path, wanted_content)])
     assert tree(tmp_path) == {"peer.key": (0o640, wanted_content)}
 
 
@@ -153,7 +153,7 @@ def test_file_is_private_until_its_owner_is_set(tmp_path, monkeypatch):
     monkeypatch.setattr(
         host_files, "_set_access", lambda path, access: (modes.append(mode_of(Path(path))), give(path, access))
     )
-    settle([], [file(tmp_path / "peer.key", mode=0o644)])
+    ensure_files([], [file(tmp_path / "peer.key", mode=0o644)])
     assert modes[0] == 0o600
 
 
@@ -164,12 +164,12 @@ def test_symlink_is_replaced_without_changing_its_target(tmp_path, content):
     elsewhere.chmod(0o604)
     link.symlink_to(elsewhere)
 
-    predicted = settle([], [file(link)], check=True)
-    assert settle([], [file(link)]) == predicted
+    predicted = ensure_files([], [file(link)], check=True)
+    assert ensure_files([], [file(link)]) == predicted
     assert [one.path for one in predicted] == [str(link)]
     assert not link.is_symlink()
     assert (elsewhere.read_text(), mode_of(elsewhere)) == (content, 0o604)
-    assert settle([], [file(link)]) == ()
+    assert ensure_files([], [file(link)]) == ()
 
 
 @pytest.mark.parametrize(
@@ -187,7 +187,7 @@ def test_conflicting_path_is_reported_before_any_change(tmp_path, directories, f
     (tmp_path / "a-directory").mkdir()
     before = tree(tmp_path)
     with pytest.raises(HostFileProblem, match=message):
-        settle(
+        ensure_files(
             [Directory(str(tmp_path / name), mine(0o755)) for name in directories],
             [file(tmp_path / name) for name in files],
             check,
@@ -202,7 +202,7 @@ def test_conflicting_path_is_reported_before_any_change(tmp_path, directories, f
 def test_unknown_owner_is_reported_before_any_change(tmp_path, owner, group, message):
     (tmp_path / "a.crt").write_text("old\n")
     with pytest.raises(HostFileProblem, match=message):
-        settle(
+        ensure_files(
             [Directory(str(tmp_path / "pki"), mine(0o755))],
             [File(str(tmp_path / "a.crt"), b"new\n", Access(owner, group, 0o644))],
         )
@@ -211,22 +211,22 @@ def test_unknown_owner_is_reported_before_any_change(tmp_path, owner, group, mes
 
 def test_owners_may_be_given_by_number(tmp_path):
     access = Access(str(os.geteuid()), str(os.getegid()), 0o644)
-    settle([], [File(str(tmp_path / "a.crt"), b"new\n", access)])
-    assert settle([], [File(str(tmp_path / "a.crt"), b"new\n", access)]) == ()
+    ensure_files([], [File(str(tmp_path / "a.crt"), b"new\n", access)])
+    assert ensure_files([], [File(str(tmp_path / "a.crt"), b"new\n", access)]) == ()
 
 
 def test_binary_and_settings_are_replaced_together_idempotently(tmp_path):
     (tmp_path / "new").write_text("3.7")
     (tmp_path / "etcd").write_text("3.6")
     renames = [Rename(str(tmp_path / "new"), str(tmp_path / "etcd"))]
-    predicted = settle([], [file(tmp_path / "etcd.env")], check=True, renames=renames)
+    predicted = ensure_files([], [file(tmp_path / "etcd.env")], check=True, renames=renames)
     assert (tmp_path / "etcd").read_text() == "3.6"
-    assert settle([], [file(tmp_path / "etcd.env")], renames=renames) == predicted
+    assert ensure_files([], [file(tmp_path / "etcd.env")], renames=renames) == predicted
     assert [Path(one.path).name for one in predicted] == ["etcd", "etcd.env"]
     assert {path.name: path.read_text() for path in tmp_path.iterdir()} == {"etcd": "3.7", "etcd.env": "new\n"}
-    assert settle([], [file(tmp_path / "etcd.env")], renames=renames) == ()
+    assert ensure_files([], [file(tmp_path / "etcd.env")], renames=renames) == ()
 
 
 def test_missing_rename_source_is_reported(tmp_path):
     with pytest.raises(HostFileProblem, match=f"neither {tmp_path}/new nor {tmp_path}/etcd exists. Copy"):
-        settle([], [], renames=[Rename(str(tmp_path / "new"), str(tmp_path / "etcd"))])
+        ensure_files([], [], renames=[Rename(str(tmp_path / "new"), str(tmp_path / "etcd"))])

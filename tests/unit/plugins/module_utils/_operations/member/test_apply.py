@@ -11,8 +11,8 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.identity import Identity
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import ABSENT, PRESENT, PROMOTED, Goal
-from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.server import nobody_can_log_in
-from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Alarm, Member, OpenHealth
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.server import login_unavailable
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Alarm, EndpointHealth, Member
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import ApplyFailed, Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.member import apply as apply_module
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.member import retries
@@ -396,8 +396,8 @@ def test_unresponsive_cluster_gets_time_for_an_election():
 @pytest.mark.parametrize(("times", "end"), [(3, "done"), (1000, "no_quorum")])
 def test_login_failure_gets_time_for_an_election(times, end, monkeypatch):
     """This also applies to the first observation."""
-    leaderless = OpenHealth("http://10.0.0.1:2379", trouble="RAFT NO LEADER")
-    cluster, refused = ScriptedCluster(1), [nobody_can_log_in((leaderless,))] * times
+    leaderless = EndpointHealth("http://10.0.0.1:2379", trouble="RAFT NO LEADER")
+    cluster, refused = ScriptedCluster(1), [login_unavailable((leaderless,))] * times
     observe = apply_module.observe
 
     def look(pool):

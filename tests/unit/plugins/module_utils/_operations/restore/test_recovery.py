@@ -10,7 +10,7 @@ from dataclasses import replace
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
-from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.recovery import Consent, Remains
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.recovery import Consent, SurvivingData
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import recovery
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.recovery import decide
@@ -22,7 +22,7 @@ from ..scripted_cluster import ScriptedCluster, ScriptedEndpoint
 SURVIVOR, LOST = left("m1"), blank("m2")
 
 
-def refused(cluster: ScriptedCluster, *hosts: Remains, survivor: str = "") -> Refused:
+def refused(cluster: ScriptedCluster, *hosts: SurvivingData, survivor: str = "") -> Refused:
     with cluster.pool() as pool, pytest.raises(Refused) as found:
         decide(pool, hosts, ("m3",), Consent(survivor), cluster.clock)
     return found.value
