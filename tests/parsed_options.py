@@ -9,16 +9,17 @@ from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import parser
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.desired import desired_state
 
 PARSE_OPTIONS = {
     "name": "Parse the options",
-    "ansible.builtin.include_role": {"name": "quorum.etcd.etcd_cluster", "tasks_from": "common/check_options.yml"},
+    "ansible.builtin.include_role": {"name": "quorum.etcd.etcd_cluster", "tasks_from": "phases/options.yml"},
     "vars": {"etcd_cluster__entry_point": "status"},
 }
 """A task that parses all variables. As `status`, it accepts temporary directories and hosts outside the group."""
 
 
-def with_options(variables):
+def with_options(variables, entry_point="main"):
     """The variables, whose templates must be trusted, together with their parsed values."""
 
     def read(name, values):
@@ -29,4 +30,5 @@ def with_options(variables):
 
     values = parser.parse(variables, read).values
     options = {name.removeprefix(parser.PREFIX): value for name, value in values.items()}
+    options["desired"] = desired_state(options, entry_point, check_mode=False)
     return {**variables, "etcd_cluster__options": options}

@@ -29,6 +29,7 @@ ROLE = Path(__file__).resolve().parents[1] / "roles" / "etcd_cluster"
 HOSTS = ["n1", "n2", "n3"]
 AROUND = {
     "inventory_hostname": "n1",
+    "ansible_check_mode": False,
     "groups": {"all": HOSTS, "etcd": HOSTS},
     "ansible_play_batch": HOSTS,
     "hostvars": {name: {"inventory_dir": "/srv/inventory"} for name in HOSTS},
@@ -46,12 +47,10 @@ class Role:
 
     def __init__(self) -> None:
         self._loader = DataLoader()
-        (task,) = self._read("tasks/common/check_options.yml")
         specs = self._read("meta/argument_specs.yml")["argument_specs"].values()
         self._options = {name: option for spec in specs for name, option in spec["options"].items()}
         internal = [self._read(f"vars/main/{path.name}") for path in sorted((ROLE / "vars" / "main").glob("*.yml"))]
         self._variables = {**self._read("defaults/main.yml"), **dict(ChainMap(*internal)), **AROUND}
-        self._of_the_task = task["vars"]
 
     def _read(self, path: str) -> Any:
         try:
@@ -68,7 +67,7 @@ class Role:
 
     def _parse(self, variables: Mapping[str, Any]) -> dict[str, Any]:
         """Runs the role's action for a host that has no member yet."""
-        known = {**self._variables, **variables, **self._of_the_task}
+        known = {**self._variables, **variables}
         task = Task()
         entry_point = next((ENTRY_POINTS[name] for name in variables if name in ENTRY_POINTS), "main")
         task.args = {"entry_point": entry_point}

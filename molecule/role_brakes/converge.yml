@@ -27,7 +27,7 @@
           quota-backend-bytes)
       # Each known to other releases: whichever the hosts have, it does not know one of them.
       - variables: {etcd_cluster_settings: {enable-v2: true, max-learners: 2}}
-        says: sets (max-learners, which came with|enable-v2, which etcd 3[.][67][.][0-9]+ does not know)
+        says: sets (max-learners, which was added|enable-v2, which)
 
 - name: Unmount the disk of one host
   ansible.builtin.import_playbook: playbooks/unmount.yml

@@ -4,9 +4,7 @@
   vars:
     refused_runs:
       - variables: {}
-        says: >-
-          (?s)(?=.*most likely a firewall drops what is sent to port 2379)(?=.*No route to host; most likely a firewall
-          rejects connections to port 2379)(?=.*2379 and 2380)
+        says: (?s)(?=.*firewall drops.*port 2379)(?=.*No route to host.*firewall rejects.*port 2379)(?=.*2380)
 
 - name: Open only the ports for clients
   ansible.builtin.import_playbook: playbooks/open_client_ports.yml
@@ -16,7 +14,7 @@
   vars:
     refused_runs:
       - variables: {}
-        says: "etcd1 does not reach it.*firewall.*port 2380 from the other members, and to port 2379 from clients"
+        says: "etcd1 cannot reach it.*firewall.*port 2380 from the other members, and to port 2379 from clients"
 
 - name: Let the role open the ports
   ansible.builtin.import_playbook: quorum.etcd.deploy

@@ -77,7 +77,7 @@
         says: "-e etcd_cluster_recover_from=etcd3"
       - playbook: quorum.etcd.recover
         arguments: "{{ consent }}"
-        killed_at: Put the new data in their place
+        killed_at: Activate the restored data
       - playbook: quorum.etcd.recover
         arguments: "{{ consent }}"
       - playbook: quorum.etcd.recover

@@ -88,7 +88,7 @@
         refused_playbook: quorum.etcd.deploy
         refused_runs:
           - variables: {etcd_cluster_remove_unlisted: true, etcd_cluster_wipe_stale_data: true}
-            says: Its member was removed from the cluster, which runs elsewhere. Set etcd_cluster_endpoints
+            says: was removed from a cluster.*Set etcd_cluster_endpoints
 
 - name: Move the cluster to two other hosts
   ansible.builtin.import_playbook: quorum.etcd.deploy

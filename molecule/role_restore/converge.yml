@@ -21,7 +21,7 @@
     folder: "{{ lookup('ansible.builtin.env', 'MOLECULE_EPHEMERAL_DIRECTORY') }}"
     runs:
       - {playbook: quorum.etcd.restore, says: + etcd1  restore, arguments: [--check, --diff]}
-      - {playbook: quorum.etcd.restore, killed_at: Put the new data}
+      - {playbook: quorum.etcd.restore, killed_at: Activate the restored data}
       - {playbook: quorum.etcd.restore, killed_at: Check that another host reaches etcd}
       - {playbook: quorum.etcd.restore}
       - {playbook: quorum.etcd.restore, changes: false}

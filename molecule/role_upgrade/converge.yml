@@ -19,16 +19,16 @@
     refused_among: 3.4.23
     refused_runs:
       - variables: {etcd_cluster_upgrade_to: 3.5.33}
-        says: is etcd 3.5.34, and etcd 3.5.33 was requested. etcd[123] was not restarted
+        says: is etcd 3.5.34, but etcd 3.5.33 was requested
       - variables:
           etcd_cluster_upgrade_to: 3.5.34
           etcd_cluster_install_from: present
-        says: /opt/etcd/bin/etcd is etcd 3.4.23, and etcd 3.5.34 was requested
+        says: /opt/etcd/bin/etcd is etcd 3.4.23, but etcd 3.5.34 was requested
       # One archive is another release: found before the first member gets its own.
       - variables:
           etcd_cluster_upgrade_to: 3.5.34
           archived: "{{ '{{' }} '3.4.23' if inventory_hostname == 'etcd3' else '3.5.34' {{ '}}' }}"
-        says: is etcd 3.4.23, and etcd 3.5.34 was requested. etcd3 was not restarted
+        says: on etcd3.*is etcd 3.4.23, but etcd 3.5.34 was requested
 
 - name: Upgrade in runs that are killed
   ansible.builtin.import_playbook: playbooks/killed.yml

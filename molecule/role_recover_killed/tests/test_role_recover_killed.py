@@ -17,4 +17,4 @@ def test_it_was_killed_while_the_new_data_took_the_place_of_the_old(capsys):
     points = (Path(os.environ["MOLECULE_EPHEMERAL_DIRECTORY"]) / "kills" / "recover").read_text().splitlines()
     with capsys.disabled():
         print(f"\n[measured] killed at {len(points)} points")
-    assert any("Put the new data in their place" in point for point in points)
+    assert any("Activate the restored data" in point for point in points)

@@ -7,9 +7,9 @@
   vars:
     killed_at:
       - Test the configuration
-      - Write the settings of the first start
+      - Write the (bootstrap|join) settings
       - Start
-      - (Wait until all members|Promote)
+      - Wait until
       - no task at all
   tasks:
     - name: Deploy until the task
@@ -24,4 +24,6 @@
       loop: "{{ killed_at }}"
       loop_control:
         loop_var: killed_task
+      register: deployed
       changed_when: true
+      failed_when: deployed.rc != 0 or (deployed.stdout_lines[-1] == 'killed') == (killed_task == 'no task at all')

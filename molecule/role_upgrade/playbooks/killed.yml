@@ -8,9 +8,9 @@
   vars:
     killed_runs:
       - [no task at all, --check, --diff]
-      - [Gather the release of the program]
-      - [Remove the temporary files]
+      - [Read the version of the binary]
       - [Restart etcd]
+      - [Verify that all members run]
       - [no task at all]
   tasks:
     - name: Upgrade until the task
@@ -25,4 +25,6 @@
       loop: "{{ killed_runs }}"
       loop_control:
         loop_var: killed_run
+      register: upgraded
       changed_when: true
+      failed_when: upgraded.rc != 0 or (upgraded.stdout_lines[-1] == 'killed') == (killed_run[0] == 'no task at all')

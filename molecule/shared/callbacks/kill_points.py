@@ -40,6 +40,7 @@ READS = {
         "evaluate",
         "given_certificate_check",
         "member_preflight",
+        "role_check",
         "role_options",
         "show",
     )
@@ -114,5 +115,5 @@ def point_after(task: Any) -> str:
     """The task by its place and, within the moves of a plan, by the move that it is part of."""
     file, _, line = task.get_path().rpartition(":")
     move = task.get_vars().get("etcd_cluster__move")
-    turn = f"{move['action']} {move['member']['name'] or 'cluster'}: " if move else ""
+    turn = f"{move['action']} {move['name'] or 'cluster'}: " if move else ""
     return f"{turn}after {Path(file).parent.name}/{Path(file).name}:{line} ({task.name})"

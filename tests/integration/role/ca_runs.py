@@ -18,29 +18,30 @@ import yaml
 from tests.ansible_playbook import PlaybookRun, TaskEnded, TaskStarted
 from tests.parsed_options import PARSE_OPTIONS
 
-PARTS = (
-    "tls/read_ca",
-    "common/gather",
-    "tls/plan_certificates",
-    "tls/check_ca",
-    "tls/protect_ca",
-    "tls/prepare_certificates",
-    "change/stage",
-    "change/commit",
-)
+PARTS = {
+    "phases/preflight": True,
+    "ca/protect": "etcd_cluster__pending.protect_ca",
+    "ca/create": "etcd_cluster__pending.create_ca",
+    "rotation/renew": True,
+}
+"""Task files and their conditions."""
 TO_THE_CERTIFICATES = [
     {
         "hosts": "etcd",
         "gather_facts": False,
         "any_errors_fatal": True,
-        "tasks": [PARSE_OPTIONS]
+        "tasks": [{"import_role": PARSE_OPTIONS["ansible.builtin.include_role"], "vars": PARSE_OPTIONS["vars"]}]
         + [
             {
                 "name": "The role",
                 "ansible.builtin.include_role": {"name": "quorum.etcd.etcd_cluster", "tasks_from": f"{part}.yml"},
-                "vars": {"etcd_cluster__parts": ["certificates"], "etcd_cluster__lease": {"holder": {"run_id": ""}}},
+                "vars": {
+                    "etcd_cluster__new_ca_dir": "{{ etcd_cluster__options.ca_dir }}",
+                    "etcd_cluster__lease": {"holder": {"run_id": ""}},
+                },
+                "when": condition,
             }
-            for part in PARTS
+            for part, condition in PARTS.items()
         ],
     }
 ]

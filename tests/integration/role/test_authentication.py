@@ -13,36 +13,33 @@ from typing import Any
 import yaml
 
 from etcd_testbed import Cluster
-from tests.ansible_playbook import TaskEnded, run
-from tests.parsed_options import PARSE_OPTIONS
+from tests.ansible_playbook import ROOT, TaskEnded, run
 
 PASSWORD = "sesame-of-the-role"
 
 
-def played(cluster: Cluster, folder: Path, *parts: str, **variables: Any) -> list[TaskEnded]:
-    """These parts of the role, for a cluster that was planned and has its quorum; no etcdctl is found anywhere."""
+def task_in(phase: str) -> dict[str, Any]:
+    """The task of this phase of the role that calls etcd_authentication."""
+    tasks = yaml.safe_load((ROOT / f"roles/etcd_cluster/tasks/phases/{phase}.yml").read_text())
+    (task,) = (task for task in tasks if "quorum.etcd.etcd_authentication" in task)
+    return task
+
+
+def played(cluster: Cluster, folder: Path, *phases: str, accept: tuple[str, ...] = ()) -> list[TaskEnded]:
+    """Runs the tasks as for a planned cluster with quorum. No etcdctl is in PATH."""
     play = {
         "hosts": "localhost",
         "gather_facts": False,
         "environment": {"PATH": "/nowhere"},
         "module_defaults": {"group/quorum.etcd.etcd": cluster.connection},
-        "vars": {"etcd_cluster_address": "127.0.0.1", **variables},
-        "tasks": [PARSE_OPTIONS]
-        + [
-            {
-                "ansible.builtin.include_role": {
-                    "name": "quorum.etcd.etcd_cluster",
-                    "tasks_from": f"common/{part}.yml",
-                },
-                "vars": {
-                    "etcd_cluster_root_password": PASSWORD,
-                    "etcd_cluster__plan": {"quorum": {"healthy": 1, "size": 1}},
-                    "etcd_cluster__query_host": "localhost",
-                    **variables,
-                },
-            }
-            for part in parts
-        ],
+        "vars": {
+            "etcd_cluster__root_password": PASSWORD,
+            "etcd_cluster__options": {"accept": list(accept), "wait_timeout": 120},
+            "etcd_cluster__desired": {"manages_authentication": True},
+            "etcd_cluster__pending": {"has_quorum": True},
+            "etcd_cluster__query_host": "localhost",
+        },
+        "tasks": [task_in(phase) for phase in phases],
     }
     (folder / "play.yml").write_text(yaml.safe_dump([play]))
     events = run([str(folder / "play.yml"), "-i", "localhost,", "-c", "local"], folder)
@@ -53,16 +50,8 @@ def test_a_cluster_with_clients_is_refused_in_the_plan_and_enabled_with_consent(
     with Cluster(size=1) as cluster:
         cluster.put("a", "client")
 
-        refused = played(cluster, tmp_path, "plan_authentication", "enable_authentication")
-        accepted = played(
-            cluster,
-            tmp_path,
-            "plan_authentication",
-            "enable_authentication",
-            "plan_authentication",
-            "enable_authentication",
-            etcd_cluster_accept=["would_lock_out_clients"],
-        )
+        refused = played(cluster, tmp_path, "plan", "verify")
+        accepted = played(cluster, tmp_path, "plan", "verify", "plan", "verify", accept=("would_lock_out_clients",))
 
     assert [event.outcome for event in refused] == ["failed"]
     assert refused[0].name.endswith("Plan to enable authentication")

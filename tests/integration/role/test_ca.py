@@ -97,7 +97,7 @@ def leave_out(controller: Controller) -> None:
 @pytest.mark.expensive
 def test_cas_are_created_for_their_owner_alone_and_a_run_that_was_killed_is_finished(controller):
     controller.variables["etcd_cluster_ca_passphrase"] = PASSPHRASE
-    killed = controller.run(killed_at="Create the requests of the CAs")
+    killed = controller.run(killed_at="Create the CA signing requests")
     key = (controller.ca / "ca.key").read_bytes()
     assert killed.ok
     assert b"BEGIN ENCRYPTED PRIVATE KEY" in key
@@ -163,7 +163,7 @@ def test_a_controller_without_the_collection_is_told_before_anything_is_changed(
     (hidden / "community" / "crypto" / "galaxy.yml").write_text("namespace: community\nname: crypto\nversion: 1.0.0\n")
     later.environment["ANSIBLE_COLLECTIONS_PATH"] = f"{later.folder / 'collections'}:{COLLECTIONS}"
     nothing_to_sign = later.run()
-    assert nothing_to_sign.changed == ["Take permissions on the CAs away from other users"], nothing_to_sign.failures
+    assert nothing_to_sign.changed == ["Restrict the CA permissions"], nothing_to_sign.failures
 
     leave_out(later)
     before = contents(later.pki)

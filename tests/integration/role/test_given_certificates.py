@@ -30,20 +30,19 @@ def vaulted(data):
 def play(pki, *arguments, **files):
     """Returns the result of the last task. All paths are relative."""
     options = {"tls": True, "certificates": "given", "address": "127.0.0.1", "ca_cert": "bundle"}
+    options.update(config_dir=str(pki.folder / "etc"), data_dir=str(pki.folder / "data"))
     options.update(server_cert="certificate", server_key="key", client_cert="leaf", client_key="key", **files)
     tasks = [
         PARSE_OPTIONS,
-        *(
-            {"ansible.builtin.import_role": {"name": "quorum.etcd.etcd_cluster", "tasks_from": f"tls/{name}.yml"}}
-            for name in ("check_given", "read_ca")
-        ),
+        {"ansible.builtin.import_role": {"name": "quorum.etcd.etcd_cluster", "tasks_from": "phases/preflight.yml"}},
         {"ansible.builtin.debug": {"msg": REPORT}},
     ]
     variables = {f"etcd_cluster_{name}": value for name, value in options.items()}
     pki["play.yml"] = yaml.safe_dump(
-        [{"hosts": "localhost", "gather_facts": False, "tasks": tasks, "vars": variables}]
+        [{"hosts": "etcd", "connection": "local", "gather_facts": False, "tasks": tasks, "vars": variables}]
     ).encode()
-    ended = run([str(pki.folder / "play.yml"), "-vvv", *arguments], pki.folder)
+    pki["hosts"] = b"[etcd]\nn1"
+    ended = run([str(pki.folder / "play.yml"), f"--inventory={pki.folder / 'hosts'}", "-vvv", *arguments], pki.folder)
     assert pki["leaf.key"].decode().splitlines()[2] not in repr(ended)
     return ended[-1].result
 

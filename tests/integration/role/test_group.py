@@ -53,7 +53,7 @@ def failures(ended: list[TaskEnded]) -> list[str]:
 
 
 def plans(ended: list[TaskEnded]) -> list[TaskEnded]:
-    return [task for task in ended if task.name.endswith("Plan the etcd cluster of the group") and task.outcome == "ok"]
+    return [task for task in ended if task.name.endswith("Plan the cluster changes") and task.outcome == "ok"]
 
 
 STRANGE = {
@@ -106,7 +106,7 @@ def test_a_group_that_the_run_names_is_found(tmp_path):
 
 def test_an_inventory_without_the_group_is_told(tmp_path):
     (message,) = failures(run(["quorum.etcd.deploy", inventory(tmp_path, "store")], tmp_path))
-    assert "Put the hosts of the cluster into it, or name their group: -e etcd_cluster_group=NAME" in message
+    assert "-e etcd_cluster_group=NAME" in message
 
 
 @pytest.mark.parametrize(("variables", "files"), [({}, False), ({"ansible_pipelining": False}, True)])

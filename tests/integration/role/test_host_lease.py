@@ -311,18 +311,18 @@ def lose_one(lab: Lab) -> dict[str, Any]:
 @pytest.mark.parametrize("fault", [fail_on_one, fail_once, lose_one])
 def test_a_run_that_fails_anywhere_releases_the_lease_on_every_host(lab, fault):
     def part_of_the_role(name: str) -> dict[str, Any]:
-        role = {"name": "quorum.etcd.etcd_cluster", "tasks_from": f"common/{name}"}
+        role = {"name": "quorum.etcd.etcd_cluster", "tasks_from": f"lease/{name}"}
         return {"name": name, "ansible.builtin.include_role": role}
 
     # All hosts are this machine, so each one gets a directory of its own.
-    host = "{{ etcd_cluster__one | default(inventory_hostname) }}"
+    host = "{{ etcd_cluster__item | default(inventory_hostname) }}"
     block = {
         "name": "Roll",
         "any_errors_fatal": True,
         "vars": {"etcd_cluster_group": "all", "etcd_cluster_address": "127.0.0.1"},
         "module_defaults": {"quorum.etcd.etcd_host_lease": {"directory": f"{lab.folder}/{host}"}},
-        "block": [PARSE_OPTIONS, part_of_the_role("take_lease"), fault(lab)],
-        "always": [part_of_the_role("release_lease")],
+        "block": [{**PARSE_OPTIONS, "vars": {"etcd_cluster__entry_point": "maintain"}}, part_of_the_role("take"), fault(lab)],
+        "always": [part_of_the_role("release")],
     }
     playbook = lab.folder / "group.yml"
     playbook.write_text(

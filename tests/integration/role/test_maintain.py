@@ -17,7 +17,7 @@ from etcd_testbed.writer import Writer
 from tests import ansible_playbook
 from tests.ansible_playbook import TaskEnded
 
-ROOM, DEFRAGMENTATION = "Make room where a database is full", "Defragment the members"
+ROOM, DEFRAGMENTATION = "Free database space", "Defragment the members"
 
 
 class Maintenance:

@@ -23,7 +23,7 @@ PASSWORD = " sesame of the vault"
 
 def parse(result, entry_point="main", **variables):
     """Tasks that parse the variables and save the options to the file `result`."""
-    role = {"name": ROLE, "tasks_from": "common/check_options.yml", "public": True}
+    role = {"name": ROLE, "tasks_from": "phases/options.yml", "public": True}
     content = "{{ etcd_cluster__options | to_json }}"
     tasks = [{"include_role": role}, {"copy": {"dest": "{{ playbook_dir }}/" + result, "content": content}}]
     return {"block": tasks, "vars": {"etcd_cluster__entry_point": entry_point, **variables}}

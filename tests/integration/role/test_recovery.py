@@ -166,4 +166,4 @@ def test_where_no_host_can_be_reached_the_playbook_fails(tmp_path):
         for task in run(["quorum.etcd.recover", f"--inventory={hosts}"], tmp_path)
         if task.outcome == "failed"
     ]
-    assert [words.partition(".")[0] for words in failed] == ["None of the hosts of the group can be reached"]
+    assert [words.partition(".")[0] for words in failed] == ["No host in the group is reachable"]

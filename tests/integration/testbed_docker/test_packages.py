@@ -143,8 +143,8 @@ class AptHost:
 
     def stages(self, *given: Mapping[str, object]) -> list[str]:
         """What the part of the role that stages a release says to each of these variables, all of which are wrong."""
-        none_found = {"etcd_cluster__found": {"version": None}}
-        role = {"name": "quorum.etcd.etcd_cluster", "tasks_from": "install/stage.yml"}
+        none_found = {"etcd_cluster__observed": {"version": None}}
+        role = {"name": "quorum.etcd.etcd_cluster", "tasks_from": "download/{{ etcd_cluster__options.install_from }}.yml"}
         stage = {"name": "Stage", "ansible.builtin.include_role": role}
         goes_on = {"name": "Go on", "ansible.builtin.meta": "noop"}
         tasks: list[dict[str, object]] = [
@@ -156,7 +156,7 @@ class AptHost:
         )
         ended = run(["-i", str(self.folder / "hosts.yml"), str(self.folder / "stage.yml")], self.folder)
         assert self.leftovers == ""
-        return [task.result["msg"] for task in ended if task.outcome == "failed" and " Stop, since " in f" {task.name}"]
+        return [task.result["msg"] for task in ended if task.outcome == "failed" and "staging failure" in task.name]
 
     @property
     def leftovers(self) -> str:
@@ -248,13 +248,13 @@ def test_a_release_that_fails_is_rolled_back_unless_it_has_migrated_the_data(dep
 
 def refuses_packages(host: AptHost) -> None:
     words = host.stops("upgrade", release=f"={NEW}*", etcd_cluster_upgrade_to=NEW)
-    assert f"is etcd {ANOTHER}+vendor, and etcd {NEW} was requested" in words
+    assert f"is etcd {ANOTHER}+vendor, but etcd {NEW} was requested" in words
     unknown, too_large = host.stages({"release": "=3.7.9*"}, {"release": f"={TOO_LARGE}*"})
     assert "Version '3.7.9*' for 'etcd-server' was not found" in unknown
-    assert "/usr/bin has too little room for the release: unpacked it needs 16.76 TB, and" in too_large
+    assert "/usr/bin on etcd1: 18.4 TB needed" in too_large
     host.root(PIN, NEW)
     (pinned,) = host.stages({"release": f"={NEW}-*"})
-    assert f"no available installation candidate for etcd-server={NEW}-* (Most likely a pin of apt forbids" in pinned
+    assert f"no available installation candidate for etcd-server={NEW}-* (An apt pin" in pinned
     host.root("rm /etc/apt/preferences.d/etcd")
 
 
@@ -268,11 +268,11 @@ def refuses_an_archive_without_room(host: AptHost) -> None:
         "etcd_cluster_archive_checksum": archive.with_name(f"{archive.name}.checksum").read_text(),
     }
     some, less = host.stages(*({**variables, "etcd_cluster_program_dir": f"/opt/{one}"} for one in ("some", "less")))
-    assert "etcd1 cannot stage the release, and no member was restarted: /opt/some has too little room" in some
+    assert "Not enough disk space in /opt/some on etcd1" in some
     needed, free = map(float, re.findall(r"([0-9.]+) MB", some))
-    assert 49 - archive.stat().st_size / 2**20 < free < needed
+    assert 51 - archive.stat().st_size / 10**6 < free < needed
     assert "No space left on device" in less
-    assert re.search(r"[(]5[.]00 MB are free in /opt/less, and the archive alone has [0-9.]+ MB[.][)]$", less)
+    assert re.search(r"/opt/less has 5[.]2 MB free, and the archive alone is [0-9.]+ MB", less)
 
 
 def goes_up_and_down(host: AptHost) -> None:
@@ -293,8 +293,9 @@ def goes_up_and_down(host: AptHost) -> None:
 def restarts_a_program_that_was_replaced_by_hand(host: AptHost) -> None:
     host.root(BY_HAND, OLD, BEFORE)
     words = host.stops("restart", etcd_cluster_install_from="present")
-    assert f"its program is etcd {BEFORE}, and the data of the cluster need etcd 3.6" in words
+    assert words.startswith("Refused (version_unsupported)")
+    assert BEFORE in words
     host.root(LOWER)
     ended = host.plays("restart", "--check", "--diff", etcd_cluster_install_from="present")
-    (written,) = (task.result["diff"] for task in ended if task.name.endswith("Stage the files that differ"))
+    (written,) = (task.result["diff"] for task in ended if task.name.endswith("Stage the changed files"))
     assert 'ETCD_EXPERIMENTAL_COMPACTION_BATCH_LIMIT="2000"' in str(written)
