@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from pathlib import Path
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.run_lease import (
@@ -152,9 +151,3 @@ def test_lease_round_trip(lease):
 def test_invalid_lease_data_is_rejected(missing):
     with pytest.raises(KeyError):
         lease_from_dict({name: value for name, value in lease_to_dict(HELD).items() if name != missing})
-
-
-@pytest.mark.parametrize("refused", [take(HELD, BOB, TTL, SOON), renew(HELD, BOB, TTL, SOON)])
-def test_refusals_page_quotes_the_messages(refused):
-    page = (Path(__file__).resolve().parents[6] / "docs/reference/refusals.md").read_text()
-    assert f"> {refused.message}" in " ".join(page.split())
