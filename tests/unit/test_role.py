@@ -13,7 +13,8 @@ import pytest
 import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
-from ansible_collections.quorum.etcd.plugins.filter.settings_as_environment import settings_as_environment
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role import registry
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.context import PREFIX
 
 from tests.parsed_options import with_options
 
@@ -47,11 +48,6 @@ ENTRY_POINTS = {
     "replace": "replace",
 }
 """The playbook of each."""
-ACTIONS = (
-    "downgrade", "enable_downgrade", "promote", "remove", "restart", "start", "take_snapshot", "update_peer_urls",
-    "upgrade", "wipe",
-)  # fmt: skip
-"""Those of a plan that have a file of tasks."""
 INTERNAL_FILES = sorted((ROLE / "vars" / "main").glob("*.yml"))
 INTERNAL = {name: value for path in INTERNAL_FILES for name, value in yaml.safe_load(path.read_text()).items()}
 TYPES = {"str": str, "int": int, "bool": bool, "list": list, "dict": dict, "raw": object}
@@ -99,37 +95,27 @@ def files_of(*folders: str) -> list[Path]:
     return sorted(path for folder in folders for path in (ROLE / folder).rglob("*") if path.is_file())
 
 
-def test_the_tasks_are_the_entry_points_and_rooms_for_the_rest():
-    tasks = ROLE / "tasks"
-    assert {path.stem for path in tasks.glob("*.yml")} == set(ENTRY_POINTS)
-    assert {path.name for path in tasks.iterdir() if path.is_dir()} == {
-        "change", "common", "install", "moves", "recover", "restore", "tls", "upgrade",
-    }  # fmt: skip
+def test_the_top_level_task_files_are_the_entry_points():
+    assert {path.stem for path in (ROLE / "tasks").glob("*.yml")} == set(ENTRY_POINTS)
 
 
-def test_every_file_of_tasks_is_used():
+def test_task_files_and_their_references_match():
+    """The core names the files in moves/ and rotation/; its own tests check that they exist."""
     text = "\n".join(path.read_text() for path in files_of("tasks"))
-    rooms = [path for path in files_of("tasks") if path.parent.name != "tasks"]
-    unused = [path.name for path in rooms if f"{path.parent.name}/{path.name}" not in text]
-    # These are named by a variable: an action of the plan, and where etcd comes from.
-    assert set(unused) <= {f"{action}.yml" for action in ACTIONS} | {
-        f"{step}_{choice}.yml" for step in ("from", "stage", "place") for choice in ("package", "archive", "present")
+    named = set(re.findall(r"(?:_tasks|file): ([\w/]+\.yml)$", text, re.MULTILINE)) - {"plan.yml"}
+    nested = {f"{path.parent.name}/{path.name}" for path in files_of("tasks") if path.parent.name != "tasks"}
+    assert named <= nested
+    assert {name for name in nested - named if not name.startswith(("moves/", "rotation/"))} == {
+        "backup/schedule.yml",
+        "backup/unschedule.yml",
+        "download/package.yml",
     }
 
 
-@pytest.mark.parametrize(
-    "path",
-    # A restore enables nothing, and neither does a recovery.
-    [
-        path
-        for path in files_of("tasks")
-        if "tasks: common/carry_out_plan.yml" in path.read_text() and path.stem not in ("restore", "recover_members")
-    ],
-    ids=lambda path: path.stem,
-)
-def test_whoever_would_be_locked_out_by_authentication_is_found_before_anything_is_changed(path):
-    text = path.read_text()
-    assert 0 < text.find("common/plan_authentication.yml") < text.find("common/carry_out_plan.yml")
+def test_the_registry_has_exactly_the_rules_that_the_role_calls():
+    text = "\n".join(path.read_text() for path in files_of("tasks", "vars", "templates"))
+    assert set(re.findall(r"role_value', '(\w+)'", text)) == set(registry.VALUES)
+    assert set(re.findall(r"role_check:\s+name: (\w+)", text)) == set(registry.CHECKS)
 
 
 @pytest.mark.parametrize("path", files_of("defaults", "vars", "tasks"), ids=lambda path: str(path.relative_to(ROLE)))
@@ -183,38 +169,32 @@ def test_a_variable_carries_the_roles_name_or_is_one_of_ansible(name):
     assert name.startswith("etcd_cluster__" if name in INTERNAL else "etcd_cluster_") or name == "ansible_pipelining"
 
 
+def variables_in_the_role() -> list[str]:
+    """Every mention of a variable in the role's files, and of a private one in its Python rules."""
+    text = "\n".join(path.read_text() for path in files_of("defaults", "vars", "tasks", "templates"))
+    rules = "\n".join(path.read_text() for path in Path(registry.__file__).parent.glob("*.py"))
+    read_by_rules = re.findall(r'(?:context|self)(?:\[|\.results\()"(\w+)"', rules)
+    return re.findall(r"(?<!quorum\.etcd\.)\betcd_cluster_\w+", text) + [PREFIX + name for name in read_by_rules]
+
+
 def test_every_variable_that_the_role_reads_exists():
-    """A name that is misspelt would only show on the host that comes so far."""
-    files = [
-        path
-        for folder in ("defaults", "vars", "tasks", "templates")
-        for path in (ROLE / folder).rglob("*")
-        if path.is_file()
-    ]
-    text = "\n".join(path.read_text() for path in files)
-    made = set(re.findall(r"(?:register|loop_var|index_var): (etcd_cluster__\w+)", text)) | set(
-        re.findall(r"^\s+(etcd_cluster__\w+):", text, re.MULTILINE)
-    )
-    used = set(re.findall(r"(?<!quorum\.etcd\.)\betcd_cluster_\w+", text))
-    assert used - set(OPTIONS) - set(INTERNAL) - made == set()
+    """A rule would read a misspelled name as an empty dictionary."""
+    text = "\n".join(path.read_text() for path in files_of("tasks"))
+    assigned = {
+        *re.findall(r"(?:register|loop_var|index_var): (etcd_cluster_\w+)", text),
+        *re.findall(r"^\s+(etcd_cluster_\w+):", text, re.MULTILINE),
+    }
+    assert set(variables_in_the_role()) - set(OPTIONS) - set(INTERNAL) - assigned == set()
 
 
 def test_every_internal_variable_is_read():
-    text = "\n".join(
-        path.read_text()
-        for folder in ("defaults", "vars", "tasks", "templates")
-        for path in (ROLE / folder).rglob("*")
-        if path.is_file()
-    )
-    assert [name for name in INTERNAL if len(re.findall(rf"\b{name}\b", text)) < 2] == []
+    mentions = variables_in_the_role()
+    assert [name for name in INTERNAL if mentions.count(name) < 2] == []
 
 
-def test_the_interpreter_for_the_cas_does_not_name_the_variable_that_it_is_given_to():
-    """ansible-core 2.18 resolves every variable that a template names, and would go round in circles."""
-    text = INTERNAL["etcd_cluster__ca_python"]
-    assert "ansible_python_interpreter" not in text.replace(
-        "hostvars[etcd_cluster__options.ca_host].", "hostvars.", 1
-    ).replace("hostvars.ansible_python_interpreter", "")
+def test_the_ca_interpreter_does_not_refer_to_the_variable_that_it_sets():
+    """ansible-core 2.18 resolves every variable that a template names, and would recurse."""
+    assert not re.search(r"(?<!\.)\bansible_python_interpreter", INTERNAL["etcd_cluster__ca_python"])
 
 
 # -- where a member is -------------------------------------------------------------------------------------------------
@@ -291,83 +271,22 @@ def test_a_member_listens_at_the_address_and_at_loopback_of_the_same_family(ansi
     assert rendered(DEFAULTS["etcd_cluster_listen_client_urls"], ansible_host, NOT_GATHERED) == clients
 
 
-def test_the_certificates_of_a_host_with_ipv6_name_its_address():
-    names = rendered("{{ etcd_cluster__alt_names }}", "2001:db8::1", NOT_GATHERED)
-    assert {"IP:2001:db8::1", "IP:::1", "IP:127.0.0.1", "DNS:localhost", "DNS:n1"} == set(names)
+MOVES = {path.stem: yaml.safe_load(path.read_text()) for path in sorted((ROLE / "tasks" / "moves").glob("*.yml"))}
 
 
-def environment_on(**variables: object) -> dict[str, str]:
-    """What the filter makes of the role's variables."""
-    settings, release = (
-        rendered(f"{{{{ {name} }}}}", "10.0.0.1", NOT_GATHERED, **variables)
-        for name in ("etcd_cluster__all_settings", "etcd_cluster__settings_release")
+@pytest.mark.parametrize("move", sorted(set(MOVES) - {"verify_restore"}))
+def test_each_move_renews_the_lease_before_its_first_change(move):
+    """A run that has lost its lease must change nothing."""
+    first = next(
+        task for task in MOVES[move] if task.get("changed_when", True) and "quorum.etcd.role_check" not in task
     )
-    return settings_as_environment(settings, release)
-
-
-@pytest.mark.parametrize(
-    ("found", "name"),
-    [
-        ({}, "ETCD_EXPERIMENTAL_CORRUPT_CHECK_TIME"),
-        ({"version": None}, "ETCD_EXPERIMENTAL_CORRUPT_CHECK_TIME"),
-        ({"version": "3.5.34"}, "ETCD_EXPERIMENTAL_CORRUPT_CHECK_TIME"),
-        ({"version": "3.6.16"}, "ETCD_CORRUPT_CHECK_TIME"),
-    ],
-)
-def test_a_host_gets_the_names_that_its_program_reads(found, name):
-    settings = {"experimental-corrupt-check-time": "1h"}
-    read = environment_on(etcd_cluster__found=found, etcd_cluster_settings=settings)
-    assert {key for key in read if "CORRUPT" in key} == {name}
-
-
-@pytest.mark.parametrize("release", ["3.5.34", "3.6.16"])
-@pytest.mark.parametrize("name", ["snapshot-catchup-entries", "experimental-snapshot-catchup-entries"])
-def test_a_setting_of_a_preset_is_overridden_by_either_name(release, name):
-    read = environment_on(
-        etcd_cluster_preset="wan", etcd_cluster_settings={name: 7}, etcd_cluster__settings_release=release
-    )
-    assert [value for key, value in read.items() if "CATCHUP" in key] == ["7"]
-
-
-@pytest.mark.parametrize("move", sorted(path.stem for path in (ROLE / "tasks" / "moves").glob("*.yml")))
-def test_each_move_renews_the_lease_first(move):
-    """A run whose lease another one has taken must not change anything any more."""
-    first = yaml.safe_load((ROLE / "tasks" / "moves" / f"{move}.yml").read_text())[0]
-    # To go down is to go up to another release.
-    renews = "moves/upgrade.yml" if move == "downgrade" else "common/renew_lease.yml"
-    assert first["ansible.builtin.import_tasks"] == renews
-
-
-@pytest.mark.parametrize(
-    ("members", "newcomer", "installed", "is_read"),
-    [
-        (["3.6.16", "3.6.16"], None, None, False),
-        (["3.6.16", "3.6.16"], None, "3.7.3", True),
-        (["3.6.16", "3.7.3"], "3.7.3+vendor", None, True),
-        (["3.6.16", "3.6.16"], "3.6.16", "3.6.16", False),
-        (["3.7.3", "3.7.3"], "3.7.3", None, False),
-        (["3.5.34", "3.5.34"], "3.6.16", None, True),
-        (["3.5.34", "3.5.34"], "3.5.34", None, False),
-        # Half-way in an upgrade or a downgrade.
-        (["3.6.16", "3.7.3"], "3.6.16", None, False),
-    ],
-)
-def test_the_logs_are_read_where_a_new_member_of_a_newer_minor_has_to_read_them(members, newcomer, installed, is_read):
-    hosts = [{"release": release, "data_dir": {"state": "data"}} for release in members]
-    hosts.append({"release": newcomer, "data_dir": {"state": "absent"}})
-    of_hosts = {f"n{number}": {"etcd_cluster__found": {"host": host}} for number, host in enumerate(hosts)}
-    if installed:
-        of_hosts[f"n{len(members)}"]["etcd_cluster__installed"] = {"version": installed}
-    names = {"groups": {"etcd": [*of_hosts]}, "hostvars": of_hosts}
-    assert rendered("{{ etcd_cluster__reads_raft_files }}", "10.0.0.1", NOT_GATHERED, **names) is is_read
+    assert first["ansible.builtin.import_tasks"] == "lease/renew.yml"
 
 
 @pytest.mark.parametrize(("index", "is_taken"), [(7, False), (8, True), (9, True)])
 def test_a_snapshot_that_ends_with_the_entry_in_the_way_holds_it(index, is_taken):
     """A quiet member takes one right there, and no other one for a long time."""
-    (block,) = [
-        task for task in yaml.safe_load((ROLE / "tasks/moves/take_snapshot.yml").read_text()) if "block" in task
-    ]
+    (block,) = [task for task in MOVES["take_snapshot"] if "block" in task]
     found = {"host": {"raft_files": {"snapshot_index": index}}}
-    names = {"etcd_cluster__snapshot": found, "etcd_cluster__due_snapshot": {"entry": 8}}
+    names = {"etcd_cluster__result": found, "etcd_cluster__move": {"snapshot": {"entry": 8}}}
     assert rendered("{{ " + block["block"][0]["until"] + " }}", "10.0.0.1", NOT_GATHERED, **names) is is_taken

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import configparser
-import hashlib
 from pathlib import Path
 from typing import Any
 
@@ -44,10 +43,9 @@ def templar(**variables: Any) -> Templar:
     """The role's variables, with these of a user."""
     paths = [ROLE / "defaults" / "main.yml", *sorted((ROLE / "vars" / "main").glob("*.yml"))]
     of_the_role = {name: value for path in paths for name, value in trusted(yaml.safe_load(path.read_text())).items()}
-    found = {"service": {"sandboxing": True}}
     loader = DataLoader()
     loader.set_basedir(str(ROLE))
-    known = {**of_the_role, "etcd_cluster__found": found, **variables}
+    known = {**of_the_role, **variables}
     return Templar(
         loader, variables={**with_options(known), "role_path": str(ROLE), "ansible_search_path": [str(ROLE)]}
     )
@@ -56,8 +54,8 @@ def templar(**variables: Any) -> Templar:
 class Unit:
     """A unit file as systemd reads it: each setting with all its values, in their order."""
 
-    def __init__(self, **variables: Any) -> None:
-        made = templar(**variables)
+    def __init__(self, sandboxing: bool = True, **variables: Any) -> None:
+        made = templar(mark="", sandboxing=sandboxing, **variables)
         self.text = made.template(trust_as_template("{{ lookup('ansible.builtin.template', 'etcd.service.j2') }}"))
         self.mark = made.template(trust_as_template("{{ etcd_cluster__unit_mark }}"))
 
@@ -125,48 +123,7 @@ def test_members_are_restarted_for_a_change_of_the_process_and_for_no_other(sett
 
 def test_members_are_restarted_for_another_sandbox_on_every_host_alike():
     """The mark is made before it is known what a host can do."""
-    weak = Unit(etcd_cluster__found={"service": {"sandboxing": False}})
+    weak = Unit(sandboxing=False)
     assert weak.text != Unit().text
     assert weak.mark == Unit().mark
     assert len(weak.mark) == 16
-
-
-# -- backups that a host takes by itself -------------------------------------------------------------------------------
-
-RUNS, STOPPED = {"active": True, "working": True}, {"active": False, "working": True}
-
-
-def due(expression: str, schedule: str, backups: Any, has_settings: bool) -> bool:
-    """Whether a deploy has something to do about the backups of a host."""
-    found = {"service": {"sandboxing": True}, "system": {"python": "/usr/bin/python3"}, "backups": backups, "files": {}}
-    known = {
-        "etcd_cluster__found": found,
-        "etcd_cluster__connection": {"endpoints": ["https://10.0.0.1:2379"]},
-        "etcd_cluster_backup_schedule": schedule,
-        "etcd_cluster__backup_program": "the program",
-    }
-    settings = templar(**known).template(trust_as_template("{{ etcd_cluster__backup_settings_text }}"))
-    checksum = hashlib.sha256(settings.encode()).hexdigest() if has_settings else "that of other settings"
-    found["files"] = {"/etc/etcd/backup.conf": checksum}
-    return templar(**known).template(trust_as_template(f"{{{{ {expression} }}}}"))
-
-
-@pytest.mark.parametrize(
-    ("schedule", "backups", "has_settings", "is_due", "is_over"),
-    [
-        ("", None, False, False, False),
-        ("daily", None, False, True, False),
-        ("daily", RUNS, True, False, False),
-        ("daily", RUNS, False, True, False),
-        ("daily", {**RUNS, "working": False}, True, True, False),
-        # A run was killed before it started the timer.
-        ("daily", STOPPED, True, True, False),
-        ("", RUNS, True, False, True),
-        ("", STOPPED, False, False, True),
-    ],
-)
-def test_a_deploy_looks_after_backups_only_if_something_is_other_than_wanted(
-    schedule, backups, has_settings, is_due, is_over
-):
-    assert due("etcd_cluster__schedule_is_due", schedule, backups, has_settings) is is_due
-    assert due("etcd_cluster__schedule_is_over", schedule, backups, has_settings) is is_over

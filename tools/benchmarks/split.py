@@ -17,7 +17,14 @@ from typing import Any
 
 from tests.ansible_playbook import TaskEnded
 
-ETCD_TASK_PREFIXES = ("Start", "Restart", "Wait until etcd", "Wait until all", "Wait until the started", "Wait for the return")
+ETCD_TASK_PREFIXES = (
+    "Start",
+    "Restart",
+    "Wait until etcd",
+    "Wait until all",
+    "Wait until the started",
+    "Wait for the return",
+)
 
 
 @dataclass(frozen=True)

@@ -166,7 +166,9 @@ def shell(command: str, clone: Path, collections: Path) -> str:
         "ANSIBLE_COLLECTIONS_PATH": str(collections),
         "ANSIBLE_HOME": str(clone.parent / "ansible"),
     }
-    done = subprocess.run(["sh", "-c", command], cwd=clone, env=environment, capture_output=True, text=True, check=False)
+    done = subprocess.run(
+        ["sh", "-c", command], cwd=clone, env=environment, capture_output=True, text=True, check=False
+    )
     assert done.returncode == 0, f"{command}\n{done.stdout}{done.stderr}"
     return done.stdout
 

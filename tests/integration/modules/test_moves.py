@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Each move from each state of four hosts (moves.py): the steps taken, or the refusal, as docs/reference/safety-model.md has it."""
+"""Each move from each state of four hosts (moves.py): its steps or its refusal, as in the safety model."""
 
 from __future__ import annotations
 

@@ -321,7 +321,11 @@ def test_a_run_that_fails_anywhere_releases_the_lease_on_every_host(lab, fault):
         "any_errors_fatal": True,
         "vars": {"etcd_cluster_group": "all", "etcd_cluster_address": "127.0.0.1"},
         "module_defaults": {"quorum.etcd.etcd_host_lease": {"directory": f"{lab.folder}/{host}"}},
-        "block": [{**PARSE_OPTIONS, "vars": {"etcd_cluster__entry_point": "maintain"}}, part_of_the_role("take"), fault(lab)],
+        "block": [
+            {**PARSE_OPTIONS, "vars": {"etcd_cluster__entry_point": "maintain"}},
+            part_of_the_role("take"),
+            fault(lab),
+        ],
         "always": [part_of_the_role("release")],
     }
     playbook = lab.folder / "group.yml"

@@ -144,7 +144,10 @@ class AptHost:
     def stages(self, *given: Mapping[str, object]) -> list[str]:
         """What the part of the role that stages a release says to each of these variables, all of which are wrong."""
         none_found = {"etcd_cluster__observed": {"version": None}}
-        role = {"name": "quorum.etcd.etcd_cluster", "tasks_from": "download/{{ etcd_cluster__options.install_from }}.yml"}
+        role = {
+            "name": "quorum.etcd.etcd_cluster",
+            "tasks_from": "download/{{ etcd_cluster__options.install_from }}.yml",
+        }
         stage = {"name": "Stage", "ansible.builtin.include_role": role}
         goes_on = {"name": "Go on", "ansible.builtin.meta": "noop"}
         tasks: list[dict[str, object]] = [

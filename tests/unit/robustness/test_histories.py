@@ -122,7 +122,7 @@ def test_a_difference_between_releases_is_explained_by_the_rule_that_changed():
     refused = report("3.5.16", ["done", "etcdserver: unhealthy cluster", "done"])
     assert str(compare(refused, report("3.6.16", ["done", "done", "done"]))) == (
         "2 of 3 steps compared, add learner: etcd 3.5.16: etcdserver: unhealthy cluster; etcd 3.6.16: done "
-        "(no member can be added while any voter is down)"
+        "(no member can be added while any voting member is down)"
     )
 
 

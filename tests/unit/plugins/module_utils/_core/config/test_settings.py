@@ -18,11 +18,13 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.config.settings 
     deprecations,
     problems,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.desired import PRESETS
 from hypothesis import given
 from hypothesis import strategies as st
 
+from tests.unit.plugins.module_utils._core.role.runs import Run
+
 ROLE = Path(__file__).resolve().parents[6] / "roles" / "etcd_cluster"
-INTERNAL = yaml.safe_load((ROLE / "vars" / "main" / "etcd.yml").read_text())
 VERSIONS = ("3.4.23", "3.5.34", "3.6.16", "3.7.3")
 
 # Settings, etcd version ("" if unknown) and expected message fragment ("" if valid).
@@ -126,7 +128,9 @@ def test_every_problem_is_reported():
     assert len(problems({"data-dir": "/x", "quota-backend-byte": 1, "pre-vote": "", "log-level": "info"})) == 3
 
 
-@pytest.mark.parametrize("name", [*INTERNAL["etcd_cluster__own_settings"], *INTERNAL["etcd_cluster__tls_settings"]])
+@pytest.mark.parametrize(
+    "name", Run(wal_dir="/wal", metrics_urls=["http://0.0.0.0:2381"]).context().desired["settings"]
+)
 def test_flags_set_by_the_role_are_reserved(name):
     assert name in RESERVED_FLAGS
     assert problems({name: "x"})
@@ -140,11 +144,11 @@ def test_reserved_flags_exist_and_their_hints_name_role_variables(name):
     assert {word for word in words if word.startswith("etcd_cluster_")} <= set(options)
 
 
-@pytest.mark.parametrize("preset", INTERNAL["etcd_cluster__presets"])
+@pytest.mark.parametrize("preset", PRESETS)
 @pytest.mark.parametrize("release", VERSIONS)
 def test_every_preset_is_valid_for_every_version(preset, release):
     """Presets are translated first, which drops unsupported flags."""
-    settings = settings_for(INTERNAL["etcd_cluster__presets"][preset], release)
+    settings = settings_for(PRESETS[preset], release)
     assert problems(settings, release) == ()
     assert set(settings) <= set(known_to(flags.supported_version(release)))
     assert deprecations(settings, release) == ()

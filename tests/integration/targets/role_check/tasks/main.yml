@@ -1,0 +1,27 @@
+---
+- name: Run a check outside the role
+  quorum.etcd.role_check:
+    name: tls_options
+  register: outside
+  ignore_errors: true
+
+- name: Check the TLS options with and without TLS
+  quorum.etcd.role_check:
+    name: tls_options
+  loop: [true, false]
+  register: checked
+  ignore_errors: true
+  vars:
+    etcd_cluster__options:
+      member_name: n1
+      tls: "{{ item }}"
+      desired: {entry_point: migrate_tls}
+
+- name: Only the check with TLS passes, and nothing changes
+  ansible.builtin.assert:
+    that:
+      - outside is failed
+      - checked.results[0] is succeeded
+      - checked.results[1] is failed
+      - "'etcd_cluster_tls' in checked.results[1].msg"
+      - checked is not changed

@@ -1,0 +1,132 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The variables of a run on a healthy cluster of three hosts, which tests modify."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import yaml
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.context import PREFIX, Context
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.desired import desired_state
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.files import inspected_files
+
+ROLE = Path(__file__).resolve().parents[6] / "roles" / "etcd_cluster"
+DEFAULTS = {
+    name.removeprefix("etcd_cluster_"): "" if "{{" in str(value) else value
+    for name, value in yaml.safe_load((ROLE / "defaults" / "main.yml").read_text()).items()
+}
+HOSTS = ("h1", "h2", "h3")
+PKI = "/etc/etcd/pki"
+SETTINGS = "/etc/etcd/etcd.env"
+KINDS = ("server", "peer", "client")
+
+
+def member(number, **fields):
+    return {
+        "id": f"a{number}",
+        "name": f"n{number}",
+        "peer_urls": [f"https://10.0.0.{number}:2380"],
+        "client_urls": [f"https://10.0.0.{number}:2379"],
+        "healthy": True,
+        **fields,
+    }
+
+
+def move(action, number, **fields):
+    return {"action": action, "member": member(number, **fields)}
+
+
+class Run:
+    """Host hN has the member nN. `of[host]` holds its private variables, and `shared` the results of run_once tasks."""
+
+    def __init__(self, entry_point="main", check_mode=False, **options):
+        self.check_mode = check_mode
+        self.plan = {
+            **{key: [] for key in ("plan", "sequence", "bootstrap", "start", "restore", "restart", "snapshots")},
+            "unlisted": [],
+            "complete": True,
+            "cluster_id": "c1",
+            "quorum": {"healthy": 3, "size": 2},
+            "members": [member(number) for number in (1, 2, 3)],
+            "connected": ["n1", "n2", "n3"],
+        }
+        self.ca = {
+            "exists": True,
+            "stage": "settled",
+            "exposed": [],
+            "problems": [],
+            "keys": {"ca": "plain", "peer-ca": "vault"},
+            "signers": {"ca": "ca", "peer-ca": "peer-ca"},
+            "signing": {"ca": "CA", "peer-ca": "PEER CA"},
+            "bundles": {"ca": "BUNDLE", "peer-ca": "PEER BUNDLE"},
+            "trust_mark": "abcd",
+        }
+        hosts = [{"name": f"n{number}", "due": False, "renews": False, "installs_ca": False} for number in (1, 2, 3)]
+        self.certificates = {"hosts": hosts, "renews": [], "rolling": [], "due": [], "has_arrived": True}
+        self.shared = {"plan": self.plan, "ca": self.ca, "certificate_plan": self.certificates}
+        self.of = {host: _host(number, entry_point, check_mode, options) for number, host in enumerate(HOSTS, 1)}
+        self.variables = {"groups": {"etcd": list(HOSTS)}, "ansible_play_hosts_all": list(HOSTS)}
+        for host in HOSTS:
+            self.observed(host)["files"] = dict.fromkeys(inspected_files(self.context(host)))
+            self.observed(host)["files"][SETTINGS] = "checksum"
+
+    def observed(self, host="h1"):
+        return self.of[host]["observed"]
+
+    def host(self, host="h1"):
+        return self.observed(host)["host"]
+
+    def make_new(self, host="h1"):
+        """The host has no account, binary, settings or data."""
+        self.observed(host).update(version=None, system={"user": False, "group": False, "not_held": []})
+        self.observed(host)["files"][SETTINGS] = None
+        self.host(host).update(running=False, release=None, data_dir={"state": "absent", "member_id": None})
+
+    def moves(self, *sequence):
+        self.plan.update(plan=list(sequence), sequence=list(sequence))
+
+    def context(self, host="h1", **private):
+        hostvars = {
+            name: {PREFIX + key: value for key, value in {**self.shared, **own}.items()}
+            for name, own in self.of.items()
+        }
+        variables = {
+            **self.variables,
+            **hostvars[host],
+            **{PREFIX + key: value for key, value in private.items()},
+            "hostvars": hostvars,
+            "inventory_hostname": host,
+            "ansible_check_mode": self.check_mode,
+        }
+        return Context(variables, str)
+
+
+def _host(number, entry_point, check_mode, overrides):
+    own = member(number)
+    options = {
+        **DEFAULTS,
+        "member": "",
+        "member_name": own["name"],
+        "address": f"10.0.0.{number}",
+        "peer_urls": own["peer_urls"],
+        "listen_peer_urls": own["peer_urls"],
+        "client_urls": own["client_urls"],
+        "listen_client_urls": [*own["client_urls"], "https://127.0.0.1:2379"],
+        "program_dir": "/usr/bin",
+        "ca_dir": "/ca",
+        "evaluated": {f"{PREFIX}unit_mark": "1234"},
+        **overrides,
+    }
+    options["desired"] = desired_state(options, entry_point, check_mode)
+    data_dir = {"state": "data", "member_id": own["id"]}
+    observed = {
+        "host": {**own, "running": True, "release": "3.6.16", "outdated": [], "data_dir": data_dir},
+        "version": "3.6.16",
+        "system": {"user": True, "group": True, "not_held": []},
+        "service": {"enabled": True, "need_daemon_reload": False, "marks": {}},
+        "certificates": [],
+        "backups": None,
+    }
+    return {"options": options, "observed": observed}

@@ -1,0 +1,239 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The checks that stop a run. A failure names what the user must correct."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.registry import CHECKS
+
+from tests.unit.plugins.module_utils._core.role.runs import HOSTS, PKI, Run, member, move
+
+
+def check(name, run, **private):
+    return "\n".join(CHECKS[name](run.context(**private)))
+
+
+def assert_names(message, word):
+    """An empty word stands for success."""
+    assert (word in message) if word else (message == "")
+
+
+def free(size):
+    return {"rc": 0, "stdout_lines": ["Avail", str(size)]}
+
+
+@pytest.mark.parametrize(
+    ("entry_point", "options", "word"),
+    [
+        ("rotate_certificates", {"rotate_ca": True}, ""),
+        ("rotate_certificates", {"tls": False}, "etcd_cluster_tls"),
+        ("rotate_certificates", {"certificates": "given", "rotate_ca": True}, "etcd_cluster_certificates"),
+        ("migrate_tls", {"tls": False}, "etcd_cluster_tls"),
+    ],
+)
+def test_tls_options(entry_point, options, word):
+    assert_names(check("tls_options", Run(entry_point, **options)), word)
+
+
+def test_monitoring_needs_a_directory_and_the_whole_group():
+    assert "etcd_cluster_monitoring_dir" in check("monitoring_targets", Run("monitor"))
+    run = Run("monitor", monitoring_dir="/m")
+    assert check("monitoring_targets", run) == ""
+    run.variables["ansible_play_hosts_all"] = ["h1", "h3"]
+    assert "h2" in check("monitoring_targets", run)
+
+
+def test_one_reachable_host_is_enough():
+    run = Run("status")
+    for host in HOSTS:
+        assert check("reachable_hosts", run) == ""
+        run.of[host]["observed"] = {"unreachable": True}
+    assert check("reachable_hosts", run)
+
+
+def test_ca_keys_are_needed_only_to_sign():
+    run = Run()
+    run.ca["problems"] = ["no key"]
+    assert check("cluster_preflight", run) == ""
+    run.certificates["renews"] = ["n1"]
+    assert check("cluster_preflight", run) == "no key"
+
+
+def test_restart_refuses_an_expired_ca_and_unknown_members():
+    run = Run("restart", members=["n1"])
+    assert check("cluster_preflight", run) == ""
+    run.certificates["ca_problem"] = "expired"
+    assert check("cluster_preflight", run) == "expired"
+    assert "h1" in check("cluster_preflight", Run("restart", members=["h1"]))
+
+
+def test_a_migration_needs_started_members():
+    before = {"members": [member(1), member(2, client_urls=[])]}
+    lines = check("started_members", Run("migrate_tls"), before_migration=before).splitlines()
+    assert [line.split()[0] for line in lines] == ["n2", "n3"]
+
+
+@pytest.mark.parametrize(
+    ("entry_point", "action", "word"),
+    [
+        ("main", "remove", ""),
+        ("restart", "restart", ""),
+        ("restart", "start", "quorum.etcd.deploy"),
+        ("rotate_certificates", "update_peer_urls", "quorum.etcd.deploy"),
+        ("migrate_tls", "update_peer_urls", ""),
+        ("migrate_tls", "remove", "quorum.etcd.deploy"),
+    ],
+)
+def test_an_entry_point_makes_only_its_own_moves(entry_point, action, word):
+    run = Run(entry_point)
+    run.moves(move(action, 1))
+    assert_names(check("plan_scope", run), word)
+
+
+def test_the_second_plan_must_be_complete():
+    run = Run()
+    run.plan["complete"] = False
+    assert check("plan_scope", run) == ""
+    assert "journalctl" in check("plan_scope", run, second_pass=True)
+
+
+def test_a_ca_rotation_would_disconnect_an_unlisted_member():
+    run = Run("rotate_certificates", rotate_ca=True)
+    run.plan["unlisted"] = [member(4)]
+    assert "n4" in check("plan_scope", run)
+
+
+REMOVE, REMOVE_ANOTHER, START, JOIN = move("remove", 4), move("remove", 5), move("start", 2), move("start", 3)
+
+
+@pytest.mark.parametrize(
+    ("plan", "sequence", "complete", "word"),
+    [
+        ([REMOVE, JOIN], [REMOVE, JOIN], True, ""),
+        ([REMOVE, JOIN, REMOVE_ANOTHER], [REMOVE, JOIN, REMOVE_ANOTHER], True, "n5"),
+        ([START, REMOVE], [REMOVE], True, "quorum.etcd.remove"),
+        ([START], [], False, ""),
+    ],
+    ids=["replacement", "another removal", "a started member is no new host", "no member responds yet"],
+)
+def test_replace_removes_only_the_named_member_and_only_for_a_new_host(plan, sequence, complete, word):
+    run = Run("replace", member="n4")
+    run.plan.update(plan=plan, sequence=sequence, complete=complete)
+    assert_names(check("plan_scope", run), word)
+
+
+@pytest.mark.parametrize(
+    ("name", "remaining", "word"),
+    [
+        ("n3", member(2), ""),
+        ("n4", member(2), ""),
+        ("n3", member(3, name="other", peer_urls=[]), "a3"),
+        ("n3", member(3, name=None, id="b3"), "b3"),
+    ],
+)
+def test_remove_does_not_stop_a_host_that_is_still_a_member(name, remaining, word):
+    assert_names(check("removed_member", Run("remove", member=name), removal={"members": [remaining]}), word)
+
+
+@pytest.mark.parametrize(
+    ("status", "word"),
+    [
+        ({"plan": [move("remove", 4)], "members": [member(4, healthy=False)]}, ""),
+        ({"plan": [move("promote", 3)]}, "the concern"),
+        ({"members": [member(3, healthy=False)]}, "the concern"),
+        ({"has_quorum": False}, "the concern"),
+    ],
+)
+def test_every_host_ends_with_a_healthy_voting_member(status, word):
+    healthy = {"plan": [], "members": [], "has_quorum": True, "concerns": [{"message": "the concern"}]}
+    assert_names(check("healthy_voters", Run(), status={**healthy, **status}), word)
+
+
+def test_a_version_change_checks_the_settings_only_against_its_target():
+    options, problems = {"settings": {"max-learners": 2}, "upgrade_to": "3.7.3"}, {"settings_problems": ["unknown"]}
+    assert check("host_preflight", Run(**options), **problems) == "unknown"
+    assert check("host_preflight", Run("upgrade", **options), **problems) == ""
+
+
+@pytest.mark.parametrize(
+    ("entry_point", "name", "checksum", "word"),
+    [
+        ("restart", "peer", "1", "peer.crt"),
+        ("restart", "peer", None, ""),
+        ("restart", "client", "1", ""),
+        ("main", "peer", "1", ""),
+    ],
+)
+def test_a_member_is_not_restarted_with_an_unusable_certificate(entry_point, name, checksum, word):
+    run = Run(entry_point)
+    run.observed()["certificates"] = [{"path": f"{PKI}/{name}.crt", "usable": False}]
+    run.observed()["files"][f"{PKI}/{name}.crt"] = checksum
+    assert_names(check("host_preflight", run), word)
+
+
+@pytest.mark.parametrize(("version", "word"), [("3.7.3+vendor", ""), ("3.7.2", "3.7.2"), (None, "/new/etcd")])
+def test_binary_version(version, word):
+    run = Run("upgrade", upgrade_to="3.7.3")
+    assert_names(check("binary_version", run, binary="/new/etcd", binary_info={"version": version}), word)
+
+
+@pytest.mark.parametrize(
+    ("source", "lines"), [("archive", ["-rwxr-xr-x 0/0 2048 2026-01-01 00:00 etcd"]), ("package", ["1", "", "1"])]
+)
+def test_unpacking_space(source, lines):
+    run, listing = Run(install_from=source), {"stdout_lines": lines}
+    assert check("unpacking_space", run, listing=listing, df=free(2048)) == ""
+    assert "/usr/bin" in check("unpacking_space", run, listing=listing, df=free(2047))
+
+
+SNAPSHOT = {"snapshot": {"size": 1000}}
+
+
+@pytest.mark.parametrize(
+    ("copy", "needed"), [({"exists": False}, 128_002_000), ({"exists": True, "size": 1}, 128_001_000)]
+)
+def test_restore_space(copy, needed):
+    private = {"snapshot": SNAPSHOT, "stat": {"stat": copy}}
+    assert check("restore_space", Run("restore"), df=free(needed), **private) == ""
+    assert "/var/lib/etcd/data" in check("restore_space", Run("restore"), df=free(needed - 1), **private)
+
+
+def test_a_resumed_restore_needs_no_more_space():
+    stat = {"stat": {"exists": True, "size": 1000}}
+    assert check("restore_space", Run("restore"), snapshot=SNAPSHOT, stat=stat, df=free(0)) == ""
+
+
+def test_a_recovery_checks_the_space_while_a_member_still_runs():
+    run = Run("recover")
+    for host in HOSTS:
+        assert check("recovery_space", run, snapshot=SNAPSHOT, df=free(0))
+        run.host(host)["running"] = False
+    assert check("recovery_space", run, snapshot=SNAPSHOT, df=free(0)) == ""
+
+
+@pytest.mark.parametrize(
+    ("failed", "word"),
+    [
+        (None, "h1"),
+        ({"msg": "rc 2", "stderr": "tar: bad header"}, "tar: bad header"),
+        ({"msg": "No space left on device"}, "5.0 MB"),
+        ({"msg": "no available installation candidate"}, "apt-cache policy"),
+    ],
+)
+def test_a_failed_download_reports_its_cause(failed, word):
+    run = Run()
+    run.variables["ansible_failed_result"] = failed
+    assert word in check("download_failure", run, df=free(5_000_000))
+
+
+@pytest.mark.parametrize(
+    "difference", [{}, {"cluster_id": "c9"}, {"stored_members": []}, {"stored_removed": ["a9"]}, {"revision": 6}]
+)
+def test_restored_data_must_match_the_restore(difference):
+    restored = {"cluster_id": "c2", "members": [member(1)], "revision": 7}
+    found = {**restored, "stored_members": [member(1)], "stored_removed": [], "damaged": [], **difference}
+    assert bool(check("restored_data", Run("restore"), restored=restored, data_dir={"directory": found})) is bool(
+        difference
+    )

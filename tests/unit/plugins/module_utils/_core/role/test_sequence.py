@@ -1,0 +1,113 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The order of the role's task files."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.sequence import moves, rotation_steps
+
+from tests.unit.plugins.module_utils._core.role.runs import HOSTS, ROLE, Run, move
+
+ACTIONS = (
+    "downgrade", "enable_downgrade", "promote", "remove", "restart", "start", "take_snapshot", "update_peer_urls",
+    "upgrade", "wipe",
+)  # fmt: skip
+
+
+def files(steps):
+    return [step["file"] for step in steps]
+
+
+def test_every_move_has_a_task_file_and_every_file_a_move():
+    run = Run("recover")
+    run.moves(*(move(action, 1) for action in ACTIONS))
+    run.plan.update(bootstrap=["n1"], start=["n1"], restore=["n1"])
+    run.certificates["rolling"] = ["n1"]
+    found = moves(run.context())
+    assert set(files(found["first_pass"] + found["final_pass"])) == {
+        path.stem for path in (ROLE / "tasks" / "moves").iterdir()
+    }
+    assert [moves(run.context(host)) for host in HOSTS] == [found] * 3
+
+
+@pytest.mark.parametrize(("entry_point", "before"), [("restore", []), ("recover", ["save_survivor"])])
+def test_a_restore_starts_the_members_before_it_verifies_them(entry_point, before):
+    run = Run(entry_point)
+    run.plan["restore"] = ["n1", "n2", "n3"]
+    assert files(moves(run.context())["final_pass"]) == [*before, "restore", "start_all", "verify_restore"]
+
+
+def test_stopped_members_are_started_before_the_rest_is_planned():
+    run = Run()
+    run.plan.update(start=["n1", "n2"], complete=False)
+    found = moves(run.context())
+    assert (files(found["first_pass"]), found["plan_again"]) == (["start_existing"], True)
+
+
+def test_raft_snapshots_precede_all_upgrades():
+    run = Run("upgrade", upgrade_to="3.7.3")
+    run.moves(move("take_snapshot", 2), move("upgrade", 1))
+    run.plan["snapshots"] = [{"name": "n2", "entry": 8}]
+    found = moves(run.context())
+    assert [(step["host"], step["snapshot"]["entry"]) for step in found["first_pass"]] == [("h2", 8)]
+    assert found["plan_again"]
+
+
+def test_a_member_with_a_later_move_is_awaited_by_that_move():
+    run = Run()
+    run.moves(move("restart", 1), move("update_peer_urls", 1), move("promote", 3))
+    run.plan.update(start=["n2", "n3"], restart=["n1"])
+    start, restart, update, _promote = moves(run.context())["final_pass"]
+    assert start["wait_for"] == ["n2"]
+    assert restart["has_new_peer_urls"]
+    assert update["is_restarted"]
+
+
+def test_an_unstarted_member_matches_no_host():
+    run = Run()
+    run.moves(move("remove", 4, name=None))
+    (step,) = moves(run.context())["final_pass"]
+    assert (step["id"], step["host"]) == ("a4", "")
+
+
+@pytest.mark.parametrize(("entry_point", "renewed"), [("main", ["n1"]), ("rotate_certificates", ["n1", "n2"])])
+def test_only_connected_members_renew_in_turn(entry_point, renewed):
+    run = Run(entry_point)
+    run.certificates["rolling"] = ["n1", "n2"]
+    run.plan["connected"] = ["n1"]
+    assert [step["name"] for step in moves(run.context())["first_pass"]] == renewed
+
+
+def test_check_mode_and_renewals_make_no_planned_move():
+    for run, private in ((Run(check_mode=True), {}), (Run(), {"certificates_only": True})):
+        run.moves(move("remove", 3))
+        assert moves(run.context(**private)) == {"first_pass": [], "plan_again": False, "final_pass": []}
+
+
+@pytest.mark.parametrize(
+    ("options", "stage", "steps"),
+    [
+        ({"check_mode": True}, "settled", ""),
+        ({}, "settled", "renew"),
+        ({"certificates": "given"}, "settled", "roll_out"),
+        ({"rotate_ca": True}, "settled", "create_ca roll_out switch_ca renew replace_ca roll_out"),
+        ({"rotate_ca": True, "keep_old_ca": True}, "settled", "create_ca roll_out switch_ca renew"),
+        ({"rotate_ca": True}, "new_ca_trusted", "roll_out switch_ca renew replace_ca roll_out"),
+        ({"rotate_ca": True}, "new_ca_signs", "roll_out replace_ca roll_out"),
+        ({"rotate_ca": True, "keep_old_ca": True}, "new_ca_signs", "roll_out"),
+        ({"rotate_ca": True, "keep_old_ca": True}, "new_ca_takes_over", "replace_ca roll_out"),
+    ],
+)
+def test_a_rotation_resumes_at_its_stage(options, stage, steps):
+    run = Run("rotate_certificates", **options)
+    run.ca["stage"] = stage
+    assert rotation_steps(run.context()) == steps.split()
+    assert set(steps.split()) <= {path.stem for path in (ROLE / "tasks" / "rotation").iterdir()}
+
+
+def test_an_unfinished_rollout_creates_no_further_cas():
+    run = Run("rotate_certificates", rotate_ca=True)
+    run.certificates["has_arrived"] = False
+    assert rotation_steps(run.context()) == ["roll_out"]
