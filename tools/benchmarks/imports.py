@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Measures the time that each function-level import saves a task that never reaches it.
+"""Measures the CPU time that the import hook saves, and that each function-level import saves a task that skips it.
 
 As in a real task, the collection is compiled from a source archive on every run, and the standard library is loaded
 from bytecode. Modules that the importing module has already loaded are not counted.
@@ -27,18 +27,20 @@ ROOT = Path(__file__).resolve().parents[2]
 PACKAGE = "ansible_collections.quorum.etcd"
 MODULE_UTILS = Path("plugins/module_utils")
 ENTRY_MODULE = f"{PACKAGE}.plugins.module_utils._module.etcd_member"
-MIN_SAVING_MS = 0.5
-"""The saving that justifies a function-level import."""
+MIN_SAVING_MS = 2.0
+"""The saving that justifies a function-level import: about 1% of a no-op task."""
 CHILD = """
 import importlib, sys, time
 import ansible.module_utils.basic
-importlib.import_module(sys.argv[1]).compile_once()
+hook = importlib.import_module(sys.argv[1]).SingleCompilation
+if not sys.argv[4]:
+    sys.meta_path.remove(hook)
 for name in sys.argv[2].split():
     importlib.import_module(name)
-began = time.perf_counter()
+began = time.process_time()
 for name in sys.argv[3].split():
     importlib.import_module(name)
-print(time.perf_counter() - began)
+print(time.process_time() - began)
 """
 
 
@@ -88,7 +90,9 @@ def measure(rounds: int) -> list[Target]:
     with tempfile.TemporaryDirectory() as directory:
         archive = _archive(Path(directory))
         always = _median(archive, rounds, "sys", (ENTRY_MODULE,))
-        print(f"\nimports inside functions, median of {rounds}, milliseconds; etcd_member loads in {always:.1f}\n")
+        unhooked = _median(archive, rounds, "sys", (ENTRY_MODULE,), hook=False)
+        print(f"\netcd_member loads in {always:.1f} ms with the import hook, and in {unhooked:.1f} ms without it")
+        print(f"\nimports inside functions, median of {rounds}, milliseconds\n")
         saved = [_median(archive, rounds, one.importer, one.names) for one in late]
     for one, milliseconds in sorted(zip(late, saved), key=lambda pair: -pair[1]):
         place = str(one.file.relative_to(MODULE_UTILS))
@@ -109,7 +113,7 @@ def _archive(directory: Path) -> Path:
     return archive
 
 
-def _median(archive: Path, rounds: int, loaded_before: str, names: Sequence[str]) -> float:
+def _median(archive: Path, rounds: int, loaded_before: str, names: Sequence[str], hook: bool = True) -> float:
     command = [
         sys.executable,
         "-c",
@@ -117,6 +121,7 @@ def _median(archive: Path, rounds: int, loaded_before: str, names: Sequence[str]
         f"{PACKAGE}.plugins.module_utils._module.zip_imports",
         loaded_before,
         " ".join(names),
+        "hook" if hook else "",
     ]
     environment = {**os.environ, "PYTHONPATH": str(archive), "PROTOCOL_BUFFERS_PYTHON_IMPLEMENTATION": "python"}
     return 1000 * statistics.median(

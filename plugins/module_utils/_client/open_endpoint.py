@@ -11,6 +11,7 @@ import typing as t
 
 from .addresses import Address, parse_endpoint
 from .errors import TLS_ERROR, EtcdError
+from .transport_endpoint import TransportEndpoint
 
 if t.TYPE_CHECKING:
     from .endpoint import Connection, Endpoint
@@ -26,8 +27,6 @@ def open_endpoint(url: str, connection: Connection, login: Login | None = None) 
     Raises InvalidEndpoint; EtcdError `transport_unavailable` where the transport named cannot be had on this host,
     `tls_error` where a user would log in without TLS at a URL that only a server named.
     """
-    from .transport_endpoint import TransportEndpoint  # pylint: disable=import-outside-toplevel
-
     address = parse_endpoint(url, connection.default_scheme)
     if connection.username and not address.is_tls and not _allows_plaintext(connection):
         raise _would_be_read(address)

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+import tempfile
 import typing as t
 
 from .._formats.pem import Block, encode
@@ -42,6 +43,4 @@ def _private_file() -> t.IO[bytes]:
     if hasattr(os, "memfd_create") and os.path.isdir("/proc/self/fd"):
         with contextlib.suppress(OSError):
             return os.fdopen(os.memfd_create("pem"), "wb")
-    import tempfile  # pylint: disable=import-outside-toplevel  # slow to import, and rarely needed
-
     return tempfile.NamedTemporaryFile()

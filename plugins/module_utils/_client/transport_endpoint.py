@@ -13,13 +13,13 @@ import typing as t
 from . import errors, responses, rpcs
 from .addresses import parse_endpoint
 from .endpoint import Endpoint
+from .tokens import Tokens
 from .transport import Fields, Transport
 
 if t.TYPE_CHECKING:
     from .._core.state.model import Alarm, MemberList, Status
     from .endpoint import Blob, Connection, KeyspaceHash
     from .login import Login
-    from .tokens import Tokens
 
 Value = t.TypeVar("Value")
 
@@ -182,9 +182,6 @@ class TransportEndpoint(Endpoint):
 
     @property
     def _tokens(self) -> Tokens:
-        # Only here: most clusters know no users, and every import is paid at each task.
-        from .tokens import Tokens  # pylint: disable=import-outside-toplevel
-
         if self._given_tokens is None:
             self._given_tokens = Tokens(self._connection, self._transport, self._login, self._open_another)
         return self._given_tokens

@@ -13,6 +13,7 @@ import time
 import typing as t
 
 from . import errors
+from .gateway_errors import NO_SUCH_CALL, broken, not_json, refused, switched_off
 from .http1 import HttpConnection, NotHttp, Response
 from .open_socket import closed_without_answer, open_connection
 from .rpcs import Rpc
@@ -53,9 +54,6 @@ class GatewayTransport(Transport):
             if response.status != 404:
                 self._prefix = prefix
                 return response
-            # Here and below: most calls succeed, and every import is paid at each task.
-            from .gateway_errors import NO_SUCH_CALL  # pylint: disable=import-outside-toplevel
-
             content = self._read(rpc, response)
             if _is_json(response) or content.strip() == NO_SUCH_CALL.encode():
                 self._prefix = prefix
@@ -118,8 +116,6 @@ class GatewayTransport(Transport):
             has_answered = self._http is not None and self._http.has_answered
             self.close()
             if has_answered or isinstance(error, (NotHttp, *TIMED_OUT)):
-                from .gateway_errors import broken  # pylint: disable=import-outside-toplevel
-
                 raise broken(rpc, self.url, error) from error
             raise closed_without_answer(rpc, self._address, self._connection, error) from error
 
@@ -127,16 +123,12 @@ class GatewayTransport(Transport):
         fields = _decode(content) if _is_json(response) else None
         if fields is not None and response.status == 200:
             return fields
-        from .gateway_errors import not_json, refused  # pylint: disable=import-outside-toplevel
-
         if fields is None:
             raise not_json(rpc, self.url, response, content)
         raise refused(rpc, self._address, fields)
 
     def _without_gateway(self, rpc: Rpc, deadline: float) -> errors.EtcdError:
         """Neither prefix is served: an etcd whose gateway is switched off still answers /version."""
-        from .gateway_errors import not_json, switched_off  # pylint: disable=import-outside-toplevel
-
         response = self._exchange(rpc, "GET", "/version", None, {"Accept": "application/json"}, deadline)
         content = self._read(rpc, response)
         if response.status == 200 and "etcdserver" in (_decode(content) or ()):

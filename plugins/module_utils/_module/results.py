@@ -12,6 +12,7 @@ import typing as t
 from .._client.addresses import InvalidEndpoint
 from .._client.errors import NOT_ETCD, PUBLIC_CODES, SERVER_ERROR, EtcdError
 from .._core.output.report import cluster_data, finding_data, health_data, refusal_data, step_data
+from .._core.refusals.check_table import checks_text
 from .._core.state.model import hex_id
 from .._operations.cluster.exceptions import ApplyFailed, DefragResult, Refused, Wait
 from .arguments import out_of_range
@@ -74,9 +75,6 @@ def failure(cause: Exception) -> Result:
 
 
 def _checks(refusal: Refusal) -> Result:
-    # Only here: most modules check nothing of a host.
-    from .._core.refusals.check_table import checks_text  # pylint: disable=import-outside-toplevel
-
     return {"checks": [finding_data(one) for one in refusal.findings], "text": checks_text(refusal.findings)}
 
 

@@ -18,6 +18,7 @@ from ..state.model import Cluster, Member
 from ..state.peer_urls import comparable
 from ..state.quorum import READY_LAG, lag_of
 from .identity import find
+from .masking import check_join_settings_unmasked
 from .plan import PRESENT, PROMOTED, Goal, Plan, Verdict
 
 
@@ -36,6 +37,7 @@ def plan(cluster: Cluster, goal: Goal) -> Verdict:
         return masked
     if target is not None and _is_reached(goal, target):
         return Plan(target=target, warnings=_warnings(cluster, target))
+    # Imported lazily: most tasks change nothing, and each import slows down every task.
     from .planner import PLANNERS  # pylint: disable=import-outside-toplevel
 
     return PLANNERS[goal.state](cluster, goal, target)
@@ -44,9 +46,6 @@ def plan(cluster: Cluster, goal: Goal) -> Verdict:
 def _check_masking(cluster: Cluster, goal: Goal, target: Member | None) -> Refusal | None:
     if goal.state != PRESENT or not goal.password:
         return None
-    # Imported lazily, as in `plan`: most tasks change nothing, and every import slows down each task.
-    from .masking import check_join_settings_unmasked  # pylint: disable=import-outside-toplevel
-
     return check_join_settings_unmasked(cluster, target, goal.identity.name, goal.identity.peer_urls, goal.password)
 
 

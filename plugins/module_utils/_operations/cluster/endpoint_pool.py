@@ -14,11 +14,11 @@ import typing as t
 
 from ..._client.addresses import parse_endpoint
 from ..._client.errors import TIMEOUT, EtcdError
+from ..._client.login import Login
 from ..._client.open_endpoint import open_endpoint
 
 if t.TYPE_CHECKING:
     from ..._client.endpoint import Connection, Endpoint
-    from ..._client.login import Login
     from ..._core.state.model import Cluster, Status
 
 # The shorter timeout for an endpoint that has already timed out.
@@ -107,9 +107,6 @@ def _shared_login(connection: Connection) -> Login | None:
     """The login that all endpoints share; None without a username."""
     if not connection.username:
         return None
-    # Imported lazily: most clusters have no authentication, and each import slows down every task.
-    from ..._client.login import Login  # pylint: disable=import-outside-toplevel
-
     return Login()
 
 

@@ -22,11 +22,14 @@ from ..._core.member.identity import Identity, find
 from ..._core.member.plan import ABSENT, PRESENT, Goal, Plan
 from ..._core.refusals import refusal as codes
 from ..._core.refusals.refusal import Refusal
+from ..._core.refusals.server import stopped_responding
 from ..._core.state import steps
 from ..._core.state.model import Cluster, Member
+from ..._core.state.projection import project_all
 from ..._core.state.steps import Step
 from ..cluster.endpoint_pool import EndpointPool
 from ..cluster.exceptions import ApplyFailed, Refused, Wait
+from ..cluster.liveness import with_live_learner, with_probes
 from ..cluster.observe import observe
 from ..cluster.waiting import ELECTION_WAIT_SECONDS, UNKNOWN_CLUSTER, Clock, Waiter
 
@@ -151,10 +154,6 @@ class _Loop:
                 latest = self._progress.latest
                 if latest is None or error.code not in errors.UNCERTAIN:
                     raise
-                # Imported lazily, as in _with_liveness and _get_executor: most tasks change nothing, and each import
-                # slows down every task.
-                from ..._core.refusals.server import stopped_responding  # pylint: disable=import-outside-toplevel
-
                 silence = stopped_responding(latest, error.message, error.next_step)
                 try:
                     self._waiter.wait_out(silence, latest, limit=ELECTION_WAIT_SECONDS)
@@ -166,8 +165,6 @@ class _Loop:
         peer_urls, learner = peer_urls_to_probe(cluster, self._goal), learner_to_verify(cluster, self._goal)
         if not peer_urls and learner is None:
             return cluster
-        from ..cluster.liveness import with_live_learner, with_probes  # pylint: disable=import-outside-toplevel
-
         target = self._target(cluster)
         member_id = target.member_id if target else 0
         to_compare = baseline_peer_url(cluster, member_id, peer_urls)
@@ -177,6 +174,7 @@ class _Loop:
     # -- execution -----------------------------------------------------------------------------------------------------
 
     def _get_executor(self) -> Executor:
+        # Imported lazily: most tasks change nothing, and each import slows down every task.
         from .executor import Executor  # pylint: disable=import-outside-toplevel
 
         if self._executor is None:
@@ -237,6 +235,4 @@ class _Loop:
 
     @staticmethod
     def _predict(cluster: Cluster, found: Plan) -> Cluster:
-        from ..._core.state.projection import project_all  # pylint: disable=import-outside-toplevel
-
         return project_all(cluster, found.steps)
