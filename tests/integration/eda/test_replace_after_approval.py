@@ -108,7 +108,7 @@ def site(tmp_path: Path) -> Iterator[WatchedSite]:
 
 @contextmanager
 def rulebook_runs(folder: Path, settings: dict[str, Any]) -> Iterator[None]:
-    """The rulebook watches from this folder, with the files that guide-awx.md has people copy."""
+    """The rulebook watches from this folder, with the files from docs/integrations/events.md."""
     folder.mkdir()
     for file in (EXTENSION / "replace_after_approval").iterdir():
         (folder / file.name).write_text(file.read_text())
