@@ -9,15 +9,15 @@ body:
   - type: markdown
     attributes:
       value: >-
-        If your cluster has lost its quorum now, read docs/guides/disaster-recovery.md first. Remove passwords and keys from
-        what you paste.
+        If your cluster has lost its quorum now, read docs/guides/disaster-recovery.md first. Remove passwords and keys
+        from what you paste.
   - type: input
     id: code
     attributes:
       label: Refusal or error code
       description: >-
-        The value of `refusal.code` or `error.code` in the result, such as would_lose_quorum. docs/reference/refusals.md says what
-        each one means. Write "none" if the result has none.
+        The value of `refusal.code` or `error.code` in the result, such as would_lose_quorum. docs/reference/refusals.md
+        says what each one means. Write "none" if the result has none.
     validations:
       required: true
   - type: textarea
