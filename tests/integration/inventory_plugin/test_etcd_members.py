@@ -297,10 +297,10 @@ WRONG: list[tuple[dict[str, Any], str]] = [
     ({"password": ["wrong"]}, "password must be a string"),
     ({"password": None}, "parameters are required together: username, password"),
     ({"ca_cert": "/nowhere/ca.crt"}, "/nowhere/ca.crt"),
-    ({"endpoint": "http://10.0.0.1:2379"}, "there is no option endpoint: the options are ansible_host_from,"),
+    ({"endpoint": "http://10.0.0.1:2379"}, "unknown option endpoint. Use one of: ansible_host_from,"),
     ({"endpoints": []}, "endpoints is empty"),
     ({"endpoints": ["http://root:wrong@127.0.0.1:2379"]}, "an endpoint contains a user name"),
-    ({"endpoints": "{{ nobody_knows }}"}, "the template in endpoints cannot be filled in: 'nobody_knows' is undefined"),
+    ({"endpoints": "{{ nobody_knows }}"}, "'nobody_knows' is undefined"),
     ({"group": "not-a-group"}, "group is 'not-a-group'"),
     ({"hostname_from": "moon"}, "hostname_from"),
 ]

@@ -23,6 +23,7 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 
 from etcd_testbed import releases, waiting
+from tests.ansible_playbook import COLLECTIONS
 from tests.integration.differences import RELEASES
 from tests.integration.modules.driver import run_main
 
@@ -244,14 +245,13 @@ def test_missing_systemd_analyze_is_a_warning(tmp_path, monkeypatch):
 
 def test_killed_run_stops_etcd_and_the_next_run_cleans_up(host):
     script = f"""
-from {trial.__package__} import scratch, trial
+import {scratch.__name__} as scratch, {trial.__name__} as trial
 scratch.PARENTS = {scratch.PARENTS!r}
 trial._Trial._exercise = lambda self, etcd, *_: input(str(etcd.process.pid) + "\\n")
 trial.run_trial(trial.Candidate({host.program!r}, {{}}, {{}}), 60)
 """
-    collections = Path(trial.__file__).parents[6]
     with subprocess.Popen(
-        [sys.executable, "-c", script], cwd=collections, stdin=subprocess.PIPE, stdout=subprocess.PIPE
+        [sys.executable, "-c", script], cwd=COLLECTIONS, stdin=subprocess.PIPE, stdout=subprocess.PIPE
     ) as parent:
         binary = Path(f"/proc/{int(parent.stdout.readline())}/exe")
         with scratch.scratch_directory(0):

@@ -198,4 +198,4 @@ def test_a_client_is_tried_against_the_server_of_its_ca(tmp_path, ca):
     other_key = ec.generate_private_key(ec.SECP256R1())
     forged = give(tmp_path / "client", ca, usages=(CLIENT,), names=(), signing_key=other_key)
     client = {**client, **forged, "ca_cert": server["ca_cert"]}
-    assert "client/n1.crt with" in refused(run_main("etcd_certificate_check", {"certificates": [server, client]}))
+    assert "client/n1.crt and" in refused(run_main("etcd_certificate_check", {"certificates": [server, client]}))

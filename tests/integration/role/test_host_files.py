@@ -174,7 +174,7 @@ def test_ca_certificates_that_are_encrypted_are_told(tmp_path):
     (tmp_path / "ca.crt").write_text("$ANSIBLE_VAULT;1.1;AES256\n3031\n")
     run = run_main("etcd_ca_info", {"path": str(tmp_path)})
     assert not run.ok
-    assert f"run ansible-vault decrypt {tmp_path}/ca.crt." in run.message
+    assert f"ansible-vault decrypt {tmp_path}/ca.crt." in run.message
 
 
 def test_a_program_is_written_as_it_is_and_not_shown(tmp_path):
