@@ -216,7 +216,7 @@ BAD = {
     "empty": (lambda content: b"", "not_a_snapshot", "it is empty"),
     "foreign": (lambda content: b"PK" * 40_000, "not_a_snapshot", "it has no meta page"),
     "cut off": (lambda content: content[:-4096], "snapshot_damaged", "it is truncated"),
-    "without its checksum": (lambda content: content[:-32], "snapshot_damaged", "skip_hash_check"),
+    "without its checksum": (lambda content: content[:-32], "snapshot_damaged", "checksum"),
     "with another first byte": (lambda content: flipped(content, 0), "snapshot_damaged", "its SHA-256 should be"),
     "with another byte in a meta page": (lambda content: flipped(content, 30), "snapshot_damaged", "its SHA-256"),
     "with another last byte": (lambda content: flipped(content, -1 % len(content)), "snapshot_damaged", "its SHA-256"),
