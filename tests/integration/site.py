@@ -56,7 +56,8 @@ class Site:
     def play(self, playbook: str) -> list[TaskEnded]:
         """What the tasks came to; none has failed."""
         ended = run(["-i", str(self.inventory), playbook], self.folder)
-        assert [task.result.get("msg") for task in ended if task.outcome not in ("ok", "skipped")] == []
+        failures = [task for task in ended if task.outcome not in ("ok", "skipped")]
+        assert not failures, failures
         return ended
 
     def play_tasks(self, host: str, *tasks: dict[str, Any]) -> None:

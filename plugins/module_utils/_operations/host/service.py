@@ -94,7 +94,7 @@ def outdated(pid: int, wanted: t.Mapping[str, str]) -> list[str]:
 def replaced_binary(pid: int) -> str:
     """The path of a process's binary if the file there is missing or has other contents now; otherwise empty."""
     try:
-        link = _read_proc(pid, lambda: os.readlink(f"/proc/{pid}/exe"))
+        link = read_proc(pid, lambda: os.readlink(f"/proc/{pid}/exe"))
         if not link.endswith(_REPLACED):
             return ""
         path = link[: -len(_REPLACED)]
@@ -106,7 +106,7 @@ def replaced_binary(pid: int) -> str:
 
 def open_binary(pid: int) -> t.BinaryIO:
     """The binary that a process runs, even if its file was deleted."""
-    return _read_proc(pid, lambda: open(f"/proc/{pid}/exe", "rb"))
+    return read_proc(pid, lambda: open(f"/proc/{pid}/exe", "rb"))
 
 
 def marker_variables(pid: int) -> dict[str, str]:
@@ -157,7 +157,7 @@ def configured_data_paths(settings: t.Mapping[str, str]) -> DataPaths:
 
 
 def _environment(pid: int) -> dict[str, str]:
-    entries = _read_proc(pid, lambda: _content(f"/proc/{pid}/environ")).decode("utf-8", "replace").split("\0")
+    entries = read_proc(pid, lambda: _content(f"/proc/{pid}/environ")).decode("utf-8", "replace").split("\0")
     return {name: value for name, _equals, value in (entry.partition("=") for entry in entries)}
 
 
@@ -166,7 +166,7 @@ def _content(path: str) -> bytes:
         return file.read()
 
 
-def _read_proc(pid: int, read: t.Callable[[], Value]) -> Value:
+def read_proc(pid: int, read: t.Callable[[], Value]) -> Value:
     """Calls `read` as the current user, then as the process owner if permission is denied.
 
     In a container, even root cannot read another user's process environment. If a process has capabilities, its owner

@@ -18,7 +18,7 @@ import typing as t
 
 from ..._core.service.listen_addresses import ListenAddress, bind_ip, listen_addresses
 from ..._core.service.preflight import PreflightFailed, correction
-from ..host.service import _read_proc
+from ..host.service import read_proc
 
 _TCP_LISTEN = "0A"
 # A service in a restart loop may open or close a socket between the bind and the inspection of its process.
@@ -50,20 +50,27 @@ def _bind_problem(address: ListenAddress, service_pid: t.Callable[[], int]) -> s
     except OverflowError:
         return "invalid port"
     except OSError as error:
-        return "" if error.errno == errno.EADDRINUSE and _held_only_by(service_pid(), address) else str(error.strerror)
+        return "" if error.errno == errno.EADDRINUSE and _held_only_by(service_pid, address) else str(error.strerror)
     return ""
 
 
-def _held_only_by(pid: int, address: ListenAddress) -> bool:
+def _held_only_by(service_pid: t.Callable[[], int], address: ListenAddress) -> bool:
+    """Ignores sockets that close during the inspection: the service may restart faster than systemd responds."""
     holders = dict(_listeners(address))
+    others = holders.keys() - _sockets_of(service_pid(), holders)
+    return bool(holders) and others.isdisjoint(dict(_listeners(address)))
+
+
+def _sockets_of(pid: int, holders: t.Mapping[str, int]) -> set[str]:
     try:
         try:
-            return bool(holders) and holders.keys() <= _read_proc(pid, lambda: _open_files(pid))
+            return read_proc(pid, lambda: _open_files(pid))
         except PermissionError:
             # In a container, the descriptors of a process with capabilities are hidden from every user.
-            return set(holders.values()) == {os.stat(f"/proc/{pid}").st_uid}
+            user = os.stat(f"/proc/{pid}").st_uid
+            return {name for name, owner in holders.items() if owner == user}
     except (FileNotFoundError, ProcessLookupError):
-        return False
+        return set()
 
 
 def _listeners(address: ListenAddress) -> t.Iterator[tuple[str, int]]:
