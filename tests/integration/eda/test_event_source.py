@@ -146,7 +146,7 @@ def test_a_watch_that_is_shut_out_tells_so_and_no_lost_quorum():
 @pytest.mark.parametrize(
     ("options", "words"),
     [
-        ({"endpoint": "http://n1:2379"}, "has no option endpoint; it has"),
+        ({"endpoint": "http://n1:2379"}, "no option endpoint.* endpoints"),
         ({"interval": 0}, "interval is 0"),
         ({"ca_cert": "/nowhere/ca.crt"}, "cannot read ca_cert /nowhere/ca.crt"),
     ],

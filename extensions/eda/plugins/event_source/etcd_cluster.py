@@ -96,7 +96,8 @@ async def main(queue: asyncio.Queue[dict[str, Any]], args: dict[str, Any]) -> No
     options = {name: value for name, value in args.items() if not name.startswith("eda_")}
     unknown = sorted(set(options) - OPTIONS)
     if unknown:
-        raise ValueError(f"quorum.etcd.etcd_cluster has no option {', '.join(unknown)}. Use one of {sorted(OPTIONS)}")
+        known = ", ".join(sorted(OPTIONS))
+        raise ValueError(f"quorum.etcd.etcd_cluster has no option {', '.join(unknown)}. Use one of: {known}")
     interval = float(options.pop("interval", 10))
     if interval <= 0:
         raise ValueError(f"interval is {interval:g}. Set it to a number of seconds above 0")
