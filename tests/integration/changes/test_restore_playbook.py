@@ -12,7 +12,7 @@ import pytest
 from tests.integration.changes.deployment import codes, deployed
 from tests.integration.role.restoring import small_snapshot
 
-pytestmark = pytest.mark.expensive
+pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1200)]
 
 DATA = "/var/lib/etcd/data"
 

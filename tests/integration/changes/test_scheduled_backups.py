@@ -75,7 +75,7 @@ def test_only_the_failing_host_is_reported_and_authentication_is_on(site):
     assert (failed.host, "rclone" in failed.result["msg"]) == ("n2", True), failed
     assert json.loads(etcdctl(site, "auth status -w json"))["enabled"]
     (report,) = site.failures("check", **GIVEN)
-    assert (report["msg"].count("FAILURE"), "rclone" in report["msg"]) == (1, True)
+    assert (report["msg"].count("FAILURE"), "rclone" in report["msg"]) == (1, True), report["msg"]
 
     on_n2(site, SERVER)
     for playbook in ("deploy", "check", "maintain"):
