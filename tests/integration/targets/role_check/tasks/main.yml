@@ -8,14 +8,13 @@
 - name: Check the TLS options with and without TLS
   quorum.etcd.role_check:
     name: tls_options
-  loop: [true, false]
+  loop:
+    - {member_name: n1, tls: true, desired: {entry_point: migrate_tls}}
+    - {member_name: n1, tls: false, desired: {entry_point: migrate_tls}}
   register: checked
   ignore_errors: true
   vars:
-    etcd_cluster__options:
-      member_name: n1
-      tls: "{{ item }}"
-      desired: {entry_point: migrate_tls}
+    etcd_cluster__options: "{{ item }}"
 
 - name: Only the check with TLS passes, and nothing changes
   ansible.builtin.assert:
