@@ -131,8 +131,7 @@ def process_data_paths(pid: int) -> DataPaths:
     Command-line flags take precedence over the environment (etcd server/etcdmain/config.go).
     """
     try:
-        with open(f"/proc/{pid}/cmdline", "rb") as cmdline:
-            words = cmdline.read().decode("utf-8", "replace").split("\0")
+        words = read_proc(pid, lambda: _content(f"/proc/{pid}/cmdline")).decode("utf-8", "replace").split("\0")
         settings = _environment(pid)
     except FileNotFoundError:
         return DataPaths()
@@ -170,13 +169,26 @@ def read_proc(pid: int, read: t.Callable[[], Value]) -> Value:
     """Calls `read` as the current user, then as the process owner if permission is denied.
 
     In a container, even root cannot read another user's process environment. If a process has capabilities, its owner
-    cannot.
+    cannot. Raises FileNotFoundError if the process has exited, whichever error the kernel reports for that.
     """
     try:
-        return read()
-    except PermissionError:
-        with _as_process_owner(pid):
+        try:
             return read()
+        except PermissionError:
+            with _as_process_owner(pid):
+                return read()
+    except (PermissionError, ProcessLookupError) as error:
+        if _has_exited(pid):
+            raise FileNotFoundError(f"process {pid} has exited") from error
+        raise
+
+
+def _has_exited(pid: int) -> bool:
+    """An exiting process stays in /proc for a moment, with an empty command line."""
+    try:
+        return not _content(f"/proc/{pid}/cmdline")
+    except (FileNotFoundError, ProcessLookupError):
+        return True
 
 
 @contextlib.contextmanager

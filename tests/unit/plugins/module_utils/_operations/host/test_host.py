@@ -32,6 +32,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.servi
     outdated,
     process_data_paths,
     read_environment_file,
+    read_proc,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.system_facts import (
     has_group,
@@ -166,6 +167,20 @@ def test_process_is_outdated_if_its_binary_was_replaced(process, tmp_path):
 
 def test_markers_are_read_from_the_process_environment(process):
     assert marker_variables(process.pid) == {"QUORUM_ETCD_UNIT": "abc"}
+
+
+@pytest.mark.parametrize("error", [PermissionError, ProcessLookupError])
+def test_exiting_process_counts_as_exited_whatever_the_kernel_reports(process, error):
+    def read():
+        raise error
+
+    with pytest.raises(error):
+        read_proc(process.pid, read)
+    process.kill()
+    os.waitid(os.P_PID, process.pid, os.WEXITED | os.WNOWAIT)
+    with pytest.raises(FileNotFoundError):
+        read_proc(process.pid, read)
+    assert (marker_variables(process.pid), process_data_paths(process.pid)) == ({}, DataPaths())
 
 
 def test_exited_process_is_not_outdated():
