@@ -28,15 +28,18 @@ from tests.integration.origins.debian import Debian
 from tests.integration.origins.handmade import Handmade
 from tests.integration.origins.host import Host
 from tests.integration.origins.k3s import K3s
+from tests.integration.origins.kubeadm import Kubeadm
 from tests.integration.origins.kubespray import Kubespray
 from tests.integration.origins.layout import on_each
 from tests.integration.origins.pigsty import Pigsty
 
+RUNTIME_CAPABILITIES = ("SYS_ADMIN", "SYS_PTRACE")
 LAYOUTS = {
     "autobase": Autobase,
     "debian": Debian,
     "handmade": Handmade,
     "k3s": K3s,
+    "kubeadm": Kubeadm,
     "kubespray": Kubespray,
     "pigsty": Pigsty,
 }
@@ -152,9 +155,19 @@ class Cluster:
 
 
 @contextmanager
-def hosts_without_etcd(folder, count):
+def hosts_without_etcd(folder, count, runtime_image=None):
     names = tuple(f"node{number}" for number in range(1, count + 1))
-    scenario = lab.Scenario("origin", folder / "lab", names, cluster={}, kind="systemd", version=None, has_etcd=False)
+    scenario = lab.Scenario(
+        "origin",
+        folder / "lab",
+        names,
+        cluster={},
+        kind="systemd",
+        version=None,
+        has_etcd=False,
+        runtime_image=runtime_image,
+        capabilities=RUNTIME_CAPABILITIES if runtime_image else (),
+    )
     try:
         lab.create(scenario)
         variables = yaml.safe_load(scenario.inventory.read_text())["all"]["hosts"]
@@ -171,7 +184,7 @@ def hosts_without_etcd(folder, count):
 @contextmanager
 def origin(name, folder, size=3, spare=0, version=None, **options):
     """A healthy cluster in the layout `name`, with the newest etcd unless `version` selects one."""
-    with hosts_without_etcd(folder, size + spare) as hosts:
+    with hosts_without_etcd(folder, size + spare, LAYOUTS[name].runtime_image()) as hosts:
         layout = LAYOUTS[name](hosts[:size], releases.find(version), **options)
         layout.start()
         cluster = Cluster(folder, layout, hosts)

@@ -33,6 +33,10 @@ class Host:
         """Runs a command as root, and returns its output. The command must succeed."""
         return printed_by(self.container, command).strip()
 
+    def process_start(self, program):
+        """The ID and start time of the processes with this name; empty if there are none."""
+        return self.shell(f"for pid in $(pgrep -x {program}); do cut -d ' ' -f 1,22 /proc/$pid/stat 2>&-; done; true")
+
     def url(self, port, scheme="https"):
         return f"{scheme}://{self.address}:{port}"
 
@@ -53,14 +57,18 @@ class Host:
 
     def copy(self, source, path):
         """Installs a program or another large file of the controller."""
+        self.queue(f"install -D {self.stage(source)} {path}")
+        self.installed.append(path)
+
+    def stage(self, source):
+        """A path at which the host can read a file of the controller until the end of `apply`."""
         self._staging = self._staging or Path(tempfile.mkdtemp(dir=self._shared))
-        staged = self._staging / str(len(self._script))
+        staged = self._staging / source.name
         try:
             os.link(source.resolve(), staged)
         except OSError:
             shutil.copy(source, staged)
-        self.queue(f"install -D {staged} {path}")
-        self.installed.append(path)
+        return staged
 
     def apply(self):
         script, self._script = self._script, []

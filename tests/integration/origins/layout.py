@@ -43,6 +43,11 @@ class Layout:
         self.hosts = hosts
         self.release = release
 
+    @staticmethod
+    def runtime_image():
+        """The image for hosts that must run containers."""
+        return
+
     def install(self, host):
         """Queues the files of one member."""
         raise NotImplementedError

@@ -50,6 +50,11 @@ class Place:
     outlives_run: bool = False
     capabilities: tuple[str, ...] = ()
     has_etcd: bool = True
+    runtime_image: str | None = None
+    """An image with systemd and a container runtime, used instead of the image of `kind`.
+
+    Its command must mount the container's cgroups writable, which needs SYS_ADMIN in `capabilities`.
+    """
 
 
 class DockerBackend(Backend):
@@ -61,7 +66,8 @@ class DockerBackend(Backend):
 
     def __init__(self, version: str | None, *, partitionable: bool, place: Place | None = None) -> None:
         kind = place.kind if place else "node"
-        image, release = recipe.image_name(kind), releases.find(version)
+        runtime_image = place.runtime_image if place else None
+        image, release = runtime_image or recipe.image_name(kind), releases.find(version)
         engine = engine_for_clusters(image)
         self._client = engine.client
         place = place or place_of_this_run(self._client)
@@ -89,6 +95,7 @@ class DockerBackend(Backend):
             kind,
             capabilities=place.capabilities,
             outlives_run=place.outlives_run,
+            runs_containers=runtime_image is not None,
         )
 
     @property

@@ -93,6 +93,8 @@ class Setting:
     """What the hosts may do beyond what a container may, such as SYS_ADMIN."""
     outlives_run: bool = False
     """The log goes to the engine instead of a file, since nobody stays to write it."""
+    runs_containers: bool = False
+    """The hosts run a container runtime, so they have their own cgroup namespace."""
 
 
 class ContainerHost(Host):
@@ -334,6 +336,8 @@ def host_settings(setting: Setting) -> dict[str, Any]:
     if "SYS_ADMIN" in setting.capabilities:
         # AppArmor's profile of a container forbids to mount, whatever the capabilities allow.
         settings["security_opt"] = ["apparmor=unconfined"]
+    if setting.runs_containers:
+        return {**settings, "binds": binds, "tmpfs": EMPTY_AT_BOOT, "cgroupns": "private"}
     # systemd needs to write a control group hierarchy, and its runtime folders to be empty at boot. As on a
     # hardened host, no program can be run in the folder for temporary files.
     groups = "/sys/fs/cgroup/systemd" if setting.engine.cgroup_version == 1 else "/sys/fs/cgroup"

@@ -74,6 +74,8 @@ class Scenario:
     has_etcd: bool = True
     project: str = dataclasses.field(default_factory=project_folder)
     """Two projects, or two users' Molecule folders, are two labs."""
+    runtime_image: str | None = None
+    """See :class:`Place`."""
 
     @classmethod
     def from_environment(cls, variables: Mapping[str, str]) -> Scenario:
@@ -169,6 +171,7 @@ def create(scenario: Scenario) -> None:
         outlives_run=True,
         capabilities=scenario.capabilities,
         has_etcd=scenario.has_etcd,
+        runtime_image=scenario.runtime_image,
     )
     backends: list[DockerBackend] = []
 
