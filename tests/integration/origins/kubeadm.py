@@ -23,8 +23,8 @@ SHARED_FILES = "ca.* sa.* front-proxy-ca.* etcd/ca.*"
 KUBERNETES_TAG = f"v{kubernetes_downloads.VERSION}"
 
 
-def phase(name, *options):
-    return " ".join([f"kubeadm init phase {name} --config {CONFIG}", *options])
+def phase(name):
+    return f"kubeadm init phase {name} --config {CONFIG}"
 
 
 class Kubeadm(Layout):
@@ -72,9 +72,7 @@ class Kubeadm(Layout):
         on_each(self.hosts, self.install)
         self._create_certificates()
         first = self.hosts[0]
-        self._start_etcd(first)
-        for host in self._api_hosts:
-            host.shell(phase("control-plane apiserver"))
+        self._write_manifests(first)
         member = self.client().gateway_of(first.url(2379))
         for host in self.hosts[1:]:
             self._join(host, member)
@@ -96,11 +94,11 @@ class Kubeadm(Layout):
     def _join(self, host, member):
         learner = {1: host.url(2380), 2: True}
         added = waiting.for_answer(f"{host.name} to be added", lambda: member.call("Cluster/MemberAdd", learner))
-        self._start_etcd(host)
+        self._write_manifests(host)
         promotion = {1: decode(added[2][0])[1][0]}
         waiting.for_answer(f"{host.name} to be promoted", lambda: member.call("Cluster/MemberPromote", promotion))
 
-    def _start_etcd(self, host):
+    def _write_manifests(self, host):
         if self.certificate_dir != f"{PKI}/etcd":
             # The API server still needs the CA certificate at kubeadm's path.
             host.queue(f"mkdir -p {self.certificate_dir}; mv {PKI}/etcd/* {self.certificate_dir}")
@@ -113,6 +111,8 @@ class Kubeadm(Layout):
         host.queue(phase("etcd local"))
         if self.data_dir != DATA:
             host.queue(f"rmdir {DATA}")
+        if host in self._api_hosts:
+            host.queue(phase("control-plane apiserver"))
         host.apply()
 
     def _kubeadm_config(self, host):
