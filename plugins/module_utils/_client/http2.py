@@ -18,6 +18,7 @@ from .tcp import remaining
 if t.TYPE_CHECKING:
     import socket
 
+CANCEL = 0x8
 _PREFACE = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
 _HEAD = struct.Struct(">HBBBI")
 _SETTING = struct.Struct(">HI")
@@ -43,6 +44,7 @@ class Reset(Exception):
 
     def __init__(self, code: int) -> None:
         super().__init__(f"the server reset the stream (HTTP/2 error {code})")
+        self.code = code
 
 
 class Http2Call(io.RawIOBase):
@@ -69,12 +71,15 @@ class Http2Call(io.RawIOBase):
     def request(self, headers: t.Iterable[tuple[str, str]], content: bytes) -> None:
         """Raises OSError."""
         settings = ((_HEADER_TABLE_SIZE, 0), (_ENABLE_PUSH, 0), (_INITIAL_WINDOW, _WINDOW))
+        starts = range(0, len(content), _LARGEST_FRAME)
+        *pieces, last = [content[start : start + _LARGEST_FRAME] for start in starts] or [b""]
         self._send(
             _PREFACE,
             _frame(_SETTINGS, 0, 0, b"".join(_SETTING.pack(*setting) for setting in settings)),
             _frame(_WINDOW_UPDATE, 0, 0, _NUMBER.pack(_WINDOW - _FIRST_WINDOW)),
             _frame(_HEADERS, _END_HEADERS, _STREAM, hpack.encode(headers)),
-            _frame(_DATA, _END_STREAM, _STREAM, content),
+            *(_frame(_DATA, 0, _STREAM, piece) for piece in pieces),
+            _frame(_DATA, _END_STREAM, _STREAM, last),
         )
 
     def content(self) -> t.Iterator[bytes]:
@@ -136,6 +141,15 @@ class Http2Call(io.RawIOBase):
 
 def _frame(kind: int, flags: int, stream: int, content: bytes) -> bytes:
     return _HEAD.pack(len(content) >> 8, len(content) & 0xFF, kind, flags, stream) + content
+
+
+# The connection preface of a client with default settings.
+GREETING = _PREFACE + _frame(_SETTINGS, 0, 0, b"")
+
+
+def is_greeting(start: bytes) -> bool:
+    """Whether the first bytes from a server start a SETTINGS frame, which is its connection preface."""
+    return start[3:5] == bytes((_SETTINGS, 0))
 
 
 def _without_padding(flags: int, content: bytes) -> bytes:

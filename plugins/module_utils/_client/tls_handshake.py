@@ -14,8 +14,9 @@ from dataclasses import dataclass
 
 from .._formats.x509 import Certificate, NoCertificate, read_der
 from . import tls
-from .addresses import parse_endpoint
+from .addresses import Address, parse_endpoint
 from .endpoint import Connection
+from .http2 import GREETING, is_greeting
 from .tcp import TIMED_OUT, open_tcp, remaining, words_of
 
 _REQUEST = b"GET /version HTTP/1.0\r\n\r\n"
@@ -57,21 +58,37 @@ def look_at(
         validate_certs=bool(ca_cert),
     )
     deadline = time.monotonic() + timeout
+    served = _attempt(url, address, connection, deadline, own_listener, http2=False)
+    if served.certificate is None or not served.problem:
+        return served
+    # A gRPC-only port closes connections that do not negotiate HTTP/2. Up to 3.5, the peer port closes those that do.
+    second = _attempt(url, address, connection, deadline, own_listener, http2=True)
+    return served if second.problem or second.untrusted else second
+
+
+def _attempt(
+    url: str,
+    address: Address,
+    connection: Connection,
+    deadline: float,
+    own_listener: t.Callable[[str], str] | None,
+    http2: bool,
+) -> Served:
     certificate = None
     try:
         context = tls.client_context(connection)
+        if http2:
+            context.set_alpn_protocols(["h2"])
         with open_tcp(address.host, address.port, deadline, own_listener) as plain:
             plain.settimeout(remaining(deadline))
             with tls.handshake(plain, address, context) as secured:
                 certificate = _served(secured)
                 # Since TLS 1.3 a client learns only from the first answer that its certificate was refused.
                 secured.settimeout(remaining(deadline))
-                secured.sendall(_REQUEST)
-                return Served(
-                    url,
-                    certificate,
-                    "" if secured.recv(5) == b"HTTP/" else "it closed the connection without a response",
-                )
+                secured.sendall(GREETING if http2 else _REQUEST)
+                start = secured.recv(5)
+                has_responded = is_greeting(start) if http2 else start == b"HTTP/"
+                return Served(url, certificate, "" if has_responded else "it closed the connection without a response")
     except tls.TlsSettingsError as error:
         return Served(url, certificate, str(error))
     except ssl.SSLCertVerificationError as error:
