@@ -28,10 +28,12 @@ options:
       - The protocol used to connect to etcd.
       - V(gateway) uses etcd's JSON gateway over HTTP. It requires no additional Python packages and has the lowest
         overhead.
-      - V(grpc) requires the Python package C(etcd3) on the host that runs the module. It returns the same results, and
-        is the only transport that supports authentication by the common name of a client certificate.
-      - V(auto) tries V(gateway) and falls back to V(grpc). If the fallback is needed and C(etcd3) is missing, the error
-        includes installation instructions.
+      - V(grpc) uses gRPC through the Python package C(etcd3), which must be installed on the host that runs the module.
+      - V(auto) tries the gateway and falls back to a built-in gRPC client, so it requires no additional Python
+        packages. The fallback covers gRPC-only ports and proxies, a disabled gateway, and authentication with a client
+        certificate that has a common name.
+      - A gRPC-only port does not serve C(/version) or C(/metrics). The cluster version, the feature gates and, before
+        etcd 3.6, the quota are then unknown.
     type: str
     choices:
       - auto

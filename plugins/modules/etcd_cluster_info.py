@@ -28,7 +28,7 @@ options:
     description:
       - Whether to compare the keyspace hashes of all voting members at the same revision. This makes each of them read
         its entire database.
-      - Requires the V(root) role if authentication is enabled. Not supported by the JSON gateway of etcd 3.4.
+      - Requires the V(root) role if authentication is enabled. Not supported with O(transport=gateway) on etcd 3.4.
     type: bool
     default: false
   expires_within_days:

@@ -32,6 +32,7 @@ COMMANDS = (
     "curl",
     "promtool",
     "rclone",
+    "nginx",
     "go",
 )
 NEEDED = (
@@ -158,7 +159,7 @@ def test_installs_packages_and_manages_the_engine(machine):
 
     assert first.returncode == 0, first
     assert machine.installed == (
-        "mmdebstrap debian-archive-keyring chromium default-jre-headless curl prometheus rclone golang-go "
+        "mmdebstrap debian-archive-keyring chromium default-jre-headless curl prometheus rclone nginx golang-go "
         "fuse-overlayfs iptables"
     )
     assert "machine: starting dockerd" in first.stdout

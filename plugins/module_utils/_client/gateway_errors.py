@@ -31,7 +31,7 @@ _NEVER_CONNECTED = (
 _COMMON_NAME = "CommonName of client sending a request against gateway will be ignored"
 _PLAINTEXT_AT_TLS_PORT = "HTTP request to an HTTPS server"
 _LONGEST_WORDS = 2000
-_USE_GRPC = "Use transport grpc (or auto), with the Python package etcd3 on the host that runs the module."
+_USE_GRPC = "Use transport auto, which falls back to gRPC."
 
 
 def broken(rpc: Rpc, url: str, error: Exception) -> errors.EtcdError:

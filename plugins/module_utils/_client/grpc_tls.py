@@ -107,7 +107,7 @@ def _name_in(rpc: Rpc, pem: str, address: Address, connection: Connection, deadl
             address.url,
             why,
             sent=False,
-            next_step="Use transport gateway, or renew the certificate.",
+            next_step="Use transport auto, or renew the certificate.",
         ) from error
     alternatives = [str(pair[1]) for pair in names.get("subjectAltName", ())]
     common = [str(pair[1]) for part in names.get("subject", ()) for pair in part if pair[0] == "commonName"]

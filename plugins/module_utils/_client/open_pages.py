@@ -45,6 +45,8 @@ def open_health(url: str, connection: Connection, timeout: float) -> EndpointHea
     """What a member tells of itself without a login, within `timeout` seconds. Raises EtcdError if it tells nothing."""
     with _Pages(url, connection, timeout) as pages:
         versions = pages.json("/version")
+        if not versions:
+            raise failure(errors.NOT_ETCD, OPEN_PAGES, url, "/version is not served")
         failed_checks = tuple(_FAILED_CHECK.findall(pages.text(_READY)))
         known = [sample for sample in samples(pages.read("/metrics"), (_KNOWN_PEERS,)) if sample.value]
         return EndpointHealth(

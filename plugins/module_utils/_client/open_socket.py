@@ -96,6 +96,8 @@ def closed_without_answer(rpc: Rpc, address: Address, connection: Connection, er
 
     if address.is_tls:
         why, next_step = tls.explain(error, connection)
+        if connection.transport == "gateway" and tls.is_hang_up(error):
+            next_step += " If the port serves only gRPC, use transport auto."
         return failure(errors.TLS_ERROR, rpc, address.url, why, next_step=next_step)
     if tls.is_spoken_at(address):
         return failure(errors.TLS_ERROR, rpc, address.url, "this port uses TLS", sent=False, next_step="Use https://.")

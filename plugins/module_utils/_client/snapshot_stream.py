@@ -11,6 +11,7 @@ import itertools
 import typing as t
 
 from . import errors, gateway_stream, grpc_stream
+from .grpc_call import NotGrpc
 from .rpcs import SNAPSHOT
 from .transport import failure
 
@@ -24,7 +25,7 @@ def open_stream(address: Address, connection: Connection, silence: float, token:
     if connection.transport != "gateway":
         try:
             return _begun(grpc_stream.blobs(SNAPSHOT, address, connection, silence, token))
-        except grpc_stream.NotGrpc as error:
+        except NotGrpc as error:
             if connection.transport == "grpc":
                 raise failure(errors.NOT_ETCD, SNAPSHOT, address.url, str(error)) from error
     return _begun(gateway_stream.blobs(SNAPSHOT, address, connection, silence, token))

@@ -24,8 +24,9 @@ Answer = t.TypeVar("Answer")
 # refuses at once what it does not know.
 _SHARE_OF_A_REFUSAL = 0.5
 _SECONDS_BETWEEN_ATTEMPTS = 0.02
-# Codes by which a server asks for a token, or for a fresh one, before it does anything.
-_ASKS_FOR_TOKEN = (errors.INVALID_TOKEN, errors.AUTH_REQUIRED, errors.PERMISSION_DENIED)
+# Codes by which a server asks for a token, or for a fresh one, before it does anything. Without a token, gRPC takes the
+# client certificate's common name as the user, and returns AUTH_FAILED if there is no such user.
+_ASKS_FOR_TOKEN = (errors.INVALID_TOKEN, errors.AUTH_REQUIRED, errors.PERMISSION_DENIED, errors.AUTH_FAILED)
 
 
 class Tokens:

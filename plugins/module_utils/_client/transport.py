@@ -19,6 +19,8 @@ Fields = t.Dict[str, t.Any]
 
 # In bytes. A list of ten thousand users is a fifth of it; what is read from more would take seconds.
 LARGEST_ANSWER = 1024 * 1024
+# The server's time limit is slightly shorter than the client's, so that its more specific error arrives first.
+SHARE_OF_SERVER = 0.95
 
 
 class Transport(abc.ABC):

@@ -3,14 +3,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""The gateway where it serves, gRPC where it cannot."""
+"""Uses the gateway where it is available, and the built-in gRPC client otherwise."""
 
 from __future__ import annotations
 
 import typing as t
 
-from . import errors
-from .rpcs import Rpc
+from . import errors, rpcs
 from .transport import Fields, Transport
 from .transport_gateway import GatewayTransport
 
@@ -18,53 +17,94 @@ if t.TYPE_CHECKING:
     from .addresses import Address
     from .endpoint import Connection
 
+# The gateway did not pass the call on to etcd.
+_REJECTED = (errors.TRANSPORT_UNAVAILABLE, errors.UNIMPLEMENTED)
+# A gRPC-only port closes the connection, or responds with an HTTP/2 frame or HTTP 415. A failing member or proxy looks
+# the same, and may have applied the call.
+_NO_RESPONSE = (errors.NOT_ETCD, errors.TLS_ERROR, errors.CONNECTION_REFUSED)
+
 
 class AutoTransport(Transport):
-    """Starts with the gateway. Its `transport_unavailable` and `unimplemented` mean that the call did not reach etcd,
-    so that it may be made again, over gRPC; all calls after the former go there too."""
+    """Starts with the gateway, and stays with gRPC once that has responded in its place. Never sends a change twice."""
 
     def __init__(self, address: Address, connection: Connection) -> None:
         self.url = address.url
         self._address = address
         self._connection = connection
-        self._gateway: Transport | None = GatewayTransport(address, connection)
-        self._grpc: Transport | None = None
+        self._current: Transport = GatewayTransport(address, connection)
+        self._uses_gateway = True
+        self._has_answered = False
 
-    def unary(self, rpc: Rpc, request: Fields, deadline: float, token: str | None) -> Fields:
-        if self._gateway is not None:
-            try:
-                return self._gateway.unary(rpc, request, deadline, token)
-            except errors.EtcdError as error:
-                self._turn_to_grpc(error)
-        return self._over_grpc().unary(rpc, request, deadline, token)
+    def unary(self, rpc: rpcs.Rpc, request: Fields, deadline: float, token: str | None) -> Fields:
+        if not (rpc.is_read or self._has_answered):
+            self._select_protocol(rpc, deadline)
+        try:
+            fields = self._send(rpc, request, deadline, token)
+        except errors.EtcdError as error:
+            self._has_answered = self._has_answered or error.grpc_code is not None
+            raise
+        self._has_answered = True
+        return fields
 
     def close(self) -> None:
-        for transport in (self._gateway, self._grpc):
-            if transport is not None:
-                transport.close()
+        self._current.close()
 
-    def _turn_to_grpc(self, error: errors.EtcdError) -> None:
-        """Raises `error` where gRPC would not help, and both reasons where it would, but cannot be had."""
-        if error.code not in (errors.TRANSPORT_UNAVAILABLE, errors.UNIMPLEMENTED):
-            raise error
+    def _select_protocol(self, change: rpcs.Rpc, deadline: float) -> None:
+        """Sends a read before the first change, because only a read can be repeated over gRPC after any failure."""
         try:
-            self._over_grpc()
-        except errors.EtcdError as missing:
-            raise errors.EtcdError(
-                errors.TRANSPORT_UNAVAILABLE,
-                f"{error.message}; and {missing.message}",
-                endpoint=self.url,
-                server_words=error.server_words,
-                sent=False,
-                next_step=missing.next_step,
-            ) from missing
-        if error.code == errors.TRANSPORT_UNAVAILABLE and self._gateway is not None:
-            self._gateway.close()
-            self._gateway = None
+            self.unary(rpcs.STATUS._replace(attempt=change.attempt), {}, deadline, None)
+        except errors.EtcdError as error:
+            if not self._has_answered:
+                error.sent = False
+                raise
 
-    def _over_grpc(self) -> Transport:
-        from .transport_grpc import GrpcTransport  # pylint: disable=import-outside-toplevel
+    def _send(self, rpc: rpcs.Rpc, request: Fields, deadline: float, token: str | None) -> Fields:
+        try:
+            return self._current.unary(rpc, request, deadline, token)
+        except errors.EtcdError as error:
+            may_repeat = error.code in _REJECTED or (rpc.is_read and error.sent and error.code in _NO_RESPONSE)
+            if not (self._uses_gateway and may_repeat):
+                raise
+            return self._fall_back(error, rpc, request, deadline, token)
 
-        if self._grpc is None:
-            self._grpc = GrpcTransport(self._address, self._connection)
-        return self._grpc
+    def _fall_back(
+        self, cause: errors.EtcdError, rpc: rpcs.Rpc, request: Fields, deadline: float, token: str | None
+    ) -> Fields:
+        """Repeats a call over gRPC. If the server does not speak that either, the gateway's error applies."""
+        # Imported lazily: most endpoints serve the gateway.
+        from .transport_http2 import Http2Transport  # pylint: disable=import-outside-toplevel
+
+        grpc = Http2Transport(self._address, self._connection)
+        try:
+            fields = grpc.unary(rpc, request, deadline, token)
+        except errors.EtcdError as error:
+            if error.grpc_code is not None:
+                self._switch(grpc, cause)
+            elif error.code == errors.NOT_ETCD:
+                raise _neither_protocol(cause, error, rpc) from error
+            elif not grpc.has_answered and cause.code not in _REJECTED:
+                raise cause from error
+            raise
+        self._switch(grpc, cause)
+        return fields
+
+    def _switch(self, grpc: Transport, cause: errors.EtcdError) -> None:
+        """A gateway that only lacks one call remains in use for the others."""
+        if cause.code != errors.UNIMPLEMENTED:
+            self._current.close()
+            self._current, self._uses_gateway = grpc, False
+
+
+def _neither_protocol(gateway: errors.EtcdError, grpc: errors.EtcdError, rpc: rpcs.Rpc) -> errors.EtcdError:
+    cause = grpc.message.partition(f"{grpc.endpoint}: ")[2]
+    return errors.EtcdError(
+        gateway.code,
+        f"{gateway.message}; the fallback to gRPC failed: {cause}",
+        gateway.endpoint,
+        gateway.server_words,
+        sent=gateway.sent or not rpc.is_read,
+        next_step=_ALLOW_GRPC if gateway.code in _REJECTED else gateway.next_step,
+    )
+
+
+_ALLOW_GRPC = "Use a client URL that serves gRPC, without a proxy that supports only HTTP/1.1."

@@ -18,7 +18,7 @@ from .http1 import HttpConnection, NotHttp, Response
 from .open_socket import closed_without_answer, open_connection
 from .rpcs import Rpc
 from .tcp import TIMED_OUT
-from .transport import LARGEST_ANSWER, Fields, Transport
+from .transport import LARGEST_ANSWER, SHARE_OF_SERVER, Fields, Transport
 
 if t.TYPE_CHECKING:
     from .addresses import Address
@@ -26,8 +26,6 @@ if t.TYPE_CHECKING:
 
 # 3.4 and later answer under /v3, a 3.3 server under /v3beta alone (etcd embed/serve.go).
 _PREFIXES = ("/v3", "/v3beta")
-# The server is given a little less than we wait ourselves, so that its own words come before our patience ends.
-_SHARE_OF_SERVER = 0.95
 
 
 class GatewayTransport(Transport):
@@ -42,7 +40,7 @@ class GatewayTransport(Transport):
 
     def unary(self, rpc: Rpc, request: Fields, deadline: float, token: str | None) -> Fields:
         response = self._post(
-            rpc, request, self._headers(rpc, token, (deadline - time.monotonic()) * _SHARE_OF_SERVER), deadline
+            rpc, request, self._headers(rpc, token, (deadline - time.monotonic()) * SHARE_OF_SERVER), deadline
         )
         return self._fields(rpc, response, self._read(rpc, response))
 

@@ -3,10 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""etcd's gRPC interface, on the channel of the etcd3 package (0.12.0) and a wire format of our own.
-
-The only transport for RBAC by certificate common name, and for servers whose JSON gateway is switched off.
-"""
+"""etcd's gRPC interface, on the channel of the etcd3 package (0.12.0) and a wire format of our own."""
 
 from __future__ import annotations
 
@@ -211,7 +208,7 @@ def _how_to_import(error: Exception) -> str:
             "Set PROTOCOL_BUFFERS_PYTHON_IMPLEMENTATION=python in the task's environment: protobuf was loaded before "
             "the module could set it."
         )
-    return f"Install it where the module runs: {sys.executable} -m pip install etcd3"
+    return f"Use transport auto, or install it where the module runs: {sys.executable} -m pip install etcd3"
 
 
 def _secure_client(etcd3: t.Any, credentials: t.Any) -> t.Any:

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One suite for both transports and every minor release of etcd."""
+"""One suite for every transport and every minor release of etcd."""
 
 from __future__ import annotations
 
@@ -14,18 +14,21 @@ from typing import Any
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils import _client
+from ansible_collections.quorum.etcd.plugins.module_utils._client.addresses import parse_endpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Connection, Endpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._client.open_endpoint import open_endpoint
+from ansible_collections.quorum.etcd.plugins.module_utils._client.transport_endpoint import TransportEndpoint
+from ansible_collections.quorum.etcd.plugins.module_utils._client.transport_http2 import Http2Transport
 
 from etcd_testbed import Cluster
 
-from .suite import TRANSPORTS, VERSIONS
+from .suite import BUILT_IN_GRPC, TRANSPORTS, VERSIONS
 
 Open = Callable[..., Endpoint]
 Bring = Callable[..., Cluster]
 
 
-@pytest.fixture(params=TRANSPORTS)
+@pytest.fixture(params=[*TRANSPORTS, pytest.param(BUILT_IN_GRPC, marks=pytest.mark.expensive)])
 def transport(request: pytest.FixtureRequest) -> str:
     return request.param
 
@@ -58,6 +61,13 @@ def bring(version: str) -> Iterator[Bring]:
         own.close()
 
 
+def open_built_in(url: str, connection: Connection) -> Endpoint:
+    address = parse_endpoint(url, connection.default_scheme)
+    return TransportEndpoint(
+        connection, Http2Transport(address, connection), None, lambda: Http2Transport(address, connection)
+    )
+
+
 @pytest.fixture
 def client(transport: str) -> Iterator[Open]:
     """Opens an endpoint over the transport under test; options as of the modules."""
@@ -65,7 +75,8 @@ def client(transport: str) -> Iterator[Open]:
 
     def up(url: str, **options: object) -> Endpoint:
         defaults: dict[str, Any] = {"transport": transport, "request_timeout": 30.0}
-        endpoint = open_endpoint(url, Connection(**{**defaults, **options, "endpoints": (url,)}))
+        connection = Connection(**{**defaults, **options, "endpoints": (url,)})
+        endpoint = (open_built_in if connection.transport == BUILT_IN_GRPC else open_endpoint)(url, connection)
         opened.append(endpoint)
         return endpoint
 

@@ -15,6 +15,8 @@ from etcd_testbed.releases import numbers
 from ..differences import oldest_and_newest, one_of_each_minor
 
 TRANSPORTS = ("gateway", "grpc")
+BUILT_IN_GRPC = "built-in"
+"""Not a value of `transport`: the gRPC client that `auto` falls back to, without the gateway before it."""
 VERSIONS = one_of_each_minor()
 OLDEST_AND_NEWEST = oldest_and_newest()
 """For what etcd leaves to its language: TLS, and connections that fail."""
@@ -36,7 +38,7 @@ def before(*release: int) -> pytest.MarkDecorator:
 
 def has_hash_kv(transport: str, version: str) -> bool:
     """Whether `hash_kv` can be asked: before 3.5.2 the gateway had one path, /v3/maintenance/hash, for two calls."""
-    return transport == "grpc" or numbers(version) >= (3, 5, 2)
+    return transport != "gateway" or numbers(version) >= (3, 5, 2)
 
 
 def failed(code: str, call: Any, *arguments: object, **options: object) -> EtcdError:

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who may ask: RBAC by password and by certificate, on both transports; and where `auto` turns from the gateway to
+"""Who may ask: RBAC by password and by certificate, on every transport; and where `auto` turns from the gateway to
 gRPC.
 """
 
@@ -239,14 +239,14 @@ def guarded_by_certificates(version):
 def test_a_user_by_common_name_works_over_grpc_only(guarded_by_certificates, client, transport, identity):
     cluster = guarded_by_certificates
     endpoint = client(cluster.leader.client_url, ca_cert=cluster.connection["ca_cert"], **identity("root"))
-    if transport == "grpc":
+    if transport != "gateway":
         assert endpoint.hash_kv().hash
         assert endpoint.alarms() == ()
         failed(errors.MEMBER_NOT_FOUND, endpoint.member_remove, 5)
         return
     error = failed(errors.TRANSPORT_UNAVAILABLE, endpoint.member_list)
     assert "CommonName" in error.server_words
-    assert "etcd3" in error.next_step
+    assert "auto" in error.next_step
     assert error.sent is False
 
 
@@ -351,17 +351,6 @@ def test_a_gateway_that_is_switched_off(without_gateway, client, transport):
         assert "--enable-grpc-gateway" in error.message
         assert error.next_step
     assert len(client(url, transport="auto").member_list().members) == 1
-
-
-@since(3, 4)
-def test_neither_gateway_nor_etcd3(without_gateway, client, monkeypatch):
-    url = without_gateway.members[0].client_url
-    waiting.until("the member to answer", _answers(client(url, transport="grpc")))
-    monkeypatch.setitem(sys.modules, "etcd3", None)
-    error = failed(errors.TRANSPORT_UNAVAILABLE, client(url, transport="auto").member_list)
-    assert "--enable-grpc-gateway" in error.message
-    assert "etcd3" in error.message
-    assert error.next_step == f"Install it where the module runs: {sys.executable} -m pip install etcd3"
 
 
 def test_grpc_without_etcd3_says_what_to_install_and_where(cluster, client, without_etcd3):

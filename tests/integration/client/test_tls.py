@@ -18,7 +18,7 @@ from etcd_testbed import Cluster, waiting
 from etcd_testbed.certificates import ca_of_testbed
 
 from . import servers
-from .suite import OLDEST_AND_NEWEST, failed
+from .suite import BUILT_IN_GRPC, OLDEST_AND_NEWEST, failed
 
 PAST = datetime.datetime(2020, 1, 1, tzinfo=datetime.timezone.utc)
 LONG_PAST = datetime.datetime(2019, 1, 1, tzinfo=datetime.timezone.utc)
@@ -205,8 +205,10 @@ def test_an_expired_server_certificate_without_validation(client, transport, ca)
         endpoint = client(f"https://{address}", ca_cert=ca, validate_certs=False)
         if transport == "gateway":
             assert endpoint.status().cluster_id == 1
+        elif transport == BUILT_IN_GRPC:
+            failed(errors.NOT_ETCD, endpoint.status)  # the handshake succeeds, and the server speaks only HTTP/1.1
         else:
-            assert "gateway" in tls_failure(endpoint).next_step
+            assert "auto" in tls_failure(endpoint).next_step
 
 
 def test_plaintext_to_a_tls_port(secured, client):

@@ -178,7 +178,7 @@ def _check_quota_known(cluster: Cluster) -> Refusal | None:
     return Refusal(
         codes.QUOTA_UNKNOWN,
         f"cannot verify free space: the quota of {' and '.join(unknown)} is unknown. Before 3.6, etcd reports it only "
-        "at /metrics",
+        "at /metrics, which a gRPC-only port does not serve",
         "Allow access to /metrics at the client URL, or compare the database sizes with --quota-backend-bytes "
         "yourself and set accept: [quota_unknown].",
         before=quorum_of(cluster),

@@ -7,15 +7,17 @@
 
 from __future__ import annotations
 
+import time
 import typing as t
 from dataclasses import replace
 
-from ..._client.errors import EtcdError
+from ..._client.errors import NOT_ETCD, EtcdError
 from ..._client.open_pages import open_figures, open_health
 from ..._core.state.model import Cluster, EndpointHealth, EndpointMetrics, FeatureGates, Status
 from .parallel import in_parallel
 
 if t.TYPE_CHECKING:
+    from ..._client.endpoint import Connection
     from .endpoint_pool import EndpointPool
 
 
@@ -25,13 +27,26 @@ def query_health(pool: EndpointPool, failures: t.Mapping[str, EtcdError]) -> tup
 
     def query(url: str) -> EndpointHealth:
         try:
-            return open_health(url, connection, limit)
+            return _health(url, connection, limit)
         except EtcdError as error:
             return EndpointHealth(url, silence=error.message)
 
     lacking = [url for url, error in failures.items() if error.lacks_token]
     found = in_parallel(lacking, query, limit)
     return tuple(found.get(url) or EndpointHealth(url, silence=error.message) for url, error in failures.items())
+
+
+def _health(url: str, connection: Connection, timeout: float) -> EndpointHealth:
+    deadline = time.monotonic() + timeout
+    try:
+        return open_health(url, connection, timeout)
+    except EtcdError as error:
+        if error.code != NOT_ETCD or connection.transport == "gateway":
+            raise
+    # Imported lazily: most client ports serve HTTP.
+    from ..._client.grpc_health import grpc_health  # pylint: disable=import-outside-toplevel
+
+    return grpc_health(url, connection, deadline - time.monotonic())
 
 
 def with_metrics(pool: EndpointPool, cluster: Cluster) -> Cluster:

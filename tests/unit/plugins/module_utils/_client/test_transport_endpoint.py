@@ -285,8 +285,19 @@ def test_who_waited_for_a_token_in_vain_is_late_and_needs_no_other(token_clock):
 def test_an_error_tells_whether_there_was_no_token_to_be_had(code, lacks_token):
     transport = Scripted({"Status": refusal(errors.AUTH_REQUIRED), "Authenticate": refusal(code)})
     assert failed(code, endpoint_of(USER, transport).status).lacks_token is lacks_token
-    unauthenticated = Scripted({"Status": refusal(code)})
-    assert failed(code, endpoint_of(USER, unauthenticated).status).lacks_token is False
+
+
+@pytest.mark.parametrize("code", [errors.NO_LEADER, errors.TIMEOUT])
+def test_a_call_that_fails_without_a_login_does_not_lack_a_token(code):
+    assert failed(code, endpoint_of(USER, Scripted({"Status": refusal(code)})).status).lacks_token is False
+
+
+def test_the_password_is_used_if_the_common_name_is_no_user():
+    transport = Scripted(
+        {"Status": lambda call: {} if call.token else refusal(errors.AUTH_FAILED), "Authenticate": {"token": "t"}}
+    )
+    assert endpoint_of(USER, transport).status().member_id == 1
+    assert transport.methods == ["Status", "Authenticate", "Status"]
 
 
 # -- deadlines ---------------------------------------------------------------------------------------------------------
