@@ -17,8 +17,13 @@ options:
         controller for the inventory plugin.
       - One responding endpoint is enough to discover the other members. Endpoints are queried in parallel, so any
         number of unresponsive endpoints delays a query by one O(request_timeout).
-      - Include the scheme in every URL. Requests to an V(https) URL never fall back to plain text.
-      - If not specified, the comma-separated URLs in the environment variable E(ETCDCTL_ENDPOINTS) are used.
+      - Requests to an V(https) URL never fall back to plain text. As in C(etcdctl), an endpoint without a scheme uses
+        TLS if O(ca_cert) or O(client_cert) is set, E(ETCDCTL_INSECURE_TRANSPORT) is V(false), or
+        E(ETCDCTL_INSECURE_SKIP_TLS_VERIFY) is V(true). Unix sockets are not supported.
+      - If not specified, the comma-separated URLs in the environment variable E(ETCDCTL_ENDPOINTS) are used. Without
+        that, the default endpoint uses TLS if C(ETCDCTL_*) variables enable it.
+      - E(ETCDCTL_DISCOVERY_SRV) and E(ETCDCTL_DISCOVERY_SRV_NAME) are not honored. The former causes a warning unless
+        this option is set.
     type: list
     elements: str
     default:
@@ -60,12 +65,17 @@ options:
     description:
       - Whether to verify the members' certificates.
       - Only set this to V(false) for testing, because it allows anyone on the network to impersonate the cluster.
+      - E(ETCDCTL_INSECURE_SKIP_TLS_VERIFY) deliberately does not disable verification, and causes a warning.
     type: bool
     default: true
   username:
     description:
       - The etcd user, if authentication is enabled. Membership changes require the V(root) role.
       - If not specified, the environment variable E(ETCDCTL_USER) is used, which may have the form V(user:password).
+        Unlike in C(etcdctl), the name ends at the colon even if E(ETCDCTL_PASSWORD) is set, so that no password is
+        logged as part of a name.
+      - Without a user, etcd takes the common name of O(client_cert) as the user if it runs with C(--client-cert-auth).
+      - E(ETCDCTL_AUTH_JWT_TOKEN) is not honored, and causes a warning.
     type: str
   password:
     description:
@@ -73,10 +83,14 @@ options:
       - Ansible masks every occurrence of the password in task results, so it should not be a substring of a member name
         or address.
       - If not specified, the environment variable E(ETCDCTL_PASSWORD) is used, or else the password in E(ETCDCTL_USER).
+      - Unlike in C(etcdctl), a user without a password or a password without a user is an error.
     type: str
   request_timeout:
     description:
-      - Timeout in seconds for a single request to an endpoint.
+      - Timeout in seconds for a single request to an endpoint, including the time to connect.
+      - If not specified, the environment variable E(ETCDCTL_COMMAND_TIMEOUT) replaces the default, and
+        E(ETCDCTL_DIAL_TIMEOUT) is added if it is set. Both are Go durations, such as V(1m30s).
+      - The keepalive and message size variables of C(etcdctl) have no effect.
     type: float
     default: 5
 """

@@ -135,7 +135,7 @@ from ansible.errors import AnsibleError, AnsibleParserError
 from ansible.plugins.inventory import BaseInventoryPlugin, Cacheable, Constructable
 from ansible.utils.unsafe_proxy import wrap_var
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.inventory import InventoryHost, Naming, hosts_of
-from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import CONNECTION
+from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import CONNECTION, environment_warnings
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_members import (
     NoInventory,
     connection_options,
@@ -171,6 +171,8 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: i
         naming = self._naming()
         try:
             connection = connection_options(self._given(config))
+            for warning in environment_warnings(connection):
+                self.display.warning(f"{path}: {warning}")
             cluster = self._cluster(path, connection, cache)
         except NoInventory as problem:
             raise AnsibleParserError(str(problem)) from None
@@ -218,12 +220,12 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: i
             raise AnsibleParserError(f"unknown option {', '.join(unknown)}. Use one of: {known}")
 
     def _given(self, config: dict[str, t.Any]) -> dict[str, t.Any]:
-        """The connection options from the file and ansible.cfg. Environment variables are left to the argument
-        specification, which handles `user:password`."""
+        """The connection options from the file and ansible.cfg. Environment variables and defaults are left to the
+        argument specification, which interprets them as etcdctl does."""
         return {
             name: self.get_option(name)
             for name, rule in CONNECTION.items()
-            if name in config or not _is_in_environment(rule)
+            if name in config or not (_is_in_environment(rule) or self.get_option_and_origin(name)[1] == "default")
         }
 
     def _naming(self) -> Naming:

@@ -123,7 +123,7 @@ def test_injectors_use_only_declared_fields_and_files():
 
 def test_injected_variables_match_the_module_fallbacks():
     read = {name for option in CONNECTION.values() for name in option.get("fallback", (None, []))[1]}
-    assert set(CREDENTIAL_TYPE["injectors"]["env"]) == read
+    assert set(CREDENTIAL_TYPE["injectors"]["env"]) == {name for name in read if not name.endswith("_TIMEOUT")}
 
 
 def test_credential_fields_and_secrets_match_the_module_options():

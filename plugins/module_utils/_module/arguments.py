@@ -29,6 +29,35 @@ def set_in_environment(variable: str) -> str:
     return value
 
 
+def _uses_etcdctl_variables() -> bool:
+    """Guards the imports of etcdctl_variables, which most tasks do not need."""
+    return any(name.startswith("ETCDCTL_") for name in os.environ)
+
+
+def endpoints_from_environment(variable: str) -> str:
+    """Fallback for the endpoints: the variable, else the default endpoint with TLS if other variables enable it."""
+    if not _uses_etcdctl_variables():
+        raise AnsibleFallbackNotFound
+    from .etcdctl_variables import default_endpoint  # pylint: disable=import-outside-toplevel
+
+    endpoints = os.environ.get(variable) or default_endpoint(os.environ)
+    if not endpoints:
+        raise AnsibleFallbackNotFound
+    return endpoints
+
+
+def timeout_from_environment(*variables: str) -> float:
+    """Fallback for the request timeout: etcdctl's timeouts, which are Go durations."""
+    if not any(map(os.environ.get, variables)):
+        raise AnsibleFallbackNotFound
+    from .etcdctl_variables import request_timeout  # pylint: disable=import-outside-toplevel
+
+    seconds = request_timeout(os.environ)
+    if seconds is None:
+        raise AnsibleFallbackNotFound
+    return seconds
+
+
 def user_from_environment(variable: str) -> str:
     """Fallback for a user name: what stands before the colon of `user:password`."""
     name = os.environ.get(variable, "").partition(":")[0]
@@ -50,7 +79,7 @@ CONNECTION: dict[str, dict[str, t.Any]] = {
         "type": "list",
         "elements": "str",
         "default": ["http://127.0.0.1:2379"],
-        "fallback": (set_in_environment, ["ETCDCTL_ENDPOINTS"]),
+        "fallback": (endpoints_from_environment, ["ETCDCTL_ENDPOINTS"]),
         **KEEP_EMPTY,
     },
     "transport": {"type": "str", "choices": ["auto", "gateway", "grpc"], "default": "auto"},
@@ -65,7 +94,11 @@ CONNECTION: dict[str, dict[str, t.Any]] = {
         "fallback": (password_from_environment, ["ETCDCTL_PASSWORD", "ETCDCTL_USER"]),
         **KEEP_EMPTY,
     },
-    "request_timeout": {"type": "float", "default": 5.0},
+    "request_timeout": {
+        "type": "float",
+        "default": 5.0,
+        "fallback": (timeout_from_environment, ["ETCDCTL_COMMAND_TIMEOUT", "ETCDCTL_DIAL_TIMEOUT"]),
+    },
 }
 
 CONNECTION_TOGETHER = [["client_cert", "client_key"], ["username", "password"]]
@@ -112,4 +145,18 @@ def connection_of(params: t.Mapping[str, t.Any]) -> Connection:
         raise InvalidEndpoint("endpoints is empty: list at least one client URL, such as http://127.0.0.1:2379")
     if not options["username"]:
         options["username"] = options["password"] = None
+    if _uses_etcdctl_variables():
+        from .etcdctl_variables import requires_tls  # pylint: disable=import-outside-toplevel
+
+        if requires_tls(os.environ):
+            options["endpoints"] = tuple(url if "://" in url else f"https://{url}" for url in options["endpoints"])
     return Connection(**options)
+
+
+def environment_warnings(params: t.Mapping[str, t.Any]) -> list[str]:
+    """Warnings about ETCDCTL_* variables that are set but not honored; none for a task without connection options."""
+    if not CONNECTION.keys() <= params.keys() or not _uses_etcdctl_variables():
+        return []
+    from .etcdctl_variables import ignored  # pylint: disable=import-outside-toplevel
+
+    return list(ignored(os.environ, params).values())

@@ -50,7 +50,8 @@ def parse_options(spec: Spec, given: Spec, warn: t.Callable[[str], None], parent
             parsed[key] = value
         elif option.get("required") or key == "state":
             raise InvalidOption(f"{name} is empty: set a value, or check the variable that it comes from")
-        elif value is not None or "fallback" not in option:  # null disables the fallback to the environment
+        elif value is not None or "fallback" not in option or "default" in option:
+            # Null is kept for an option without a default, where it disables the fallback to the environment.
             del parsed[key]
     return parsed
 

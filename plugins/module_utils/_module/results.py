@@ -15,7 +15,7 @@ from .._core.output.report import cluster_data, finding_data, health_data, refus
 from .._core.refusals.check_table import checks_text
 from .._core.state.model import hex_id
 from .._operations.cluster.exceptions import ApplyFailed, DefragResult, Refused, Wait
-from .arguments import out_of_range
+from .arguments import environment_warnings, out_of_range
 
 if t.TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
@@ -29,6 +29,8 @@ def run_module(module: AnsibleModule, operation: t.Callable[[], Result]) -> None
     """Runs the operation and exits with its result, or fails with a message, a code and the next step; never with a
     traceback.
     """
+    for warning in environment_warnings(module.params):
+        module.warn(warning)
     problem = out_of_range(module.params)
     if problem:
         module.fail_json(msg=problem, changed=False, done=[])

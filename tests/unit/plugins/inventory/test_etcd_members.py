@@ -82,7 +82,8 @@ def test_connection_options_match_the_modules(name):
     assert [option.get(key) for key in ("type", "elements", "default", "choices")] == [
         rule.get(key) for key in ("type", "elements", "default", "choices")
     ]
-    own_variable = [rule["fallback"][1][0]] if "fallback" in rule else []
+    # Ansible's configuration cannot convert the Go durations that set request_timeout.
+    own_variable = [rule["fallback"][1][0]] if "fallback" in rule and name != "request_timeout" else []
     assert [entry["name"] for entry in option.get("env", [])] == own_variable
 
 

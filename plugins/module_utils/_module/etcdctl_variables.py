@@ -1,0 +1,80 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Interprets the ETCDCTL_* variables that do not map directly to an option (etcd etcdctl/ctlv3/command/global.go)."""
+
+from __future__ import annotations
+
+import re
+import typing as t
+
+Environment = t.Mapping[str, str]
+
+COMMAND_TIMEOUT, DIAL_TIMEOUT = "ETCDCTL_COMMAND_TIMEOUT", "ETCDCTL_DIAL_TIMEOUT"
+INSECURE_TRANSPORT, SKIP_VERIFY = "ETCDCTL_INSECURE_TRANSPORT", "ETCDCTL_INSECURE_SKIP_TLS_VERIFY"
+_TLS_FILES = ("ETCDCTL_CACERT", "ETCDCTL_CERT", "ETCDCTL_KEY")
+_DEFAULT_ADDRESS = "127.0.0.1:2379"
+_DEFAULT_COMMAND_SECONDS = 5.0
+
+# The syntax of Go's strconv.ParseBool and time.ParseDuration.
+_TRUE, _FALSE = ("1", "t", "T", "true", "True", "TRUE"), ("0", "f", "F", "false", "False", "FALSE")
+_UNITS = {"ns": 1e-9, "us": 1e-6, "\u00b5s": 1e-6, "\u03bcs": 1e-6, "ms": 1e-3, "s": 1, "m": 60, "h": 3600}
+_TERM = rf"([0-9]+(?:\.[0-9]*)?|\.[0-9]+)({'|'.join(_UNITS)})"
+
+
+def requires_tls(environment: Environment) -> bool:
+    """Whether etcdctl would use TLS for an endpoint without a scheme, even without certificate files."""
+    return environment.get(INSECURE_TRANSPORT) in _FALSE or environment.get(SKIP_VERIFY) in _TRUE
+
+
+def default_endpoint(environment: Environment) -> str | None:
+    """etcdctl's default endpoint if the variables enable TLS for it. Like etcdctl's, it has no scheme."""
+    uses_tls = requires_tls(environment) or any(environment.get(name) for name in _TLS_FILES)
+    return _DEFAULT_ADDRESS if uses_tls else None
+
+
+def request_timeout(environment: Environment) -> float | None:
+    """The sum of both timeouts, because a request includes connecting. None if neither is set to a valid duration."""
+    command, dial = (_seconds(environment.get(name, "")) for name in (COMMAND_TIMEOUT, DIAL_TIMEOUT))
+    if command is None and dial is None:
+        return None
+    return (_DEFAULT_COMMAND_SECONDS if command is None else command) + (dial or 0.0)
+
+
+def _seconds(duration: str) -> float | None:
+    if not re.fullmatch(rf"\+?(0|(?:{_TERM})+)", duration):
+        return None
+    return float(sum(float(number) * _UNITS[unit] for number, unit in re.findall(_TERM, duration)))
+
+
+def ignored(environment: Environment, options: t.Mapping[str, t.Any]) -> dict[str, str]:
+    """Warnings for variables that would make etcdctl connect differently, by variable. They contain no values."""
+    reasons = dict(_invalid(environment))
+    if environment.get(SKIP_VERIFY) in _TRUE and options["validate_certs"]:
+        reasons[SKIP_VERIFY] = "certificates are verified unless validate_certs is false"
+    if environment.get("ETCDCTL_DISCOVERY_SRV") and not _has_explicit_endpoints(
+        environment, options["endpoints"] or ()
+    ):
+        reasons["ETCDCTL_DISCOVERY_SRV"] = "SRV records are not queried. Set endpoints to a member's client URL"
+    if environment.get("ETCDCTL_AUTH_JWT_TOKEN"):
+        reasons["ETCDCTL_AUTH_JWT_TOKEN"] = "authentication uses username and password, or a client certificate"
+    warnings = {name: f"{name} is ignored: {reason}." for name, reason in reasons.items()}
+    if environment.get("ETCDCTL_PASSWORD") and ":" in environment.get("ETCDCTL_USER", ""):
+        warnings["ETCDCTL_USER"] = "The part of ETCDCTL_USER after the colon is ignored: ETCDCTL_PASSWORD is set."
+    return warnings
+
+
+def _invalid(environment: Environment) -> t.Iterator[tuple[str, str]]:
+    for name in (COMMAND_TIMEOUT, DIAL_TIMEOUT):
+        if environment.get(name) and _seconds(environment[name]) is None:
+            yield name, "it is not a positive duration, such as 30s"
+    for name in (INSECURE_TRANSPORT, SKIP_VERIFY):
+        if environment.get(name) and environment[name] not in (*_TRUE, *_FALSE):
+            yield name, "it is neither true nor false"
+
+
+def _has_explicit_endpoints(environment: Environment, endpoints: t.Sequence[str]) -> bool:
+    implied = (environment.get("ETCDCTL_ENDPOINTS"), _DEFAULT_ADDRESS, f"http://{_DEFAULT_ADDRESS}")
+    return ",".join(endpoints) not in implied
