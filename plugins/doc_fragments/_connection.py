@@ -85,6 +85,12 @@ options:
       - If not specified, the environment variable E(ETCDCTL_PASSWORD) is used, or else the password in E(ETCDCTL_USER).
       - Unlike in C(etcdctl), a user without a password or a password without a user is an error.
     type: str
+  root_password_file:
+    description:
+      - A file whose first line is the password of the user V(root), on the host that runs the module.
+      - It is used only without O(username).
+    type: path
+    version_added: 0.2.0
   request_timeout:
     description:
       - Timeout in seconds for a single request to an endpoint, including the time to connect.
@@ -139,6 +145,10 @@ options:
   password:
     env:
       - name: ETCDCTL_PASSWORD
+  root_password_file:
+    ini:
+      - section: quorum_etcd
+        key: root_password_file
   request_timeout:
     ini:
       - section: quorum_etcd

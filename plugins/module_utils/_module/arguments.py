@@ -14,6 +14,7 @@ from ansible.module_utils.common.parameters import AnsibleFallbackNotFound
 
 from .._client.addresses import InvalidEndpoint
 from .._client.endpoint import Connection
+from .._client.password_file import root_login
 from .._core.refusals.refusal import ACCEPTABLE
 
 # Parts of option specifications. option_forms.py describes `context`.
@@ -94,6 +95,7 @@ CONNECTION: dict[str, dict[str, t.Any]] = {
         "fallback": (password_from_environment, ["ETCDCTL_PASSWORD", "ETCDCTL_USER"]),
         **KEEP_EMPTY,
     },
+    "root_password_file": {"type": "path", "no_log": False},
     "request_timeout": {
         "type": "float",
         "default": 5.0,
@@ -138,13 +140,16 @@ def out_of_range(params: t.Mapping[str, t.Any]) -> str:
 
 
 def connection_of(params: t.Mapping[str, t.Any]) -> Connection:
-    """The connection that a task's parameters describe. Raises InvalidEndpoint where no endpoint is given."""
-    options = {name: params[name] for name in CONNECTION}
+    """The connection that a task's parameters describe. Raises EtcdError and InvalidEndpoint."""
+    options: dict[str, t.Any] = {name: params.get(name) for name in CONNECTION}
     options["endpoints"] = tuple(url.strip() for url in options["endpoints"] if url.strip())
     if not options["endpoints"]:
         raise InvalidEndpoint("endpoints is empty: list at least one client URL, such as http://127.0.0.1:2379")
     if not options["username"]:
         options["username"] = options["password"] = None
+    password_file = options.pop("root_password_file")
+    if password_file and not options["username"]:
+        options.update(root_login(password_file))
     if _uses_etcdctl_variables():
         from .etcdctl_variables import requires_tls  # pylint: disable=import-outside-toplevel
 

@@ -25,4 +25,5 @@ def restoration_planner(params: t.Mapping[str, t.Any], hosts: tuple[Host, ...], 
         release=snapshot.get("storage_version") or snapshot.get("cluster_version") or "",
         has_authentication=bool(snapshot.get("authentication")),
     )
-    return lambda cluster: plan_restore(cluster, hosts, source, consents, bool(params["password"]))
+    has_password = bool(params["password"] or params.get("root_password_file"))
+    return lambda cluster: plan_restore(cluster, hosts, source, consents, has_password)

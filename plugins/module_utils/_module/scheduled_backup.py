@@ -21,6 +21,7 @@ import typing as t
 
 from .._client.endpoint import Connection
 from .._client.errors import EtcdError
+from .._client.password_file import root_login
 from .._core.backup.backups import backup_seconds, offsite_seconds
 from .._core.backup.snapshots import Retention, Snapshot
 from .._operations.backup.backups import rehearsal_status, remove_outdated, staging_path, store_snapshot
@@ -140,6 +141,8 @@ def _interruptible() -> t.Iterator[None]:
 def _connection(given: t.Mapping[str, t.Any]) -> t.Iterator[Connection]:
     """The key `-` is read from standard input, where systemd provides a file that only root may open."""
     options = {**given, "endpoints": tuple(given["endpoints"])}
+    if "root_password_file" in options:
+        options.update(root_login(options.pop("root_password_file")))
     with contextlib.ExitStack() as stack:
         if given.get("client_key") == "-":
             key = stack.enter_context(os.fdopen(os.memfd_create("key"), "wb", buffering=0))

@@ -1,0 +1,141 @@
+#!/usr/bin/python
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: member_discovery_info
+short_description: Discover the etcd instances on a host
+version_added: 0.2.0
+description:
+  - Reads the effective settings of each etcd on the host from its process or, if it is stopped, from its systemd unit
+    or static pod manifest. Paths in a container are converted to paths on the host.
+  - YAML files are parsed on the controller, so the host needs only Python.
+  - The role derives the variables that are not set from the result.
+author:
+  - The quorum.etcd founders (@quorum-etcd)
+extends_documentation_fragment:
+  - quorum.etcd._attributes
+  - quorum.etcd._attributes.info_module
+  - quorum.etcd._building_block
+options:
+  data_dirs:
+    description:
+      - Directories in which to look for data, whether or not an instance uses them.
+    type: list
+    elements: path
+    default: []
+  pki_dir:
+    description:
+      - A directory whose C(ca.crt), C(client.crt) and C(client.key) are preferred if an instance accepts them.
+    type: path
+  settings_file:
+    description:
+      - The environment file of the role's member, for RV(address).
+    type: path
+  urls:
+    description:
+      - Maps etcd flag names to lists of URLs, with V(address.invalid) as a placeholder for the member's address.
+      - The flags that contain the placeholder are looked up in O(settings_file), in order.
+    type: dict
+  certificate:
+    description:
+      - A certificate whose first subject alternative name is the address. It is used if no URL has the placeholder.
+    type: path
+  documents:
+    description:
+      - Parsed YAML files by path. The action plugin sets this option.
+    type: dict
+    default: {}
+seealso:
+  - module: quorum.etcd.etcd_host_info
+"""
+
+EXAMPLES = r"""
+- name: Find the etcd instances
+  quorum.etcd.member_discovery_info:
+  register: found
+"""
+
+RETURN = r"""
+instances:
+  description: The instances. One that the role does not manage has further, private keys.
+  type: list
+  elements: dict
+  returned: success
+  contains:
+    supervisor:
+      description: What runs the instance. C(kind) is V(systemd), V(static_pod) or V(none), and C(name) is the name of
+        the unit or the path of the manifest.
+      type: dict
+      sample: {kind: systemd, name: etcd}
+    distribution:
+      description: V(k3s) or V(RKE2) for the etcd of these distributions, otherwise empty.
+      type: str
+      sample: k3s
+    managed:
+      description: Whether the role wrote the unit.
+      type: bool
+      sample: false
+    running:
+      description: Whether it has a process.
+      type: bool
+      sample: true
+    enabled:
+      description: Whether it starts at boot.
+      type: bool
+      sample: true
+    settings:
+      description: The flags in effect.
+      type: dict
+      sample: {name: etcd1, data-dir: /var/lib/etcd}
+data_dirs:
+  description: The directories in O(data_dirs) that contain a database with keys.
+  type: list
+  elements: str
+  returned: success
+  sample: [/var/lib/etcd]
+address:
+  description: The IP address of the role's member. V(null) without O(urls), if no member is configured, if the host no
+    longer has the address, or if it is a loopback or IPv6 link-local address.
+  type: str
+  returned: success
+  sample: 10.0.0.1
+"""
+
+import typing as t
+
+from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import VERBATIM
+from ansible_collections.quorum.etcd.plugins.module_utils._module.commands import runner_of
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
+from ansible_collections.quorum.etcd.plugins.module_utils._module.member_discovery_info import discover
+
+
+class _UnloggedModule(EtcdModule):
+    def log(self, msg: str, log_args: t.Any = None) -> None:
+        """The documents may contain secrets, and `no_log` would mask their other values in the result."""
+
+
+def main() -> None:
+    module = _UnloggedModule(
+        argument_spec={
+            "data_dirs": {"type": "list", "elements": "path", "default": [], **VERBATIM},
+            "pki_dir": {"type": "path"},
+            "settings_file": {"type": "path"},
+            "urls": {"type": "dict"},
+            "certificate": {"type": "path"},
+            "documents": {"type": "dict", "default": {}},
+        },
+        required_together=[("settings_file", "urls")],
+        supports_check_mode=True,
+    )
+    try:
+        module.exit_json(changed=False, **discover(module.params, runner_of(module)))
+    except (OSError, UnicodeError) as error:
+        module.fail_json(msg=f"Cannot read the host's etcd configuration: {error}. Check it, and run with become.")
+
+
+if __name__ == "__main__":
+    main()
