@@ -21,6 +21,8 @@ from unittest import mock
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.parsing.dataloader import DataLoader
+from ansible.playbook.block import Block
+from ansible.playbook.play import Play
 from ansible.playbook.task import Task
 from ansible.plugins.loader import action_loader, init_plugin_loader
 from ansible.template import Templar
@@ -68,7 +70,7 @@ class Role:
     def _parse(self, variables: Mapping[str, Any]) -> dict[str, Any]:
         """Runs the role's action for a host that has no member yet."""
         known = {**self._variables, **variables}
-        task = Task()
+        task = Task(block=Block(play=Play()))
         entry_point = next((ENTRY_POINTS[name] for name in variables if name in ENTRY_POINTS), "main")
         task.args = {"entry_point": entry_point}
         templar = Templar(loader=self._loader, variables=known)

@@ -8,17 +8,32 @@ import contextlib
 import json
 import os
 import typing as t
+from functools import cached_property
 from pathlib import Path
 
 from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure, AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 from ansible.utils.unsafe_proxy import wrap_var
+from ansible.utils.vars import load_extra_vars
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.member_address import PLACEHOLDER
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import controller as role_controller
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import deprecated_names, entry_points, parser
+from ansible_collections.quorum.etcd.plugins.module_utils._core.output.report import refusal_result
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.context import OPTIONS
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.desired import address_query, desired_state
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.desired import desired_state, discovery_query
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.ownership import check_ownership, unclaimed_data
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.selection import (
+    ADOPT,
+    OPERATIONS,
+    adopted_variables,
+    discovered_variables,
+    is_unit,
+    select_instance,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
+from ansible_collections.quorum.etcd.plugins.plugin_utils._discovery import discover
 
 ARGUMENTS = {
     "entry_point": {"type": "str", "required": True},
@@ -26,11 +41,12 @@ ARGUMENTS = {
     "unreachable": {"type": "list", "elements": "str", "default": []},
     "evaluate": {"type": "list", "elements": "str", "default": []},
 }
+DEFAULTS = Path(__file__).parents[2] / "roles" / "etcd_cluster" / "defaults" / "main.yml"
 DEFAULT_ADDRESS = "etcd_cluster__default_address"
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
-    """Gives the parser the role's variables, the member's address and the controller's files."""
+    """Gives the parser the role's variables, what is discovered on the host, and the controller's files."""
 
     TRANSFERS_FILES = False
 
@@ -46,23 +62,57 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             # Hides the result of an earlier use of the role.
             OPTIONS: {},
         }
+        self._discovered: dict[str, t.Any] = {}
+        try:
+            return {**result, **self._run(arguments)}
+        except Refused as refused:
+            return {**result, "failed": True, **refusal_result(refused.refusal)}
+
+    def _run(self, arguments: dict[str, t.Any]) -> dict[str, t.Any]:
+        entry_point = arguments["entry_point"]
         # The placeholder shows whether the address is unset, and which URLs are derived from it.
         parsed = self._parse(PLACEHOLDER)
-        scope = entry_points.scope_of(arguments["entry_point"], parsed.values)
-        address = ""
-        if parsed.values.get("etcd_cluster_address") == PLACEHOLDER:
-            address = self._default_address(parsed, scope, ignore_errors=arguments["entry_point"] == "monitor")
+        scope = entry_points.scope_of(entry_point, parsed.values)
+        needs_address = parsed.values.get("etcd_cluster_address") == PLACEHOLDER
+        found = self._discover(discovery_query(_options(parsed), needs_address), scope, entry_point)
+        instances, explicit = found.get("instances", []), self._explicit()
+        instance = select_instance(instances, _options(parsed), explicit, entry_point)
+        if isinstance(instance, Refusal):
+            raise Refused(instance)
+        discovered = discovered_variables(instance, entry_point)
+        self._discovered = {parser.PREFIX + name: value for name, value in discovered.items() if name not in explicit}
+        if instance and entry_point in OPERATIONS:
+            scope = entry_points.foreign_scope(entry_point, self._discovered)
+        address = (discovered.get("address") or self._default_address(found)) if needs_address else ""
+        if needs_address or self._discovered:
             parsed = self._parse(address)
         try:
-            return {**result, **self._check(parsed, scope, arguments), "default_address": address}
+            facts = {
+                "instance": instance,
+                "explicit": explicit,
+                "is_deployed": any(
+                    one["managed"] and is_unit(one, _options(parsed).get("service", "")) for one in instances
+                ),
+                "other_data": unclaimed_data(_options(parsed), instances, found.get("data_dirs", ())),
+                "adopted": self._adopted(instance, parsed) if instance and entry_point == ADOPT else {},
+                "default_address": address,
+            }
+            return self._check(parsed, scope, arguments, facts, instances)
         except parser.EvaluationError as error:
             raise AnsibleActionFail("\n".join(parsed.errors.values()) or str(error)) from None
 
-    def _check(self, parsed: parser.Parsed, scope: entry_points.Scope, arguments: dict[str, t.Any]) -> dict[str, t.Any]:
+    def _check(
+        self,
+        parsed: parser.Parsed,
+        scope: entry_points.Scope,
+        arguments: dict[str, t.Any],
+        facts: dict[str, t.Any],
+        instances: list[dict[str, t.Any]],
+    ) -> dict[str, t.Any]:
         controller = self._controller(parsed, arguments["unreachable"])
         parsed.values.update(role_controller.absolute_paths(parsed.values, controller))
         secrets = {name: self._evaluate(name, parsed.values) for name in parser.SECRETS}
-        options = _options(parsed)
+        options = {**_options(parsed), **facts}
         options["desired"] = desired_state(options, arguments["entry_point"], self._task_vars["ansible_check_mode"])
         all_settings = options["desired"]["settings"] if scope.needs_all_hosts and not parsed.errors else {}
         for warning in parser.unknown_variables(map(str, self._task_vars)):
@@ -70,10 +120,18 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         used = {**parsed.values, deprecated_names.ENTRY_POINT: arguments["entry_point"]}
         for message in deprecated_names.deprecations(used):
             Display().deprecated(message, version="10.0.0", collection_name="quorum.etcd")
+        # A refusal explains why a discovered value is invalid, so it comes first.
+        verdict = (
+            ()
+            if parsed.errors and not options["desired"]["is_foreign"]
+            else check_ownership(options, instances, bool(secrets["etcd_cluster_root_password"]))
+        )
+        if isinstance(verdict, Refusal):
+            raise Refused(verdict)
         problems = entry_points.problems(scope, parsed, secrets, all_settings, controller)
         if problems:
             return {"failed": True, "msg": "\n".join(problems)}
-        for warning in entry_points.warnings(scope, parsed, secrets):
+        for warning in (*entry_points.warnings(scope, parsed, secrets), *verdict):
             Display().warning(warning)
         return {
             **options,
@@ -88,9 +146,38 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         }
 
     def _parse(self, default_address: str) -> parser.Parsed:
-        return parser.parse(
-            self._variables, lambda name, values: self._evaluate(name, {**values, DEFAULT_ADDRESS: default_address})
-        )
+        def read(name: str, values: t.Mapping[str, t.Any]) -> t.Any:
+            if name in self._discovered:
+                return self._discovered[name]
+            return self._evaluate(name, {**values, DEFAULT_ADDRESS: default_address})
+
+        return parser.parse(self._variables, read)
+
+    @cached_property
+    def _defaults(self) -> t.Mapping[str, t.Any]:
+        return t.cast("t.Mapping[str, t.Any]", self._loader.load_from_file(str(DEFAULTS), unsafe=True))
+
+    def _explicit(self) -> list[str]:
+        """The variables that the user has set. Ansible does not tell them from defaults, except by their source."""
+        host = self._task_vars["hostvars"][self._task_vars["inventory_hostname"]]
+        named = {*host, *self._task.get_vars(), *self._task.get_play().get_vars()}
+        return [
+            name[len(parser.PREFIX) :]
+            for name in parser.TYPES
+            if name in named or self._variables.get(name) != self._defaults.get(name)
+        ]
+
+    def _adopted(self, instance: dict[str, t.Any], parsed: parser.Parsed) -> dict[str, t.Any]:
+        """The variables that the inventory lacks, and whether the role's default has the same value."""
+        extra = load_extra_vars(self._loader)
+        values = {**parsed.values, DEFAULT_ADDRESS: ""}
+        adopted = {}
+        for short_name in adopted_variables(instance):
+            name = parser.PREFIX + short_name
+            if name in values and (name in self._discovered or name in extra):
+                is_default = name not in extra and parser.TYPES[name](self._evaluate(name, values)) == values[name]
+                adopted[short_name] = {"value": values[name], "is_default": is_default}
+        return adopted
 
     def _evaluate(self, name: str, values: t.Mapping[str, t.Any]) -> t.Any:
         """A variable as plain data. `values` replace the variables of the same names and are not templated again."""
@@ -112,34 +199,31 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         """An internal variable of the role, as tasks will see it."""
         return self._evaluate(name, {**parsed.values, OPTIONS: _options(parsed)})
 
-    def _default_address(self, parsed: parser.Parsed, scope: entry_points.Scope, ignore_errors: bool) -> str:
-        """The address of the existing member, else the one in the inventory, else that of the default route."""
-        address: str = self._evaluate(DEFAULT_ADDRESS, {})
+    def _discover(self, query: dict[str, t.Any], scope: entry_points.Scope, entry_point: str) -> dict[str, t.Any]:
+        """Empty if the host is unreachable and the entry point can do without it."""
         try:
-            address = self._existing_address(parsed, ignore_errors) or address
-            if not address:
-                subset = {"gather_subset": ["!all", "!min", "network"], "filter": ["ansible_default_ipv[46]"]}
-                self._run_module("ansible.legacy.setup", subset)
-                facts = {name.replace("ansible_", "", 1): value for name, value in self._facts.items()}
-                address = self._evaluate(DEFAULT_ADDRESS, {"ansible_facts": facts})
+            return discover(self._run_module, query)
         except AnsibleConnectionFailure:
             if scope.needs_all_hosts:
                 raise
-        return address
-
-    def _existing_address(self, parsed: parser.Parsed, ignore_errors: bool) -> str:
-        query = address_query(_options(parsed))
-        if not query:
-            return ""  # The invalid option is reported later.
-        try:
-            return str(self._run_module("quorum.etcd.member_address_info", query)["address"] or "")
+            return {}
         except AnsibleError as error:
-            if not ignore_errors or isinstance(error, AnsibleConnectionFailure):
+            if entry_point != "monitor":
                 raise
-            Display().warning(f"Cannot read the member's address on {self._task_vars['inventory_hostname']}: {error}")
+            Display().warning(f"Cannot read the etcd configuration on {self._task_vars['inventory_hostname']}: {error}")
             # Privilege escalation may be what failed, and gathering facts does not need it.
             self._connection.set_become_plugin(None)
-            return ""
+            return {"address": None}
+
+    def _default_address(self, found: dict[str, t.Any]) -> str:
+        """The address of the existing member, else the one in the inventory, else that of the default route."""
+        address: str = found.get("address") or self._evaluate(DEFAULT_ADDRESS, {})
+        if found and not address:
+            subset = {"gather_subset": ["!all", "!min", "network"], "filter": ["ansible_default_ipv[46]"]}
+            self._run_module("ansible.legacy.setup", subset)
+            facts = {name.replace("ansible_", "", 1): value for name, value in self._facts.items()}
+            address = self._evaluate(DEFAULT_ADDRESS, {"ansible_facts": facts})
+        return address
 
     def _run_module(self, name: str, arguments: dict[str, t.Any]) -> dict[str, t.Any]:
         result: dict[str, t.Any] = self._execute_module(name, arguments, task_vars=self._task_vars)

@@ -34,7 +34,9 @@ options:
       - remove_unhealthy_first
       - root_password_unknown
       - survivor_behind
+      - unclaimed_data
       - version_bug
+      - would_drop_settings
       - would_lock_out_clients
       - would_lose_quorum
       - would_stop_writes

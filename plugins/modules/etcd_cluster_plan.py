@@ -119,6 +119,12 @@ options:
         type: list
         elements: str
         default: []
+      changes:
+        description:
+          - The old and the new value of each flag that the next start changes. The plan lists them.
+        type: dict
+        default: {}
+        version_added: 0.2.0
       first_start:
         description:
           - The member's bootstrap settings. Only present until the member first becomes ready.

@@ -51,6 +51,29 @@ options:
       - Name of the systemd unit that runs etcd.
     type: str
     default: etcd
+  supervisor:
+    description:
+      - What runs a member that another tool manages, as returned by M(quorum.etcd.member_discovery_info). It replaces
+        O(service), and the member's settings are not compared.
+    type: dict
+    version_added: 0.2.0
+    suboptions:
+      kind:
+        description:
+          - The kind of supervisor.
+        type: str
+        required: true
+        choices: [systemd, static_pod, none]
+      name:
+        description:
+          - The name of the unit, or the path of the manifest.
+        type: str
+  replaced_settings:
+    description:
+      - The flags of another tool's unit that the role is about to replace. They are the old values in RV(host.changes).
+    type: dict
+    default: {}
+    version_added: 0.2.0
   program:
     description:
       - Path to the etcd binary, or a name to search for in the standard directories.
@@ -318,6 +341,13 @@ host:
       elements: str
       returned: always
       sample: []
+    changes:
+      description: The old and the new value of each flag in which O(settings) differ from the current settings. V(null)
+        means that the flag is not set.
+      type: dict
+      returned: always
+      sample: {snapshot-count: [null, "5000"]}
+      version_added: 0.2.0
     release:
       description: The etcd version of O(program). V(null) if the binary does not exist.
       type: str
@@ -673,7 +703,11 @@ expiring:
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import VERBATIM
 from ansible_collections.quorum.etcd.plugins.module_utils._module.commands import runner_of
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_host_info import CERTIFICATES, describe_host
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_host_info import (
+    CERTIFICATES,
+    SUPERVISOR,
+    describe_host,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
 
 
@@ -686,6 +720,8 @@ def main() -> None:
             "data_dir": {"type": "path", "required": True},
             "wal_dir": {"type": "path"},
             "service": {"type": "str", "default": "etcd"},
+            "supervisor": {"type": "dict", "options": SUPERVISOR},
+            "replaced_settings": {"type": "dict", "default": {}},
             "program": {"type": "str", "default": "etcd"},
             "system_user": {"type": "str"},
             "system_group": {"type": "str"},

@@ -11,7 +11,7 @@ short_description: Restart an etcd member without losing quorum
 version_added: 0.1.0
 description:
   - Waits until the cluster can keep quorum without the member, transfers leadership if necessary, restarts the systemd
-    service, and waits until the member is a healthy voting member again.
+    service or static pod, and waits until the member is a healthy voting member again.
   - Run this module on the member's host. Use C(serial=1) for a rolling restart.
   - It combines a restart and the checks of M(quorum.etcd.etcd_gate) in a single task. A single-member cluster is
     unavailable during the restart.
@@ -47,6 +47,17 @@ options:
       - The name of the member's systemd unit.
     type: str
     default: etcd
+  manifest:
+    description:
+      - The manifest of the static pod that runs the member, such as V(/etc/kubernetes/manifests/etcd.yaml). The module
+        then terminates etcd and waits for the kubelet to start it again. The manifest is not changed.
+    type: path
+    version_added: 0.2.0
+  data_dir:
+    description:
+      - The member's data directory on the host, by which its process is identified. Required with O(manifest).
+    type: path
+    version_added: 0.2.0
   wait_for_return:
     description:
       - Whether to wait until the member is a healthy voting member again. If the restart changes its peer URLs, set
@@ -187,6 +198,8 @@ def main() -> None:
         argument_spec={
             "name": {"type": "str", "required": True},
             "service": {"type": "str", "default": "etcd"},
+            "manifest": {"type": "path"},
+            "data_dir": {"type": "path"},
             "wait_for_return": {"type": "bool", "default": True},
             "run_id": {"type": "str"},
             "change_record": {"type": "path"},
@@ -195,6 +208,7 @@ def main() -> None:
             **WAIT,
         },
         required_together=CONNECTION_TOGETHER,
+        required_by={"manifest": "data_dir"},
         supports_check_mode=True,
     )
     run_module(module, lambda: restart_member(module))

@@ -65,31 +65,38 @@ instances:
   type: list
   elements: dict
   returned: success
+  sample: []
   contains:
     supervisor:
       description: What runs the instance. C(kind) is V(systemd), V(static_pod) or V(none), and C(name) is the name of
         the unit or the path of the manifest.
       type: dict
+      returned: always
       sample: {kind: systemd, name: etcd}
     distribution:
       description: V(k3s) or V(RKE2) for the etcd of these distributions, otherwise empty.
       type: str
+      returned: always
       sample: k3s
     managed:
       description: Whether the role wrote the unit.
       type: bool
+      returned: always
       sample: false
     running:
       description: Whether it has a process.
       type: bool
+      returned: always
       sample: true
     enabled:
       description: Whether it starts at boot.
       type: bool
+      returned: always
       sample: true
     settings:
       description: The flags in effect.
       type: dict
+      returned: always
       sample: {name: etcd1, data-dir: /var/lib/etcd}
 data_dirs:
   description: The directories in O(data_dirs) that contain a database with keys.

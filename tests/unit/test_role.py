@@ -30,6 +30,7 @@ OPTIONS = {name: option for spec in SPECS.values() for name, option in spec["opt
 DEPRECATED = ("etcd_cluster_rotate_authorities", "etcd_cluster_keep_old_authorities")
 ENTRY_POINTS = {
     "main": "deploy",
+    "adopt": "adopt",
     "plan": "plan",
     "preview": "plan",
     "status": "status",
@@ -107,7 +108,6 @@ def test_task_files_and_their_references_match():
     assert named <= nested
     assert {name for name in nested - named if not name.startswith(("moves/", "rotation/"))} == {
         "backup/schedule.yml",
-        "backup/unschedule.yml",
         "download/package.yml",
     }
 

@@ -323,6 +323,9 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
             "etcd_cluster_peer_key",
         )
     },
+    "etcd_cluster_host_ca_cert": [("ca.crt", "It must be the absolute path of a file on the host")],
+    "etcd_cluster_host_client_cert": [("/client.crt", "Set both etcd_cluster_host_client_cert and")],
+    "etcd_cluster_host_client_key": [("/client.key", "and etcd_cluster_host_client_key, or neither")],
     "etcd_cluster_backup_dir": [
         ("/", NO_DIRECTORY),
     ],

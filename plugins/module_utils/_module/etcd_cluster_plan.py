@@ -19,7 +19,7 @@ from .._core.output.report import cluster_data, finding_data, member_data, move_
 from .._core.refusals.refusal import Refusal
 from .._core.rollout.downgrade_plan import downgrade
 from .._core.rollout.upgrade import UPGRADE, upgrade
-from .._core.state.hosts import DataDir, Host, InitialClusterConfig, Overrides, PriorConfig, RaftFiles
+from .._core.state.hosts import DataDir, Host, InitialClusterConfig, Overrides, PriorConfig, RaftFiles, SettingChange
 from .._core.state.model import Cluster, hex_id
 from .._core.state.quorum import is_healthy, is_healthy_cluster
 from .._operations.admin.deployment import Decision, Planner, decide
@@ -51,6 +51,7 @@ HOSTS: dict[str, dict[str, t.Any]] = {
     },
     "running": {"type": "bool", "required": True},
     "outdated": {"type": "list", "elements": "str", "default": []},
+    "changes": {"type": "dict", "default": {}},
     "past": {
         "type": "dict",
         "options": {
@@ -183,6 +184,7 @@ def host_of(found: t.Mapping[str, t.Any]) -> Host:
         past=_past(found["past"] or {}),
         raft_files=_raft_files(found["raft_files"]) if found["raft_files"] else None,
         release=found["release"] or "",
+        changes=tuple(SettingChange(flag, *values) for flag, values in (found.get("changes") or {}).items()),
     )
 
 

@@ -7,30 +7,35 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import sys
 import time
 import typing as t
 
-from .._core.config.environment import environment_of
+from .._core.config.environment import environment_of, settings_for
+from .._core.config.sources import changed_settings, process_settings
+from .._core.discovery.instance import NONE, STATIC_POD, SYSTEMD
 from .._core.state.hosts import DATA
 from .._core.state.model import hex_id
-from .._operations.host.data_dir import has_wal, inspect_data_dir, wal_directory
+from .._operations.host.data_dir import has_wal, inspect_data_dir, is_in_use, wal_directory
 from .._operations.host.file_facts import CertificateSpec, certificate_due, checksum, expiring, is_usable, text_of
 from .._operations.host.raft_files import examine_raft_files
 from .._operations.host.service import (
     DataPaths,
     Runner,
+    Service,
     binary_version,
     can_sandbox,
     configured_data_paths,
-    find_service,
+    environment,
     marker_variables,
     outdated,
     process_data_paths,
     read_environment_file,
 )
 from .._operations.host.system_facts import has_group, has_user, packages_not_held
+from .._operations.service.supervisor import supervisor_of
 from .arguments import VERBATIM
 from .deprecation import DEPRECATED
 
@@ -38,6 +43,13 @@ if t.TYPE_CHECKING:
     from .._formats.database_content import DatabaseContent
 
 Result = t.Dict[str, t.Any]
+
+SUPERVISOR: dict[str, dict[str, t.Any]] = {
+    "kind": {"type": "str", "required": True, "choices": [SYSTEMD, STATIC_POD, NONE]},
+    "name": {"type": "str"},
+}
+# The state of an instance without a supervisor whose database is open.
+_RUNNING = "running"
 
 CERTIFICATES: dict[str, dict[str, t.Any]] = {
     "path": {"type": "path", "required": True, **VERBATIM},
@@ -53,7 +65,10 @@ CERTIFICATES: dict[str, dict[str, t.Any]] = {
 
 def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
     """The host as it is."""
-    service = find_service(run, params["service"])
+    service = _service(params, run)
+    # The environment of another tool's process says nothing about the role's settings.
+    pid = 0 if params["supervisor"] else service.pid
+    is_running = service.state == _RUNNING or bool(service.pid)
     told = read_environment_file(params["first_start_file"]) if params["first_start_file"] else {}
     # The program of this release is what a restart starts, whatever runs now.
     release = binary_version(run, params["program"])
@@ -64,11 +79,12 @@ def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
             "name": params["name"],
             "peer_urls": params["peer_urls"],
             "client_urls": params["client_urls"],
-            "data_dir": _data_dir(params["data_dir"], params["wal_dir"] or "", is_running=bool(service.pid)),
-            "running": bool(service.pid),
-            "outdated": outdated(service.pid, wanted) if service.pid else [],
+            "data_dir": _data_dir(params["data_dir"], params["wal_dir"] or "", is_running=is_running),
+            "running": is_running,
+            "outdated": outdated(pid, wanted) if pid else [],
+            "changes": _changes(params, pid, release),
             "first_start": _first_start(told),
-            "past": _past(params, service.pid),
+            "past": _past(params, pid),
             "release": release or None,
             "raft_files": _raft_files(params) if params["raft_files"] else None,
         },
@@ -78,7 +94,7 @@ def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
             "state": service.state,
             "need_daemon_reload": service.needs_reload,
             "sandboxing": can_sandbox(),
-            "marks": marker_variables(service.pid) if service.pid else {},
+            "marks": marker_variables(pid) if pid else {},
         },
         "system": {
             "user": bool(params["system_user"]) and has_user(params["system_user"]),
@@ -93,6 +109,23 @@ def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
         "backups": _backups(params, run) if params["backup_timer"] else None,
         "expiring": [one for path in params["expiry_files"] for one in _expiring(params, path)],
     }
+
+
+def _service(params: t.Mapping[str, t.Any], run: Runner) -> Service:
+    supervisor = params["supervisor"] or {"kind": SYSTEMD, "name": params["service"]}
+    if supervisor["kind"] == NONE:
+        return Service(state=_RUNNING if is_in_use(params["data_dir"]) else "inactive")
+    manifest = None if supervisor["kind"] == SYSTEMD else supervisor["name"]
+    return supervisor_of(run, supervisor["name"], manifest, params["data_dir"]).find()
+
+
+def _changes(params: t.Mapping[str, t.Any], pid: int, release: str) -> Result:
+    variables = read_environment_file(params["settings_file"]) if params["settings_file"] else {}
+    with contextlib.suppress(FileNotFoundError):
+        variables = environment(pid) if pid else variables
+    is_replaced = params["replaced_settings"] and "QUORUM_ETCD_UNIT" not in variables
+    old = params["replaced_settings"] if is_replaced else process_settings((), variables)
+    return changed_settings(old, settings_for(params["settings"], release)) if old and params["settings"] else {}
 
 
 def _certificate(one: t.Mapping[str, t.Any]) -> Result:

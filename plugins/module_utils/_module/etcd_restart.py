@@ -14,10 +14,11 @@ from .._core.member.identity import Identity
 from .._core.member.plan import STOPPABLE, Goal
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.exceptions import ApplyFailed
+from .._operations.host.data_dir import inspect_data_dir
 from .._operations.member.restart import Timeouts, restart, roll_back, running_member
 from .._operations.service.activation import Activation
 from .._operations.service.staged_files import STAGED, Change
-from .._operations.service.unit_control import restart_unit
+from .._operations.service.supervisor import supervisor_of
 from .arguments import connection_of
 from .commands import runner_of
 from .member_change import opened, require_lease
@@ -35,12 +36,13 @@ def restart_member(module: AnsibleModule) -> Result:
     params, run = module.params, runner_of(module)
     unit, patience = params["service"], Timeouts(params["wait_timeout"], params["stall_timeout"])
 
+    data_dir = params["data_dir"]
     awaits_return, check_mode = params["wait_for_return"], module.check_mode
     goal = Goal(
         STOPPABLE,
         Identity(params["name"]),
         accept=frozenset(params["accept"]),
-        local_member_id=running_member(run, unit),
+        local_member_id=inspect_data_dir(data_dir).member_id if data_dir else running_member(run, unit),
     )
     with EndpointPool(connection_of(params)) as pool, contextlib.ExitStack() as stack:
         change = Change("", unit)
@@ -55,7 +57,7 @@ def restart_member(module: AnsibleModule) -> Result:
             if params["change_record"]:
                 change = stack.enter_context(opened(module, params["change_record"]))
             activation().activate(member.peer_urls)
-            restart_unit(run, unit, patience.wait_timeout)
+            supervisor_of(run, unit, params["manifest"], data_dir).restart(patience.wait_timeout)
             activation().verify_listeners()
 
         try:

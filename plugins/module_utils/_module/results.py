@@ -11,7 +11,7 @@ import typing as t
 
 from .._client.addresses import InvalidEndpoint
 from .._client.errors import NOT_ETCD, PUBLIC_CODES, SERVER_ERROR, EtcdError
-from .._core.output.report import cluster_data, finding_data, health_data, refusal_data, step_data
+from .._core.output.report import cluster_data, finding_data, health_data, refusal_result, step_data
 from .._core.refusals.check_table import checks_text
 from .._core.state.model import hex_id
 from .._operations.cluster.exceptions import ApplyFailed, DefragResult, Refused, Wait
@@ -59,8 +59,7 @@ def failure(cause: Exception) -> Result:
     if isinstance(cause, Refused):
         refusal = cause.refusal
         return {
-            "msg": f"Refused ({refusal.code}): {refusal.message}. {refusal.next_step}",
-            "refusal": refusal_data(refusal),
+            **refusal_result(refusal),
             **(_checks(refusal) if refusal.findings else {}),
             **({"text": cause.text} if cause.text else {}),
             **({"endpoints": [health_data(health) for health in cause.healths]} if cause.healths else {}),

@@ -98,6 +98,11 @@ etcd_cluster_peer_ca_cert: "{{ etcd_cluster_ca_cert }}"
 etcd_cluster_peer_cert: "{{ etcd_cluster_server_cert }}"
 etcd_cluster_peer_key: "{{ etcd_cluster_server_key }}"
 
+# The client certificate with which the role connects: files on the hosts
+etcd_cluster_host_ca_cert: ""
+etcd_cluster_host_client_cert: ""
+etcd_cluster_host_client_key: ""
+
 # Authentication
 etcd_cluster_root_password: ""
 

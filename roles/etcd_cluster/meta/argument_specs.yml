@@ -318,6 +318,23 @@ argument_specs:
           - Private key of O(etcd_cluster_peer_cert).
         type: str
         default: "{{ etcd_cluster_server_key }}"
+      etcd_cluster_host_ca_cert:
+        description:
+          - File on each host with the CA that signed the members' certificates.
+          - By default, the role uses its own, or the one that it discovers for another tool's cluster.
+        type: str
+        default: ""
+      etcd_cluster_host_client_cert:
+        description:
+          - File on each host with the client certificate that the role connects with.
+          - By default, the role uses its own, or the one that it discovers for another tool's cluster.
+        type: str
+        default: ""
+      etcd_cluster_host_client_key:
+        description:
+          - File on each host with the private key of O(etcd_cluster_host_client_cert).
+        type: str
+        default: ""
       etcd_cluster_root_password:
         description:
           - Password of etcd's root user. Setting it enables authentication at the end of the run.
@@ -434,6 +451,17 @@ argument_specs:
     author:
       - The quorum.etcd founders
     version_added: 0.1.0
+    options: *options
+
+  adopt:
+    short_description: Take over a cluster that another tool runs under systemd
+    description:
+      - Discovers the members' configuration, saves it as inventory variables, takes a backup, and converts one member
+        at a time to the role's unit. IDs, data, settings and the CA are kept.
+      - In check mode it prints the variables and the plan, and changes nothing.
+    author:
+      - The quorum.etcd founders
+    version_added: 0.2.0
     options: *options
 
   status:

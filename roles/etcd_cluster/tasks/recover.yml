@@ -35,6 +35,10 @@
   vars:
     etcd_cluster__unreachable: *unreachable
   block:
+    - name: Provide the binary of a static pod
+      ansible.builtin.include_tasks: foreign/copy_binary.yml
+      when: etcd_cluster__desired.image | length > 0 and not etcd_cluster__desired.read_only
+
     - name: Preflight
       ansible.builtin.import_tasks: phases/preflight.yml
 
@@ -48,6 +52,10 @@
     - name: Start the members that an interrupted run stopped
       ansible.builtin.include_tasks: moves/start_all.yml
       when: etcd_cluster__recovery.action == 'start' and not ansible_check_mode
+
+    - name: Finish the restore of another tool's cluster
+      ansible.builtin.include_tasks: foreign/finish_restore.yml
+      when: etcd_cluster__desired.is_foreign and not etcd_cluster__desired.read_only
 
     - name: Report that there is nothing to do
       quorum.etcd.show:

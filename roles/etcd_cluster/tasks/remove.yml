@@ -36,11 +36,12 @@
         - etcd_cluster__observed.service is defined
       block:
         - name: Stop and disable the service
-          ansible.builtin.systemd_service:
-            name: "{{ etcd_cluster__options.service }}"
-            state: stopped
-            enabled: false
-          when: etcd_cluster__observed.service.known
+          ansible.builtin.import_tasks: host/stop.yml
+
+        # The timer of a unit stops with that unit.
+        - name: Remove the scheduled backup
+          ansible.builtin.include_tasks: backup/unschedule.yml
+          when: etcd_cluster__observed.backups is not none and not etcd_cluster__desired.unit
 
         - name: Wipe the data
           ansible.builtin.include_tasks: host/wipe.yml

@@ -23,6 +23,10 @@
       vars:
         ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
+    - name: Provide the binary of a static pod
+      ansible.builtin.include_tasks: foreign/copy_binary.yml
+      when: etcd_cluster__desired.image | length > 0 and not etcd_cluster__desired.read_only
+
     - name: Preflight
       ansible.builtin.import_tasks: phases/preflight.yml
 
@@ -45,6 +49,10 @@
     - name: Apply the changes
       ansible.builtin.include_tasks: phases/apply.yml
       when: etcd_cluster__phases.apply
+
+    - name: Finish the restore of another tool's cluster
+      ansible.builtin.include_tasks: foreign/finish_restore.yml
+      when: etcd_cluster__desired.is_foreign and not etcd_cluster__desired.read_only
 
     - name: Verify
       ansible.builtin.import_tasks: phases/verify.yml

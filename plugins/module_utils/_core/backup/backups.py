@@ -64,7 +64,7 @@ def _problem(one: HostBackups) -> str:
     if one.error:
         return f"The last backup on {one.host} failed: {one.error}"
     if not one.is_on:
-        return f"The backup timer on {one.host} is not active. Run quorum.etcd.deploy."
+        return f"The backup timer on {one.host} is not active. Run the playbook that scheduled it again."
     if one.is_late:
         newest = f"from {_format_time(one.taken_at)}" if one.taken_at else "missing"
         return f"A backup on {one.host} is overdue; the newest is {newest}. Check the backup service's log."

@@ -46,7 +46,7 @@ def plan_restore(
     if any(_is_restored(host, source) and not host.past.is_unfinished for host in hosts):
         return _data_lost_after_restore(others, source) if others else _plan_start(hosts)
     return (
-        _check_snapshot(hosts, source, has_password)
+        _check_snapshot(hosts, source, has_password or codes.ROOT_PASSWORD_UNKNOWN in consents.accept)
         or _check_split_brain(cluster, hosts, source)
         or _check_overwrite(cluster, others, source, consents)
         or Deployment(tuple(Move(RESTORE, 0, host.name, host.peer_urls) for host in hosts))
@@ -85,7 +85,8 @@ def _check_snapshot(hosts: t.Sequence[Host], source: Source, has_password: bool)
     return Refusal(
         codes.ROOT_PASSWORD_UNKNOWN,
         f"authentication is enabled in {source.path} and will be enabled in the new cluster, but no password is set",
-        "Set etcd_cluster_root_password to the password that root had when the snapshot was taken.",
+        "Set etcd_cluster_root_password to the password that root had when the snapshot was taken. If the client "
+        f"certificate authenticates as root, accept {codes.ROOT_PASSWORD_UNKNOWN}.",
     )
 
 

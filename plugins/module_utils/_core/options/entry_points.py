@@ -8,7 +8,7 @@
 from __future__ import annotations
 
 import typing as t
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ..config import settings
 from . import controller as role_controller
@@ -34,7 +34,7 @@ class Scope:
 _QUERY = variables(
     """
     group member_name address peer_port client_port peer_urls client_urls endpoints tls service program_dir config_dir
-    data_dir wal_dir backup_host_dir renew_before_days request_timeout
+    data_dir wal_dir backup_host_dir renew_before_days request_timeout host_ca_cert host_client_cert host_client_key
     """
 )
 _LEASE = _QUERY + variables("wait_timeout wait_for_run")
@@ -56,6 +56,22 @@ _PARTIAL_SCOPES = {
         _LEASE, variables("member wipe_stale_data accept wait_timeout service config_dir data_dir wal_dir")
     ),
 }
+_SCHEDULE = variables("name backup_schedule backup_host_dir backup_host_offsite_command")
+_RESTORE = variables("name forget restore_from restore_again recover_from recover_database_only backup_before_change")
+# Nothing is deployed on another tool's cluster, so the variables for that do not matter.
+_FOREIGN_SCOPES = {
+    "backup": Scope(_QUERY, _BACKUP + _SCHEDULE),
+    **dict.fromkeys(
+        ("restart", "restore", "recover"),
+        Scope(_LEASE, _BACKUP + _RESTORE + variables("group members accept wait_timeout"), needs_all_hosts=True),
+    ),
+}
+
+
+def foreign_scope(entry_point: str, discovered: t.Container[str]) -> Scope:
+    """Discovered values are facts. They are not checked, even if the role would not deploy them."""
+    scope = _FOREIGN_SCOPES.get(entry_point) or _PARTIAL_SCOPES[entry_point]
+    return replace(scope, checked=tuple(name for name in scope.checked if name not in discovered))
 
 
 def scope_of(entry_point: str, values: t.Mapping[str, t.Any]) -> Scope:

@@ -50,6 +50,7 @@ _TABLE: tuple[tuple[tuple[str, ...], types.Converter], ...] = (
     (variables("program_dir config_dir data_dir backup_host_dir"), types.text),
     (variables("wal_dir ca_dir backup_dir monitoring_dir restore_from rehearse_from archive"), types.optional_text),
     (variables("forget recover_from backup_schedule"), types.optional_text),
+    (variables("host_ca_cert host_client_cert host_client_key"), types.optional_text),
     (CERTIFICATE_FILES, types.optional_text),
     (variables("archive_checksum"), types.checksum),
     (variables("restore_again"), types.restore_label),

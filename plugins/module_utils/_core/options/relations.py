@@ -94,6 +94,12 @@ def _outlives_its_ca(days: int, ca_days: int) -> str:
     )
 
 
+def _half_a_pair(certificate: str, key: str) -> str:
+    if bool(certificate) == bool(key):
+        return ""
+    return "Set both etcd_cluster_host_client_cert and etcd_cluster_host_client_key, or neither."
+
+
 def _missing_archive(install_from: str, archive: str, checksum: str) -> str:
     if install_from != "archive" or (archive and checksum):
         return ""
@@ -136,6 +142,7 @@ RELATIONS = (
         _renews_on_every_run,
     ),
     Relation(("etcd_cluster_certificate_days", "etcd_cluster_ca_days"), _outlives_its_ca),
+    Relation(("etcd_cluster_host_client_cert", "etcd_cluster_host_client_key"), _half_a_pair),
     Relation(("etcd_cluster_install_from", "etcd_cluster_archive", "etcd_cluster_archive_checksum"), _missing_archive),
     Relation(("etcd_cluster_install_from", "etcd_cluster_packages"), _missing_packages),
     Relation(("etcd_cluster_upgrade_to", "etcd_cluster_install_from", "etcd_cluster_packages"), _unpinned_packages),

@@ -206,6 +206,10 @@ CHECKS: t.Mapping[str, Check] = {
     "etcd_cluster_data_dir": _persistent_directory,
     "etcd_cluster_wal_dir": _optional(_persistent_directory),
     "etcd_cluster_ca_dir": _optional(matching(r"[/~].*[^/].*", "an absolute path")),
+    **{
+        f"etcd_cluster_host_{name}": _optional(matching(r"/.*[^/]", "the absolute path of a file on the host"))
+        for name in ("ca_cert", "client_cert", "client_key")
+    },
     "etcd_cluster_ca_days": _days,
     "etcd_cluster_certificate_days": _days,
     "etcd_cluster_renew_before_days": between(0, 10**6, "It must be a whole number of days, 0 or more."),

@@ -13,7 +13,7 @@ from ..deploy.deployment import BOOTSTRAP, TAKE_SNAPSHOT, WIPE, Deployment
 from ..deploy.move import DOWNGRADE, RESTART, RESTORE, START, Move
 from ..refusals.check_table import checks_text
 from ..rollout.upgrade import UPGRADE
-from ..state.hosts import Host
+from ..state.hosts import Host, SettingChange
 from ..state.model import Cluster, hex_id
 from ..state.quorum import Quorum
 from ..state.steps import ADD_LEARNER, ADD_VOTER, ENABLE_DOWNGRADE, MOVE_LEADER, PROMOTE, REMOVE, UPDATE_PEER_URLS
@@ -36,6 +36,8 @@ _SIGNS: t.Mapping[str, tuple[str, str]] = {
     REMOVE: ("-", "remove"),
     WIPE: ("-", "WIPE its stale data"),
 }
+_MARKS = {"QUORUM_ETCD_UNIT": "unit", "QUORUM_ETCD_TRUST": "CAs"}
+_UNSET = "(not set)"
 
 
 class DueCertificate(t.NamedTuple):
@@ -56,7 +58,14 @@ def plan_text(
         for member in deployment.unlisted
     ]
     moves = [] if due and not deployment.moves else ["", *_moves(cluster, deployment, hosts)]
-    lines += [*moves, *_certificates(due), *_checks(deployment), "", *_expected_result(deployment, hosts)]
+    lines += [
+        *moves,
+        *_settings(deployment, hosts),
+        *_certificates(due),
+        *_checks(deployment),
+        "",
+        *_expected_result(deployment, hosts),
+    ]
     return "\n".join(lines) + "\n"
 
 
@@ -80,16 +89,31 @@ def _current_state(cluster: Cluster | None, hosts: t.Sequence[Host]) -> list[str
 def _moves(cluster: Cluster | None, deployment: Deployment, hosts: t.Sequence[Host]) -> list[str]:
     if not deployment.moves:
         return ["There is nothing to do."]
-    outdated = {host.name: host.outdated for host in hosts}
+    reasons = {host.name: _reasons(host) for host in hosts}
     width = max(len(_name(move)) for move in deployment.moves)
     count = len(deployment.moves)
     head = "The plan has one move:" if count == 1 else f"The plan has {count} moves:"
     lines = (
         f"    {_SIGNS[move.action][0]} {_name(move):<{width}}  {_action_text(cluster, deployment, move):<20}  "
-        f"{_detail(move, outdated.get(move.name, ()))}"
+        f"{_detail(move, reasons.get(move.name, ''))}"
         for move in deployment.moves
     )
     return [head, *(line.rstrip() for line in lines)]
+
+
+def _settings(deployment: Deployment, hosts: t.Sequence[Host]) -> list[str]:
+    """Every setting that changes when a member starts. Hosts with the same change share a line."""
+    started = {move.name for move in deployment.moves if move.action in (START, RESTART, RESTORE, UPGRADE, DOWNGRADE)}
+    names: dict[SettingChange, list[str]] = {}
+    for host in hosts:
+        for change in host.changes if host.name in started else ():
+            names.setdefault(change, []).append(host.name)
+    lines = [
+        f"    ~ {one.flag}: {one.old or _UNSET} -> {one.new or _UNSET}"
+        + ("" if len(names[one]) == len(hosts) else f"  ({', '.join(names[one])})")
+        for one in sorted(names, key=lambda one: one.flag)
+    ]
+    return ["", "Settings that change:", *lines] if lines else []
 
 
 def _certificates(due: t.Sequence[DueCertificate]) -> list[str]:
@@ -110,15 +134,17 @@ def _action_text(cluster: Cluster | None, deployment: Deployment, move: Move) ->
     return f"{text} {status.version} -> {deployment.release}" if status else text
 
 
-def _detail(move: Move, outdated: tuple[str, ...]) -> str:
+def _detail(move: Move, reasons: str) -> str:
     if move.action in (ADD_LEARNER, ADD_VOTER, BOOTSTRAP, RESTORE, UPDATE_PEER_URLS) or not move.name:
         return " ".join(move.peer_urls)
-    return _shortened(outdated) if move.action == RESTART else ""
+    return reasons if move.action == RESTART else ""
 
 
-def _shortened(names: tuple[str, ...]) -> str:
-    listed = ", ".join(names[:2])
-    return f"({listed} and {len(names) - 2} more)" if len(names) > 2 else f"({listed})"
+def _reasons(host: Host) -> str:
+    """Many settings are not named here, because the next section lists them."""
+    others = [name for name in host.outdated if not name.startswith("ETCD_")]
+    is_long = host.changes and len(host.outdated) - len(others) > 2
+    return f"({', '.join(_MARKS.get(name, name) for name in (['settings', *others] if is_long else host.outdated))})"
 
 
 def _expected_result(deployment: Deployment, hosts: t.Sequence[Host]) -> list[str]:

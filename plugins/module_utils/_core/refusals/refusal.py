@@ -80,6 +80,10 @@ TOO_LITTLE_ROOM = "too_little_room"
 PATH_UNUSABLE = "path_unusable"
 FORMAT_TOO_NEW = "format_too_new"
 RECORD_UNREADABLE = "record_unreadable"
+MANAGED_ELSEWHERE = "managed_elsewhere"
+UNCLAIMED_DATA = "unclaimed_data"
+WOULD_DROP_SETTINGS = "would_drop_settings"
+NOT_ADOPTABLE = "not_adoptable"
 
 # Wait policies: how long to retry after a refusal.
 FINAL = "final"  # waiting does not help
@@ -164,6 +168,10 @@ CODES: t.Mapping[str, CodeRule] = {
     PATH_UNUSABLE: CodeRule(acceptable=False),
     FORMAT_TOO_NEW: CodeRule(acceptable=False),
     RECORD_UNREADABLE: CodeRule(acceptable=False),
+    MANAGED_ELSEWHERE: CodeRule(acceptable=False),
+    UNCLAIMED_DATA: CodeRule(acceptable=True),
+    WOULD_DROP_SETTINGS: CodeRule(acceptable=True),
+    NOT_ADOPTABLE: CodeRule(acceptable=False),
 }
 
 ACCEPTABLE: tuple[str, ...] = tuple(sorted(code for code, rule in CODES.items() if rule.acceptable))

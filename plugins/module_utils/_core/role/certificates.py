@@ -66,7 +66,7 @@ def certificate_requests(context: Context) -> list[Data]:
 
 def required_certificates(context: Context) -> list[Data]:
     """The requirements with which etcd_host_info compares the installed certificates."""
-    if not context.options["tls"]:
+    if not context.desired["manages_tls"]:
         return []
     given = keys = [""] * len(CA_BY_KIND)
     if context.desired["given_certificates"]:
@@ -147,8 +147,5 @@ def handshakes(context: Context) -> list[Data]:
         hosts = [host for host in hosts if find_named(members, host["name"]).get("healthy")]
     if not find_named(hosts, context.member_name):
         return []
-    peers = [url for host in hosts for url in host["peer_urls"]]
-    return [
-        {**_files(context, "client", with_ca=True), "accepted_by": _https(context.options["client_urls"])},
-        {**_files(context, "peer", with_ca=True), "accepted_by": _https(peers)},
-    ]
+    urls = {"client": context.options["client_urls"], "peer": [url for host in hosts for url in host["peer_urls"]]}
+    return [{**files, "accepted_by": _https(urls[kind])} for kind, files in context.desired["tls_files"].items()]

@@ -9,8 +9,12 @@ from __future__ import annotations
 
 import typing as t
 
+from ..refusals import refusal as codes
+from ..refusals.refusal import Refusal
 from .certificates import keys_to_encrypt
 from .context import Context, find_named
+from .group import query_host
+from .host_checks import client_certificate
 
 _DEPLOY_PLAINTEXT = "Run quorum.etcd.deploy with -e etcd_cluster_tls=false -e etcd_cluster_allow_plaintext=true first."
 
@@ -47,10 +51,20 @@ def monitoring_targets(context: Context) -> t.Iterator[str]:
 def reachable_hosts(context: Context) -> t.Iterator[str]:
     if not context.hosts:
         yield f"No host in the group {context.options['group']} is reachable. Check the network and Ansible's login."
+    else:
+        yield from client_certificate(query_host(context), context.results("options")[query_host(context)])
 
 
 def cluster_preflight(context: Context) -> t.Iterator[str]:
     desired, ca, certificates = context.desired, context["ca"], context["certificate_plan"]
+    foreign = [host for host in context.reachable if context.results("options")[host]["desired"]["is_foreign"]]
+    others = [host for host in context.reachable if host not in foreign]
+    if foreign and others:
+        yield (
+            f"Another tool manages etcd on {', '.join(foreign)}, but not on {', '.join(others)}. Finish an interrupted "
+            "quorum.etcd.adopt, install etcd on new hosts with that tool, or remove them from the group."
+        )
+        return
     if desired["manages_certificates"] and desired["private_ca"]:
         # A run that signs nothing does not need the keys.
         if not ca["exists"] or keys_to_encrypt(context) or certificates["renews"] or desired["renew"] != "due":
@@ -71,10 +85,12 @@ def started_members(context: Context) -> t.Iterator[str]:
             yield f"{name} is not a started member. {_DEPLOY_PLAINTEXT}"
 
 
-def plan_scope(context: Context) -> t.Iterator[str]:
+def plan_scope(context: Context) -> t.Iterator[str | Refusal]:
     """The plan must contain only what the entry point is meant to do."""
     plan, entry_point = context.plan, context.entry_point
     actions = {move["action"] for move in plan["plan"]}
+    if plan["bootstrap"] and codes.UNCLAIMED_DATA not in context.options["accept"]:
+        yield from _unclaimed_data(context)
     if context["second_pass"] and not plan["complete"]:
         yield (
             "The members were started but do not respond. Check their logs (journalctl --unit "
@@ -84,6 +100,8 @@ def plan_scope(context: Context) -> t.Iterator[str]:
         yield from _replacement(context)
     elif entry_point == "migrate_tls" and actions - {"restart", "update_peer_urls"}:
         yield f"The cluster differs from the inventory in more than TLS. {_DEPLOY_PLAINTEXT}"
+    elif entry_point == "adopt" or (entry_point == "restart" and context.desired["is_foreign"]):
+        yield from _only_existing_members(context)
     elif entry_point in ("restart", "rotate_certificates") and actions - {"restart"}:
         yield (
             "The cluster differs from the inventory. Run quorum.etcd.deploy, which also restarts members whose "
@@ -92,6 +110,31 @@ def plan_scope(context: Context) -> t.Iterator[str]:
     elif context.desired["renew"] == "ca" and plan["unlisted"]:
         names = ", ".join(member["name"] or member["id"] for member in plan["unlisted"])
         yield f"{names} has no host in the group and would not get the new CAs. Add its host, or remove the member."
+
+
+def _unclaimed_data(context: Context) -> t.Iterator[Refusal]:
+    found = [
+        f"{path} on {host}" for host, options in context.results("options").items() for path in options["other_data"]
+    ]
+    if found:
+        yield Refusal(
+            codes.UNCLAIMED_DATA,
+            f"a new, empty cluster would be created beside the data of another one: {', '.join(found)}",
+            "To keep using that data, start its etcd and run quorum.etcd.adopt, or set etcd_cluster_data_dir to it. "
+            f"To leave it unused, accept {codes.UNCLAIMED_DATA}.",
+        )
+
+
+def _only_existing_members(context: Context) -> t.Iterator[str]:
+    """Members with data may be restarted, or started if they are stopped."""
+    plan = context.plan
+    other = [move for move in plan["sequence"] if move["action"] != "restart"]
+    if other or plan["bootstrap"]:
+        names = sorted({move["member"]["name"] or move["member"]["id"] for move in other} | {*plan["bootstrap"]})
+        yield (
+            f"The member list does not match the hosts of the group: {', '.join(names)}. Add, remove or update these "
+            "members with the tool that manages the cluster or with quorum.etcd.etcd_member, or correct the group."
+        )
 
 
 def _replacement(context: Context) -> t.Iterator[str]:

@@ -11,7 +11,12 @@ import re
 import typing as t
 from collections import defaultdict
 
+from ..discovery.instance import SYSTEMD
+from ..discovery.launch import normal_path
+from ..discovery.origins import DATA_DIRS
 from .context import Data, unique
+from .foreign import foreign_state
+from .selection import ADOPT, OPERATIONS
 
 _HOURLY_COMPACTION = {"auto-compaction-mode": "periodic", "auto-compaction-retention": "1h"}
 PRESETS: dict[str, Data] = {
@@ -28,7 +33,7 @@ def desired_state(parsed: t.Mapping[str, t.Any], entry_point: str, check_mode: b
     """An option that could not be parsed counts as empty. Only entry points that do not need it get this far."""
     options: Data = defaultdict(str, parsed)
     paths = _paths(options)
-    return {
+    desired = {
         **_mode(options, "plan" if entry_point == "preview" else entry_point, check_mode),
         **paths,
         **_storage(options, paths),
@@ -37,16 +42,24 @@ def desired_state(parsed: t.Mapping[str, t.Any], entry_point: str, check_mode: b
         "settings": _settings(options, paths),
         "packages": options["packages"] if options["install_from"] == "package" else [],
         "archive_is_url": bool(re.match("(https?|ftp)://", options["archive"])),
-        "backup": _backup(options, entry_point, paths["binary"]),
         # A move waits up to three times, and the lease must outlast it.
         "lease_ttl": 3 * (options["wait_timeout"] or 0) + 60,
+        "is_foreign": False,
+        "supervisor": {"kind": SYSTEMD, "name": options["service"]},
+        "unit": options["service"],
+        "manifest": "",
+        "image": "",
+        "member_files": [paths["settings_file"], paths["unit_file"], f"{paths['pki']}/server.crt"],
     }
+    if options["instance"] and entry_point in OPERATIONS:
+        desired.update(foreign_state(options, desired))
+    return {**desired, "backup": _backup(options, entry_point, desired["binary"])}
 
 
 def _mode(options: Data, entry_point: str, check_mode: bool) -> Data:
     """The differences between the entry points, which share their task files."""
     lacks_consent = entry_point == "recover" and not options["recover_from"]
-    deploys = entry_point in ("main", "replace", "migrate_tls", "restore", "recover")
+    deploys = entry_point in ("main", "replace", "migrate_tls", "restore", "recover", ADOPT)
     restores = entry_point in ("restore", "recover")
     return {
         "entry_point": entry_point,
@@ -123,7 +136,16 @@ def _tls(options: Data, pki: str) -> Data:
     source = options["certificates"] if options["tls"] else ""
     bundles = [f"{pki}/{name}" for name in ("ca.crt", "peer-ca.crt") if options["tls"]]
     leaves = [f"{pki}/{name}" for name in LEAF_FILES if options["tls"]]
+    own = {"ca_cert": "ca.crt", "client_cert": "client.crt", "client_key": "client.key"} if options["tls"] else {}
     return {
+        "manages_tls": bool(options["tls"]),
+        "credentials": {name: options[f"host_{name}"] or f"{pki}/{file}" for name, file in own.items()},
+        "lacks_client_certificate": False,
+        "tls_files": {
+            kind: {"certificate": f"{pki}/{kind}.crt", "key": f"{pki}/{kind}.key", "ca_cert": f"{pki}/{ca}.crt"}
+            for kind, ca in (("client", "ca"), ("peer", "peer-ca"))
+            if options["tls"]
+        },
         "private_ca": source == "private_ca",
         "given_certificates": source == "given",
         "ca_host": options["ca_host"] if source == "private_ca" else "localhost",
@@ -186,12 +208,14 @@ def _backup(options: Data, entry_point: str, binary: str) -> Data:
     }
 
 
-def address_query(parsed: t.Mapping[str, t.Any]) -> Data:
-    """The options with which member_address_info finds the address of an existing member. Empty for invalid input."""
-    if not {"config_dir", "peer_urls", "client_urls", "tls"} <= set(parsed):
+def discovery_query(parsed: t.Mapping[str, t.Any], needs_address: bool) -> Data:
+    """The options of member_discovery_info. Those that depend on invalid input are omitted."""
+    if not {"config_dir", "data_dir", "peer_urls", "client_urls", "tls"} <= set(parsed):
         return {}
     desired = desired_state(parsed, "plan", check_mode=True)
-    return {
+    nearby = [normal_path(f"{parsed['data_dir']}/{name}") for name in ("..", "default")]
+    query = {"pki_dir": desired["pki"], "data_dirs": [*DATA_DIRS, *nearby]}
+    address = {
         "settings_file": desired["settings_file"],
         "urls": {
             "initial-advertise-peer-urls": parsed["peer_urls"],
@@ -202,3 +226,4 @@ def address_query(parsed: t.Mapping[str, t.Any]) -> Data:
         },
         **({"certificate": f"{desired['pki']}/server.crt"} if desired["private_ca"] else {}),
     }
+    return {**query, **address} if needs_address else query

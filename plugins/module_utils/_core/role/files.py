@@ -12,7 +12,7 @@ import re
 from .certificates import CA_BY_KIND, TRUST_MARK, planned_certificates
 from .context import PREFIX, Context, Data
 from .desired import LEAF_FILES
-from .group import connection
+from .group import local_connection
 from .pending import changed_parts, needs_download, stages_certificates
 
 
@@ -23,6 +23,8 @@ def _trust_mark(context: Context) -> Data:
 
 def process_marks(context: Context) -> Data:
     """The environment variables of a process that was started with the desired unit and CA bundles."""
+    if context.desired["is_foreign"]:
+        return {}
     unit_mark = context.options["evaluated"].get(f"{PREFIX}unit_mark", "")
     return {"QUORUM_ETCD_UNIT": unit_mark, **_trust_mark(context)}
 
@@ -105,13 +107,13 @@ def obsolete_files(context: Context) -> list[str]:
 
 def backup_config(context: Context) -> Data:
     """The configuration of the scheduled backup."""
-    options, pki, client = context.options, context.desired["pki"], connection(context)
+    options, pki, client = context.options, context.desired["pki"], local_connection(context)
     client["request_timeout"] = max(client["request_timeout"], 30)
-    if options["tls"] and "password" in client:
+    if context.desired["manages_tls"] and "password" in client:
         # With authentication, the gateway rejects a common name, which a server certificate may have. The client
         # certificate has none, and the unit passes its key on standard input.
-        client["client_key"] = "-"
-    elif options["tls"]:
+        client.update(client_cert=f"{pki}/client.crt", client_key="-")
+    elif context.desired["manages_tls"]:
         client.update(client_cert=f"{pki}/server.crt", client_key=f"{pki}/server.key")
     return {
         "directory": options["backup_host_dir"],

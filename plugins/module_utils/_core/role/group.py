@@ -22,7 +22,8 @@ def group(context: Context) -> Data:
         "other_host": next((host for host in context.reachable if host != context.host), ""),
         "unreachable": [host for host in context.group if host not in context.reachable],
         "members": [{"name": host["name"], "peer_urls": host["peer_urls"]} for host in context.hosts],
-        "lacks_binaries": any(not result["version"] for result in context.reachable.values()),
+        "lacks_binaries": not context.desired["is_foreign"]
+        and any(not result["version"] for result in context.reachable.values()),
         "needs_raft_files": _needs_raft_files(context),
     }
 
@@ -42,24 +43,38 @@ def _needs_raft_files(context: Context) -> bool:
 
 def query_host(context: Context) -> str:
     """The host from which to query the cluster: preferably a running member, which has valid certificates."""
-    unusable = context["certificate_plan"].get("unusable", ())
+    unusable, options = context["certificate_plan"].get("unusable", ()), context.results("options")
     leaving = context.options["member"] if context.entry_point == "remove" else None
-    members = [host for host in context.hosts if host["data_dir"]["state"] == "data"]
-    members.sort(key=lambda host: (host["name"] == leaving, host["name"] in unusable, not host["running"]))
+
+    def drawbacks(host: Data) -> tuple[bool, ...]:
+        desired = options[context.host_of[host["name"]]]["desired"]
+        is_unusable = host["name"] in unusable or desired["lacks_client_certificate"]
+        return desired["is_foreign"], host["name"] == leaving, is_unusable, not host["running"]
+
+    members = sorted((host for host in context.hosts if host["data_dir"]["state"] == "data"), key=drawbacks)
     return next((context.host_of[host["name"]] for host in members + context.hosts), context.host)
 
 
 def connection(context: Context) -> Data:
-    """The connection options of the etcd modules."""
-    options, pki = context.options, context.desired["pki"]
+    """The connection options of a module that runs on the query host."""
+    return _connection(context, context.results("options").get(query_host(context), context.options))
+
+
+def local_connection(context: Context) -> Data:
+    """The connection options of a module that runs on this host."""
+    return _connection(context, context.options)
+
+
+def _connection(context: Context, options: Data) -> Data:
+    """`options` are those of the host that connects. Its certificates may have other paths than those of the others."""
     # While members come and go, one without a host in the group may be the only one that responds.
     healthy = [member for member in context.plan["members"] if member["healthy"]] if context["applying"] else []
     urls = [url for member in context.hosts + healthy for url in member["client_urls"]]
     result = {"endpoints": unique([*options["endpoints"], *urls]), "request_timeout": options["request_timeout"]}
-    if options["tls"]:
-        result.update(ca_cert=f"{pki}/ca.crt", client_cert=f"{pki}/client.crt", client_key=f"{pki}/client.key")
+    result.update({name: path for name, path in options["desired"]["credentials"].items() if path})
     password = context["root_password"]
     if password:
+        result.pop("root_password_file", None)
         result.update(username="root", password=password)
     return result
 

@@ -10,9 +10,11 @@ from __future__ import annotations
 import re
 import typing as t
 
+from ..refusals.refusal import Refusal
 from ..state.sizes import size_text
 from ..state.versions import same_release
-from .context import Context
+from .adoption import check_trusted_cas
+from .context import Context, Data
 
 # etcd preallocates the current and the next WAL file.
 _WAL_BYTES = 2 * 64_000_000
@@ -25,8 +27,21 @@ _VERSION_REMEDIES = {
 }
 
 
-def host_preflight(context: Context) -> t.Iterator[str]:
+def client_certificate(host: str, options: Data) -> t.Iterator[str]:
+    if options["desired"]["lacks_client_certificate"]:
+        yield (
+            f"etcd requires a client certificate, and no valid one was found on {host}. Renew it if it has expired, or "
+            "set etcd_cluster_host_client_cert and etcd_cluster_host_client_key to files on the hosts."
+        )
+
+
+def host_preflight(context: Context) -> t.Iterator[str | Refusal]:
     observed = context.observed
+    if context.desired["is_foreign"]:
+        yield from client_certificate(context.host, context.options)
+        yield from _foreign_files(context)
+        return
+    yield from check_trusted_cas(context)
     # etcd silently ignores unknown settings. A version change has checked them against its target.
     if context.options["settings"] and observed["version"] and not context.desired["version"]:
         yield from context["settings_problems"]
@@ -41,6 +56,18 @@ def host_preflight(context: Context) -> t.Iterator[str]:
                 "after a restart. Run quorum.etcd.deploy to replace it. With etcd_cluster_certificates=given, provide "
                 "a new certificate first."
             )
+
+
+def _foreign_files(context: Context) -> t.Iterator[str]:
+    """The role installs nothing for another tool's member, so everything that a start needs must be there."""
+    for one in context.observed["expiring"]:
+        if one["days"] < 0 and not one["ca"]:
+            yield (
+                f"{one['path']} on {context.host} has expired, so the member could not rejoin after a restart. Renew "
+                "it with the tool that issued it."
+            )
+    if context.desired["restores"] and not (context.observed["version"] or context.desired["image"]):
+        yield f"There is no etcd at {context.desired['binary']} on {context.host}. Set etcd_cluster_program_dir."
 
 
 def binary_version(context: Context) -> t.Iterator[str]:

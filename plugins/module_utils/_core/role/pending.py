@@ -21,6 +21,8 @@ def _is_configured(context: Context) -> bool:
 
 def changed_parts(context: Context) -> list[str]:
     """The kinds of files that the current change manages, apart from binaries."""
+    if context.desired["is_foreign"]:
+        return []
     if context["certificates_only"]:
         return ["certificates"]
     if context.desired["manages_certificates"]:
@@ -57,7 +59,7 @@ def _installation(context: Context) -> Data:
     unheld = observed["system"]["not_held"] if context.options["hold_packages"] else []
     has_leftovers = any(observed["files"][desired[name]] for name in ("archive_file", "apt_config"))
     # On a new host, check mode shows only the plan.
-    manages_accounts = applies or _is_configured(context)
+    manages_accounts = (applies or _is_configured(context)) and not desired["is_foreign"]
     issues = applies and desired["private_ca"]
     return {
         "resume_installation": bool(unheld) or has_leftovers,
@@ -101,10 +103,10 @@ def _change(context: Context) -> Data:
     needs_enabling = not observed["service"]["enabled"] or observed["service"]["need_daemon_reload"]
     return {
         "parts": parts,
-        "stage": applies or configured,
+        "stage": (applies or configured) and not context.desired["is_foreign"],
         "certificates_due": _certificates_are_due(context),
         "check_certificates": changes and stages_certificates(context) and planned.get("renews", False),
-        "test_configuration": changes and can_test,
+        "test_configuration": changes and can_test and not context.desired["is_foreign"],
         "unused_tls_files": _unused_tls_files(context),
         "enable_unit": context.desired["deploys"] and has_unit and needs_enabling,
     }
@@ -152,7 +154,11 @@ def phases(context: Context) -> Data:
 
 def backup_schedule(context: Context) -> str:
     """The pending change to the scheduled backup: `schedule`, `unschedule`, or empty for none."""
-    timer = context.observed["backups"]
+    timer, is_foreign = context.observed.get("backups"), context.desired["is_foreign"]
+    # Without `deploy`, another tool's cluster gets its schedule from `backup`. That must not remove one by omission.
+    is_requested = is_foreign and "backup_schedule" in context.options["explicit"] and "host" in context.observed
+    if not (is_requested if context.entry_point == "backup" else not is_foreign):
+        return ""
     if not context.options["backup_schedule"]:
         return "" if timer is None else "unschedule"
     if not (timer and timer["active"] and timer["working"]):

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
-from . import certificates, cluster_checks, files, group, host_checks, pending, requests, sequence, summary
+from . import adoption, certificates, cluster_checks, files, group, host_checks, pending, requests, sequence, summary
 from .context import Context
 
 Rule = t.Callable[[Context], t.Any]
@@ -20,6 +20,8 @@ def _by_name(*rules: Rule) -> dict[str, Rule]:
 
 
 VALUES = _by_name(
+    adoption.ca_imports,
+    adoption.saved_variables,
     certificates.certificate_requests,
     certificates.given_certificate_checks,
     certificates.handshakes,
@@ -40,6 +42,7 @@ VALUES = _by_name(
     group.connection,
     group.group,
     group.host_results,
+    group.local_connection,
     group.query_host,
     pending.backup_schedule,
     pending.pending,
@@ -54,6 +57,7 @@ VALUES = _by_name(
     summary.summary,
 )
 CHECKS = _by_name(
+    adoption.adoptable_group,
     cluster_checks.cluster_preflight,
     cluster_checks.healthy_voters,
     cluster_checks.monitoring_targets,

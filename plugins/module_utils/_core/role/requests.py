@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import re
 
+from ..config.sources import changed_settings
 from .context import Context, Data, find_named, unique
 
 
@@ -16,7 +17,7 @@ def plan_request(context: Context) -> Data:
     """The options of etcd_cluster_plan that depend on the entry point."""
     options, entry_point, is_first = context.options, context.entry_point, not context["second_pass"]
     rebuilds = entry_point == "replace" and options["member"] in context.host_of
-    shows_certificates = is_first and entry_point in ("main", "plan", "restore", "recover")
+    shows_certificates = is_first and entry_point in ("main", "plan", "restore", "recover", "adopt")
     return {
         "remove_unlisted": not rebuilds if entry_point == "replace" else options["remove_unlisted"],
         "rebuild": options["member"] if rebuilds else "",
@@ -30,16 +31,26 @@ def plan_request(context: Context) -> Data:
 
 
 def planned_hosts(context: Context) -> list[Data]:
-    """The hosts, with the restarts that the entry point requests."""
+    """The hosts, with the restarts that the entry point requests and the settings that it changes."""
     if context["whole_rotation"]:
         return list(context["certificate_plan"]["planned_hosts"])
+    hosts = [{**host, "changes": _changes(context, host)} for host in context.hosts]
     if context.entry_point != "restart":
-        return context.hosts
+        return hosts
     names = context.options["members"] or context.host_of
     return [
-        *({**host, "outdated": ["requested"]} for host in context.hosts if host["name"] in names),
-        *({**host, "outdated": []} for host in context.hosts if host["name"] not in names),
+        *({**host, "outdated": ["requested"]} for host in hosts if host["name"] in names),
+        *({**host, "outdated": []} for host in hosts if host["name"] not in names),
     ]
+
+
+def _changes(context: Context, host: Data) -> Data:
+    options = context.results("options")[context.host_of[host["name"]]]
+    instance, desired = options["instance"], options["desired"]
+    if instance and not desired["manages_certificates"]:
+        # The other tool's configuration may have been edited since the member started.
+        return changed_settings(instance["settings"], instance["next_settings"] or instance["settings"])
+    return host["changes"] if desired["manages_certificates"] or desired["version"] else {}
 
 
 def recovery_hosts(context: Context) -> list[Data]:

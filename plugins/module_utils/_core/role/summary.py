@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ..discovery.pods import parked_path
 from .context import Context
 
 
@@ -54,7 +55,14 @@ def _recover(context: Context) -> t.Iterator[str]:
 
 def _remove(context: Context) -> t.Iterator[str]:
     name = context.options["member"]
-    if name in context.host_of and not context.check_mode:
+    desired = context.results("options").get(context.host_of.get(name, ""), {}).get("desired", {})
+    if desired.get("is_foreign") and not context.check_mode:
+        pod = f" Its manifest is now {parked_path(desired['manifest'])}." if desired["manifest"] else ""
+        yield (
+            f"{name} is no longer a member.{pod} Remove {context.host_of[name]} from the inventory, from the tool that "
+            "manages the cluster, and from the endpoints of its clients."
+        )
+    elif name in context.host_of and not context.check_mode:
         outcome = "adds it again" if context.options["wipe_stale_data"] else "is refused because of its stale data"
         yield (
             f"{name} is no longer a member. Remove its host from the group {context.options['group']}, or the next "
@@ -82,7 +90,17 @@ def _version_change(context: Context) -> t.Iterator[str]:
     yield from _backup_location(context)
 
 
+def _adopt(context: Context) -> t.Iterator[str]:
+    yield "The role now manages this cluster. Do not run the previous tool on these hosts again."
+    if context["saved"].get("files"):
+        yield f"Keep these files with the inventory: {', '.join(context['saved']['files'])}."
+    if context.desired["private_ca"]:
+        yield f"Back up {context.options['ca_dir']}, which has the keys of the CAs."
+    yield from _backup_location(context)
+
+
 _BY_ENTRY_POINT = {
+    "adopt": _adopt,
     "backup": _backup,
     "restore": _restore,
     "recover": _recover,

@@ -7,6 +7,7 @@
 
 from __future__ import annotations
 
+import typing as t
 from dataclasses import dataclass, field
 
 # Data directory states.
@@ -103,12 +104,21 @@ class PriorConfig:
     is_unfinished: bool = False
 
 
+class SettingChange(t.NamedTuple):
+    """None means that the flag is not set."""
+
+    flag: str
+    old: str | None
+    new: str | None
+
+
 @dataclass(frozen=True)
 class Host:
     """An observed host, with the name and normalised peer URLs that its member should have.
 
     is_running: whether the service has a process.
     outdated: the settings that need a restart to take effect.
+    changes: the settings that the next start changes.
     raft_files: None if they were not read.
     release: the version of the installed binary, which may differ from the running one; empty if none is installed.
     """
@@ -122,6 +132,7 @@ class Host:
     past: PriorConfig = field(default_factory=PriorConfig)
     raft_files: RaftFiles | None = None
     release: str = ""
+    changes: tuple[SettingChange, ...] = ()
 
     @property
     def awaits_first_start(self) -> bool:

@@ -8,7 +8,6 @@
 from __future__ import annotations
 
 import contextlib
-import fcntl
 import hashlib
 import os
 import shutil
@@ -19,6 +18,7 @@ from ..._core.backup import restore_checks, snapshot_refusals
 from ..._core.backup.snapshots import Snapshot
 from ..._formats import archives
 from ..cluster.exceptions import Refused
+from ..host.data_dir import is_locked
 from ..host.scratch import NoSpace, scratch_directory
 from .verification import path_error, read_snapshot
 
@@ -69,18 +69,6 @@ def append_checksum(path: str) -> str:
     return checksum.hexdigest()
 
 
-def is_in_use(database: str) -> bool:
-    """Whether an etcd process has the database open (bbolt 1.5.0 bolt_unix.go flock)."""
-    try:
-        with open(database, "rb") as file:
-            fcntl.flock(file.fileno(), fcntl.LOCK_SH | fcntl.LOCK_NB)
-    except FileNotFoundError:
-        return False
-    except BlockingIOError:
-        return True
-    return False
-
-
 def _needs_conversion(path: str, skip_hash_check: bool) -> bool:
     if not os.path.exists(path):
         return False
@@ -97,7 +85,7 @@ def _lacks_checksum(database: str, source: str, skip_hash_check: bool) -> bool:
         return False
     if not skip_hash_check:
         raise Refused(restore_checks.no_checksum(source))
-    if is_in_use(database):
+    if is_locked(database):
         raise Refused(restore_checks.data_in_use(source))
     return True
 

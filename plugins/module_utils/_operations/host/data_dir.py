@@ -7,6 +7,7 @@
 
 from __future__ import annotations
 
+import fcntl
 import os
 
 from ..._core.state.hosts import ABSENT, DATA, EMPTY, INCOMPLETE, STAGED, UNREADABLE, DataDir
@@ -43,6 +44,28 @@ def inspect_data_dir(data_dir: str, wal_dir: str = "") -> DataDir:
         return DataDir(EMPTY if os.path.isdir(data_dir) else ABSENT)
     except OSError as error:
         return DataDir(UNREADABLE, reason=f"{error.filename or data_dir} cannot be read: {error.strerror}")
+
+
+def has_stored_keys(data_dir: str) -> bool:
+    """Whether a client has ever written to the database in this directory, as far as the current user can see."""
+    database = os.path.join(data_dir, "member", "snap", "db")
+    return os.access(database, os.R_OK) and _has_data(database)
+
+
+def is_locked(database: str) -> bool:
+    """Whether an etcd process has the database open (bbolt 1.5.0 bolt_unix.go flock)."""
+    try:
+        with open(database, "rb") as file:
+            fcntl.flock(file.fileno(), fcntl.LOCK_SH | fcntl.LOCK_NB)
+    except FileNotFoundError:
+        return False
+    except BlockingIOError:
+        return True
+    return False
+
+
+def is_in_use(data_dir: str) -> bool:
+    return is_locked(os.path.join(data_dir, "member", "snap", "db"))
 
 
 def has_wal(wal_dir: str) -> bool:

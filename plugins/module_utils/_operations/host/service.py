@@ -9,10 +9,11 @@ from __future__ import annotations
 
 import contextlib
 import os
-import re
 import typing as t
 from dataclasses import dataclass
 
+from ..._core.config.environment import environment_of
+from ..._core.config.sources import parse_environment_file, process_settings
 from .data_dir import wal_directory
 
 # Runs a command and returns its exit code, stdout and stderr.
@@ -83,7 +84,7 @@ def can_sandbox() -> bool:
 def outdated(pid: int, wanted: t.Mapping[str, str]) -> list[str]:
     """The names of the settings that a restart would change, plus `etcd` if the binary was replaced."""
     try:
-        entries = _environment(pid)
+        entries = environment(pid)
     except FileNotFoundError:
         return []  # the process has exited, and will start with the current settings
     current = {name: value for name, value in entries.items() if name.startswith(_PREFIXES)}
@@ -112,7 +113,7 @@ def open_binary(pid: int) -> t.BinaryIO:
 def marker_variables(pid: int) -> dict[str, str]:
     """The marker variables that the role set in the process environment; empty if the process has exited."""
     try:
-        return {name: value for name, value in _environment(pid).items() if name.startswith(_MARKER_PREFIX)}
+        return {name: value for name, value in environment(pid).items() if name.startswith(_MARKER_PREFIX)}
     except FileNotFoundError:
         return {}
 
@@ -126,24 +127,15 @@ class DataPaths:
 
 
 def process_data_paths(pid: int) -> DataPaths:
-    """The directories that an etcd process was started with; empty if it has exited.
-
-    Command-line flags take precedence over the environment (etcd server/etcdmain/config.go).
-    """
+    """The directories in the arguments and the environment of an etcd process; empty if it has exited."""
     try:
-        words = read_proc(pid, lambda: _content(f"/proc/{pid}/cmdline")).decode("utf-8", "replace").split("\0")
-        settings = _environment(pid)
+        settings = process_settings(command_line(pid)[1:], environment(pid))
+        for name in {"data-dir", "wal-dir"}.intersection(settings):
+            if not os.path.isabs(settings[name]):
+                settings[name] = os.path.join(read_proc(pid, lambda: os.readlink(f"/proc/{pid}/cwd")), settings[name])
     except FileNotFoundError:
         return DataPaths()
-    for word, following in zip(words, [*words[1:], ""]):
-        flag, equals, value = word.partition("=")
-        variable = _PATH_FLAGS.get(flag.lstrip("-")) if flag.startswith("-") else None
-        if variable:
-            settings[variable] = value if equals else following
-    return configured_data_paths(settings)
-
-
-_PATH_FLAGS = {"data-dir": _DATA_DIR, "wal-dir": _WAL_DIR}
+    return configured_data_paths(environment_of(settings))
 
 
 def configured_data_paths(settings: t.Mapping[str, str]) -> DataPaths:
@@ -155,7 +147,12 @@ def configured_data_paths(settings: t.Mapping[str, str]) -> DataPaths:
     )
 
 
-def _environment(pid: int) -> dict[str, str]:
+def command_line(pid: int) -> list[str]:
+    """Empty for a process that is exiting. Raises FileNotFoundError."""
+    return read_proc(pid, lambda: _content(f"/proc/{pid}/cmdline")).decode("utf-8", "replace").split("\0")[:-1]
+
+
+def environment(pid: int) -> dict[str, str]:
     entries = read_proc(pid, lambda: _content(f"/proc/{pid}/environ")).decode("utf-8", "replace").split("\0")
     return {name: value for name, _equals, value in (entry.partition("=") for entry in entries)}
 
@@ -212,16 +209,9 @@ def read_environment_file(path: str) -> dict[str, str]:
     """Parses a systemd environment file; empty if it does not exist."""
     try:
         with open(path, encoding="utf-8") as file:
-            lines = file.read().splitlines()
+            return parse_environment_file(file.read())
     except FileNotFoundError:
         return {}
-    pairs = (line.split("=", 1) for line in lines if "=" in line and not line.lstrip().startswith("#"))
-    return {name.strip(): _unquoted(value.strip()) for name, value in pairs}
-
-
-def _unquoted(value: str) -> str:
-    is_quoted = value.startswith('"') and value.endswith('"')
-    return re.sub(r'\\(["\\])', r"\1", value[1:-1]) if is_quoted else value
 
 
 def binary_version(run: Runner, binary: str) -> str:

@@ -24,9 +24,8 @@ from ..._core.state.hosts import DATA, DataDir
 from ..._core.state.model import hex_id
 from ..._formats.first_files import LOG_NAME
 from ..._formats.write_ahead_log import HEAD_BYTES, NoIdentity, identity_of
-from ..backup.snapshot_input import is_in_use
 from ..cluster.exceptions import Refused
-from ..host.data_dir import STAGED_SUFFIX, inspect_data_dir
+from ..host.data_dir import STAGED_SUFFIX, inspect_data_dir, is_locked
 from ..host.host_files import sync_directory
 from .paths import Layout, nearest_existing
 from .rehearsal import rehearse
@@ -103,7 +102,7 @@ def restore(wanted: RestoreRequest, check: bool = False) -> RestoreResult:
 
 
 def _require_stopped(layout: Layout) -> None:
-    if is_in_use(layout.database):
+    if is_locked(layout.database):
         raise Refused(data_in_use(layout.data_dir))
 
 

@@ -2,6 +2,8 @@
 - name: Install the scheduled backup
   quorum.etcd.etcd_host_files:
     directories:
+      - path: "{{ etcd_cluster__options.config_dir }}"
+        group: "{{ etcd_cluster__options.system_group }}"
       - path: "{{ etcd_cluster__options.backup_host_dir }}"
         owner: "{{ etcd_cluster__options.system_user }}"
         group: "{{ etcd_cluster__options.system_group }}"
@@ -42,6 +44,6 @@
     - name: Report a failed backup
       ansible.builtin.fail:
         msg: >-
-          The cluster is deployed, but the test of the scheduled backup failed on {{ inventory_hostname }}. Fix the
-          cause and run quorum.etcd.deploy: {{ etcd_cluster__journal.stdout or etcd_cluster__result.stderr }}
+          The test of the scheduled backup failed on {{ inventory_hostname }}. Everything else is done. Fix the cause
+          and run the playbook again: {{ etcd_cluster__journal.stdout or etcd_cluster__result.stderr }}
       when: etcd_cluster__result.rc != 0

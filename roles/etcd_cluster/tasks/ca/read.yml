@@ -14,4 +14,4 @@
   become: "{{ etcd_cluster__desired.ca_is_remote }}"
   vars:
     ansible_python_interpreter: "{{ etcd_cluster__ca_python }}"
-  when: etcd_cluster__options.tls
+  when: etcd_cluster__desired.manages_tls

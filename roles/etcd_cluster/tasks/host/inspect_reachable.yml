@@ -8,11 +8,13 @@
     wal_dir: "{{ etcd_cluster__desired.custom_wal_dir or omit }}"
     client_urls: "{{ etcd_cluster__options.client_urls }}"
     service: "{{ etcd_cluster__options.service }}"
+    supervisor: "{{ etcd_cluster__desired.supervisor if etcd_cluster__desired.is_foreign else omit }}"
     program: "{{ etcd_cluster__desired.binary }}"
     expiry_files: "{{ etcd_cluster__desired.certificate_files }}"
     expires_within_days: "{{ etcd_cluster__options.renew_before_days }}"
     backup_timer: "{{ etcd_cluster__desired.backup_timer_file }}"
     backup_dir: "{{ etcd_cluster__options.backup_host_dir }}"
+    files: ["{{ etcd_cluster__desired.backup_config_file }}"]
   register: etcd_cluster__observed
   ignore_unreachable: true
 

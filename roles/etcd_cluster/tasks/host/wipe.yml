@@ -1,13 +1,11 @@
 ---
-- name: Stop etcd
-  ansible.builtin.systemd_service:
-    name: "{{ etcd_cluster__options.service }}"
-    state: stopped
-  when: etcd_cluster__observed.service.known
+- name: Stop the member
+  ansible.builtin.import_tasks: host/stop.yml
 
 - name: Record that the host must join again
   quorum.etcd.etcd_host_files:
     files: ["{{ etcd_cluster__desired.unfinished_marker }}"]
+  when: not etcd_cluster__desired.is_foreign
 
 - name: Delete the data
   ansible.builtin.file:

@@ -48,11 +48,14 @@
 - name: Renew the lease
   ansible.builtin.import_tasks: lease/renew.yml
 
-- name: Stop etcd
-  ansible.builtin.systemd_service:
-    name: "{{ etcd_cluster__options.service }}"
-    state: stopped
-  when: etcd_cluster__observed.service.known and not etcd_cluster__staged_data.was_in_place
+- name: Stop the API servers
+  ansible.builtin.import_tasks: foreign/api_servers.yml
+  vars:
+    etcd_cluster__api_server_state: stopped
+
+- name: Stop the member
+  ansible.builtin.import_tasks: host/stop.yml
+  when: not etcd_cluster__staged_data.was_in_place
 
 # The unit deletes the marker when the member is ready. Until then, another restore may finish an interrupted one.
 - name: Record that the member has never been ready

@@ -13,11 +13,13 @@
 - name: Renew the lease
   ansible.builtin.import_tasks: lease/renew.yml
 
-- name: Stop etcd
-  ansible.builtin.systemd_service:
-    name: "{{ etcd_cluster__options.service }}"
-    state: stopped
-  when: etcd_cluster__observed.service.known
+- name: Stop the API servers
+  ansible.builtin.import_tasks: foreign/api_servers.yml
+  vars:
+    etcd_cluster__api_server_state: stopped
+
+- name: Stop the member
+  ansible.builtin.import_tasks: host/stop.yml
 
 # The members may have received more entries before they stopped.
 - name: Plan the recovery again

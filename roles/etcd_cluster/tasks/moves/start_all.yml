@@ -20,6 +20,11 @@
   ansible.builtin.import_tasks: host/start.yml
   vars:
     etcd_cluster__restart_when: unless_ready
+  when: not etcd_cluster__desired.is_foreign
+
+- name: Start the members of another tool
+  ansible.builtin.import_tasks: foreign/start.yml
+  when: etcd_cluster__desired.is_foreign
 
 - name: Wait until all members are healthy
   quorum.etcd.etcd_gate:

@@ -7,7 +7,11 @@
   vars:
     # A member that is ready but does not respond may still vote, so several are never restarted together.
     etcd_cluster__restart_when: "{{ 'if_changed' if etcd_cluster__plan.start | length == 1 else 'unless_ready' }}"
-  when: etcd_cluster__options.member_name in etcd_cluster__plan.start
+  when: not etcd_cluster__desired.is_foreign and etcd_cluster__options.member_name in etcd_cluster__plan.start
+
+- name: Start the members of another tool
+  ansible.builtin.import_tasks: foreign/start.yml
+  when: etcd_cluster__desired.is_foreign and etcd_cluster__options.member_name in etcd_cluster__plan.start
 
 - name: Wait until the started members are healthy
   quorum.etcd.etcd_gate:

@@ -10,4 +10,4 @@
   register: etcd_cluster__certificate_plan
   run_once: true
   delegate_to: "{{ etcd_cluster__query_host }}"
-  when: etcd_cluster__options.tls
+  when: etcd_cluster__desired.manages_tls

@@ -31,7 +31,10 @@ NEWEST = {"taken_at": TAKEN, "size": SIZE}
         (HostBackups("n1", error="No room."), ("The last backup on n1 failed: No room.",)),
         # The cause takes precedence over its effects.
         (HostBackups("n1", is_on=False, error="No room.", is_late=True), ("The last backup on n1 failed: No room.",)),
-        (HostBackups("n1", is_on=False), ("The backup timer on n1 is not active. Run quorum.etcd.deploy.",)),
+        (
+            HostBackups("n1", is_on=False),
+            ("The backup timer on n1 is not active. Run the playbook that scheduled it again.",),
+        ),
         (HostBackups("n1", is_late=True, taken_at=TAKEN), (LATE.format("from 2026-12-18 03:02 UTC"),)),
         (HostBackups("n1", is_late=True), (LATE.format("missing"),)),
     ],

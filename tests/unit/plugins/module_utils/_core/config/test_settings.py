@@ -132,8 +132,8 @@ def test_every_problem_is_reported():
     "name", Run(wal_dir="/wal", metrics_urls=["http://0.0.0.0:2381"]).context().desired["settings"]
 )
 def test_flags_set_by_the_role_are_reserved(name):
-    assert name in RESERVED_FLAGS
-    assert problems({name: "x"})
+    """The role always sets a trusted CA, with which etcd requires certificates even without client-cert-auth."""
+    assert (name in RESERVED_FLAGS) == bool(problems({name: "false"})) == (not name.endswith("client-cert-auth"))
 
 
 @pytest.mark.parametrize("name", RESERVED_FLAGS)

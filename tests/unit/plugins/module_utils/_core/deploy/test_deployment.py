@@ -24,6 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts impo
     Host,
     InitialClusterConfig,
     Overrides,
+    SettingChange,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Cluster
 
@@ -573,11 +574,25 @@ def test_plan_fits_80_columns():
         "    + m4  add as a learner      http://10.0.0.4:2380\n"
         "    + m4  start etcd\n"
         "    + m4  promote to a voter\n"
-        "    ~ m1  restart etcd          (ETCD_A, ETCD_B and 1 more)\n"
+        "    ~ m1  restart etcd          (ETCD_A, ETCD_B, ETCD_C)\n"
         "\n"
         "Afterwards: 3 voters, quorum 2, tolerates 1\n"
     )
     assert max(map(len, found.splitlines())) <= 80
+
+
+def test_the_plan_lists_every_changed_setting_with_both_values():
+    quota, level = SettingChange("quota-backend-bytes", "8589934592", None), SettingChange("log-level", None, "warn")
+    outdated = ("ETCD_A", "ETCD_B", "ETCD_C", "QUORUM_ETCD_UNIT")
+    hosts = [
+        replace(running("m1"), outdated=outdated, changes=(quota, level)),
+        replace(running("m2"), outdated=outdated, changes=(quota,)),
+        replace(running("m3"), outdated=outdated, changes=(quota,)),
+    ]
+    lines = text(cluster(*voters(3)), *hosts).splitlines()
+    assert "    ~ quota-backend-bytes: 8589934592 -> (not set)" in lines
+    assert "    ~ log-level: (not set) -> warn  (m1)" in lines
+    assert "log-level" not in text(cluster(*voters(3)), replace(hosts[0], outdated=()), *hosts[1:])
 
 
 def test_due_certificates_appear_in_the_plan():

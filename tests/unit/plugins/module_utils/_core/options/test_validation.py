@@ -235,3 +235,8 @@ ANYTHING = st.one_of(st.none(), st.booleans(), st.integers(), st.text(max_size=2
 @given(st.dictionaries(st.sampled_from(sorted(TYPES)), ANYTHING))
 def test_arbitrary_values_produce_messages_that_name_a_variable(variables):
     assert all(problem.startswith("etcd_cluster") for problem in problems({**variables, "etcd_cluster_tls": True}))
+
+
+@pytest.mark.parametrize(("key", "count"), [("/client.key", 0), ("", 1)])
+def test_a_client_certificate_on_the_host_needs_its_key(key, count):
+    assert len(problems({"etcd_cluster_host_client_cert": "/client.crt", "etcd_cluster_host_client_key": key})) == count

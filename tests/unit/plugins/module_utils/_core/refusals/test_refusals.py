@@ -79,6 +79,10 @@ PRODUCED = {
 }
 # Codes that depend on timing, arguments, host data, users or etcd's response, or that come from other planners.
 FROM_ELSEWHERE = {
+    "managed_elsewhere",
+    "not_adoptable",
+    "unclaimed_data",
+    "would_drop_settings",
     "learner_stalled",
     "cluster_unsettled",
     "invalid_peer_url",

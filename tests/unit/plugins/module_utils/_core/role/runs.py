@@ -11,6 +11,7 @@ import yaml
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.context import PREFIX, Context
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.desired import desired_state
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.files import inspected_files
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.selection import discovered_variables
 
 ROLE = Path(__file__).resolve().parents[6] / "roles" / "etcd_cluster"
 DEFAULTS = {
@@ -84,6 +85,17 @@ class Run:
         self.observed(host)["files"][SETTINGS] = None
         self.host(host).update(running=False, release=None, data_dir={"state": "absent", "member_id": None})
 
+    def discover(self, instance, *hosts, **explicit):
+        """These hosts, or else all, have this instance of another tool."""
+        for host in hosts or HOSTS:
+            options = self.of[host]["options"]
+            entry_point, name = options["desired"]["entry_point"], options["member_name"]
+            options.update(discovered_variables(instance, entry_point), member_name=name, instance=instance)
+            options.update(explicit, explicit=list(explicit), is_deployed=False)
+            options["desired"] = desired_state(options, entry_point, self.check_mode)
+            self.observed(host)["files"] = dict.fromkeys(inspected_files(self.context(host)))
+        return self
+
     def moves(self, *sequence):
         self.plan.update(plan=list(sequence), sequence=list(sequence))
 
@@ -116,17 +128,23 @@ def _host(number, entry_point, check_mode, overrides):
         "listen_client_urls": [*own["client_urls"], "https://127.0.0.1:2379"],
         "program_dir": "/usr/bin",
         "ca_dir": "/ca",
+        "instance": {},
+        "explicit": [],
+        "is_deployed": True,
+        "other_data": [],
+        "adopted": {},
         "evaluated": {f"{PREFIX}unit_mark": "1234"},
         **overrides,
     }
     options["desired"] = desired_state(options, entry_point, check_mode)
     data_dir = {"state": "data", "member_id": own["id"]}
     observed = {
-        "host": {**own, "running": True, "release": "3.6.16", "outdated": [], "data_dir": data_dir},
+        "host": {**own, "running": True, "release": "3.6.16", "outdated": [], "changes": {}, "data_dir": data_dir},
         "version": "3.6.16",
         "system": {"user": True, "group": True, "not_held": []},
         "service": {"enabled": True, "need_daemon_reload": False, "marks": {}},
         "certificates": [],
+        "expiring": [],
         "backups": None,
     }
     return {"options": options, "observed": observed}

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.environment import settings_for
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.desired import address_query, desired_state
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.desired import desired_state, discovery_query
 
 from tests.unit.plugins.module_utils._core.role.runs import PKI, Run
 
@@ -46,7 +46,9 @@ def test_tls_requires_client_certificates_on_both_ports():
     settings = desired()["settings"]
     assert settings["client-cert-auth"] is settings["peer-client-cert-auth"] is True
     assert settings["peer-trusted-ca-file"] == f"{PKI}/peer-ca.crt"
-    assert PKI not in str({key: value for key, value in desired(tls=False).items() if key != "pki"})
+    assert PKI not in str(
+        {key: value for key, value in desired(tls=False).items() if key not in ("pki", "member_files")}
+    )
 
 
 @pytest.mark.parametrize("version", ["3.5.34", "3.6.16"])
@@ -89,9 +91,15 @@ def test_only_the_backup_playbook_rehearses_an_existing_file():
 
 def test_unparsed_options_do_not_hide_their_own_error():
     assert desired_state({}, "status", check_mode=False)["entry_point"] == "status"
-    assert address_query({}) == {}
+    assert discovery_query({}, needs_address=True) == {}
 
 
 @pytest.mark.parametrize(("source", "certificate"), [("private_ca", f"{PKI}/server.crt"), ("given", None)])
 def test_only_an_issued_certificate_reveals_the_address(source, certificate):
-    assert address_query(Run(certificates=source).context().options).get("certificate") == certificate
+    assert discovery_query(Run(certificates=source).context().options, True).get("certificate") == certificate
+
+
+def test_data_is_searched_for_next_to_the_data_directory():
+    query = discovery_query(Run(data_dir="/srv/kv/data").context().options, needs_address=False)
+    assert {"/srv/kv", "/var/lib/etcd"} <= set(query["data_dirs"])
+    assert "urls" not in query

@@ -1,0 +1,74 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""How an etcd process is started, whether that was read from a running process, a unit or a pod manifest."""
+
+from __future__ import annotations
+
+import re
+import typing as t
+
+from ..config import flags
+from ..config.sources import CONFIG_FILE, Settings, file_settings, process_settings
+
+# Returns the parsed YAML file at a path on the host, or None.
+Loader = t.Callable[[str], t.Any]
+
+_BINARY = re.compile(r"(.*/)?etcd([-_.]?v?[0-9][\w.-]*)?")
+_PATH_FLAG = re.compile(r".*-(file|dir)")
+
+
+class Launch(t.NamedTuple):
+    """`mounts` maps directories in the process's file system to those on the host."""
+
+    arguments: tuple[str, ...] = ()
+    environment: t.Mapping[str, str] = {}
+    directory: str = "/"
+    mounts: t.Mapping[str, str] = {}
+
+    def host_path(self, path: str) -> str:
+        absolute = normal_path(path if path.startswith("/") else f"{self.directory}/{path}")
+        mount = max((one for one in self.mounts if is_within(absolute, one)), key=len, default="")
+        return normal_path(f"{self.mounts.get(mount, '')}/{absolute[len(mount) :]}")
+
+
+def is_etcd(binary: str) -> bool:
+    return bool(_BINARY.fullmatch(binary))
+
+
+def is_server(command: t.Sequence[str]) -> bool:
+    """Whether a command runs a member, and not another program or a subcommand such as grpc-proxy."""
+    return bool(command) and is_etcd(command[0]) and all(word.startswith("-") for word in command[1:2])
+
+
+def server_command(words: t.Sequence[str]) -> tuple[str, ...]:
+    """The etcd command in a command line that may start with a wrapper, such as `sh -c`; empty if there is none."""
+    flat = [part for word in words for part in ([word] if word.startswith("-") else word.split())]
+    return next((tuple(flat[start:]) for start in range(len(flat)) if is_server(flat[start:])), ())
+
+
+def effective_settings(launch: Launch, load: Loader) -> Settings:
+    """The flags that take effect, with paths on the host. `data-dir` is always set."""
+    found = process_settings(launch.arguments, launch.environment)
+    if CONFIG_FILE in found:
+        found = {**file_settings(load(launch.host_path(found[CONFIG_FILE]))), CONFIG_FILE: found[CONFIG_FILE]}
+    found.setdefault("data-dir", f"{found.get('name', 'default')}.etcd")
+    return {
+        name: launch.host_path(value) if _PATH_FLAG.fullmatch(name) else value
+        for name, value in found.items()
+        if name in flags.FLAGS and name != "discovery-password"
+    }
+
+
+def is_within(path: str, directory: str) -> bool:
+    return f"{path}/".startswith(f"{directory.rstrip('/')}/")
+
+
+def normal_path(path: str) -> str:
+    """An absolute path without empty, `.` and `..` parts."""
+    parts: list[str] = []
+    for part in path.split("/"):
+        parts = parts[:-1] if part == ".." else parts if part in ("", ".") else [*parts, part]
+    return "/" + "/".join(parts)

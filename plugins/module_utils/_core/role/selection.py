@@ -1,0 +1,171 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Selects the discovered instance that a run is about, and derives the role's variables from it."""
+
+from __future__ import annotations
+
+import re
+import typing as t
+
+from ..config.settings import RESERVED_FLAGS
+from ..discovery.instance import NONE, STATIC_POD, SYSTEMD, host_of, reachable_urls, urls_of
+from ..discovery.launch import normal_path
+from ..refusals import refusal as codes
+from ..refusals.refusal import Refusal
+from ..state.peer_urls import are_loopback
+from .context import Data
+
+# The entry points that work on another tool's cluster, and leave its configuration as it is.
+OPERATIONS = ("status", "check", "monitor", "backup", "maintain", "restart", "remove", "restore", "recover")
+ADOPT = "adopt"
+_FIRST_LOGIN_UID = 1000
+_CONFIG_DIR = "/etc/quorum-etcd"
+_IMAGE_DIR = "/var/lib/quorum-etcd"
+
+
+def select_instance(
+    instances: t.Sequence[Data], options: Data, explicit: t.Container[str], entry_point: str
+) -> Data | Refusal:
+    """The instance of another tool that the run operates or replaces; empty if it is about the role's own member.
+
+    `explicit` has the names of the options that the user has set.
+    """
+    named = [one for one in instances if is_unit(one, options.get("service", ""))]
+    if entry_point not in (*OPERATIONS, ADOPT):
+        return next((one for one in named if not one["managed"]), {})
+    given = {name: value for name, value in options.items() if name in explicit}
+    candidates = [one for one in instances if not one["managed"] and not _is_unused(one) and _matches(one, given)]
+    if any(one["managed"] and _matches(one, given) for one in named):
+        return {}
+    candidates = [one for one in candidates if "data_dir" in given or _is_expected(one, options)]
+    # A URL may lead through a proxy, so it rules out an instance only if there are several.
+    if len(candidates) > 1:
+        candidates = [one for one in candidates if _has_ports_of(one, given)]
+    if len(candidates) > 1:
+        return Refusal(
+            codes.AMBIGUOUS_IDENTITY,
+            f"the host has {len(candidates)} etcd instances: {'; '.join(map(describe, candidates))}",
+            "Select one with etcd_cluster_service or etcd_cluster_data_dir.",
+        )
+    return next(iter(candidates), {})
+
+
+def is_unit(instance: Data, service: str) -> bool:
+    return bool(instance["supervisor"] == {"kind": SYSTEMD, "name": service})
+
+
+def describe(instance: Data) -> str:
+    name = instance["supervisor"]["name"]
+    runner = {SYSTEMD: f"the unit {name}", STATIC_POD: f"the static pod {name}", NONE: "a process without a unit"}
+    return f"{instance['distribution'] or runner[instance['supervisor']['kind']]} ({instance['settings']['data-dir']})"
+
+
+def _is_unused(instance: Data) -> bool:
+    """Such as the stopped default member of a distribution's package."""
+    is_disabled = instance["supervisor"]["kind"] == SYSTEMD and not instance["enabled"]
+    return not (instance["running"] or instance["has_keys"]) and (is_disabled or are_loopback(instance["peer_urls"]))
+
+
+def _is_expected(instance: Data, options: Data) -> bool:
+    """Any user can start a process, so one without a supervisor needs a system account and the expected ports."""
+    is_plain = instance["supervisor"]["kind"] == NONE and not instance["distribution"]
+    return not is_plain or (instance["uid"] < _FIRST_LOGIN_UID and _has_ports_of(instance, options))
+
+
+def _ports(urls: t.Iterable[str]) -> set[str]:
+    return {url.rpartition(":")[2] for url in urls}
+
+
+def _own_ports(instance: Data, kind: str) -> set[str]:
+    urls = urls_of(instance["settings"])
+    return _ports((*urls[f"{kind}_urls"], *urls[f"listen_{kind}_urls"]))
+
+
+def _matches(instance: Data, given: Data) -> bool:
+    supervisor, data_dir = instance["supervisor"], instance["settings"]["data-dir"]
+    service = (
+        re.sub(r".*/|[.][^.]*$", "", supervisor["name"]) if supervisor["kind"] == STATIC_POD else supervisor["name"]
+    )
+    return (
+        given.get("service", service) == service
+        and normal_path(given.get("data_dir", data_dir)) == data_dir
+        and all(
+            str(given[f"{kind}_port"]) in _own_ports(instance, kind)
+            for kind in ("client", "peer")
+            if f"{kind}_port" in given
+        )
+    )
+
+
+def _has_ports_of(instance: Data, given: Data) -> bool:
+    kinds = (kind for kind in ("client", "peer") if given.get(f"{kind}_urls"))
+    return all(_ports(given[f"{kind}_urls"]) & _own_ports(instance, kind) for kind in kinds)
+
+
+def discovered_variables(instance: Data, entry_point: str) -> Data:
+    """Values for the variables that the user has not set, by their names without the prefix."""
+    if not instance:
+        return {}
+    credentials = {f"host_{name}": path for name, path in instance["client"].items()}
+    if entry_point == ADOPT:
+        return {**credentials, **adopted_variables(instance)}
+    return {**credentials, **_layout(instance)} if entry_point in OPERATIONS else credentials
+
+
+def _layout(instance: Data) -> Data:
+    settings, supervisor = instance["settings"], instance["supervisor"]
+    urls = {**urls_of(settings), "peer_urls": instance["peer_urls"]}
+    address = host_of(next(iter(urls["peer_urls"]), ""))
+    service = supervisor["name"] if supervisor["kind"] == SYSTEMD else "etcd"
+    program_dir = image_dir(instance["image"]) if instance["image"] else instance["binary"].rpartition("/")[0]
+    return {
+        **urls,
+        "member_name": settings.get("name", "default"),
+        "address": address.strip("[]"),
+        "client_urls": reachable_urls(urls["client_urls"], address),
+        "tls": any(url.startswith("https:") for some in urls.values() for url in some),
+        "data_dir": settings["data-dir"],
+        "wal_dir": settings.get("wal-dir", "").rpartition("/")[0],
+        "service": service,
+        # Never a directory of the other tool.
+        "config_dir": f"{_CONFIG_DIR}/{service}",
+        "system_user": instance["user"],
+        "system_group": instance["group"],
+        "install_from": "present",
+        **({"program_dir": program_dir} if program_dir else {}),
+    }
+
+
+def image_dir(image: str) -> str:
+    """Where the binary of an image is copied. Each image has its own directory, so a copy is never outdated."""
+    return f"{_IMAGE_DIR}/{re.sub(r'[^A-Za-z0-9.-]', '_', image)}"
+
+
+def adopted_variables(instance: Data) -> Data:
+    """The variables with which the role reproduces the instance."""
+    layout, settings = _layout(instance), instance["settings"]
+    ports = {kind: _ports(layout[f"{kind}_urls"]) for kind in ("peer", "client")}
+    listeners = (*layout["listen_peer_urls"], *layout["listen_client_urls"])
+    kept = {name: _typed(value) for name, value in settings.items() if name not in RESERVED_FLAGS}
+    # With these off, etcd still requires a certificate, but does not take its common name for a user.
+    for name in ("client-cert-auth", "peer-client-cert-auth"):
+        if kept.pop(name, False) in (False, 0) and layout["tls"]:
+            kept[name] = False
+    logs = [path.rpartition("/")[0] for path in settings.get("log-outputs", "").split(",") if path.startswith("/")]
+    names = {name for ca in instance["cas"].values() for name in ca["names"]}
+    return {
+        **layout,
+        **{f"{kind}_port": int(port) for kind, some in ports.items() for port in some if len(some) == 1},
+        "allow_plaintext": any(url.startswith("http:") and not are_loopback([url]) for url in listeners),
+        "settings": kept,
+        "unit_settings": {**instance["unit_settings"], **({"ReadWritePaths": logs} if logs else {})},
+        "certificate_names": sorted(names - {"localhost", "127.0.0.1", "::1", "0.0.0.0"}),  # noqa: S104
+    }
+
+
+def _typed(value: str) -> t.Any:
+    """Converts only spellings that etcd gets back unchanged."""
+    return int(value) if re.fullmatch("0|-?[1-9][0-9]*", value) else {"true": True, "false": False}.get(value, value)

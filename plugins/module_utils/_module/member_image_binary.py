@@ -1,0 +1,24 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""member_image_binary: from its parameters to its return values."""
+
+from __future__ import annotations
+
+import os
+import typing as t
+
+from .._operations.host.image_binary import copy_binary
+from .._operations.host.service import Runner
+from .results import Result
+
+
+def provide_binary(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Result:
+    """Raises EtcdError."""
+    dest = params["dest"]
+    exists = os.path.exists(dest)
+    if not (exists or check_mode):
+        copy_binary(run, params["image"], params["data_dir"], dest)
+    return {"changed": not exists, "diff": {"before": f"{dest}\n" if exists else "", "after": f"{dest}\n"}}

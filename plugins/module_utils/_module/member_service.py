@@ -1,0 +1,37 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""member_service: from its parameters to its return values."""
+
+from __future__ import annotations
+
+import typing as t
+
+from .._client.errors import RESTART_FAILED, EtcdError
+from .._operations.host.service import Runner
+from .._operations.service.supervisor import supervisor_of
+from .results import Result
+
+
+def control_service(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Result:
+    """Raises EtcdError."""
+    name, state, seconds = params["manifest"] or params["service"], params["state"], params["wait_timeout"]
+    supervisor = supervisor_of(run, params["service"], params["manifest"], params["data_dir"])
+    found = supervisor.find()
+    # A unit between two attempts has no process, and neither has a pod.
+    is_active = found.state not in ("inactive", "failed")
+    disables = found.is_enabled and (state == "disabled" or bool(params["manifest"]))
+    is_parked = bool(params["manifest"]) and not found.is_enabled
+    changed = (not found.pid or is_parked) if state == "started" else found.is_known and (is_active or disables)
+    try:
+        if changed and not check_mode and state == "started":
+            supervisor.start(seconds)
+        elif changed and not check_mode:
+            supervisor.stop(seconds, disables)
+    except OSError as error:
+        message = f"cannot control {name}: {error.strerror}"
+        raise EtcdError(RESTART_FAILED, message, next_step="Check the path, and run the task with become.") from error
+    before = state if not changed else "started" if is_active else "stopped"
+    return {"changed": changed, "diff": {"before": f"{name}: {before}\n", "after": f"{name}: {state}\n"}}

@@ -1,0 +1,95 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Describes an instance that the role does not manage."""
+
+from __future__ import annotations
+
+import contextlib
+import grp
+import os
+import pwd
+import typing as t
+
+from ..._core.config.flags import known_to, supported_version
+from ..._core.config.sources import CONFIG_FILE
+from ..._core.discovery import units
+from ..._core.discovery.instance import STATIC_POD, Instance, host_of, urls_of
+from ..._core.discovery.origins import PASSWORD_FILE
+from ..._core.discovery.pods import is_api_server_of
+from ..host.data_dir import has_stored_keys, inspect_data_dir
+from ..host.local_address import is_local
+from ..host.offline import read_database
+from ..host.service import Runner, binary_version
+from ..service.static_pod import kubelet_runs
+from .configuration import manifests, read_text
+from .credentials import client_files, describe_ca
+
+Data = t.Dict[str, t.Any]
+
+
+def describe(instance: Instance, preferred_dir: str, run: Runner) -> Data:
+    """See the return values of member_discovery_info."""
+    settings, urls = instance.settings, urls_of(instance.settings)
+    database = read_database(instance.data_dir)
+    member_id = inspect_data_dir(instance.data_dir, settings.get("wal-dir", "")).member_id
+    stored = [one.peer_urls for one in (database.members if database else None) or () if one.member_id == member_id]
+    password_file = os.path.join(os.path.dirname(settings.get(CONFIG_FILE, "")), PASSWORD_FILE)
+    # A wrapper script might start the member when it is asked for its version.
+    binary = instance.binary if instance.unit and read_text(instance.binary).startswith("\x7fELF") else ""
+    version = supported_version(binary_version(run, binary)) if binary else None
+    known = known_to(version)
+    return {
+        # etcd ignores the variables and keys of flags that its version lacks.
+        "settings": {name: value for name, value in settings.items() if name in known},
+        "peer_urls": _peer_urls(instance, list(stored[0]) if stored else []),
+        "binary": binary,
+        "uid": instance.uid,
+        "has_keys": has_stored_keys(instance.data_dir),
+        "authentication": bool(database and database.auth_enabled),
+        "password_file": password_file if CONFIG_FILE in settings and read_text(password_file) else "",
+        "client": client_files(instance, preferred_dir),
+        "cas": {"ca": describe_ca(settings, ""), "peer-ca": describe_ca(settings, "peer-")},
+        "next_settings": {name: value for name, value in instance.next_settings.items() if name in known},
+        "shares_wal_parent": _has_neighbors(settings.get("wal-dir", "")),
+        "lacks_kubelet": instance.kind == STATIC_POD and not kubelet_runs(),
+        "api_servers": [
+            path for path, file in manifests().items() if is_api_server_of(read_text(file), urls["listen_client_urls"])
+        ],
+        **_unit(instance.unit or units.Unit("")),
+    }
+
+
+def _peer_urls(instance: Instance, stored: list[str]) -> list[str]:
+    """etcd ignores the flag once it has data. The flag counts only if the host has lost the stored address."""
+    configured = urls_of(instance.settings)["peer_urls"]
+    with contextlib.suppress(OSError, ValueError):
+        if "initial-advertise-peer-urls" in instance.settings and _has_moved(stored):
+            return configured
+    return stored or configured
+
+
+def _has_moved(urls: t.Sequence[str]) -> bool:
+    hosts = [host_of(url).strip("[]") for url in urls]
+    return all((":" in host or host.replace(".", "").isdecimal()) and not is_local(host) for host in hosts)
+
+
+def _has_neighbors(wal_dir: str) -> bool:
+    parent, name = os.path.split(wal_dir)
+    return os.path.isdir(parent) and bool({*os.listdir(parent)} - {name, f"{name}.tmp", "lost+found"})
+
+
+def _unit(unit: units.Unit) -> Data:
+    user, group = unit.user or "root", unit.group
+    with contextlib.suppress(KeyError):
+        group = group or grp.getgrgid(pwd.getpwnam(user).pw_gid).gr_name
+    return {
+        "user": user,
+        "group": group or user,
+        "files": list(unit.files),
+        "unit_settings": units.portable_settings(unit),
+        "hooks": units.hooks(unit),
+        "overriding_drop_ins": units.overriding_drop_ins(unit),
+    }

@@ -1,0 +1,71 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Copies the etcd binary out of a container image."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import shutil
+import typing as t
+
+from ..._client.errors import PREFLIGHT_FAILED, EtcdError
+from ..discovery.processes import database_holder
+from .service import Runner, open_binary
+
+_SEARCH_PATH = ("usr/local/bin", "usr/bin", "bin")
+_CTR = ("ctr", "--namespace", "k8s.io", "images")
+
+
+def copy_binary(run: Runner, image: str, data_dir: str, dest: str) -> None:
+    """Reads it from the running member, or else from containerd's image store. Raises EtcdError."""
+    try:
+        _copy(run, image, data_dir, dest)
+    except OSError as error:
+        message = f"cannot copy the etcd binary to {dest}: {error.strerror}"
+        raise EtcdError(PREFLIGHT_FAILED, message, next_step="Check the disk space, and run with become.") from error
+
+
+def _copy(run: Runner, image: str, data_dir: str, dest: str) -> None:
+    directory = os.path.dirname(dest)
+    os.makedirs(directory, 0o755, exist_ok=True)
+    with contextlib.ExitStack() as stack:
+        try:
+            source = stack.enter_context(open_binary(database_holder(data_dir)))
+        except FileNotFoundError:
+            source = stack.enter_context(_in_image(run, image, os.path.join(directory, "image")))
+        with open(f"{dest}.new", "wb") as copy:
+            shutil.copyfileobj(source, copy)
+            os.fchmod(copy.fileno(), 0o755)
+            copy.flush()
+            os.fsync(copy.fileno())
+    os.rename(f"{dest}.new", dest)
+
+
+@contextlib.contextmanager
+def _in_image(run: Runner, image: str, mount: str) -> t.Iterator[t.BinaryIO]:
+    def unmount() -> None:
+        run([*_CTR, "unmount", "--rm", mount])
+        with contextlib.suppress(OSError):
+            os.rmdir(mount)
+
+    # A killed run may have left it mounted.
+    unmount()
+    os.makedirs(mount, 0o700, exist_ok=True)
+    try:
+        code, _output, errors = run([*_CTR, "mount", image, mount])
+        paths = [path for path in (os.path.join(mount, one, "etcd") for one in _SEARCH_PATH) if os.path.isfile(path)]
+        if code or not paths:
+            raise EtcdError(
+                PREFLIGHT_FAILED,
+                f"etcd is not running, and its binary cannot be read from the image {image}: "
+                f"{errors.strip() or 'the image has none'}",
+                next_step="Install the same etcd version on the host, and set etcd_cluster_program_dir.",
+            )
+        with open(paths[0], "rb") as file:
+            yield file
+    finally:
+        unmount()

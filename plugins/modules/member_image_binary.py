@@ -1,0 +1,80 @@
+#!/usr/bin/python
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: member_image_binary
+short_description: Copy the etcd binary of a static pod to the host
+version_added: 0.2.0
+description:
+  - A restore is rehearsed with the member's own etcd, which on a kubeadm node exists only in a container image.
+  - The binary is read from the running member or, if that is stopped, from containerd's image store with C(ctr).
+author:
+  - The quorum.etcd founders (@quorum-etcd)
+extends_documentation_fragment:
+  - quorum.etcd._attributes
+  - quorum.etcd._building_block
+attributes:
+  check_mode:
+    support: full
+  diff_mode:
+    support: full
+  idempotent:
+    support: full
+options:
+  image:
+    description:
+      - The image, as it is named in the manifest.
+    type: str
+    required: true
+  data_dir:
+    description:
+      - The data directory that identifies the pod's etcd process.
+    type: path
+    required: true
+  dest:
+    description:
+      - The path of the copy. An existing file is kept.
+    type: path
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Copy the binary
+  quorum.etcd.member_image_binary:
+    image: example.org/etcd:3.6.4-0
+    data_dir: /var/lib/etcd
+    dest: /var/lib/quorum-etcd/3.6.4-0/etcd
+"""
+
+RETURN = r"""
+diff:
+  description: The state before and after the task.
+  type: dict
+  returned: success
+  sample: {before: "", after: "/var/lib/quorum-etcd/3.6.4-0/etcd"}
+"""
+
+from ansible_collections.quorum.etcd.plugins.module_utils._module.commands import runner_of
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
+from ansible_collections.quorum.etcd.plugins.module_utils._module.member_image_binary import provide_binary
+from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
+
+
+def main() -> None:
+    module = EtcdModule(
+        argument_spec={
+            "image": {"type": "str", "required": True},
+            "data_dir": {"type": "path", "required": True},
+            "dest": {"type": "path", "required": True},
+        },
+        supports_check_mode=True,
+    )
+    run_module(module, lambda: provide_binary(module.params, runner_of(module), module.check_mode))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,94 @@
+#!/usr/bin/python
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: member_service
+short_description: Start or stop a systemd unit or a static pod
+version_added: 0.2.0
+description:
+  - Starts or stops an etcd member, or a Kubernetes API server, without querying the cluster. To restart a member, use
+    M(quorum.etcd.etcd_restart).
+  - A static pod is stopped by renaming its manifest to a hidden file in the same directory, which the kubelet ignores.
+  - It does not wait until a started member is ready, because that depends on the other members.
+author:
+  - The quorum.etcd founders (@quorum-etcd)
+extends_documentation_fragment:
+  - quorum.etcd._attributes
+  - quorum.etcd._building_block
+attributes:
+  check_mode:
+    support: full
+  diff_mode:
+    support: full
+  idempotent:
+    support: full
+options:
+  state:
+    description:
+      - V(disabled) also keeps a unit from starting at boot. A stopped pod never does.
+      - A unit or manifest that does not exist counts as stopped.
+    type: str
+    required: true
+    choices: [started, stopped, disabled]
+  service:
+    description:
+      - The name of the systemd unit.
+    type: str
+    default: etcd
+  manifest:
+    description:
+      - The manifest of the static pod. It replaces O(service).
+    type: path
+  data_dir:
+    description:
+      - The data directory that identifies the pod's etcd process. Without it, the pod is an API server.
+    type: path
+  wait_timeout:
+    description:
+      - Seconds to wait for the process to start or to exit.
+    type: float
+    default: 120
+"""
+
+EXAMPLES = r"""
+- name: Stop the etcd of a kubeadm node
+  quorum.etcd.member_service:
+    state: stopped
+    manifest: /etc/kubernetes/manifests/etcd.yaml
+    data_dir: /var/lib/etcd
+"""
+
+RETURN = r"""
+diff:
+  description: The state before and after the task.
+  type: dict
+  returned: success
+  sample: {before: "etcd: started", after: "etcd: stopped"}
+"""
+
+from ansible_collections.quorum.etcd.plugins.module_utils._module.commands import runner_of
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
+from ansible_collections.quorum.etcd.plugins.module_utils._module.member_service import control_service
+from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
+
+
+def main() -> None:
+    module = EtcdModule(
+        argument_spec={
+            "state": {"type": "str", "required": True, "choices": ["started", "stopped", "disabled"]},
+            "service": {"type": "str", "default": "etcd"},
+            "manifest": {"type": "path"},
+            "data_dir": {"type": "path"},
+            "wait_timeout": {"type": "float", "default": 120.0},
+        },
+        supports_check_mode=True,
+    )
+    run_module(module, lambda: control_service(module.params, runner_of(module), module.check_mode))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,80 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""etcd's settings from arguments, variables and files."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.config.sources import (
+    changed_settings,
+    file_settings,
+    parse_environment_file,
+    process_settings,
+)
+
+
+@pytest.mark.parametrize(
+    ("arguments", "expected"),
+    [
+        (["--name", "a"], {"name": "a"}),
+        (["-name=a=b"], {"name": "a=b"}),
+        (["--name=a", "--name=b"], {"name": "b"}),
+        (["--quota-backend-bytes", "-1"], {"quota-backend-bytes": "-1"}),
+        (["--client-cert-auth", "-name", "a"], {"client-cert-auth": "true", "name": "a"}),
+        (["--debug", "--name", "a", "--other"], {"debug": "true", "name": "a", "other": "true"}),
+        # Go stops at the first word that is not a flag.
+        (["--pre-vote", "false", "--name=a"], {"pre-vote": "true"}),
+        (["--", "--name=a"], {}),
+    ],
+)
+def test_arguments_are_read_as_go_reads_them(arguments, expected):
+    assert process_settings(arguments, {}) == expected
+
+
+def test_arguments_override_variables_and_empty_ones_are_unset():
+    environment = {"ETCD_NAME": "a", "ETCD_DATA_DIR": "/d", "ETCD_CORS": "", "ETCDCTL_CERT": "/c", "NAME": "x"}
+    assert process_settings(["--name=b"], environment) == {"name": "b", "data-dir": "/d"}
+
+
+def test_a_configuration_file_is_converted_to_flags():
+    document = {
+        "log-outputs": ["stderr", "/var/log/etcd"],
+        "watch-progress-notify-interval": 5_000_000_000,
+        "wal-dir": None,
+        "client-transport-security": {"client-cert-auth": False, "cert-file": "/c", "allowed-hostname": ["h"]},
+        "peer-transport-security": {"client-cert-auth": True, "key-file": "/k", "allowed-cn": ["a", "b"]},
+    }
+    assert file_settings(document) == {
+        "log-outputs": "stderr,/var/log/etcd",
+        "watch-progress-notify-interval": "5000000000ns",
+        "client-cert-auth": "false",
+        "cert-file": "/c",
+        "client-cert-allowed-hostname": "h",
+        "peer-client-cert-auth": "true",
+        "peer-key-file": "/k",
+        "peer-cert-allowed-cn": "a,b",
+    }
+    assert file_settings("text") == file_settings(None) == {}
+
+
+@pytest.mark.parametrize(
+    ("text", "value"),
+    [
+        ("A=b c  \n", "b c"),
+        ("  A = 'b \\c'\r\n", "b \\c"),
+        ('A="b\\"\\$ \\n"\n', 'b"$ \\n'),
+        ('A="b \\\n c\nd"\n', "b  c\nd"),
+        ("A=b\\\nc\n", "bc"),
+        ("A=b'c' # d\n", "b'c' # d"),
+        ("A=x\n#A=y\n;A=z\nexport A=w\nA=b", "b"),
+    ],
+)
+def test_an_environment_file_is_read_as_systemd_reads_it(text, value):
+    assert parse_environment_file(text) == {"A": value}
+
+
+def test_bootstrap_flags_are_no_change():
+    old = {"a": "1", "b": "1", "same": "1", "initial-cluster-state": "new", "discovery-srv": "x"}
+    new = {"a": "2", "c": "1", "same": "1", "initial-cluster-state": "existing"}
+    assert changed_settings(old, new) == {"a": ["1", "2"], "b": ["1", None], "c": [None, "1"]}

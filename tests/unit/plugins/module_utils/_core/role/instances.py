@@ -1,0 +1,58 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Results of member_discovery_info, which tests modify."""
+
+from __future__ import annotations
+
+POD = {"kind": "static_pod", "name": "/manifests/etcd.yaml"}
+NO_SUPERVISOR = {"kind": "none", "name": ""}
+PLAINTEXT = dict.fromkeys(
+    f"{prefix}{name}" for prefix in ("", "peer-") for name in ("cert-file", "key-file", "trusted-ca-file")
+)
+
+
+def pem(*bodies):
+    return "".join(f"-----BEGIN CERTIFICATE-----\n{body}\n-----END CERTIFICATE-----\n" for body in bodies)
+
+
+def cas(**fields):
+    ca = {"path": "/ssl/ca.pem", "text": pem("OLD"), "key": "/ssl/ca-key.pem", "signs": True, "names": ["::1", "lb"]}
+    return {"ca": {**ca, **fields}, "peer-ca": {**ca, **fields}}
+
+
+def instance(unit="etcd", flags=None, scheme="https", ports=(2379, 2380), **fields):
+    """A running member with TLS. A flag with the value None is not set."""
+    client, peer = (f"{scheme}://10.0.0.1:{port}" for port in ports)
+    tls = {name: "/ssl/ca.pem" if "ca-" in name else f"/ssl/member.{name.split('-')[-2]}" for name in PLAINTEXT}
+    settings = {
+        "name": "etcd1",
+        "data-dir": f"/var/lib/{unit}",
+        "listen-client-urls": client,
+        "advertise-client-urls": client,
+        "listen-peer-urls": peer,
+        "initial-advertise-peer-urls": peer,
+        "initial-cluster-state": "new",
+        **(tls if scheme == "https" else {}),
+        **(flags or {}),
+    }
+    files = {"ca_cert": "/ssl/ca.pem", "client_cert": "/ssl/admin.pem", "client_key": "/ssl/admin-key.pem"}
+    return {
+        "supervisor": {"kind": "systemd", "name": unit},
+        "settings": {name: value for name, value in settings.items() if value is not None},
+        "peer_urls": [peer],
+        "binary": "/opt/etcd",
+        "uid": 0,
+        "user": "kv",
+        "group": "kv",
+        "files": [f"/lib/{unit}.service"],
+        "client": files if scheme == "https" else dict.fromkeys(files, ""),
+        "cas": cas(),
+        **dict.fromkeys(("running", "enabled", "has_keys"), True),
+        **dict.fromkeys(("managed", "authentication", "shares_wal_parent", "lacks_kubelet"), False),
+        **dict.fromkeys(("distribution", "image", "password_file"), ""),
+        **{name: [] for name in ("api_servers", "hooks", "overriding_drop_ins")},
+        "next_settings": {},
+        "unit_settings": {},
+        **fields,
+    }
