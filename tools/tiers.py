@@ -36,6 +36,7 @@ INTEGRATION = {
     "testbed": ("testbed", "test_differences.py"),
     "docker": ("testbed_docker",),
     "changes": ("changes",),
+    "origins": ("origins",),
     "robustness": ("robustness",),
     "ecosystem": ("ansible_core", "eda", "execution_environment", "monitoring"),
     "docs": ("demo", "docs"),
@@ -75,6 +76,7 @@ TIERS = {
         Step("properties", ("properties", _UNIT_TESTS, f"ARGS={_COLLECTION_ONLY}")),
         _integration("modules", ONE_RELEASE, "IMAGES=", "ARGS=--one-release -m 'not expensive'"),
         _integration("changes", ONE_RELEASE, "ARGS=-n 0 -m 'not expensive'", optional=True),
+        _integration("origins", ONE_RELEASE, "ARGS=-n 0 -m 'not expensive'", optional=True),
         Step("molecule", ("molecule", ONE_RELEASE, f"SCENARIO=--if-available {' '.join(SCENARIOS)}"), optional=True),
     ),
     "test-all": (
@@ -85,6 +87,7 @@ TIERS = {
         _integration("testbed"),
         _integration("docker", "ARGS=-n 3", optional=True),
         _integration("changes", "ARGS=--dist loadfile", optional=True),
+        _integration("origins", ONE_RELEASE, "ARGS=-n 2 --dist loadfile", optional=True),
         _integration("robustness"),
         _integration("ecosystem", "ARGS=-n 3"),
         _integration("docs", ONE_RELEASE, "IMAGES="),

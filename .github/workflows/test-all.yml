@@ -28,6 +28,7 @@ jobs:
           - docker
           - robustness
           - changes
+          - origins
           - ecosystem
           - docs
           - targets
@@ -44,4 +45,7 @@ jobs:
           python-version: |
             3.11
             3.13
+      # For Kubernetes from conda-forge.
+      - uses: mamba-org/setup-micromamba@v2
+        if: matrix.part == 'origins'
       - run: sudo env "PATH=$PATH" "LD_LIBRARY_PATH=$LD_LIBRARY_PATH" .ci/run test-all PART=${{ matrix.part }}

@@ -1,0 +1,78 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The other layouts under systemd."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.integration.origins import day_two
+from tests.integration.origins.cluster import origin
+
+pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1200)]
+
+SETTINGS = {
+    "autobase": {"ETCD_INITIAL_ELECTION_TICK_ADVANCE": "false", "ETCD_CLIENT_CERT_AUTH": "false"},
+    "debian": {"ETCD_AUTO_COMPACTION_RETENTION": "2h", "ETCD_MAX_REQUEST_BYTES": "4194304"},
+    "handmade": {"ETCD_QUOTA_BACKEND_BYTES": str(3 * 1024**3), "ETCD_WAL_DIR": "/var/lib/kv-wal/wal"},
+    "pigsty": {"ETCD_QUOTA_BACKEND_BYTES": str(8 * 1024**3), "ETCD_AUTO_COMPACTION_RETENTION": "24h"},
+}
+
+
+@pytest.fixture(scope="module", params=SETTINGS)
+def name(request):
+    return request.param
+
+
+@pytest.fixture(scope="module")
+def cluster(name, tmp_path_factory):
+    with origin(name, tmp_path_factory.mktemp(name), spare=1) as made:
+        yield made
+
+
+def test_status_check_maintain_and_monitor(cluster):
+    day_two.observe_and_maintain(cluster)
+    day_two.monitor(cluster)
+
+
+def test_scheduled_backups(cluster):
+    day_two.schedule_backups(cluster)
+
+
+def test_restart(cluster):
+    day_two.restart(cluster)
+
+
+def test_restore(cluster):
+    day_two.restore(cluster)
+
+
+def test_recover(cluster):
+    day_two.recover(cluster, f"systemctl stop {cluster.layout.unit}")
+
+
+def test_adopt_and_join(cluster, name):
+    password = {"root_password": cluster.layout.password} if cluster.layout.password else {}
+    if name in ("handmade", "pigsty"):
+        # No host has the key of the CA.
+        with day_two.undisturbed(cluster):
+            assert day_two.refusals(cluster, "adopt", **password) == {"not_adoptable"}
+        directory = cluster.inventory.parent / "etcd-ca" / "etcd"
+        directory.mkdir(0o700, parents=True)
+        for key in ("ca.key", "peer-ca.key"):
+            (directory / key).write_text(cluster.layout.ca.key)
+    day_two.adopt(cluster, **password)
+    assert SETTINGS[name].items() <= day_two.environment(cluster).items()
+    day_two.join_spare(cluster, **password)
+    assert SETTINGS[name].items() <= day_two.environment(cluster, "node4").items()
+
+
+@pytest.mark.parametrize("layout", ["kubespray", *SETTINGS])
+def test_remove(layout, tmp_path):
+    with origin(layout, tmp_path) as cluster:
+        files = cluster.configuration("node1", "node2")
+        day_two.remove_last(cluster)
+        unit = f"systemctl show --property=ActiveState,UnitFileState --value {cluster.layout.unit}"
+        assert cluster.shell("node3", unit).split() in (["inactive", "disabled"], ["failed", "disabled"])
+        assert cluster.configuration("node1", "node2") == files
