@@ -17,8 +17,12 @@ releases:
         rehearsals and off-site copies.
       - Configuration - test changes on all hosts, apply them one member at a time,
         and roll back a member that fails.
-      - Deployment - deploy or adopt etcd 3.4 to 3.7 under systemd, from packages,
-        an archive or existing binaries.
+      - Connections - the HTTP gateway or gRPC with only Python on the host, and the
+        environment variables of etcdctl.
+      - Deployment - deploy etcd 3.4 to 3.7 under systemd, from packages, an archive
+        or existing binaries.
+      - Existing clusters - discover and operate the clusters of kubeadm, Kubespray,
+        autobase, Pigsty, Debian and k3s, and adopt those that run under systemd.
       - Integrations - an inventory plugin, an Event-Driven Ansible source, AWX workflows
         and an execution environment.
       - Maintenance - compaction, defragmentation, alarm handling and leadership transfer.
@@ -115,9 +119,6 @@ releases:
       namespace: ''
     - description: Check user\-provided certificates on the controller
       name: given_certificate_check
-      namespace: ''
-    - description: Retrieve the configured address of a host's etcd member
-      name: member_address_info
       namespace: ''
     - description: Stage, activate and roll back the files of an etcd member
       name: member_change

@@ -4,7 +4,10 @@ release_summary: >-
 major_changes:
   - Membership - add, promote, update, remove and replace members, with quorum checks, check mode and stable
     refusal codes.
-  - Deployment - deploy or adopt etcd 3.4 to 3.7 under systemd, from packages, an archive or existing binaries.
+  - Deployment - deploy etcd 3.4 to 3.7 under systemd, from packages, an archive or existing binaries.
+  - Existing clusters - discover and operate the clusters of kubeadm, Kubespray, autobase, Pigsty, Debian and k3s,
+    and adopt those that run under systemd.
+  - Connections - the HTTP gateway or gRPC with only Python on the host, and the environment variables of etcdctl.
   - Configuration - test changes on all hosts, apply them one member at a time, and roll back a member that fails.
   - Upgrades - rolling restarts, upgrades and downgrades, with checks for known etcd bugs and translation of
     renamed flags.

@@ -19,6 +19,12 @@ RECORD = Path(__file__).with_name("results.json")
 PAGE = subjects.ROOT / "docs/reference/compatibility.md"
 PARTS = {"integration": "integration tests", "molecule": "Molecule scenarios"}
 NOT_RUN = "–"
+ORIGINS = """
+## Clusters of other tools
+
+[Existing clusters](../guides/adopt.md#supported-playbooks) lists the tested playbooks for each tool. kubeadm is tested
+with a real kubelet and containerd, and k3s with a stand-in.
+"""
 HEAD = """# Compatibility
 
 This generated page lists the tested versions of etcd, ansible-core and Python, with the latest results for each.
@@ -98,7 +104,7 @@ def render_page(results: Results) -> str:
         [f"**{title}**", *(_of_part(results[release].get(part)) for release in releases)]
         for part, title in PARTS.items()
     ]
-    return HEAD + "\n" + "".join(f"| {' | '.join(row)} |\n" for row in rows) + pythons.section()
+    return HEAD + "\n" + "".join(f"| {' | '.join(row)} |\n" for row in rows) + ORIGINS + pythons.section()
 
 
 def _of_subject(parts: Mapping[str, PartResult], name: str) -> Tally:
