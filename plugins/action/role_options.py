@@ -5,17 +5,14 @@
 from __future__ import annotations
 
 import contextlib
-import json
 import os
 import typing as t
-from functools import cached_property
 from pathlib import Path
 
 from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure, AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 from ansible.utils.unsafe_proxy import wrap_var
-from ansible.utils.vars import load_extra_vars
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.member_address import PLACEHOLDER
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import controller as role_controller
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import deprecated_names, entry_points, parser
@@ -34,6 +31,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.selection i
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
 from ansible_collections.quorum.etcd.plugins.plugin_utils._discovery import discover
+from ansible_collections.quorum.etcd.plugins.plugin_utils._role_variables import DEFAULT_ADDRESS, RoleVariables
 
 ARGUMENTS = {
     "entry_point": {"type": "str", "required": True},
@@ -41,8 +39,6 @@ ARGUMENTS = {
     "unreachable": {"type": "list", "elements": "str", "default": []},
     "evaluate": {"type": "list", "elements": "str", "default": []},
 }
-DEFAULTS = Path(__file__).parents[2] / "roles" / "etcd_cluster" / "defaults" / "main.yml"
-DEFAULT_ADDRESS = "etcd_cluster__default_address"
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
@@ -55,14 +51,14 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         _valid, arguments = self.validate_argument_spec(argument_spec=ARGUMENTS)
         self._task_vars = task_vars or {}
         self._facts: dict[str, t.Any] = {}
-        self._variables = {
+        raw = {
             **self._task_vars,
             **{parser.PREFIX + name: wrap_var(value) for name, value in arguments["overrides"].items()},
             "ansible_search_path": self._task.get_search_path(),
             # Hides the result of an earlier use of the role.
             OPTIONS: {},
         }
-        self._discovered: dict[str, t.Any] = {}
+        self._variables = RoleVariables(raw, self._templar, self._loader)
         try:
             return {**result, **self._run(arguments)}
         except Refused as refused:
@@ -71,30 +67,32 @@ class ActionModule(ActionBase):  # type: ignore[misc]
     def _run(self, arguments: dict[str, t.Any]) -> dict[str, t.Any]:
         entry_point = arguments["entry_point"]
         # The placeholder shows whether the address is unset, and which URLs are derived from it.
-        parsed = self._parse(PLACEHOLDER)
+        parsed = self._variables.parse(PLACEHOLDER)
         scope = entry_points.scope_of(entry_point, parsed.values)
         needs_address = parsed.values.get("etcd_cluster_address") == PLACEHOLDER
         found = self._discover(discovery_query(_options(parsed), needs_address), scope, entry_point)
-        instances, explicit = found.get("instances", []), self._explicit()
+        instances, explicit = found.get("instances", []), self._variables.explicit(self._task)
         instance = select_instance(instances, _options(parsed), explicit, entry_point)
         if isinstance(instance, Refusal):
             raise Refused(instance)
         discovered = discovered_variables(instance, entry_point)
-        self._discovered = {parser.PREFIX + name: value for name, value in discovered.items() if name not in explicit}
+        self._variables.discovered = {
+            parser.PREFIX + name: value for name, value in discovered.items() if name not in explicit
+        }
         if instance and entry_point in OPERATIONS:
-            scope = entry_points.foreign_scope(entry_point, self._discovered)
+            scope = entry_points.foreign_scope(entry_point, self._variables.discovered)
         address = (discovered.get("address") or self._default_address(found)) if needs_address else ""
-        if needs_address or self._discovered:
-            parsed = self._parse(address)
+        if needs_address or self._variables.discovered:
+            parsed = self._variables.parse(address)
+        service = _options(parsed).get("service", "")
+        adoptable = adopted_variables(instance) if instance and entry_point == ADOPT else {}
         try:
             facts = {
                 "instance": instance,
                 "explicit": explicit,
-                "is_deployed": any(
-                    one["managed"] and is_unit(one, _options(parsed).get("service", "")) for one in instances
-                ),
+                "is_deployed": any(one["managed"] and is_unit(one, service) for one in instances),
                 "other_data": unclaimed_data(_options(parsed), instances, found.get("data_dirs", ())),
-                "adopted": self._adopted(instance, parsed) if instance and entry_point == ADOPT else {},
+                "adopted": self._variables.unsaved(adoptable, parsed),
                 "default_address": address,
             }
             return self._check(parsed, scope, arguments, facts, instances)
@@ -111,7 +109,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
     ) -> dict[str, t.Any]:
         controller = self._controller(parsed, arguments["unreachable"])
         parsed.values.update(role_controller.absolute_paths(parsed.values, controller))
-        secrets = {name: self._evaluate(name, parsed.values) for name in parser.SECRETS}
+        secrets = {name: self._variables.evaluate(name, parsed.values) for name in parser.SECRETS}
         options = {**_options(parsed), **facts}
         options["desired"] = desired_state(options, arguments["entry_point"], self._task_vars["ansible_check_mode"])
         all_settings = options["desired"]["settings"] if scope.needs_all_hosts and not parsed.errors else {}
@@ -120,12 +118,9 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         used = {**parsed.values, deprecated_names.ENTRY_POINT: arguments["entry_point"]}
         for message in deprecated_names.deprecations(used):
             Display().deprecated(message, version="10.0.0", collection_name="quorum.etcd")
-        # A refusal explains why a discovered value is invalid, so it comes first.
-        verdict = (
-            ()
-            if parsed.errors and not options["desired"]["is_foreign"]
-            else check_ownership(options, instances, bool(secrets["etcd_cluster_root_password"]))
-        )
+        # A refusal explains why a discovered value is invalid, so it precedes all problems except unparsed values.
+        is_parsed = parsed.errors.keys().isdisjoint(scope.read + scope.checked)
+        verdict = check_ownership(options, instances, bool(secrets["etcd_cluster_root_password"])) if is_parsed else ()
         if isinstance(verdict, Refusal):
             raise Refused(verdict)
         problems = entry_points.problems(scope, parsed, secrets, all_settings, controller)
@@ -136,7 +131,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return {
             **options,
             "evaluated": {
-                name: self._evaluate(name, {**parsed.values, OPTIONS: options})
+                name: self._variables.evaluate(name, {**parsed.values, OPTIONS: options})
                 for name in arguments["evaluate"]
                 if scope.needs_all_hosts
             },
@@ -145,59 +140,9 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             "_ansible_verbose_override": True,
         }
 
-    def _parse(self, default_address: str) -> parser.Parsed:
-        def read(name: str, values: t.Mapping[str, t.Any]) -> t.Any:
-            if name in self._discovered:
-                return self._discovered[name]
-            return self._evaluate(name, {**values, DEFAULT_ADDRESS: default_address})
-
-        return parser.parse(self._variables, read)
-
-    @cached_property
-    def _defaults(self) -> t.Mapping[str, t.Any]:
-        return t.cast("t.Mapping[str, t.Any]", self._loader.load_from_file(str(DEFAULTS), unsafe=True))
-
-    def _explicit(self) -> list[str]:
-        """The variables that the user has set. Ansible does not tell them from defaults, except by their source."""
-        host = self._task_vars["hostvars"][self._task_vars["inventory_hostname"]]
-        named = {*host, *self._task.get_vars(), *self._task.get_play().get_vars()}
-        return [
-            name[len(parser.PREFIX) :]
-            for name in parser.TYPES
-            if name in named or self._variables.get(name) != self._defaults.get(name)
-        ]
-
-    def _adopted(self, instance: dict[str, t.Any], parsed: parser.Parsed) -> dict[str, t.Any]:
-        """The variables that the inventory lacks, and whether the role's default has the same value."""
-        extra = load_extra_vars(self._loader)
-        values = {**parsed.values, DEFAULT_ADDRESS: ""}
-        adopted = {}
-        for short_name in adopted_variables(instance):
-            name = parser.PREFIX + short_name
-            if name in values and (name in self._discovered or name in extra):
-                is_default = name not in extra and parser.TYPES[name](self._evaluate(name, values)) == values[name]
-                adopted[short_name] = {"value": values[name], "is_default": is_default}
-        return adopted
-
-    def _evaluate(self, name: str, values: t.Mapping[str, t.Any]) -> t.Any:
-        """A variable as plain data. `values` replace the variables of the same names and are not templated again."""
-        if name not in self._variables:
-            raise AnsibleActionFail(f"{name} is undefined. This action works only in the role etcd_cluster.")
-        value, original = self._variables[name], self._templar.available_variables
-        try:
-            if not isinstance(value, (int, str)) or "{" in str(value):
-                # Not a copy of the templar: in ansible-core 2.18 its lookups would read the original variables.
-                self._templar.available_variables = {**self._variables, **wrap_var(dict(values))}
-                value = self._templar.template(value)
-            return json.loads(json.dumps(value, default=_serializable))
-        except (AnsibleError, TypeError) as error:
-            raise parser.EvaluationError(str(error)) from None
-        finally:
-            self._templar.available_variables = original
-
     def _derive(self, name: str, parsed: parser.Parsed) -> t.Any:
         """An internal variable of the role, as tasks will see it."""
-        return self._evaluate(name, {**parsed.values, OPTIONS: _options(parsed)})
+        return self._variables.evaluate(name, {**parsed.values, OPTIONS: _options(parsed)})
 
     def _discover(self, query: dict[str, t.Any], scope: entry_points.Scope, entry_point: str) -> dict[str, t.Any]:
         """Empty if the host is unreachable and the entry point can do without it."""
@@ -217,12 +162,12 @@ class ActionModule(ActionBase):  # type: ignore[misc]
 
     def _default_address(self, found: dict[str, t.Any]) -> str:
         """The address of the existing member, else the one in the inventory, else that of the default route."""
-        address: str = found.get("address") or self._evaluate(DEFAULT_ADDRESS, {})
+        address: str = found.get("address") or self._variables.evaluate(DEFAULT_ADDRESS, {})
         if found and not address:
             subset = {"gather_subset": ["!all", "!min", "network"], "filter": ["ansible_default_ipv[46]"]}
             self._run_module("ansible.legacy.setup", subset)
             facts = {name.replace("ansible_", "", 1): value for name, value in self._facts.items()}
-            address = self._evaluate(DEFAULT_ADDRESS, {"ansible_facts": facts})
+            address = self._variables.evaluate(DEFAULT_ADDRESS, {"ansible_facts": facts})
         return address
 
     def _run_module(self, name: str, arguments: dict[str, t.Any]) -> dict[str, t.Any]:
@@ -259,8 +204,3 @@ def _absolute_path(path: str) -> str:
 
 def _options(parsed: parser.Parsed) -> dict[str, t.Any]:
     return {name[len(parser.PREFIX) :]: value for name, value in parsed.values.items()}
-
-
-def _serializable(value: t.Any) -> t.Any:
-    """Dates and vault-encrypted values become text."""
-    return dict(value) if isinstance(value, t.Mapping) else str(value)

@@ -34,7 +34,7 @@
         accept: "{{ etcd_cluster__options.accept }}"
         wait_timeout: "{{ etcd_cluster__options.wait_timeout }}"
         lease: &lease >-
-          {{ omit if ansible_check_mode else {'name': etcd_cluster__options.service,
+          {{ omit if ansible_check_mode else {'name': hostvars[etcd_cluster__query_host].etcd_cluster__options.service,
              'directory': hostvars[etcd_cluster__query_host].etcd_cluster__lease.directory,
              'run_id': hostvars[etcd_cluster__query_host].etcd_cluster__lease.holder.run_id} }}
       register: etcd_cluster__alarms

@@ -103,13 +103,19 @@ def restart(cluster, **variables):
     assert [name for name, start in cluster.starts().items() if start == starts[name]] == []
 
 
+def reconnect(cluster):
+    """A restored member blocks on a token of the old cluster until it has reached the token's Raft index."""
+    cluster.client = cluster.layout.client()
+    cluster.wait_healthy(len(cluster.names))
+
+
 def restore(cluster, **variables):
     cluster.put("restored", "from the snapshot")
     snapshot, files = back_up(cluster), cluster.configuration()
     cluster.put("restored", "later")
     assert refusals(cluster, "restore", restore_from=snapshot) == {"would_replace_data"}
     succeeds(cluster, "restore", restore_from=snapshot, forget="etcd", **variables)
-    cluster.wait_healthy(len(cluster.names))
+    reconnect(cluster)
     assert (cluster.get("restored"), cluster.configuration()) == ("from the snapshot", files)
     starts = cluster.starts()
     assert changes(succeeds(cluster, "restore", restore_from=snapshot, forget="etcd")) == []
@@ -124,7 +130,7 @@ def recover(cluster, stop):
     for name in cluster.names[1:]:
         cluster.shell(name, f"{stop}; rm -rf {paths}")
     succeeds(cluster, "recover", recover_from=survivor)
-    cluster.wait_healthy(len(cluster.names))
+    reconnect(cluster)
     assert (cluster.get("recovered"), cluster.configuration()) == ("yes", files)
 
 

@@ -36,6 +36,20 @@ def test_a_stopped_member_is_read_from_its_unit_and_started(tmp_path):
         assert day_two.refusals(cluster, "status", **{**files, "host_client_key": "/missing"}) == {"tls_error"}
 
 
+def test_the_first_host_is_dead(tmp_path):
+    """Nothing is discovered there, and Ansible gives its variables to tasks that run once."""
+    with origin("handmade", tmp_path) as cluster:
+        name = cluster.layout.member_name(cluster.hosts["node1"])
+        cluster.hosts["node1"].container.kill()
+        cluster.wait_healthy(2)
+        assert day_two.failures(cluster, "status", request_timeout=2) == []
+        assert day_two.failures(cluster, "backup", backup_rehearse=True, request_timeout=2) == []
+        assert day_two.failures(cluster, "remove", member=name, request_timeout=2) == []
+        assert name not in cluster.members()
+        assert day_two.failures(cluster, "maintain") == []
+        assert cluster.shell("node2", "ls /run/quorum-etcd | grep lease") == "kvstore.lease"
+
+
 def test_a_member_with_force_new_cluster_in_its_configuration_is_not_restarted(tmp_path):
     with origin("debian", tmp_path) as cluster:
         cluster.shell("node2", "echo ETCD_FORCE_NEW_CLUSTER=true >> /etc/default/etcd")

@@ -57,8 +57,9 @@ def test_adopt_and_join(cluster, name):
     if name in ("handmade", "pigsty"):
         # No host has the key of the CA.
         with day_two.undisturbed(cluster):
-            assert day_two.refusals(cluster, "adopt", **password) == {"not_adoptable"}
+            (failure,) = day_two.failures(cluster, "adopt", **password)
         directory = cluster.inventory.parent / "etcd-ca" / "etcd"
+        assert (failure["refusal"]["code"], f"{directory}/ca.key" in failure["msg"]) == ("not_adoptable", True)
         directory.mkdir(0o700, parents=True)
         for key in ("ca.key", "peer-ca.key"):
             (directory / key).write_text(cluster.layout.ca.key)

@@ -103,7 +103,7 @@ def _check_adoption(options: Data, has_password: bool) -> Refusal | None:
 
 def _check_other_supervisors(options: Data, instances: t.Sequence[Data]) -> Refusal | None:
     """A stopped instance counts unless it is a disabled unit: it returns at the next boot."""
-    is_deployed = any(one["managed"] and is_unit(one, options["service"]) for one in instances)
+    is_deployed = options["is_deployed"]
     for other in instances:
         is_off = other["supervisor"]["kind"] == SYSTEMD and not (other["running"] or other["enabled"])
         if is_off or is_unit(other, options["service"]):

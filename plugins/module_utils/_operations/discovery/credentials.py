@@ -39,6 +39,8 @@ def client_files(instance: Instance, preferred_dir: str) -> dict[str, str]:
         settings.get("peer-trusted-ca-file"),
         server,
     )
+    # Other members have other certificates, so this one is an anchor only if it is self-signed.
+    is_anchor = any(one.subject == one.issuer for one in _certificates(server)[:1])
     beside = (path for name in CLIENT_CERTIFICATES for path in _beside(server, name))
     pairs = [
         (f"{preferred_dir}/client.crt", f"{preferred_dir}/client.key"),
@@ -51,7 +53,7 @@ def client_files(instance: Instance, preferred_dir: str) -> dict[str, str]:
     ]
     certificate, key = next((pair for pair in pairs if _is_accepted(pair, trusted)), ("", ""))
     return {
-        "ca_cert": next((ca for ca in cas if ca and _is_signed(server, ca)), ""),
+        "ca_cert": next((ca for ca in cas if ca and _is_signed(server, ca) and (ca != server or is_anchor)), ""),
         "client_cert": certificate,
         "client_key": key,
     }

@@ -11,6 +11,7 @@ import contextlib
 import grp
 import os
 import pwd
+import re
 import typing as t
 
 from ..._core.config.flags import known_to, supported_version
@@ -78,7 +79,8 @@ def _has_moved(urls: t.Sequence[str]) -> bool:
 
 def _has_neighbors(wal_dir: str) -> bool:
     parent, name = os.path.split(wal_dir)
-    return os.path.isdir(parent) and bool({*os.listdir(parent)} - {name, f"{name}.tmp", "lost+found"})
+    own = re.compile(rf"{re.escape(name)}([.]tmp|[.]new|-before-restore-.*)?|lost[+]found")
+    return os.path.isdir(parent) and not all(map(own.fullmatch, os.listdir(parent)))
 
 
 def _unit(unit: units.Unit) -> Data:

@@ -5,7 +5,7 @@
     keep: "{{ etcd_cluster__desired.backup.keep }}"
     keep_days: "{{ etcd_cluster__desired.backup.keep_days or omit }}"
     src: "{{ etcd_cluster__desired.backup.src or omit }}"
-    rehearse_with: "{{ etcd_cluster__desired.backup.rehearse_with or omit }}"
+    rehearse_with: "{{ hostvars[etcd_cluster__query_host].etcd_cluster__options.desired.backup.rehearse_with or omit }}"
     stall_timeout: "{{ etcd_cluster__options.stall_timeout }}"
     max_size: "{{ etcd_cluster__options.restore_max_size }}"
     skip_hash_check: "{{ etcd_cluster__options.restore_skip_hash_check }}"

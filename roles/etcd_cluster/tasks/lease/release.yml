@@ -25,7 +25,7 @@
 
 - name: Release the lease on failed hosts
   quorum.etcd.etcd_host_lease:
-    name: "{{ etcd_cluster__options.service }}"
+    name: "{{ hostvars[etcd_cluster__item].etcd_cluster__options.service }}"
     state: absent
   loop: "{{ etcd_cluster__cleanup.leases }}"
   loop_control:

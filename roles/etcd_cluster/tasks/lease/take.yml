@@ -3,7 +3,8 @@
 # read-only run takes no lease, but warns about a run in progress.
 - name: Take the lease on the first host
   quorum.etcd.etcd_host_lease:
-    name: "{{ etcd_cluster__options.service }}"
+    # The play's first host may be unreachable, so that its unit was not discovered.
+    name: "{{ hostvars[etcd_cluster__group.first_host].etcd_cluster__options.service }}"
     ttl: "{{ etcd_cluster__desired.lease_ttl }}"
     wait_timeout: "{{ etcd_cluster__options.wait_for_run }}"
   register: etcd_cluster__lease
