@@ -118,12 +118,14 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         used = {**parsed.values, deprecated_names.ENTRY_POINT: arguments["entry_point"]}
         for message in deprecated_names.deprecations(used):
             Display().deprecated(message, version="10.0.0", collection_name="quorum.etcd")
-        # A refusal explains why a discovered value is invalid, so it precedes all problems except unparsed values.
+        problems = entry_points.problems(scope, parsed, secrets, all_settings, controller)
+        # In an adoption, a refusal explains why a discovered value is invalid. Otherwise bad input comes first.
         is_parsed = parsed.errors.keys().isdisjoint(scope.read + scope.checked)
-        verdict = check_ownership(options, instances, bool(secrets["etcd_cluster_root_password"])) if is_parsed else ()
+        has_password = bool(secrets["etcd_cluster_root_password"])
+        is_checked = not problems or (is_parsed and facts["adopted"])
+        verdict = check_ownership(options, instances, has_password) if is_checked else ()
         if isinstance(verdict, Refusal):
             raise Refused(verdict)
-        problems = entry_points.problems(scope, parsed, secrets, all_settings, controller)
         if problems:
             return {"failed": True, "msg": "\n".join(problems)}
         for warning in (*entry_points.warnings(scope, parsed, secrets), *verdict):
