@@ -8,6 +8,7 @@ from __future__ import annotations
 import json
 from contextlib import contextmanager
 
+from tests.ansible_playbook import PlaybookRun, TaskEnded
 from tests.integration.changes.deployment import codes
 
 
@@ -22,9 +23,10 @@ def extra_vars(cluster, **variables):
 
 
 def succeeds(cluster, playbook, *options, **variables):
-    tasks = play(cluster, playbook, *options, **variables)
+    run = PlaybookRun(cluster.arguments(playbook, *options, **extra_vars(cluster, **variables)), cluster.folder)
+    tasks = [event for event in run if isinstance(event, TaskEnded)]
     failed = [(task.name, task.host, task.result) for task in tasks if task.outcome not in ("ok", "skipped")]
-    assert not failed, str(failed)
+    assert (run.exit_code, bool(failed)) == (0, False), f"{failed} {''.join(run.text)}"
     return tasks
 
 
