@@ -103,7 +103,9 @@ def test_the_top_level_task_files_are_the_entry_points():
 def test_task_files_and_their_references_match():
     """The core names the files in moves/ and rotation/; its own tests check that they exist."""
     text = "\n".join(path.read_text() for path in files_of("tasks"))
-    named = set(re.findall(r"(?:_tasks|file): (?:\.\./)?([\w/]+\.yml)$", text, re.MULTILINE)) - {"plan.yml"}
+    named = set(re.findall(r'(?:_tasks|file): (?:"{{ role_path }}/tasks/)?([\w/]+\.yml)"?$', text, re.MULTILINE)) - {
+        "plan.yml"
+    }
     nested = {f"{path.parent.name}/{path.name}" for path in files_of("tasks") if path.parent.name != "tasks"}
     assert named <= nested
     assert {name for name in nested - named if not name.startswith(("moves/", "rotation/"))} == {
@@ -112,12 +114,12 @@ def test_task_files_and_their_references_match():
     }
 
 
-def test_a_nested_file_imports_by_a_path_relative_to_itself():
-    """Under include_role, ansible-core 2.18 crashes on any other path in a file that is included dynamically."""
+def test_a_nested_file_imports_by_an_absolute_path():
+    """Under include_role, ansible-core 2.18 crashes on a path relative to tasks/ in an included file."""
     nested = (path for path in files_of("tasks") if path.parent.name != "tasks")
     imports = [(path, name) for path in nested for name in re.findall(r"import_tasks: (.*)", path.read_text())]
     assert imports
-    assert [(path, name) for path, name in imports if not (path.parent / name).is_file()] == []
+    assert [(path, name) for path, name in imports if not name.startswith('"{{ role_path }}/tasks/')] == []
 
 
 def test_the_registry_has_exactly_the_rules_that_the_role_calls():
@@ -288,7 +290,7 @@ def test_each_move_renews_the_lease_before_its_first_change(move):
     first = next(
         task for task in MOVES[move] if task.get("changed_when", True) and "quorum.etcd.role_check" not in task
     )
-    assert first["ansible.builtin.import_tasks"] == "../lease/renew.yml"
+    assert first["ansible.builtin.import_tasks"] == "{{ role_path }}/tasks/lease/renew.yml"
 
 
 @pytest.mark.parametrize(("index", "is_taken"), [(7, False), (8, True), (9, True)])

@@ -14,10 +14,10 @@ from typing import Any
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import RESTART_FAILED, EtcdError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.run_lease import Holder, take
-from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_restart
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.service import Service
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.lease import lease_file
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.member import restart as operation
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.service import supervisor
 
 from etcd_testbed import Cluster, Member
 from etcd_testbed.filling import MIB, fill
@@ -35,7 +35,7 @@ def restart(cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> Callable[..., 
             assert name == "etcd"
             unit()
 
-        monkeypatch.setattr(etcd_restart, "restart_unit", restart_unit)
+        monkeypatch.setattr(supervisor, "restart_unit", restart_unit)
         return run_main("etcd_restart", {**PATIENCE, **cluster.connection, "name": member.name, **options}, check_mode)
 
     return run

@@ -16,7 +16,7 @@ from typing import Any
 import pytest
 import trustme
 from ansible_collections.quorum.etcd.plugins.lookup.backup_program import program
-from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_restart
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.service import supervisor
 
 from etcd_testbed import waiting
 from etcd_testbed.releases import numbers
@@ -113,7 +113,7 @@ def test_membership_leadership_and_restart(start: Start, monkeypatch: pytest.Mon
 
     succeeds(site, "etcd_leader", member=second.name)
     assert succeeds(site, "etcd_gate", state="stoppable", name=first.name, **PATIENCE).ok
-    monkeypatch.setattr(etcd_restart, "restart_unit", lambda *_unit: site.restart(second))
+    monkeypatch.setattr(supervisor, "restart_unit", lambda *_unit: site.restart(second))
     assert succeeds(site, "etcd_restart", name=second.name, **PATIENCE).done == ["move_leader", "restart"]
 
     moved = third.peer_url.replace("127.0.0.1", "localhost")

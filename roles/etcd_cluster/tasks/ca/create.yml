@@ -70,4 +70,4 @@
       loop_control: *each_ca
 
 - name: Read the CAs again
-  ansible.builtin.import_tasks: ../ca/read.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/ca/read.yml"

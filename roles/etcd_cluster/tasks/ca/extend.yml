@@ -27,10 +27,10 @@
   when: "'ca' in etcd_cluster__certificate_plan.expired_cas | map('basename')"
 
 - name: Read the CAs again
-  ansible.builtin.import_tasks: ../ca/read.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/ca/read.yml"
 
 - name: Inspect the hosts again
-  ansible.builtin.import_tasks: ../host/inspect.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/host/inspect.yml"
 
 - name: Plan the certificates again
-  ansible.builtin.import_tasks: ../tls/plan.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/tls/plan.yml"

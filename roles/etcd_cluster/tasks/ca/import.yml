@@ -54,4 +54,4 @@
         label: "{{ etcd_cluster__item.name }}"
 
 - name: Repeat the preflight with these CAs
-  ansible.builtin.import_tasks: ../phases/preflight.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/preflight.yml"

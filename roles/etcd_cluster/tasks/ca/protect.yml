@@ -19,4 +19,4 @@
   when: lookup('quorum.etcd.role_value', 'keys_to_encrypt') | length > 0
 
 - name: Read the CAs again
-  ansible.builtin.import_tasks: ../ca/read.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/ca/read.yml"

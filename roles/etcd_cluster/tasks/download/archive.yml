@@ -78,10 +78,10 @@
       changed_when: true
 
     - name: Check the unpacked version
-      ansible.builtin.import_tasks: ../version/check_binary.yml
+      ansible.builtin.import_tasks: "{{ role_path }}/tasks/version/check_binary.yml"
       vars:
         etcd_cluster__binary: "{{ etcd_cluster__desired.unpacked_dir }}/etcd"
       when: etcd_cluster__desired.version | length > 0
   rescue:
     - name: Clean up and report the failure
-      ansible.builtin.import_tasks: ../download/failed.yml
+      ansible.builtin.import_tasks: "{{ role_path }}/tasks/download/failed.yml"

@@ -90,10 +90,10 @@
 
     # apt does not copy packages from a local source. Their version is checked after the installation.
     - name: Check the unpacked version
-      ansible.builtin.import_tasks: ../version/check_binary.yml
+      ansible.builtin.import_tasks: "{{ role_path }}/tasks/version/check_binary.yml"
       vars:
         etcd_cluster__binary: "{{ etcd_cluster__desired.unpacked_dir }}{{ etcd_cluster__desired.binary }}"
       when: etcd_cluster__desired.binary[1:] in etcd_cluster__unpacked.stdout_lines
   rescue:
     - name: Clean up and report the failure
-      ansible.builtin.import_tasks: ../download/failed.yml
+      ansible.builtin.import_tasks: "{{ role_path }}/tasks/download/failed.yml"

@@ -1,7 +1,7 @@
 ---
 # Also finishes an interrupted run that has left nothing to plan.
 - name: Start the API servers
-  ansible.builtin.import_tasks: ../foreign/api_servers.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/foreign/api_servers.yml"
   vars:
     etcd_cluster__api_server_state: started
 

@@ -8,4 +8,4 @@
     wait_timeout: "{{ etcd_cluster__options.wait_timeout }}"
 
 - name: Inspect the host again
-  ansible.builtin.import_tasks: ../host/inspect.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/host/inspect.yml"

@@ -1,6 +1,6 @@
 ---
 - name: Stop the member
-  ansible.builtin.import_tasks: ../host/stop.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/host/stop.yml"
 
 - name: Record that the host must join again
   quorum.etcd.etcd_host_files:

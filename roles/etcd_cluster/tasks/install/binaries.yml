@@ -1,7 +1,7 @@
 ---
 # Runs on every host of the group if one of them lacks etcd.
 - name: Renew the lease
-  ansible.builtin.import_tasks: ../lease/renew.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/lease/renew.yml"
 
 - name: Report the missing binary
   ansible.builtin.fail:
@@ -32,7 +32,7 @@
 
 # The version is known only now. A refusal still comes before any membership change.
 - name: Inspect the hosts again
-  ansible.builtin.import_tasks: ../host/inspect.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/host/inspect.yml"
 
 - name: Check the settings against the installed version
   quorum.etcd.role_check:

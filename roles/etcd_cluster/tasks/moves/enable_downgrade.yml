@@ -1,6 +1,6 @@
 ---
 - name: Renew the lease
-  ansible.builtin.import_tasks: ../lease/renew.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/lease/renew.yml"
 
 - name: Enable the downgrade and wait until every member is ready
   quorum.etcd.etcd_downgrade:

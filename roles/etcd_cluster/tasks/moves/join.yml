@@ -1,6 +1,6 @@
 ---
 - name: Renew the lease
-  ansible.builtin.import_tasks: ../lease/renew.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/lease/renew.yml"
 
 # Returns the initial cluster from the live member list. The plan has already checked the members' WALs.
 - name: Add {{ etcd_cluster__move.name }}
@@ -27,7 +27,7 @@
 
 # The next move waits until it has caught up.
 - name: Start the new member
-  ansible.builtin.import_tasks: ../host/start.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/host/start.yml"
   vars:
     etcd_cluster__restart_when: always
   when: inventory_hostname == etcd_cluster__move.host

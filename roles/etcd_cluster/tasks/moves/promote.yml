@@ -1,6 +1,6 @@
 ---
 - name: Renew the lease
-  ansible.builtin.import_tasks: ../lease/renew.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/lease/renew.yml"
 
 - name: Wait until the learner has caught up, then promote {{ etcd_cluster__move.name }}
   quorum.etcd.etcd_member:

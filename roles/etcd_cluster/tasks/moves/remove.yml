@@ -1,6 +1,6 @@
 ---
 - name: Renew the lease
-  ansible.builtin.import_tasks: ../lease/renew.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/lease/renew.yml"
 
 - name: Remove {{ etcd_cluster__move.name or etcd_cluster__move.id }}
   quorum.etcd.etcd_member:

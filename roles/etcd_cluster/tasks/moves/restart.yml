@@ -1,6 +1,6 @@
 ---
 - name: Renew the lease
-  ansible.builtin.import_tasks: ../lease/renew.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/lease/renew.yml"
 
 # The module waits until the cluster can spare the member, activates the staged files, restarts the member, and rolls
 # back if it does not return. A member with new peer URLs is awaited in the next move.

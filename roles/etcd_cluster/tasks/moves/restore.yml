@@ -1,7 +1,7 @@
 ---
 # No member is stopped until all hosts have the new data beside the old.
 - name: Renew the lease
-  ansible.builtin.import_tasks: ../lease/renew.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/lease/renew.yml"
 
 - name: Find a snapshot copy from an interrupted run
   ansible.builtin.stat:
@@ -46,15 +46,15 @@
   register: etcd_cluster__staged_data
 
 - name: Renew the lease
-  ansible.builtin.import_tasks: ../lease/renew.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/lease/renew.yml"
 
 - name: Stop the API servers
-  ansible.builtin.import_tasks: ../foreign/api_servers.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/foreign/api_servers.yml"
   vars:
     etcd_cluster__api_server_state: stopped
 
 - name: Stop the member
-  ansible.builtin.import_tasks: ../host/stop.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/host/stop.yml"
   when: not etcd_cluster__staged_data.was_in_place
 
 # The unit deletes the marker when the member is ready. Until then, another restore may finish an interrupted one.

@@ -11,19 +11,19 @@
     name: recovery_space
 
 - name: Renew the lease
-  ansible.builtin.import_tasks: ../lease/renew.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/lease/renew.yml"
 
 - name: Stop the API servers
-  ansible.builtin.import_tasks: ../foreign/api_servers.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/foreign/api_servers.yml"
   vars:
     etcd_cluster__api_server_state: stopped
 
 - name: Stop the member
-  ansible.builtin.import_tasks: ../host/stop.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/host/stop.yml"
 
 # The members may have received more entries before they stopped.
 - name: Plan the recovery again
-  ansible.builtin.import_tasks: ../recovery/plan.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/recovery/plan.yml"
   vars:
     etcd_cluster__show_plan: false
 

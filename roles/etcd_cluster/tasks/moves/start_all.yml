@@ -1,6 +1,6 @@
 ---
 - name: Renew the lease
-  ansible.builtin.import_tasks: ../lease/renew.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/lease/renew.yml"
 
 - name: Write the bootstrap settings
   ansible.builtin.template:
@@ -17,13 +17,13 @@
   when: etcd_cluster__move.action | default('') == 'bootstrap'
 
 - name: Start all members
-  ansible.builtin.import_tasks: ../host/start.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/host/start.yml"
   vars:
     etcd_cluster__restart_when: unless_ready
   when: not etcd_cluster__desired.is_foreign
 
 - name: Start the members of another tool
-  ansible.builtin.import_tasks: ../foreign/start.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/foreign/start.yml"
   when: etcd_cluster__desired.is_foreign
 
 - name: Wait until all members are healthy

@@ -1,7 +1,7 @@
 ---
 # etcd 3.6 and 3.7 panic on some WAL entries of their predecessors, but replay only those after the last Raft snapshot.
 - name: Renew the lease
-  ansible.builtin.import_tasks: ../lease/renew.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/lease/renew.yml"
 
 # The unit deletes this file when the member is ready, so the setting applies to one start, even if the run is killed.
 - name: Lower the snapshot count for the next start of {{ etcd_cluster__move.name }}
@@ -16,7 +16,7 @@
   when: inventory_hostname == etcd_cluster__move.host
 
 - name: Restart the member
-  ansible.builtin.import_tasks: ../moves/restart.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/moves/restart.yml"
 
 - name: Verify the Raft snapshot
   when: inventory_hostname == etcd_cluster__move.host

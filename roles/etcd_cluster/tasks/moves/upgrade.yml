@@ -1,14 +1,14 @@
 ---
 # Upgrades or downgrades one member.
 - name: Renew the lease
-  ansible.builtin.import_tasks: ../lease/renew.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/lease/renew.yml"
 
 - name: Install the packages before restarting {{ etcd_cluster__move.name }}
   ansible.builtin.include_tasks: version/install_packages.yml
   when: inventory_hostname == etcd_cluster__move.host and etcd_cluster__pending.packages_before_restart
 
 - name: Restart the member
-  ansible.builtin.import_tasks: ../moves/restart.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/moves/restart.yml"
 
 - name: Verify the running version of {{ etcd_cluster__move.name }}
   ansible.builtin.fail:

@@ -1,7 +1,7 @@
 ---
 - name: Renew the lease
-  ansible.builtin.import_tasks: ../lease/renew.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/lease/renew.yml"
 
 - name: Wipe the stale data
-  ansible.builtin.import_tasks: ../host/wipe.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/host/wipe.yml"
   when: inventory_hostname == etcd_cluster__move.host

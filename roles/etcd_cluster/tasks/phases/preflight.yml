@@ -1,7 +1,7 @@
 ---
 # Takes the lease, inspects the hosts and the CAs, and stops if the run cannot succeed.
 - name: Take the lease
-  ansible.builtin.import_tasks: ../lease/take.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/lease/take.yml"
 
 - name: Check the given certificates
   quorum.etcd.given_certificate_check:
@@ -9,10 +9,10 @@
   when: etcd_cluster__desired.given_certificates and etcd_cluster__desired.manages_certificates
 
 - name: Read the CAs
-  ansible.builtin.import_tasks: ../ca/read.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/ca/read.yml"
 
 - name: Inspect the hosts
-  ansible.builtin.import_tasks: ../host/inspect.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/host/inspect.yml"
 
 - name: Resume an interrupted change
   ansible.builtin.include_tasks: host/resume.yml
@@ -30,7 +30,7 @@
   when: etcd_cluster__desired.manages_certificates and etcd_cluster__backup_schedule == 'schedule'
 
 - name: Plan the certificates
-  ansible.builtin.import_tasks: ../tls/plan.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/tls/plan.yml"
 
 - name: Check the cluster prerequisites
   quorum.etcd.role_check:

@@ -20,7 +20,7 @@
   when: etcd_cluster__pending.moves
 
 - name: Verify TLS connections
-  ansible.builtin.import_tasks: ../tls/verify.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/tls/verify.yml"
   when: not ansible_check_mode
 
 # After the moves, so that no member joins while users and roles are incomplete.

@@ -25,21 +25,21 @@
   when: etcd_cluster__options.manage_firewall
 
 - name: Plan
-  ansible.builtin.import_tasks: ../phases/plan.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/plan.yml"
 
 - name: Install the prerequisites
   ansible.builtin.include_tasks: phases/install.yml
   when: etcd_cluster__phases.install
 
 - name: Stage
-  ansible.builtin.import_tasks: ../phases/stage.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/stage.yml"
 
 - name: Apply the changes
   ansible.builtin.include_tasks: phases/apply.yml
   when: etcd_cluster__phases.apply
 
 - name: Verify
-  ansible.builtin.import_tasks: ../phases/verify.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/verify.yml"
 
 - name: Show the summary
   quorum.etcd.show:

@@ -14,12 +14,12 @@
     ansible_python_interpreter: "{{ etcd_cluster__ca_python }}"
 
 - name: Create the new CAs
-  ansible.builtin.import_tasks: ../ca/create.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/ca/create.yml"
   vars:
     etcd_cluster__new_ca_dir: "{{ etcd_cluster__options.ca_dir }}/new-prepared"
 
 - name: Renew the lease
-  ansible.builtin.import_tasks: ../lease/renew.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/lease/renew.yml"
 
 - name: Move the new CAs to new-trusted
   ansible.builtin.command:
@@ -33,4 +33,4 @@
     ansible_python_interpreter: "{{ etcd_cluster__ca_python }}"
 
 - name: Read the CAs again
-  ansible.builtin.import_tasks: ../ca/read.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/ca/read.yml"

@@ -8,7 +8,7 @@
       when: etcd_cluster__pending.issue_certificates
 
     - name: Stage
-      ansible.builtin.import_tasks: ../phases/stage.yml
+      ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/stage.yml"
 
     - name: Apply
-      ansible.builtin.import_tasks: ../phases/apply.yml
+      ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/apply.yml"

@@ -1,6 +1,6 @@
 ---
 - name: Renew the lease
-  ansible.builtin.import_tasks: ../lease/renew.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/lease/renew.yml"
 
 - name: Replace the old CAs
   run_once: true
@@ -27,4 +27,4 @@
         state: absent
 
 - name: Read the CAs again
-  ansible.builtin.import_tasks: ../ca/read.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/ca/read.yml"

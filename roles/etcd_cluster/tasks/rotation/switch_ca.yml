@@ -1,6 +1,6 @@
 ---
 - name: Renew the lease
-  ansible.builtin.import_tasks: ../lease/renew.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/lease/renew.yml"
 
 - name: Move the new CAs to new-signing
   ansible.builtin.command:
@@ -14,10 +14,10 @@
     ansible_python_interpreter: "{{ etcd_cluster__ca_python }}"
 
 - name: Read the CAs again
-  ansible.builtin.import_tasks: ../ca/read.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/ca/read.yml"
 
 - name: Inspect the hosts again
-  ansible.builtin.import_tasks: ../host/inspect.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/host/inspect.yml"
 
 - name: Plan the certificates again
-  ansible.builtin.import_tasks: ../tls/plan.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/tls/plan.yml"

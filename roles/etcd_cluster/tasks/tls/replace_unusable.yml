@@ -20,12 +20,12 @@
         - etcd_cluster__observed.files[etcd_cluster__desired.settings_file] is not none
 
     - name: Stage
-      ansible.builtin.import_tasks: ../phases/stage.yml
+      ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/stage.yml"
       vars:
         etcd_cluster__live_settings_text: "{{ etcd_cluster__live_settings.content | default('') | b64decode }}"
 
     - name: Restart the members together, because a CA has expired
-      ansible.builtin.import_tasks: ../host/start.yml
+      ansible.builtin.import_tasks: "{{ role_path }}/tasks/host/start.yml"
       vars:
         etcd_cluster__restart_when: if_changed
       when: etcd_cluster__options.member_name in etcd_cluster__certificate_plan.restart_together
@@ -41,10 +41,10 @@
       when: etcd_cluster__change.pending | default(false)
 
 - name: Renew the lease
-  ansible.builtin.import_tasks: ../lease/renew.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/lease/renew.yml"
 
 - name: Inspect the hosts again
-  ansible.builtin.import_tasks: ../host/inspect.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/host/inspect.yml"
 
 - name: Plan the certificates again
-  ansible.builtin.import_tasks: ../tls/plan.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/tls/plan.yml"

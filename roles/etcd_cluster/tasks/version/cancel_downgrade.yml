@@ -5,10 +5,10 @@
     group/quorum.etcd.etcd: "{{ etcd_cluster__connection }}"
   block:
     - name: Inspect the reachable hosts
-      ansible.builtin.import_tasks: ../host/inspect_reachable.yml
+      ansible.builtin.import_tasks: "{{ role_path }}/tasks/host/inspect_reachable.yml"
 
     - name: Take the lease
-      ansible.builtin.import_tasks: ../lease/take.yml
+      ansible.builtin.import_tasks: "{{ role_path }}/tasks/lease/take.yml"
 
     - name: Cancel the downgrade and wait for all members
       quorum.etcd.etcd_downgrade:
@@ -25,4 +25,4 @@
       run_once: true
   always:
     - name: Release the lease
-      ansible.builtin.import_tasks: ../lease/release.yml
+      ansible.builtin.import_tasks: "{{ role_path }}/tasks/lease/release.yml"

@@ -5,12 +5,12 @@
     state: absent
 
 - name: Install the downloaded packages
-  ansible.builtin.import_tasks: ../install/package.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/install/package.yml"
   environment:
     APT_CONFIG: "{{ etcd_cluster__desired.apt_config }}"
 
 - name: Check the installed version
-  ansible.builtin.import_tasks: ../version/check_binary.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/version/check_binary.yml"
   vars:
     etcd_cluster__binary: "{{ etcd_cluster__desired.binary }}"
 

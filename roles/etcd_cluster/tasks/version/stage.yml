@@ -19,7 +19,7 @@
   when: etcd_cluster__pending.resume_packages
 
 - name: Stage the binaries and their settings
-  ansible.builtin.import_tasks: ../phases/stage.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/stage.yml"
   when: etcd_cluster__pending.change_version and not ansible_check_mode
 
 - name: Renew the lease

@@ -20,7 +20,7 @@
   when: etcd_cluster__desired.entry_point == 'downgrade' and not ansible_check_mode
 
 - name: Verify TLS connections
-  ansible.builtin.import_tasks: ../tls/verify.yml
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/tls/verify.yml"
   when: not ansible_check_mode
 
 - name: Show the summary
