@@ -14,4 +14,6 @@ action_groups:
     - etcd_member
     - etcd_recovery_plan
     - etcd_restart
+    - etcd_role
     - etcd_snapshot
+    - etcd_user

@@ -12,7 +12,7 @@ import typing as t
 from dataclasses import dataclass
 
 if t.TYPE_CHECKING:
-    from .._core.state.model import Alarm, MemberList, Status
+    from .._core.state.model import Alarm, MemberList, Permission, Status
 
 
 @dataclass(frozen=True)
@@ -57,6 +57,14 @@ class Blob(t.NamedTuple):
 
     content: bytes
     remaining: int
+
+
+class PasswordCheck(t.NamedTuple):
+    """The result of a trial login. While authentication is disabled, etcd reveals nothing about the user."""
+
+    is_enabled: bool
+    matches: bool = False
+    is_passwordless: bool = False
 
 
 class Endpoint(abc.ABC):
@@ -161,7 +169,11 @@ class Endpoint(abc.ABC):
     def requires_users(self, timeout: float | None = None) -> bool:
         """Whether authentication is on, found out by a login as the connection's user, which every release answers:
         AUTH_FAILED where it is on and the password is another one. While it is off etcd does not look at the password
-        (etcd server/auth/store.go CheckPassword)."""
+        (etcd server/auth/store.go CheckPassword). Without a user, the login uses an empty name."""
+
+    @abc.abstractmethod
+    def check_password(self, user: str, password: str, timeout: float | None = None) -> PasswordCheck:
+        """Tries to log in as any user. The connection keeps its own login."""
 
     @abc.abstractmethod
     def auth_enable(self, timeout: float | None = None) -> None:
@@ -174,15 +186,24 @@ class Endpoint(abc.ABC):
     def user_roles(self, user: str, timeout: float | None = None) -> tuple[str, ...]: ...
 
     @abc.abstractmethod
-    def user_add(self, user: str, password: str, timeout: float | None = None) -> None:
-        """USER_EXISTS where there is one."""
+    def user_add(self, user: str, password: str | None, timeout: float | None = None) -> None:
+        """USER_EXISTS where there is one. None adds a user that cannot log in with a password; 3.4 and newer."""
 
     @abc.abstractmethod
-    def user_change_password(self, user: str, password: str, timeout: float | None = None) -> None: ...
+    def user_delete(self, user: str, timeout: float | None = None) -> None:
+        """AUTH_FAILED if the user does not exist."""
+
+    @abc.abstractmethod
+    def user_change_password(self, user: str, password: str, timeout: float | None = None) -> None:
+        """Invalidates the user's simple tokens. Succeeds without effect for a user without a password."""
 
     @abc.abstractmethod
     def user_grant_role(self, user: str, role: str, timeout: float | None = None) -> None:
         """Does nothing where the user has the role. The role root needs no definition."""
+
+    @abc.abstractmethod
+    def user_revoke_role(self, user: str, role: str, timeout: float | None = None) -> None:
+        """NOT_GRANTED if the user lacks the role."""
 
     @abc.abstractmethod
     def role_list(self, timeout: float | None = None) -> tuple[str, ...]: ...
@@ -190,6 +211,18 @@ class Endpoint(abc.ABC):
     @abc.abstractmethod
     def role_add(self, role: str, timeout: float | None = None) -> None:
         """ROLE_EXISTS where there is one. A new role permits nothing."""
+
+    @abc.abstractmethod
+    def role_permissions(self, role: str, timeout: float | None = None) -> tuple[Permission, ...]:
+        """May list a range several times."""
+
+    @abc.abstractmethod
+    def role_grant_permission(self, role: str, permission: Permission, timeout: float | None = None) -> None:
+        """Replaces the first entry with that key if it has the same range end, and otherwise adds an entry."""
+
+    @abc.abstractmethod
+    def role_revoke_permission(self, role: str, permission: Permission, timeout: float | None = None) -> None:
+        """Removes all entries for the range, whatever their access. NOT_GRANTED if there is none."""
 
     @abc.abstractmethod
     def role_delete(self, role: str, timeout: float | None = None) -> None:

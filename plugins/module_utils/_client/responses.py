@@ -11,9 +11,10 @@ JSON is etcd.
 
 from __future__ import annotations
 
+import binascii
 import typing as t
 
-from .._core.state.model import Alarm, Member, MemberList, Status
+from .._core.state.model import Alarm, Member, MemberList, Permission, Status
 from . import errors
 from .endpoint import KeyspaceHash
 from .transport import Fields, failure
@@ -119,6 +120,13 @@ def roles(answer: Fields) -> tuple[str, ...]:
     return _texts(answer, "roles")
 
 
+def permissions(answer: Fields) -> tuple[Permission, ...]:
+    return tuple(
+        Permission(_bytes(entry, "key"), _bytes(entry, "range_end"), _text(entry.get("permType", "READ")).lower())
+        for entry in answer.get("perm") or ()
+    )
+
+
 def release(version: str) -> tuple[int, int] | None:
     """Major and minor of a version such as `3.5.30`."""
     parts = version.split(".")
@@ -151,6 +159,12 @@ def _text(value: t.Any) -> str:
     if len(text) > _LONGEST_TEXT:
         raise ValueError(f"oversized string of {len(text)} characters")
     return text
+
+
+def _bytes(fields: Fields, name: str) -> bytes:
+    """The gateway sends bytes in Base64."""
+    value = fields.get(name) or b""
+    return value if isinstance(value, bytes) else binascii.a2b_base64(value)
 
 
 def _number(fields: Fields, name: str) -> int:

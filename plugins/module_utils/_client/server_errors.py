@@ -15,6 +15,7 @@ from . import errors
 
 DEADLINE_EXCEEDED = 4
 UNAVAILABLE = 14
+NO_PASSWORD_USER = "authentication failed, password was given for no password user"
 
 # Words after the prefix `etcdserver: ` (or `auth: `, which releases up to 3.5 let through from the inside).
 _BY_WORDS = {
@@ -39,6 +40,7 @@ _BY_WORDS = {
     "user name is empty": errors.AUTH_REQUIRED,
     "user name not found": errors.AUTH_FAILED,
     "authentication failed, invalid user ID or password": errors.AUTH_FAILED,
+    NO_PASSWORD_USER: errors.AUTH_FAILED,
     "permission denied": errors.PERMISSION_DENIED,
     "invalid auth token": errors.INVALID_TOKEN,
     "revision of auth store is old": errors.INVALID_TOKEN,
@@ -46,6 +48,8 @@ _BY_WORDS = {
     "user name already exists": errors.USER_EXISTS,
     "role name already exists": errors.ROLE_EXISTS,
     "role name not found": errors.ROLE_NOT_FOUND,
+    "role is not granted to the user": errors.NOT_GRANTED,
+    "permission is not granted to the role": errors.NOT_GRANTED,
     "lease already exists": errors.LEASE_EXISTS,
     "requested lease not found": errors.LEASE_NOT_FOUND,
     "mvcc: database space exceeded": errors.NO_SPACE,

@@ -12,12 +12,13 @@ import typing as t
 
 from . import errors, responses, rpcs
 from .addresses import parse_endpoint
-from .endpoint import Endpoint
+from .endpoint import Endpoint, PasswordCheck
+from .server_errors import NO_PASSWORD_USER
 from .tokens import Tokens
 from .transport import Fields, Transport
 
 if t.TYPE_CHECKING:
-    from .._core.state.model import Alarm, MemberList, Status
+    from .._core.state.model import Alarm, MemberList, Permission, Status
     from .endpoint import Blob, Connection, KeyspaceHash
     from .login import Login
 
@@ -133,7 +134,22 @@ class TransportEndpoint(Endpoint):
         self._ask(rpcs.LEASE_REVOKE, {"ID": lease_id}, self._deadline(timeout), _nothing)
 
     def requires_users(self, timeout: float | None = None) -> bool:
+        if not self._connection.username:
+            return self.check_password("", "", timeout).is_enabled
         return self._tokens.are_required(self._deadline(timeout))
+
+    def check_password(self, user: str, password: str, timeout: float | None = None) -> PasswordCheck:
+        try:
+            self._transport.unary(
+                rpcs.AUTHENTICATE, {"name": user, "password": password}, self._deadline(timeout), None
+            )
+        except errors.EtcdError as error:
+            if error.code not in (errors.AUTH_FAILED, errors.AUTH_NOT_ENABLED):
+                raise
+            return PasswordCheck(
+                error.code == errors.AUTH_FAILED, is_passwordless=NO_PASSWORD_USER in error.server_words
+            )
+        return PasswordCheck(is_enabled=True, matches=True)
 
     def auth_enable(self, timeout: float | None = None) -> None:
         self._ask(rpcs.AUTH_ENABLE, {}, self._deadline(timeout), _nothing)
@@ -145,9 +161,12 @@ class TransportEndpoint(Endpoint):
     def user_roles(self, user: str, timeout: float | None = None) -> tuple[str, ...]:
         return self._ask(rpcs.USER_GET, {"name": user}, self._deadline(timeout), responses.roles)
 
-    def user_add(self, user: str, password: str, timeout: float | None = None) -> None:
-        request = {"name": user, "password": password}
-        self._ask(rpcs.USER_ADD, request, self._deadline(timeout), _nothing)
+    def user_add(self, user: str, password: str | None, timeout: float | None = None) -> None:
+        login: Fields = {"options": {"no_password": True}} if password is None else {"password": password}
+        self._ask(rpcs.USER_ADD, {"name": user, **login}, self._deadline(timeout), _nothing)
+
+    def user_delete(self, user: str, timeout: float | None = None) -> None:
+        self._ask(rpcs.USER_DELETE, {"name": user}, self._deadline(timeout), _nothing)
 
     def user_change_password(self, user: str, password: str, timeout: float | None = None) -> None:
         request = {"name": user, "password": password}
@@ -156,11 +175,25 @@ class TransportEndpoint(Endpoint):
     def user_grant_role(self, user: str, role: str, timeout: float | None = None) -> None:
         self._ask(rpcs.USER_GRANT_ROLE, {"user": user, "role": role}, self._deadline(timeout), _nothing)
 
+    def user_revoke_role(self, user: str, role: str, timeout: float | None = None) -> None:
+        self._ask(rpcs.USER_REVOKE_ROLE, {"name": user, "role": role}, self._deadline(timeout), _nothing)
+
     def role_list(self, timeout: float | None = None) -> tuple[str, ...]:
         return self._ask(rpcs.ROLE_LIST, {}, self._deadline(timeout), responses.roles)
 
     def role_add(self, role: str, timeout: float | None = None) -> None:
         self._ask(rpcs.ROLE_ADD, {"name": role}, self._deadline(timeout), _nothing)
+
+    def role_permissions(self, role: str, timeout: float | None = None) -> tuple[Permission, ...]:
+        return self._ask(rpcs.ROLE_GET, {"role": role}, self._deadline(timeout), responses.permissions)
+
+    def role_grant_permission(self, role: str, permission: Permission, timeout: float | None = None) -> None:
+        entry = {"permType": permission.access.upper(), "key": permission.key, "range_end": permission.range_end}
+        self._ask(rpcs.ROLE_GRANT_PERMISSION, {"name": role, "perm": entry}, self._deadline(timeout), _nothing)
+
+    def role_revoke_permission(self, role: str, permission: Permission, timeout: float | None = None) -> None:
+        request = {"role": role, "key": permission.key, "range_end": permission.range_end}
+        self._ask(rpcs.ROLE_REVOKE_PERMISSION, request, self._deadline(timeout), _nothing)
 
     def role_delete(self, role: str, timeout: float | None = None) -> None:
         self._ask(rpcs.ROLE_DELETE, {"role": role}, self._deadline(timeout), _nothing)

@@ -4,7 +4,7 @@
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
 """Protobuf's wire format for the messages that the collection exchanges (etcd api/etcdserverpb/rpc.proto,
-api/mvccpb/kv.proto), and for what etcd keeps on disk.
+api/mvccpb/kv.proto, api/authpb/auth.proto), and for what etcd keeps on disk.
 
 Of its own because the messages that the etcd3 package carries (0.12, those of etcd 3.3) know no learners, no promotion
 and no linearizable list, and because this works unchanged with every release of protobuf. Unknown fields are skipped,
@@ -23,12 +23,13 @@ _MASK64 = (1 << 64) - 1
 
 # Kinds of fields; any other text is the name of a message.
 UINT64, INT64, BOOL, STRING, BYTES, ALARM_TYPE = "uint64", "int64", "bool", "string", "bytes", "AlarmType"
-DOWNGRADE_ACTION, ALARM_ACTION = "DowngradeAction", "AlarmAction"
+DOWNGRADE_ACTION, ALARM_ACTION, PERMISSION_TYPE = "DowngradeAction", "AlarmAction", "PermissionType"
 
 _ENUMERATIONS = {
     ALARM_TYPE: ("NONE", "NOSPACE", "CORRUPT"),
     ALARM_ACTION: ("GET", "ACTIVATE", "DEACTIVATE"),
     DOWNGRADE_ACTION: ("VALIDATE", "ENABLE", "CANCEL"),
+    PERMISSION_TYPE: ("READ", "WRITE", "READWRITE"),
 }
 
 
@@ -136,16 +137,32 @@ MESSAGES: dict[str, dict[str, Field]] = {
     "AuthUserListResponse": {"header": _HEADER, "users": Field(2, STRING, repeated=True)},
     "AuthUserGetRequest": {"name": Field(1, STRING)},
     "AuthUserGetResponse": {"header": _HEADER, "roles": Field(2, STRING, repeated=True)},
-    "AuthUserAddRequest": {"name": Field(1, STRING), "password": Field(2, STRING)},
+    "UserAddOptions": {"no_password": Field(1, BOOL)},
+    "AuthUserAddRequest": {
+        "name": Field(1, STRING),
+        "password": Field(2, STRING),
+        "options": Field(3, "UserAddOptions"),
+    },
     "AuthUserAddResponse": {"header": _HEADER},
     "AuthUserChangePasswordRequest": {"name": Field(1, STRING), "password": Field(2, STRING)},
     "AuthUserChangePasswordResponse": {"header": _HEADER},
     "AuthUserGrantRoleRequest": {"user": Field(1, STRING), "role": Field(2, STRING)},
     "AuthUserGrantRoleResponse": {"header": _HEADER},
+    "AuthUserRevokeRoleRequest": {"name": Field(1, STRING), "role": Field(2, STRING)},
+    "AuthUserRevokeRoleResponse": {"header": _HEADER},
+    "AuthUserDeleteRequest": {"name": Field(1, STRING)},
+    "AuthUserDeleteResponse": {"header": _HEADER},
     "AuthRoleListRequest": {},
     "AuthRoleListResponse": {"header": _HEADER, "roles": Field(2, STRING, repeated=True)},
     "AuthRoleAddRequest": {"name": Field(1, STRING)},
     "AuthRoleAddResponse": {"header": _HEADER},
+    "Permission": {"permType": Field(1, PERMISSION_TYPE), "key": Field(2, BYTES), "range_end": Field(3, BYTES)},
+    "AuthRoleGetRequest": {"role": Field(1, STRING)},
+    "AuthRoleGetResponse": {"header": _HEADER, "perm": Field(2, "Permission", repeated=True)},
+    "AuthRoleGrantPermissionRequest": {"name": Field(1, STRING), "perm": Field(2, "Permission")},
+    "AuthRoleGrantPermissionResponse": {"header": _HEADER},
+    "AuthRoleRevokePermissionRequest": {"role": Field(1, STRING), "key": Field(2, BYTES), "range_end": Field(3, BYTES)},
+    "AuthRoleRevokePermissionResponse": {"header": _HEADER},
     "AuthRoleDeleteRequest": {"role": Field(1, STRING)},
     "AuthRoleDeleteResponse": {"header": _HEADER},
     # On disk, in the write-ahead log (server/storage/wal/walpb/record.proto, api/etcdserverpb/etcdserver.proto,

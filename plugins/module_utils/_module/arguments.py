@@ -20,6 +20,7 @@ from .._core.refusals.refusal import ACCEPTABLE
 # Parts of option specifications. option_forms.py describes `context`.
 KEEP_EMPTY = {"context": {"keep_empty": True}}
 VERBATIM = {"context": {"form": "verbatim"}}
+EXACT = {"context": {"form": "exact", "keep_empty": True}}
 
 
 def set_in_environment(variable: str) -> str:

@@ -42,7 +42,7 @@ def parse_options(spec: Spec, given: Spec, warn: t.Callable[[str], None], parent
         if key not in given or context.get("form") == "verbatim":
             continue
         value, name = given[key], parent + key
-        if isinstance(value, str) and not option.get("no_log"):
+        if isinstance(value, str) and not option.get("no_log") and context.get("form") != "exact":
             value = value.strip()
         if value not in (None, ""):
             parsed[key] = _parse(name, option, value, warn)
@@ -64,7 +64,7 @@ def _parse(name: str, option: Spec, value: t.Any, warn: t.Callable[[str], None])
         parsed = _PARSERS[form](value) if form in _PARSERS else value
     except ValueError as problem:
         raise InvalidOption(f"{name} {problem}") from None
-    if form in ("str", "secret", "path") and isinstance(value, (int, float)):
+    if form in ("str", "secret", "exact", "path") and isinstance(value, (int, float)):
         warn(f"{name} was given as a number and is used as text. Quote it: YAML drops or reinterprets zeros.")
     if form == "list":
         element = {**option, "type": option.get("elements", "raw")}
@@ -202,6 +202,7 @@ _PARSERS: t.Mapping[str, t.Callable[[object], t.Any]] = {
     "list": _list,
     "dict": _dict,
     "secret": _exact_text,
+    "exact": _exact_text,
     "size": _size,
     "release": lambda value: converters.version(_text(value)),
     "command": _command,

@@ -125,6 +125,18 @@ class Alarm(t.NamedTuple):
     kind: str
 
 
+class Permission(t.NamedTuple):
+    """`read`, `write` or `readwrite` access from `key` up to `range_end`, or to `key` alone if that is empty."""
+
+    key: bytes
+    range_end: bytes
+    access: str
+
+    @property
+    def span(self) -> tuple[bytes, bytes]:
+        return self.key, self.range_end
+
+
 class StatusError(t.NamedTuple):
     """The error from a member's failed status request."""
 

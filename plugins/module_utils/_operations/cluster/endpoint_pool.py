@@ -11,6 +11,7 @@ import queue
 import threading
 import time
 import typing as t
+from dataclasses import replace
 
 from ..._client.addresses import parse_endpoint
 from ..._client.errors import TIMEOUT, EtcdError
@@ -93,6 +94,12 @@ class EndpointPool:
         if error.code == TIMEOUT:
             self._timed_out.add(url)
             self._open.pop(url, None)
+
+    def use_password(self, password: str) -> None:
+        """Closes all endpoints. Later requests log in with this password."""
+        self.__exit__()
+        self.connection = replace(self.connection, password=password)
+        self._login = _shared_login(self.connection)
 
     def __enter__(self) -> EndpointPool:
         return self

@@ -24,11 +24,13 @@ KINDS = {
     wire_format.ALARM_TYPE: TYPES.TYPE_ENUM,
     wire_format.DOWNGRADE_ACTION: TYPES.TYPE_ENUM,
     wire_format.ALARM_ACTION: TYPES.TYPE_ENUM,
+    wire_format.PERMISSION_TYPE: TYPES.TYPE_ENUM,
 }
 NAMES = {
     wire_format.ALARM_TYPE: ("NONE", "NOSPACE", "CORRUPT"),
     wire_format.DOWNGRADE_ACTION: ("VALIDATE", "ENABLE", "CANCEL"),
     wire_format.ALARM_ACTION: ("GET", "ACTIVATE", "DEACTIVATE"),
+    wire_format.PERMISSION_TYPE: ("READ", "WRITE", "READWRITE"),
 }
 VALUES = {
     wire_format.UINT64: st.integers(0, 2**64 - 1),
@@ -39,6 +41,7 @@ VALUES = {
     wire_format.ALARM_TYPE: st.sampled_from(NAMES[wire_format.ALARM_TYPE]),
     wire_format.DOWNGRADE_ACTION: st.sampled_from(NAMES[wire_format.DOWNGRADE_ACTION]),
     wire_format.ALARM_ACTION: st.sampled_from(NAMES[wire_format.ALARM_ACTION]),
+    wire_format.PERMISSION_TYPE: st.sampled_from(NAMES[wire_format.PERMISSION_TYPE]),
 }
 
 

@@ -268,6 +268,12 @@ class ScriptedEndpoint(Endpoint):
         self._taken(role not in self._cluster.roles, errors.ROLE_NOT_FOUND)
         self._cluster.change(self.url, "delete role", lambda: self._cluster.roles.pop(role))
 
+    def _unscripted(self, *_arguments: Any, **_options: Any) -> Any:
+        raise NotImplementedError
+
+    check_password = user_delete = user_revoke_role = _unscripted
+    role_permissions = role_grant_permission = role_revoke_permission = _unscripted
+
     def _taken(self, is_so: bool, code: str) -> None:
         if is_so:
             raise EtcdError(code, f"{self.url}: {code}", self.url)

@@ -96,6 +96,8 @@ FROM_ELSEWHERE = {
     "ca_lost",
     "would_lock_out_clients",
     "root_password_unknown",
+    "user_not_found",
+    "role_not_found",
     "v2_keys",
     "members_not_stored",
     "member_marked_removed",

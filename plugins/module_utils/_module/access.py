@@ -1,0 +1,37 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The options and results that etcd_user and etcd_role share."""
+
+from __future__ import annotations
+
+import typing as t
+
+from .._core.output.report import step_data
+from .._core.state.steps import Step
+from .arguments import CONNECTION, WAIT
+
+if t.TYPE_CHECKING:
+    from .._core.access.plan import AccessPlan
+    from .results import Result
+
+COMMON: dict[str, dict[str, t.Any]] = {
+    "state": {"type": "str", "choices": ["absent", "present"], "default": "present"},
+    "append": {"type": "bool", "default": False},
+    "wait_timeout": WAIT["wait_timeout"],
+    **CONNECTION,
+}
+
+
+def plan_data(plan: AccessPlan, before: str, after: str, check_mode: bool) -> Result:
+    """`before` and `after` are the two sides of the diff."""
+    steps = [step_data(Step(step.action)) for step in plan.steps]
+    return {
+        "changed": before != after,
+        "plan": steps,
+        "done": [] if check_mode else steps,
+        "diff": {"before": before, "after": after},
+        "warnings": list(plan.warnings),
+    }

@@ -1,0 +1,143 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The loop that changes etcd's users, roles and authentication state: observe, plan, send the steps, and verify.
+
+If a run is killed between steps, the next run finishes. Concurrent runs converge, because a run replans after a
+conflict.
+"""
+
+from __future__ import annotations
+
+import abc
+import typing as t
+from dataclasses import dataclass
+
+from ..._client import errors
+from ..._client.errors import EtcdError
+from ..._core.refusals.preconditions import check_changeable
+from ..._core.refusals.refusal import Refusal
+from ..._core.state.model import Cluster
+from ..._core.state.steps import Step
+from ..cluster.endpoint_pool import EndpointPool
+from ..cluster.exceptions import ApplyFailed, Refused
+from ..cluster.observe import observe
+from ..cluster.waiting import UNKNOWN_CLUSTER, Clock, Waiter
+
+if t.TYPE_CHECKING:
+    from ..._client.endpoint import Endpoint
+
+# After a concurrent change or a lost response, the state must be read again. AUTH_FAILED also means a deleted user.
+_RETRYABLE = errors.UNCERTAIN | {
+    errors.USER_EXISTS,
+    errors.ROLE_EXISTS,
+    errors.ROLE_NOT_FOUND,
+    errors.NOT_GRANTED,
+    errors.AUTH_REQUIRED,
+    errors.AUTH_FAILED,
+    errors.INVALID_TOKEN,
+}
+MAX_ATTEMPTS = 3
+RETRY_DELAY_SECONDS = 0.2
+
+
+class HasSteps(t.Protocol):
+    """A plan. The string form of a step is its action."""
+
+    @property
+    def steps(self) -> t.Sequence[t.Any]: ...
+
+
+State = t.TypeVar("State")
+Plan = t.TypeVar("Plan", bound=HasSteps)
+
+
+@dataclass(frozen=True)
+class Outcome(t.Generic[State, Plan]):
+    """The state before the run, the first plan, and the state that it leads to."""
+
+    before: State
+    after: State
+    plan: Plan
+
+
+class AuthChange(abc.ABC, t.Generic[State, Plan]):
+    """One run towards a goal. `purpose` completes the phrase `tried to`."""
+
+    def __init__(self, pool: EndpointPool, purpose: str, wait_timeout: float, clock: Clock) -> None:
+        self._pool = pool
+        self._purpose = purpose
+        self._waiter = Waiter(clock, wait_timeout, wait_timeout)
+        self._clock = clock
+        self._done: list[Step] = []
+        self._cluster: Cluster | None = None
+
+    @abc.abstractmethod
+    def _read(self, endpoint: Endpoint, cluster: Cluster) -> State: ...
+
+    @abc.abstractmethod
+    def _plan(self, state: State, check_mode: bool) -> Plan | Refusal: ...
+
+    @abc.abstractmethod
+    def _expected(self, state: State) -> State: ...
+
+    @abc.abstractmethod
+    def _send(self, endpoint: Endpoint, step: t.Any) -> None: ...
+
+    def run(self, check_mode: bool) -> Outcome[State, Plan]:
+        """Raises Refused or EtcdError if no step was completed, and ApplyFailed otherwise."""
+        try:
+            return self._run(check_mode)
+        except (Refused, EtcdError) as cause:
+            if not self._done:
+                raise
+            raise ApplyFailed(cause, tuple(self._done), tuple(self._waiter.waits), self._cluster) from cause
+
+    def _run(self, check_mode: bool) -> Outcome[State, Plan]:
+        before, plan, endpoint = self._replan(check_mode)
+        outcome = Outcome(before, self._expected(before), plan)
+        if check_mode or not plan.steps:
+            return outcome
+        for attempt in range(1, MAX_ATTEMPTS + 1):
+            failure = None
+            try:
+                for step in plan.steps:
+                    self._send(endpoint, step)
+                    self._done.append(Step(str(step)))
+            except EtcdError as error:
+                if error.code not in _RETRYABLE:
+                    raise
+                failure = error
+                self._clock.sleep(RETRY_DELAY_SECONDS * attempt)
+            _state, plan, endpoint = self._replan(check_mode)
+            if not plan.steps:
+                return outcome
+        raise failure or EtcdError(
+            errors.SERVER_ERROR,
+            f"tried {MAX_ATTEMPTS} times to {self._purpose}, but these steps remain: {', '.join(map(str, plan.steps))}",
+            next_step="Check whether another run or an administrator is changing users and roles, then retry.",
+        )
+
+    def _replan(self, check_mode: bool) -> tuple[State, Plan, Endpoint]:
+        """The current state, the plan and the endpoint to send it to. Raises Refused, EtcdError."""
+        cluster = self._changeable_cluster()
+        endpoint = t.cast("Endpoint", self._pool.voter_of(cluster))  # with quorum, a voting member responds
+        state = self._read(endpoint, cluster)
+        verdict = self._plan(state, check_mode)
+        if isinstance(verdict, Refusal):
+            raise Refused(verdict)
+        return state, verdict, endpoint
+
+    def _changeable_cluster(self) -> Cluster:
+        while True:
+            try:
+                self._cluster = cluster = observe(self._pool)
+            except Refused as refused:
+                self._waiter.wait_out(refused.refusal, self._cluster or UNKNOWN_CLUSTER)
+                continue
+            refusal = check_changeable(cluster)
+            if refusal is None:
+                return cluster
+            self._waiter.wait_out(refusal, cluster)
