@@ -7,18 +7,13 @@
 
 from __future__ import annotations
 
-import contextlib
 import os
 import re
-import signal
-import subprocess
-import tempfile
 import typing as t
 
 from ..._core.backup.backups import offsite_seconds
 from ..._core.backup.snapshots import Snapshot
-
-_OUTPUT_BYTES = 500
+from ..host.user_command import run_user_command
 
 
 def copy_offsite(command: t.Sequence[str], snapshot: Snapshot, timeout: float) -> str | None:
@@ -28,31 +23,5 @@ def copy_offsite(command: t.Sequence[str], snapshot: Snapshot, timeout: float) -
     directory, name = os.path.split(snapshot.path)
     values = {"path": snapshot.path, "directory": directory, "name": name}
     arguments = [re.sub(r"\{(path|directory|name)\}", lambda match: values[match[1]], one) for one in command]
-    try:
-        # A pipe could be held open by a process that the command leaves behind.
-        with tempfile.TemporaryFile() as output:
-            problem = _run(arguments, output, offsite_seconds(snapshot.size, timeout))
-            output.seek(max(0, output.seek(0, os.SEEK_END) - _OUTPUT_BYTES))
-            tail = " ".join(output.read().decode("utf-8", "replace").split())
-    except OSError as error:
-        return f"{command[0]} cannot be started: {error.strerror}. Install it, or correct the off-site command."
-    if not problem:
-        return None
-    return f"{command[0]} {problem}." + (f" Its output ends with: {tail}" if tail else "")
-
-
-def _run(arguments: t.Sequence[str], output: t.IO[bytes], seconds: float) -> str:
-    with subprocess.Popen(
-        arguments, stdin=subprocess.DEVNULL, stdout=output, stderr=output, start_new_session=True
-    ) as process:
-        try:
-            code = process.wait(seconds)
-        except subprocess.TimeoutExpired:
-            return f"was killed after {seconds:.0f} s. Check the destination, or raise the off-site timeout"
-        finally:
-            if process.returncode is None:
-                with contextlib.suppress(ProcessLookupError):
-                    os.killpg(process.pid, signal.SIGKILL)
-    if code < 0:
-        return f"was killed by signal {-code}"
-    return f"exited with code {code}" if code else ""
+    seconds = offsite_seconds(snapshot.size, timeout)
+    return run_user_command(arguments, seconds, "Check the destination, or raise the off-site timeout")

@@ -1,0 +1,52 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Runs a command that the user has configured, without a shell and with a time limit."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import signal
+import subprocess
+import tempfile
+import typing as t
+
+_OUTPUT_BYTES = 500
+
+
+def run_user_command(arguments: t.Sequence[str], seconds: float, if_slow: str) -> str | None:
+    """Returns why the command failed, or None. The text omits the arguments, which may contain secrets.
+
+    `if_slow` is the next step after a timeout.
+    """
+    try:
+        # A pipe could be held open by a process that the command leaves behind.
+        with tempfile.TemporaryFile() as output:
+            problem = _run(arguments, output, seconds, if_slow)
+            output.seek(max(0, output.seek(0, os.SEEK_END) - _OUTPUT_BYTES))
+            tail = " ".join(output.read().decode("utf-8", "replace").split())
+    except OSError as error:
+        return f"{arguments[0]} cannot be started: {error.strerror}. Install it, or correct the command."
+    if not problem:
+        return None
+    return f"{arguments[0]} {problem}." + (f" Its output ends with: {tail}" if tail else "")
+
+
+def _run(arguments: t.Sequence[str], output: t.IO[bytes], seconds: float, if_slow: str) -> str:
+    with subprocess.Popen(
+        arguments, stdin=subprocess.DEVNULL, stdout=output, stderr=output, start_new_session=True
+    ) as process:
+        try:
+            code = process.wait(seconds)
+        except subprocess.TimeoutExpired:
+            return f"was killed after {seconds:.0f} s. {if_slow}"
+        finally:
+            if process.returncode is None:
+                with contextlib.suppress(ProcessLookupError):
+                    os.killpg(process.pid, signal.SIGKILL)
+    if code < 0:
+        return f"was killed by signal {-code}"
+    return f"exited with code {code}" if code else ""
