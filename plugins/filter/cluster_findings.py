@@ -50,6 +50,13 @@ options:
         results recorded there are included in the report.
     type: str
     default: ""
+  clients:
+    description:
+      - Messages about problems of the cluster's clients. They are reported as failures.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.2.0
 """
 
 EXAMPLES = r"""
@@ -93,6 +100,7 @@ def cluster_findings(
     unreachable: t.Sequence[str] = (),
     handshakes: t.Sequence[Found] = (),
     backup_dir: str = "",
+    clients: t.Sequence[str] = (),
 ) -> dict[str, t.Any]:
     """See DOCUMENTATION. Raises AnsibleFilterError for invalid input."""
     # Imported lazily, because an Ansible worker that uses one filter loads all filters in the collection.
@@ -115,6 +123,7 @@ def cluster_findings(
                 backups=backups,
                 unreachable=tuple(unreachable),
                 handshakes=tuple(one["error"]["message"] + "." for one in handshakes if "error" in one),
+                clients=tuple(clients),
                 silence="" if answered else cluster["msg"],
                 blocked=(cluster.get("refusal") or {}).get("message", "") if answered else "",
             )

@@ -55,6 +55,12 @@ options:
       - With O(renew=ca), whether to stop before the old CAs are dropped.
     type: bool
     default: false
+  pause:
+    description:
+      - With O(renew=ca), whether to stop once both the old and the new CAs are trusted.
+    type: bool
+    default: false
+    version_added: 0.2.0
   elsewhere:
     description:
       - The CA certificates from RV(quorum.etcd.etcd_ca_info#module:elsewhere). If a missing CA is among them, the
@@ -273,6 +279,7 @@ def main() -> None:
             "private": {"type": "bool", "default": True},
             "renew": {"type": "str", "choices": ["due", "all", "ca"], "default": "due"},
             "keep_old_ca": {"type": "bool", "default": False},
+            "pause": {"type": "bool", "default": False},
             "elsewhere": {"type": "dict", "default": {}},
         },
         supports_check_mode=True,

@@ -44,6 +44,7 @@ PURE = {
     "math",
     "operator",
     "re",
+    "shlex",
     "string",
     "textwrap",
     "typing",

@@ -38,6 +38,7 @@ ENTRY_POINTS = {
     "backup": "backup",
     "monitor": "monitor",
     "restart": "restart",
+    "reboot": "reboot",
     "maintain": "maintain",
     "upgrade": "upgrade",
     "downgrade": "downgrade",
@@ -73,6 +74,10 @@ def test_every_default_is_specified_and_the_reverse():
         "etcd_cluster_recover_database_only",
         "etcd_cluster_rotate_ca",
         "etcd_cluster_keep_old_ca",
+        "etcd_cluster_pause_rotation",
+        "etcd_cluster_before_reboot_tasks",
+        "etcd_cluster_after_reboot_tasks",
+        "etcd_cluster_reboot_options",
     }
 
 

@@ -40,7 +40,7 @@ def plan_for_hosts(params: t.Mapping[str, t.Any]) -> Result:
     certificates = params["ca_certificates"]
     ca = private_cas(certificates, params["elsewhere"]) if params["private"] else given_cas(certificates)
     hosts = [_host(found) for found in params["hosts"]]
-    intent = Intent(params["private"], params["renew"], params["keep_old_ca"])
+    intent = Intent(params["private"], params["renew"], params["keep_old_ca"], params["pause"])
     plan = plan_certificates(ca, hosts, intent, functools.partial(_read_intact, intent.is_private), time.time())
     if isinstance(plan, Refusal):
         raise Refused(plan)

@@ -83,7 +83,7 @@ def settled(params: t.Mapping[str, t.Any], check: bool) -> Result:
     directories, files, renames = wanted_files(params)
     differences = ensure_files(directories, files, check, renames)
     paths = list(dict.fromkeys(difference.path for difference in differences))
-    return {"changed": bool(paths), "changed_paths": paths, "diff": [_diff(difference) for difference in differences]}
+    return {"changed": bool(paths), "changed_paths": paths, "diff": [diff_of(difference) for difference in differences]}
 
 
 def _access(one: t.Mapping[str, t.Any]) -> Access:
@@ -109,7 +109,7 @@ def _file(one: t.Mapping[str, t.Any], secrets: t.Mapping[str, str]) -> File:
     return File(path, content.encode("utf-8"), _access(one), "" if kind == "content" else kind)
 
 
-def _diff(difference: Difference) -> Result:
+def diff_of(difference: Difference) -> Result:
     before, after = ("" if words is None else words for words in (difference.before, difference.after))
     line = "" if difference.is_content else "\n"
     headers = {"before_header": difference.path, "after_header": difference.path}

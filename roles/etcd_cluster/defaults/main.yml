@@ -23,8 +23,13 @@ etcd_cluster_wipe_stale_data: false
 etcd_cluster_forget: ""
 etcd_cluster_accept: []
 
-# restart: an empty list means all members
+# restart and reboot: an empty list means all members
 etcd_cluster_members: []
+
+# reboot
+etcd_cluster_before_reboot_tasks: ""
+etcd_cluster_after_reboot_tasks: ""
+etcd_cluster_reboot_options: {}
 
 # maintain
 etcd_cluster_defrag_threshold: 50
@@ -51,6 +56,7 @@ etcd_cluster_rotate_ca: "{{ etcd_cluster_rotate_authorities | default(false) | s
   in etcd_cluster__true }}"
 etcd_cluster_keep_old_ca: "{{ etcd_cluster_keep_old_authorities | default(false) | string | trim | lower
   in etcd_cluster__true }}"
+etcd_cluster_pause_rotation: false
 
 # upgrade
 etcd_cluster_upgrade_take_snapshots: true
@@ -105,6 +111,9 @@ etcd_cluster_host_client_key: ""
 
 # Authentication
 etcd_cluster_root_password: ""
+
+# Clients
+etcd_cluster_clients: []
 
 # Backups
 etcd_cluster_backup_dir: "{{ etcd_cluster__beside_inventory ~ '/etcd-backups/' ~ etcd_cluster_name

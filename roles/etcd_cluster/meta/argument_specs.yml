@@ -345,6 +345,16 @@ argument_specs:
         type: str
         no_log: true
         default: ""
+      etcd_cluster_clients:
+        description:
+          - List of the clients that get a certificate, the CA bundle and the current endpoints from the role.
+          - Each has a C(name), C(hosts) (inventory groups or hosts) and C(dest), the directory for its files.
+          - Optional keys are C(owner), C(type) (V(generic), V(kube-apiserver) or V(patroni)), C(reload_command),
+            C(health_command), C(manifest) for a kube-apiserver static pod, and C(prefixes) and C(password) for its
+            etcd user.
+        type: raw
+        default: []
+        version_added: 0.2.0
       etcd_cluster_backup_dir:
         description:
           - Backup directory on the controller.
@@ -533,12 +543,39 @@ argument_specs:
     version_added: 0.1.0
     options:
       <<: *options
-      etcd_cluster_members:
+      etcd_cluster_members: &members
         description:
-          - Names of the members to restart. An empty list means all.
+          - Names of the members to restart or reboot. An empty list means all.
         type: list
         elements: str
         default: []
+
+  reboot:
+    short_description: Reboot the hosts one at a time
+    description:
+      - Reboots each host if the other members keep quorum, and waits until its member is healthy. The leader is last,
+        after a leadership transfer. Playbook C(quorum.etcd.reboot).
+    author:
+      - The quorum.etcd founders
+    version_added: 0.2.0
+    options:
+      <<: *options
+      etcd_cluster_members: *members
+      etcd_cluster_before_reboot_tasks:
+        description:
+          - File of tasks to run on each host before its reboot, for example to drain it or to install updates.
+        type: str
+        default: ""
+      etcd_cluster_after_reboot_tasks:
+        description:
+          - File of tasks to run on each host once its member is healthy again.
+        type: str
+        default: ""
+      etcd_cluster_reboot_options:
+        description:
+          - Options for M(ansible.builtin.reboot), such as C(reboot_timeout).
+        type: dict
+        default: {}
 
   maintain:
     short_description: Reclaim database space
@@ -704,6 +741,13 @@ argument_specs:
           - Whether to keep trusting the old CAs, so that you can first reissue your clients' certificates.
         type: bool
         default: false
+      etcd_cluster_pause_rotation:
+        description:
+          - Whether to stop once both the old and the new CAs are trusted, so that you can distribute the CA bundle to
+            the clients that are not in O(etcd_cluster_clients).
+        type: bool
+        default: false
+        version_added: 0.2.0
       etcd_cluster_rotate_authorities:
         description:
           - Deprecated name of O(etcd_cluster_rotate_ca).

@@ -15,7 +15,8 @@
            etcd_cluster__group.unreachable,
            etcd_cluster__group.host_of.values() | map('extract', hostvars, 'etcd_cluster__handshakes')
              | select('defined') | list,
-           etcd_cluster__options.backup_dir | default('')) }}
+           etcd_cluster__options.backup_dir | default(''),
+           lookup('quorum.etcd.role_value', 'client_findings')) }}
   block:
     - name: Inspect the reachable hosts
       ansible.builtin.import_tasks: host/inspect_reachable.yml
@@ -32,6 +33,10 @@
     - name: Verify TLS connections between the healthy members
       ansible.builtin.import_tasks: tls/verify.yml
       when: lookup('quorum.etcd.role_value', 'handshakes') | length > 0
+
+    - name: Inspect the clients
+      ansible.builtin.include_tasks: clients/inspect.yml
+      when: etcd_cluster__has_clients
 
     - name: Show the findings
       quorum.etcd.show:

@@ -26,9 +26,15 @@
         - name: Plan
           ansible.builtin.import_tasks: phases/plan.yml
 
+        - name: Plan the clients
+          ansible.builtin.include_tasks: clients/plan.yml
+          when: etcd_cluster__has_clients
+
         # A plan with changes is shown as a diff.
         - name: Report that there is nothing to do
           quorum.etcd.show:
             text: "{{ etcd_cluster__plan.text }}"
           run_once: true
-          when: etcd_cluster__plan is not changed and etcd_cluster__authentication is not changed
+          when:
+            - etcd_cluster__plan is not changed and etcd_cluster__authentication is not changed
+            - not (etcd_cluster__has_clients and etcd_cluster__client_states is changed)

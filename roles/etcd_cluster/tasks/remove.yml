@@ -15,6 +15,10 @@
     - name: Take the lease
       ansible.builtin.import_tasks: lease/take.yml
 
+    - name: Take the member off the clients
+      ansible.builtin.include_tasks: clients/drain.yml
+      when: etcd_cluster__has_clients
+
     - name: Remove the member {{ etcd_cluster__options.member }}
       quorum.etcd.etcd_member:
         name: "{{ etcd_cluster__options.member }}"
@@ -46,6 +50,10 @@
         - name: Wipe the data
           ansible.builtin.include_tasks: host/wipe.yml
           when: etcd_cluster__options.wipe_stale_data and not ansible_check_mode
+
+    - name: Update the clients
+      ansible.builtin.include_tasks: clients/update.yml
+      when: etcd_cluster__has_clients and not ansible_check_mode
 
     - name: Show the summary
       quorum.etcd.show:

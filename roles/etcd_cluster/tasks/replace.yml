@@ -16,6 +16,10 @@
     - name: Plan
       ansible.builtin.import_tasks: phases/plan.yml
 
+    - name: Plan the clients
+      ansible.builtin.include_tasks: clients/plan.yml
+      when: etcd_cluster__has_clients
+
     - name: Install the prerequisites
       ansible.builtin.include_tasks: phases/install.yml
       when: etcd_cluster__phases.install

@@ -34,6 +34,10 @@
           vars:
             etcd_cluster__whole_rotation: true
 
+        - name: Plan the clients
+          ansible.builtin.include_tasks: clients/plan.yml
+          when: etcd_cluster__has_clients
+
         - name: Wait until all members are healthy
           quorum.etcd.etcd_gate:
             state: running
@@ -43,10 +47,8 @@
 
     - name: Show the planned changes
       quorum.etcd.show:
-        text: >-
-          {{ etcd_cluster__certificate_plan.cut_off ~ etcd_cluster__certificate_plan.text
-             or 'Nothing would be changed.' }}
-      changed_when: (etcd_cluster__certificate_plan.cut_off ~ etcd_cluster__certificate_plan.text) | length > 0
+        text: "{{ lookup('quorum.etcd.role_value', 'rotation_text') or 'Nothing would be changed.' }}"
+      changed_when: lookup('quorum.etcd.role_value', 'rotation_text') | length > 0
       run_once: true
       when: ansible_check_mode
 

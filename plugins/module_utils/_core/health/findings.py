@@ -51,6 +51,7 @@ class HealthInputs:
     backups: the scheduled backups of each host.
     unreachable: the names of unreachable hosts.
     handshakes: TLS handshake errors.
+    clients: problems of the cluster's clients.
     silence: the error, if the cluster could not be queried.
     blocked: the reason why the cluster cannot be made to match its inventory group.
     """
@@ -61,6 +62,7 @@ class HealthInputs:
     backups: tuple[HostBackups, ...] = ()
     unreachable: tuple[str, ...] = ()
     handshakes: tuple[str, ...] = ()
+    clients: tuple[str, ...] = ()
     silence: str = ""
     blocked: str = ""
 
@@ -85,6 +87,7 @@ def findings_of(inputs: HealthInputs) -> Findings:
         # Otherwise the member problems already explain the difference.
         member_failures = [f"The cluster and its inventory group differ: {inputs.blocked}."]
     failures = [*member_failures, *inputs.handshakes, *expiry_lines(inputs.expiring), *backup_problems(inputs.backups)]
+    failures += inputs.clients
     warnings = [
         *(one.message for one in inputs.concerns if one.code in _WARNINGS),
         *(_DIFFERENCES[action].format(name=name) for action, name in _differences(inputs) if action in _ALLOWED),

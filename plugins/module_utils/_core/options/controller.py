@@ -11,7 +11,7 @@ import re
 import typing as t
 from dataclasses import dataclass
 
-from .parser import CERTIFICATE_FILES, variables
+from .parser import CERTIFICATE_FILES, REBOOT_HOOKS, variables
 
 _PATHS = variables("backup_dir monitoring_dir restore_from rehearse_from")
 _ARCHIVE = "etcd_cluster_archive"
@@ -42,6 +42,7 @@ def absolute_paths(values: t.Mapping[str, t.Any], controller: Controller) -> dic
 
 def _files(values: t.Mapping[str, t.Any]) -> list[str]:
     names = list(CERTIFICATE_FILES) if uses_certificates(values, "given") else []
+    names += [name for name in REBOOT_HOOKS if values.get(name)]
     is_local = values.get(_ARCHIVE) and not re.match(r"(https?|ftp)://", values[_ARCHIVE])
     if is_local and values.get("etcd_cluster_install_from") == "archive":
         names.append(_ARCHIVE)
@@ -76,9 +77,11 @@ def _group_problems(group: str, controller: Controller) -> t.Iterator[str]:
 
 def _missing_files(values: t.Mapping[str, t.Any], controller: Controller) -> t.Iterator[str]:
     missing = [name for name in _files(values) if not controller.find_file(values[name])]
-    certificates = ", ".join(name for name in missing if name != _ARCHIVE)
+    certificates = ", ".join(name for name in missing if name in CERTIFICATE_FILES)
     if certificates:
         yield f"With etcd_cluster_certificates set to given, set {certificates} to files that exist on the controller."
+    for name in (name for name in missing if name in REBOOT_HOOKS):
+        yield f"{name} is {values[name]}, and there is no such file on the controller. Set it to a file of tasks."
     if _ARCHIVE in missing:
         yield (
             f"{_ARCHIVE} is {values[_ARCHIVE]}, and there is no such file on the controller. Set it to the path of a "

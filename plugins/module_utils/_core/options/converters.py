@@ -132,7 +132,7 @@ def list_of(element: Converter) -> Converter:
 def command(value: t.Any) -> list[str]:
     """An argument list. Text is not split, and arguments are not trimmed."""
     if isinstance(value, str):
-        value = _decode(value.strip()) or []
+        value = decode(value.strip()) or []
     if value is None:
         return []
     if not isinstance(value, (list, tuple)):
@@ -145,7 +145,7 @@ def command(value: t.Any) -> list[str]:
 
 
 def _split(written: str) -> t.Any:
-    decoded = _decode(written)
+    decoded = decode(written)
     if isinstance(decoded, (list, dict)):
         return decoded
     # The shell and the INI parser remove the quotes from ["a","b"].
@@ -157,7 +157,7 @@ def _split(written: str) -> t.Any:
 def dictionary(value: t.Any) -> dict[t.Any, t.Any]:
     if isinstance(value, str):
         written = value.strip()
-        value = _decode(written) if written.startswith("{") else _pairs(written)
+        value = decode(written) if written.startswith("{") else _pairs(written)
     if value is None:
         return {}
     if not isinstance(value, t.Mapping):
@@ -173,7 +173,7 @@ def _pairs(written: str) -> dict[str, str] | str:
     return pairs if len(pairs) == len(parts) else written
 
 
-def _decode(written: str) -> t.Any:
+def decode(written: str) -> t.Any:
     """The value of JSON, which may use single quotes throughout, or the text itself."""
     try:
         # Decimals stay text, so that 1.10 does not become 1.1.

@@ -11,13 +11,14 @@ import typing as t
 from dataclasses import dataclass, replace
 
 from ..config import settings
+from . import clients, validation
 from . import controller as role_controller
-from . import validation
 from .converters import QUOTE_IT
-from .parser import TYPES, Parsed, variables
+from .parser import REBOOT_HOOKS, TYPES, Parsed, variables
 
 _TARGET_VERSION_VARIABLES = {"upgrade": "etcd_cluster_upgrade_to", "downgrade": "etcd_cluster_downgrade_to"}
 _PASSPHRASE = "etcd_cluster_ca_passphrase"
+_ROOT_PASSWORD = "etcd_cluster_root_password"  # noqa: S105
 _MIN_PASSPHRASE_LENGTH = 8
 
 
@@ -48,19 +49,21 @@ _CANCEL_DOWNGRADE = Scope(_LEASE)
 # These work with unreachable hosts. A mistake in an unrelated variable must not block them during an outage.
 _PARTIAL_SCOPES = {
     "status": Scope(_LEASE),
-    "check": Scope(_QUERY),
+    "check": Scope(_QUERY, variables("clients")),
     "backup": Scope(_QUERY, _BACKUP),
     "monitor": Scope(variables("group member_name"), variables("name address client_urls metrics_urls monitoring_dir")),
     "maintain": Scope(_LEASE, variables("compact defrag_threshold defrag_min_size accept wait_timeout service")),
     "remove": Scope(
-        _LEASE, variables("member wipe_stale_data accept wait_timeout service config_dir data_dir wal_dir")
+        _LEASE, variables("member wipe_stale_data accept wait_timeout service config_dir data_dir wal_dir clients")
     ),
 }
 _SCHEDULE = variables("name backup_schedule backup_host_dir backup_host_offsite_command")
 _RESTORE = variables("name forget restore_from restore_again recover_from recover_database_only backup_before_change")
+_REBOOT = (*REBOOT_HOOKS, *variables("reboot_options"))
 # Nothing is deployed on another tool's cluster, so the variables for that do not matter.
 _FOREIGN_SCOPES = {
     "backup": Scope(_QUERY, _BACKUP + _SCHEDULE),
+    "reboot": Scope(_LEASE, _REBOOT + variables("group members accept wait_timeout"), needs_all_hosts=True),
     **dict.fromkeys(
         ("restart", "restore", "recover"),
         Scope(_LEASE, _BACKUP + _RESTORE + variables("group members accept wait_timeout"), needs_all_hosts=True),
@@ -94,9 +97,11 @@ def problems(
     """Every reason to stop before a host is changed. `all_settings` includes the settings of the preset."""
     checked = {name: parsed.values[name] for name in sorted(scope.checked) if name in parsed.values}
     errors = {name: error for name, error in parsed.errors.items() if name in scope.read + scope.checked}
+    found = list(clients.inventory_problems(parsed.values, controller.groups)) if clients.CLIENTS in checked else []
     if not scope.needs_all_hosts:
-        return list(validation.typed_problems(checked, errors))
-    found = [
+        return [*found, *validation.typed_problems(checked, errors)]
+    found += [
+        *(clients.login_problems(checked) if secrets.get(_ROOT_PASSWORD) else ()),
         *role_controller.problems(checked, controller),
         *validation.typed_problems({**checked, validation.ALL_SETTINGS: all_settings}, errors, scope.release),
         *validation.secret_problems(secrets, checked),
@@ -111,6 +116,7 @@ def warnings(scope: Scope, parsed: Parsed, secrets: t.Mapping[str, t.Any]) -> li
     """Warnings about values that the entry point accepts."""
     return [
         *(warning for name, warning in parsed.warnings.items() if name in scope.read + scope.checked),
+        *(clients.login_warnings(parsed.values) if scope.needs_all_hosts and secrets.get(_ROOT_PASSWORD) else ()),
         *settings.deprecations(parsed.values.get(settings.SETTINGS, {}), scope.release),
         *(
             f"{name} is a number and is used as Ansible read it, so 0123 is 83 and 1.10 is 1.1. {QUOTE_IT}"

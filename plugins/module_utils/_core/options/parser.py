@@ -11,8 +11,8 @@ import difflib
 import typing as t
 from dataclasses import dataclass, field
 
+from . import clients, etcd_settings
 from . import converters as types
-from . import etcd_settings
 
 PREFIX = "etcd_cluster_"
 
@@ -22,11 +22,12 @@ def variables(short_names: str) -> tuple[str, ...]:
 
 
 CERTIFICATE_FILES = variables("ca_cert server_cert server_key client_cert client_key peer_ca_cert peer_cert peer_key")
+REBOOT_HOOKS = variables("before_reboot_tasks after_reboot_tasks")
 SECRETS = variables("root_password ca_passphrase")
 _BOOLEANS = """
     tls allow_plaintext remove_unlisted wipe_stale_data compact downgrade_cancel rotate_authorities rotate_ca
     keep_old_authorities keep_old_ca upgrade_take_snapshots hold_packages manage_firewall backup_before_change
-    restore_skip_hash_check recover_database_only backup_rehearse
+    restore_skip_hash_check recover_database_only backup_rehearse pause_rotation
 """
 _INTEGERS = """
     peer_port client_port defrag_threshold ca_days certificate_days renew_before_days backup_keep backup_keep_days
@@ -59,7 +60,9 @@ _TABLE: tuple[tuple[tuple[str, ...], types.Converter], ...] = (
     (variables("certificate_names"), types.list_of(types.address)),
     (variables("backup_offsite_command backup_host_offsite_command"), types.command),
     (variables("settings"), etcd_settings.convert),
-    (variables("unit_settings"), types.dictionary),
+    (variables("unit_settings reboot_options"), types.dictionary),
+    (REBOOT_HOOKS, types.optional_text),
+    (variables("clients"), clients.convert),
 )
 TYPES: t.Mapping[str, types.Converter] = {name: convert for names, convert in _TABLE for name in names}
 # Names that can consist of digits. YAML reads 010 as 8 and 1.10 as 1.1, and the original spelling is lost.
@@ -93,7 +96,8 @@ def parse(defined: t.Container[str], read: t.Callable[[str, t.Mapping[str, t.Any
         except EvaluationError as error:
             parsed.errors[name] = f"{name} cannot be evaluated: {error}"
         except types.ConversionError as error:
-            parsed.errors[name] = f"{name} is {'empty' if raw in ('', None) else repr(raw)}. {error}"
+            shown = "invalid" if name == clients.CLIENTS else "empty" if raw in ("", None) else repr(raw)
+            parsed.errors[name] = f"{name} is {shown}. {error}"
         else:
             if name in _NAMES and value and _has_number(raw):
                 parsed.warnings[name] = f"{name} is not text and is read as {value!r}. {types.QUOTE_IT}"

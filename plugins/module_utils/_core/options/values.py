@@ -30,6 +30,8 @@ _MAX_NAME_LENGTH = 56
 # Certificate timestamps have a four-digit year.
 _MAX_DAYS = 36500
 _DIGEST_LENGTHS = {"md5": 32, "sha1": 40, "sha224": 56, "sha256": 64, "sha384": 96, "sha512": 128}
+_REBOOT_SECONDS = names("connect_timeout post_reboot_delay pre_reboot_delay reboot_timeout")
+_REBOOT_OPTIONS = names("boot_time_command msg reboot_command search_paths test_command")
 
 # Unsuitable for data, or unsafe for the role to chown to the etcd user.
 _SYSTEM_DIRECTORIES = names(
@@ -169,6 +171,14 @@ def _calendar(value: str) -> str:
     return "" if fits_unit_line(value) else "It must be a systemd calendar expression on one line."
 
 
+def _reboot_options(value: t.Mapping[t.Any, t.Any]) -> str:
+    """ansible.builtin.reboot would reject them only after the first hook has run."""
+    if not set(value) <= _REBOOT_SECONDS | _REBOOT_OPTIONS:
+        return f"Its keys must be among {', '.join(sorted(_REBOOT_SECONDS | _REBOOT_OPTIONS))}."
+    wrong = [name for name in value if name in _REBOOT_SECONDS and not re.fullmatch("[0-9]+", str(value[name]))]
+    return f"{wrong[0]} must be a whole number of seconds." if wrong else ""
+
+
 _account = matching(
     r"[A-Za-z_][A-Za-z0-9_.-]{0,30}\$?", "a name of letters, digits, _, . and -, which begins with a letter"
 )
@@ -226,6 +236,7 @@ CHECKS: t.Mapping[str, Check] = {
     "etcd_cluster_wait_timeout": _seconds,
     "etcd_cluster_stall_timeout": _seconds,
     "etcd_cluster_wait_for_run": between(0, 10**6, "It must be a whole number of seconds, 0 or more."),
+    "etcd_cluster_reboot_options": _reboot_options,
     "etcd_cluster_members": matching(r"\S+", "the name of a member"),
     "etcd_cluster_member": matching(r"\S+", "the name of a member"),
     "etcd_cluster_defrag_threshold": between(0, 99, "It must be a percentage from 0 to 99."),

@@ -12,6 +12,7 @@ import re
 import typing as t
 from urllib.parse import urlsplit
 
+from .clients import certificates_to_issue
 from .context import Context, Data, find_named, unique
 
 CA_BY_KIND = {"server": "ca", "peer": "peer-ca", "client": "ca"}
@@ -47,21 +48,24 @@ def _subject_names(context: Context, kind: str) -> list[str]:
 
 
 def certificate_requests(context: Context) -> list[Data]:
-    """The certificates to issue. None has a common name, which etcd would treat as a user name."""
-    requests = []
-    for kind, ca in CA_BY_KIND.items():
-        signer, names = context["ca"]["signers"][ca], _subject_names(context, kind)
-        requests.append(
-            {
-                "kind": kind,
-                "alt_names": [("IP:" if _IP_ADDRESS.fullmatch(name) else "DNS:") + name for name in names],
-                "usage": ["clientAuth"] if kind == "client" else ["serverAuth", "clientAuth"],
-                "ca_cert": f"{context.options['ca_dir']}/{signer}.crt",
-                "ca_key": f"{context.options['ca_dir']}/{signer}.key",
-                "protection": context["ca"]["keys"][signer],
-            }
-        )
-    return requests
+    """The certificates to issue. Those of a member have no common name, which etcd would treat as a user name."""
+    if context["for_clients"]:
+        return [{**_request(context, "client"), **client} for client in certificates_to_issue(context)]
+    return [_request(context, kind) for kind in CA_BY_KIND]
+
+
+def _request(context: Context, kind: str) -> Data:
+    signer, names = context["ca"]["signers"][CA_BY_KIND[kind]], _subject_names(context, kind)
+    return {
+        "kind": kind,
+        "label": kind,
+        "common_name": "",
+        "alt_names": [("IP:" if _IP_ADDRESS.fullmatch(name) else "DNS:") + name for name in names],
+        "usage": ["clientAuth"] if kind == "client" else ["serverAuth", "clientAuth"],
+        "ca_cert": f"{context.options['ca_dir']}/{signer}.crt",
+        "ca_key": f"{context.options['ca_dir']}/{signer}.key",
+        "protection": context["ca"]["keys"][signer],
+    }
 
 
 def required_certificates(context: Context) -> list[Data]:

@@ -22,8 +22,8 @@ from .adoption import adoption_obstacles
 from .context import Data
 from .selection import ADOPT, OPERATIONS, describe, is_unit
 
-_DISTRIBUTION_OPERATIONS = ("status", "check", "backup", "maintain")
-_STARTS_MEMBERS = ("restart", "restore", "recover")
+_DISTRIBUTION_OPERATIONS = ("status", "check", "backup", "maintain", "reboot")
+_STARTS_MEMBERS = ("restart", "reboot", "restore", "recover")
 # The reserved flags whose loss changes how a member runs. The role replaces the others, or needs them only once.
 _SIGNIFICANT = (
     "auto-tls",
@@ -59,6 +59,8 @@ def _warnings(options: Data, instances: t.Sequence[Data]) -> t.Iterator[str]:
             f"No etcd on the host matches the inventory, so the role's defaults apply. It runs {'; '.join(running)}. "
             "Check etcd_cluster_service, etcd_cluster_data_dir and the ports."
         )
+    if options.get("clients") and options["desired"]["is_foreign"]:
+        yield "etcd_cluster_clients is ignored while another tool manages the cluster. See quorum.etcd.adopt."
     if entry_point == ADOPT and instance.get("hooks"):
         yield f"The role's unit will not run the commands in {', '.join(instance['hooks'])}. Keep them in a drop-in."
 

@@ -9,7 +9,21 @@ from __future__ import annotations
 
 import typing as t
 
-from . import adoption, certificates, cluster_checks, files, group, host_checks, pending, requests, sequence, summary
+from . import (
+    adoption,
+    certificates,
+    client_checks,
+    clients,
+    cluster_checks,
+    files,
+    group,
+    host_checks,
+    pending,
+    requests,
+    rotation,
+    sequence,
+    summary,
+)
 from .context import Context
 
 Rule = t.Callable[[Context], t.Any]
@@ -29,6 +43,15 @@ VALUES = _by_name(
     certificates.renewal_handshakes,
     certificates.required_certificates,
     certificates.staged_certificate_checks,
+    client_checks.client_findings,
+    clients.certificates_to_issue,
+    clients.client_accounts,
+    clients.client_password,
+    clients.client_phase,
+    clients.client_request,
+    clients.client_targets,
+    clients.client_updates,
+    clients.has_clients,
     files.backup_config,
     files.inspected_files,
     files.next_trust_mark,
@@ -52,12 +75,18 @@ VALUES = _by_name(
     requests.planned_hosts,
     requests.recovery_hosts,
     requests.survivor,
+    rotation.rotation_steps,
+    rotation.rotation_text,
     sequence.moves,
-    sequence.rotation_steps,
+    summary.client_notes,
+    summary.endpoints_note,
     summary.summary,
 )
 CHECKS = _by_name(
     adoption.adoptable_group,
+    client_checks.client_preflight,
+    client_checks.reachable_clients,
+    client_checks.updated_clients,
     cluster_checks.cluster_preflight,
     cluster_checks.healthy_voters,
     cluster_checks.monitoring_targets,

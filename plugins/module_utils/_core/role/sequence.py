@@ -7,7 +7,11 @@
 
 from __future__ import annotations
 
+import typing as t
+
+from .clients import has_clients
 from .context import Context, Data, find_named
+from .endpoints import endpoints_after
 from .pending import rolling_renewals
 
 _TASK_FILES = {"start": "join", "downgrade": "upgrade"}
@@ -31,13 +35,23 @@ def _planned_moves(context: Context) -> list[Data]:
     if plan["restore"]:
         before = ["save_survivor"] if context.entry_point == "recover" else []
         parallel += [_step(context, action) for action in (*before, "restore", "start_all", "verify_restore")]
-    return parallel + [_member_move(context, move["action"], move["member"]) for move in plan["sequence"]]
+    return parallel + list(_sequence(context))
+
+
+def _sequence(context: Context) -> t.Iterator[Data]:
+    """Clients stop using a running member before it is removed, which would fail their open requests."""
+    sequence = context.plan["sequence"]
+    healthy = [member["id"] for member in context.plan["members"] if member["healthy"]]
+    for index, move in enumerate(sequence):
+        if move["action"] == "remove" and move["member"]["id"] in healthy and has_clients(context):
+            yield {**_step(context, "update_clients"), "endpoints": endpoints_after(context, sequence[: index + 1])}
+        yield _member_move(context, move["action"], move["member"])
 
 
 def _step(context: Context, action: str, name: str = "") -> Data:
     return {
         "action": action,
-        "file": _TASK_FILES.get(action, action),
+        "file": "reboot" if context.entry_point == "reboot" else _TASK_FILES.get(action, action),
         "name": name,
         "host": context.host_of.get(name, ""),
         "label": f"{action} {name}".strip(),
@@ -68,20 +82,3 @@ def _member_move(context: Context, action: str, member: Data) -> Data:
         "is_restarted": name in (*plan["restart"], *plan["start"]),
         "snapshot": find_named(plan["snapshots"], name),
     }
-
-
-def rotation_steps(context: Context) -> list[str]:
-    """The files of tasks/rotation to run. The CA directory shows the stage, so an interrupted rotation resumes."""
-    if context.check_mode:
-        return []
-    if not context.options["rotate_ca"]:
-        # Given certificates may come with new CAs. These, like an extended private CA, need a rolling restart.
-        return ["roll_out" if context.desired["given_certificates"] or context.plan["plan"] else "renew"]
-    drop_old = [] if context.options["keep_old_ca"] else ["replace_ca", "roll_out"]
-    switch = ["roll_out", "switch_ca", "renew", *drop_old]
-    return {
-        "settled": ["create_ca", *switch] if context["certificate_plan"]["has_arrived"] else ["roll_out"],
-        "new_ca_trusted": switch,
-        "new_ca_signs": ["roll_out", *drop_old],
-        "new_ca_takes_over": ["replace_ca", "roll_out"],
-    }[context["ca"]["stage"]]

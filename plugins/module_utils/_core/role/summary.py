@@ -10,12 +10,40 @@ from __future__ import annotations
 import typing as t
 
 from ..discovery.pods import parked_path
+from .clients import inspected, unreachable_clients
 from .context import Context
+from .endpoints import client_endpoints
 
 
 def _backup_location(context: Context) -> t.Iterator[str]:
     if context["backup"]:
         yield f"This run has backed up the cluster to {context['backup']['path']}."
+
+
+def _new_endpoints(context: Context) -> str:
+    others = " that are not in etcd_cluster_clients" if context.options.get("clients") else ""
+    return f"Update the clients{others} to these endpoints: {','.join(client_endpoints(context))}"
+
+
+def endpoints_note(context: Context) -> str:
+    """Empty unless this run has changed the members of an existing cluster."""
+    actions = {move["action"] for move in context.plan["plan"]}
+    return _new_endpoints(context) if actions & {"promote", "remove"} and not context.check_mode else ""
+
+
+def client_notes(context: Context) -> str:
+    """What an update of the clients has left undone."""
+    notes = [
+        f"{label} is unreachable. Run quorum.etcd.deploy when it is back." for label in unreachable_clients(context)
+    ]
+    if not context.desired["private_ca"]:
+        notes += [
+            f"Install a new certificate for {target['label']} as client.crt and client.key in {target['dest']}: "
+            f"{state['due']}."
+            for target, state in inspected(context)
+            if state.get("due")
+        ]
+    return "\n".join(notes)
 
 
 def _backup(context: Context) -> t.Iterator[str]:
@@ -68,17 +96,26 @@ def _remove(context: Context) -> t.Iterator[str]:
             f"{name} is no longer a member. Remove its host from the group {context.options['group']}, or the next "
             f"deploy {outcome}."
         )
+    if context["removal"]["changed"] and not context.check_mode:
+        yield _new_endpoints(context)
     meant = context.results("options").get(name, {}).get("member_name", name)
     if meant != name and not context["removal"]["changed"]:
         yield f"Nothing was removed: {name} is an inventory hostname. Did you mean the member {meant}?"
 
 
 def _rotate_certificates(context: Context) -> t.Iterator[str]:
-    if context["ca"]["stage"] == "new_ca_signs":
+    if context["ca"]["stage"] == "new_ca_trusted":
         yield (
-            "Both the old and the new CAs are trusted, and the new CAs sign. Issue your clients certificates from the "
-            f"new CAs ({context.options['ca_dir']}/new-signing), then run the playbook again without "
-            "etcd_cluster_keep_old_ca."
+            f"Both the old and the new CAs are trusted, and the old CAs sign. Copy {context.desired['pki']}/ca.crt "
+            "from a member to every client that is not in etcd_cluster_clients, and reload those clients. Then run "
+            "the playbook again with etcd_cluster_keep_old_ca instead of etcd_cluster_pause_rotation."
+        )
+    elif context["ca"]["stage"] == "new_ca_signs":
+        pauses = [f"etcd_cluster_{name}" for name in ("keep_old_ca", "pause_rotation") if context.options[name]]
+        yield (
+            "Both the old and the new CAs are trusted, and the new CAs sign. Issue every client that is not in "
+            f"etcd_cluster_clients a certificate from {context.options['ca_dir']}/new-signing/ca.crt, then run the "
+            f"playbook again without {' and '.join(pauses)}."
         )
     elif not context["ca_requests"]:
         yield "This run finished an earlier rotation and created no new CAs. Run it again to replace the current CAs."

@@ -173,11 +173,12 @@ class HostCertificates:
 
 @dataclass(frozen=True)
 class Intent:
-    """The renewal scope, and whether to stop before the old CAs are dropped."""
+    """The renewal scope, and whether to stop before the old CAs are dropped or, with `pause`, before the new sign."""
 
     is_private: bool = True
     renew: str = DUE
     keep_old_ca: bool = False
+    pause: bool = False
 
 
 @dataclass(frozen=True)
@@ -317,7 +318,7 @@ def plan_certificates(
     has_arrived = all(plan.has_arrived for plan in plans)
     return CertificatePlan(
         plans,
-        restarts_all=intent.renew == ROTATE_CA and _restarts_all(ca.stage, has_arrived, intent.keep_old_ca),
+        restarts_all=intent.renew == ROTATE_CA and _restarts_all(ca.stage, has_arrived, intent),
         text=_text(ca.stage, hosts, plans, intent),
         renew=intent.renew,
         is_private=intent.is_private,
@@ -400,9 +401,11 @@ def _plan_host(ca: CaState, host: HostCertificates, intent: Intent) -> HostPlan:
     return HostPlan(host.name, installs_ca, renews, has_arrived, host.serves_tls, host.serves_unusable, host.reasons)
 
 
-def _restarts_all(stage: str, has_arrived: bool, keep_old_ca: bool) -> bool:
+def _restarts_all(stage: str, has_arrived: bool, intent: Intent) -> bool:
     """A run that only finishes an earlier rotation creates no CA and restarts only outdated members."""
-    return has_arrived if stage == SETTLED else not (stage == SIGNING and keep_old_ca)
+    if stage == SETTLED:
+        return has_arrived
+    return stage == TAKING_OVER or not (intent.pause or (stage == SIGNING and intent.keep_old_ca))
 
 
 def _installed_files(host: HostCertificates, read: Reader) -> TlsFiles:
@@ -511,11 +514,13 @@ def _steps(
     if intent.renew != ROTATE_CA:
         is_outdated = any(host.is_running and host.outdated for host in hosts)
         return (_TRUST_GIVEN, *renew_due) if is_outdated and not intent.is_private else renew_due
-    drop = () if intent.keep_old_ca else (_TRUST_NEW,)
-    if stage == SETTLED and all(plan.has_arrived for plan in plans):
-        return (_CREATE, _TRUST_BOTH, _RENEW_ALL, *drop)
+    drop = () if intent.keep_old_ca or intent.pause else (_TRUST_NEW,)
+    switch = () if intent.pause else (_RENEW_ALL, *drop)
+    has_arrived = all(plan.has_arrived for plan in plans)
+    if stage == SETTLED and has_arrived:
+        return (_CREATE, _TRUST_BOTH, *switch)
     return {
-        TRUSTED: (_TRUST_BOTH, _RENEW_ALL, *drop),
+        TRUSTED: renew_due if has_arrived and intent.pause else (_TRUST_BOTH, *switch),
         SIGNING: (*renew_due, *drop),
         TAKING_OVER: (*renew_due, _TRUST_NEW),
         SETTLED: (*renew_due, _TRUST_NEW),

@@ -3,20 +3,21 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Starts and stops a static pod through the kubelet, without changing the content of its manifest."""
+"""Starts and stops a static pod through the kubelet."""
 
 from __future__ import annotations
 
 import contextlib
 import os
 import signal
+import stat
 import time
 import typing as t
 
 from ..._client.errors import RESTART_FAILED, EtcdError
 from ..._core.discovery.pods import parked_path
 from ..discovery.processes import database_holder, pids_of
-from ..host.host_files import sync_directory
+from ..host.host_files import Access, File, ensure_files, sync_directory
 from ..host.service import Service
 
 _POLL_SECONDS = 0.1
@@ -29,6 +30,11 @@ def _pid_of(program: str) -> int:
 
 def kubelet_runs() -> bool:
     return bool(_pid_of("kubelet"))
+
+
+def _require_kubelet() -> None:
+    if not kubelet_runs():
+        raise EtcdError(RESTART_FAILED, "no kubelet is running, so the pod would not start again", next_step=_NEXT_STEP)
 
 
 class StaticPod:
@@ -56,11 +62,19 @@ class StaticPod:
 
     def restart(self, seconds: float) -> None:
         """The kubelet replaces a process that exits, so an interrupted restart cannot leave the pod stopped."""
-        if not kubelet_runs():
-            raise EtcdError(
-                RESTART_FAILED, "no kubelet is running, so etcd would not start again", next_step=_NEXT_STEP
-            )
+        _require_kubelet()
         old = self._terminate()
+        self._wait(lambda: self._pid() not in (0, old), "restart", seconds)
+
+    def replace(self, manifest: str, seconds: float) -> None:
+        """Writes a new manifest, and waits until the kubelet has replaced the process."""
+        _require_kubelet()
+        directory, name = os.path.split(self._manifest)
+        # The kubelet ignores only hidden files.
+        old, hidden, found = self._pid(), f"{directory}/.{name}.new", os.stat(self._manifest)
+        access = Access(str(found.st_uid), str(found.st_gid), stat.S_IMODE(found.st_mode))
+        ensure_files([], [File(hidden, manifest.encode("utf-8"), access)])
+        self._rename(hidden, self._manifest)
         self._wait(lambda: self._pid() not in (0, old), "restart", seconds)
 
     def _pid(self) -> int:

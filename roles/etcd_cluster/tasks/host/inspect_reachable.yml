@@ -15,6 +15,7 @@
     backup_timer: "{{ etcd_cluster__desired.backup_timer_file }}"
     backup_dir: "{{ etcd_cluster__options.backup_host_dir }}"
     files: ["{{ etcd_cluster__desired.backup_config_file }}"]
+    read: "{{ etcd_cluster__desired.bundle_files[:1] }}"
   register: etcd_cluster__observed
   ignore_unreachable: true
 

@@ -23,6 +23,14 @@
   ansible.builtin.import_tasks: "{{ role_path }}/tasks/tls/verify.yml"
   when: not ansible_check_mode
 
+- name: Create the users and roles of the clients
+  ansible.builtin.include_tasks: clients/accounts.yml
+  when: not ansible_check_mode and lookup('quorum.etcd.role_value', 'client_accounts') | length > 0
+
+- name: Update the clients before they must log in
+  ansible.builtin.include_tasks: clients/update.yml
+  when: lookup('quorum.etcd.role_value', 'client_phase') == 'before'
+
 # After the moves, so that no member joins while users and roles are incomplete.
 - name: Enable authentication
   quorum.etcd.etcd_authentication:
@@ -34,6 +42,16 @@
   when:
     - etcd_cluster__root_password | length > 0
     - etcd_cluster__desired.manages_authentication and not ansible_check_mode
+
+- name: Update the clients
+  ansible.builtin.include_tasks: clients/update.yml
+  when: lookup('quorum.etcd.role_value', 'client_phase') == 'after'
+
+- name: Show the new endpoints
+  quorum.etcd.show:
+    text: "{{ lookup('quorum.etcd.role_value', 'endpoints_note') }}"
+  run_once: true
+  when: lookup('quorum.etcd.role_value', 'endpoints_note') | length > 0
 
 # Last, so that the test backup runs in the final configuration and its failure leaves nothing else undone.
 - name: Update the backup schedule

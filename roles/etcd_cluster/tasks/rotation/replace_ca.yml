@@ -1,4 +1,9 @@
 ---
+- name: Check that no client would be locked out
+  quorum.etcd.role_check:
+    name: reachable_clients
+  run_once: true
+
 - name: Renew the lease
   ansible.builtin.import_tasks: "{{ role_path }}/tasks/lease/renew.yml"
 

@@ -1,5 +1,5 @@
 ---
-# The CA keys never leave the CA host. Each member gets its own keys over the Ansible connection.
+# The CA keys never leave the CA host. Each host gets its own keys over the Ansible connection.
 - name: Issue the certificates
   delegate_to: "{{ etcd_cluster__desired.ca_host }}"
   become: "{{ etcd_cluster__desired.ca_is_remote }}"
@@ -14,7 +14,7 @@
       loop_control: &each_request
         loop_var: etcd_cluster__item
         index_var: etcd_cluster__index
-        label: "{{ etcd_cluster__item.kind }}"
+        label: "{{ etcd_cluster__item.label }}"
       register: etcd_cluster__keys
       no_log: true
 
@@ -23,6 +23,7 @@
         privatekey_content: "{{ etcd_cluster__keys.results[etcd_cluster__index].privatekey }}"
         organization_name: "{{ etcd_cluster__options.name }}"
         organizational_unit_name: "{{ etcd_cluster__item.kind }}"
+        common_name: "{{ etcd_cluster__item.common_name or omit }}"
         subject_alt_name: "{{ etcd_cluster__item.alt_names or omit }}"
         use_common_name_for_san: false
         key_usage: [digitalSignature, keyEncipherment]

@@ -6,6 +6,7 @@
     private: "{{ etcd_cluster__desired.private_ca }}"
     renew: "{{ etcd_cluster__desired.renew }}"
     keep_old_ca: "{{ etcd_cluster__options.keep_old_ca }}"
+    pause: "{{ etcd_cluster__options.pause_rotation }}"
     elsewhere: "{{ etcd_cluster__ca.elsewhere }}"
   register: etcd_cluster__certificate_plan
   run_once: true

@@ -8,6 +8,7 @@ etcd_cluster__desired: "{{ etcd_cluster__options.desired }}"
 etcd_cluster__pending: "{{ lookup('quorum.etcd.role_value', 'pending') }}"
 etcd_cluster__phases: "{{ lookup('quorum.etcd.role_value', 'phases') }}"
 etcd_cluster__backup_schedule: "{{ lookup('quorum.etcd.role_value', 'backup_schedule') }}"
+etcd_cluster__has_clients: "{{ lookup('quorum.etcd.role_value', 'has_clients') }}"
 
 etcd_cluster__group: "{{ lookup('quorum.etcd.role_value', 'group') }}"
 etcd_cluster__query_host: "{{ lookup('quorum.etcd.role_value', 'query_host') }}"

@@ -4,6 +4,7 @@
 # The parser checks the secrets but does not return them, so that no task result contains them.
 etcd_cluster__root_password: "{{ etcd_cluster_root_password | default('', true) | string }}"
 etcd_cluster__ca_passphrase: "{{ etcd_cluster_ca_passphrase | default('', true) | string }}"
+etcd_cluster__raw_clients: "{{ etcd_cluster_clients }}"
 
 # Parts of the defaults. The parser evaluates them with parsed values, Ansible's argument validation with raw ones.
 etcd_cluster__true: ["true", "t", "yes", "y", "on", "1", "1.0"]

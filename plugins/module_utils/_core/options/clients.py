@@ -1,0 +1,185 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Parses and checks etcd_cluster_clients. No message quotes a value, because the list may contain passwords."""
+
+from __future__ import annotations
+
+import re
+import shlex
+import typing as t
+
+from ..config.client_config import GENERIC, KUBE_APISERVER, PATRONI
+from ..config.environment import is_one_line
+from ..config.spelling import nearest
+from . import converters as types
+from .converters import ConversionError
+from .values import CHECKS, is_below
+
+Client = t.Dict[str, t.Any]
+CLIENTS = "etcd_cluster_clients"
+_SHELL_SYNTAX = re.compile(r"[0-9]?[<>].*|[|&]+|.*;|.*[$`].*")
+
+
+def _matching(pattern: str, expected: str, default: str = "") -> types.Converter:
+    def convert(value: t.Any) -> str:
+        text = types.text(value) or default
+        if not re.fullmatch(pattern, text):
+            raise ConversionError(f"It must be {expected}.")
+        return text
+
+    return convert
+
+
+def _name(value: t.Any) -> str:
+    expected = "a name other than root, of at most 64 letters, digits and . _ @ -"
+    return str(_matching(r"(?!root$)[A-Za-z0-9][A-Za-z0-9_.@-]{0,63}", expected)(value))
+
+
+def _hosts(value: t.Any) -> list[str]:
+    if value is None:
+        raise ConversionError("It must be an inventory group, or a list of groups and hosts.")
+    return list(types.list_of(types.text)(value))
+
+
+def _path(value: t.Any) -> str:
+    path = types.text(value)
+    problem = CHECKS["etcd_cluster_config_dir"](path)
+    if problem:
+        raise ConversionError(problem)
+    return path.rstrip("/")
+
+
+def _prefixes(value: t.Any) -> list[str]:
+    """A prefix is not split or trimmed, because a key may contain any character."""
+    prefixes = [] if value is None else value if isinstance(value, list) else [value]
+    if not all(isinstance(prefix, str) for prefix in prefixes):
+        raise ConversionError(f"It must be a list of key prefixes. {types.QUOTE_IT}")
+    return list(dict.fromkeys(prefixes))
+
+
+def _password(value: t.Any) -> str:
+    if not (value is None or (isinstance(value, str) and is_one_line(value))):
+        raise ConversionError(f"It must be text on one line. {types.QUOTE_IT}")
+    return value or ""
+
+
+def _command(value: t.Any) -> list[str]:
+    if not isinstance(value, str) or value.lstrip().startswith("["):
+        return types.command(value)
+    try:
+        is_shell = any(_SHELL_SYNTAX.fullmatch(word) for word in shlex.split(value, posix=False) if word[0] != "'")
+        arguments = shlex.split(value)
+    except ValueError:
+        raise ConversionError("It has an unclosed quote or a trailing backslash.") from None
+    if is_shell:
+        raise ConversionError("It runs without a shell. For shell syntax, write it as a list: [sh, -c, COMMAND].")
+    return types.command(arguments)
+
+
+_FIELDS: t.Mapping[str, types.Converter] = {
+    "name": _name,
+    "type": lambda value: types.choice(GENERIC, KUBE_APISERVER, PATRONI)(value or GENERIC),
+    "hosts": _hosts,
+    "dest": _path,
+    "owner": _matching(r"[A-Za-z0-9_][A-Za-z0-9_.-]*\$?", "the name or ID of a user", default="root"),
+    "prefixes": _prefixes,
+    "password": _password,
+    "reload_command": _command,
+    "health_command": _command,
+    "manifest": lambda value: _path(value) if value else "",
+}
+
+
+def _client(position: int, entry: t.Any) -> Client:
+    if not isinstance(entry, t.Mapping):
+        raise ConversionError(f"Client {position} must be a dictionary with name, hosts and dest.")
+    for key in sorted(set(map(str, entry)) - set(_FIELDS)):
+        near = nearest(key, _FIELDS)
+        advice = f"Did you mean {near}?" if near else f"The keys are {', '.join(_FIELDS)}."
+        raise ConversionError(f"Client {position} has an unknown key. {advice}")
+    client: Client = {}
+    for key, converter in _FIELDS.items():
+        try:
+            client[key] = converter(entry.get(key))
+        except ConversionError as error:
+            raise ConversionError(f"Correct {key} of client {client.get('name', position)}. {error}") from None
+    for problem in _conflicts(client):
+        raise ConversionError(f"Client {client['name']}: {problem}")
+    return client
+
+
+def _conflicts(client: Client) -> t.Iterator[str]:
+    if client["type"] == KUBE_APISERVER and client["password"]:
+        yield "kube-apiserver cannot log in with a password. Remove it; the certificate identifies the client."
+    if client["manifest"] and client["type"] != KUBE_APISERVER:
+        yield "manifest needs type: kube-apiserver."
+    if client["manifest"] and (client["reload_command"] or not client["health_command"]):
+        yield "the kubelet restarts a static pod. With manifest, set health_command and omit reload_command."
+
+
+def _clients(value: t.Any) -> list[Client]:
+    entries = types.decode(value.strip()) if isinstance(value, str) else value
+    if not isinstance(entries or [], list):
+        raise ConversionError("It must be a list of clients, each with name, hosts and dest.")
+    clients = [_client(position, entry) for position, entry in enumerate(entries or [], 1)]
+    names = [client["name"] for client in clients]
+    for name in (name for name in names if names.count(name) > 1):
+        raise ConversionError(f"Two clients are named {name}. Give each a unique name.")
+    return clients
+
+
+def convert(value: t.Any) -> list[Client]:
+    """The clients with `has_password` in place of `password`, so that a task may return them."""
+    clients = _clients(value)
+    for client in clients:
+        client["has_password"] = bool(client.pop("password"))
+    return clients
+
+
+def passwords(value: t.Any) -> dict[str, str]:
+    return {client["name"]: client["password"] for client in _clients(value)}
+
+
+def hosts_of(client: Client, groups: t.Mapping[str, t.Sequence[str]]) -> list[str]:
+    return list(dict.fromkeys(host for name in client["hosts"] for host in groups.get(name, [name])))
+
+
+def inventory_problems(values: t.Mapping[str, t.Any], groups: t.Mapping[str, t.Sequence[str]]) -> t.Iterator[str]:
+    members = groups.get(values.get("etcd_cluster_group", ""), ())
+    reserved = [f"{values.get('etcd_cluster_config_dir')}/pki", str(values.get("etcd_cluster_data_dir"))]
+    owners: dict[tuple[str, str], str] = {}
+    for client in values.get(CLIENTS, ()):
+        name, dest = client["name"], client["dest"]
+        for host in hosts_of(client, groups):
+            other = owners.setdefault((host, dest), name)
+            if host != "localhost" and host not in groups["all"]:
+                yield f"The client {name} names {host}, which is neither a group nor a host of the inventory."
+            elif other != name:
+                yield f"The clients {other} and {name} share {dest} on {host}. Give each its own dest."
+            elif host in members and any(is_below(dest, directory) for directory in reserved):
+                yield f"{dest} on {host} belongs to etcd. Give the client {name} another dest."
+
+
+def login_problems(values: t.Mapping[str, t.Any]) -> t.Iterator[str]:
+    """The clients that could not log in once authentication is enabled."""
+    for client in values.get(CLIENTS, ()):
+        if client["has_password"]:
+            continue
+        if client["type"] == PATRONI:
+            yield (
+                f"The client {client['name']} needs a password. Patroni uses etcd's JSON gateway, which does not "
+                "accept a certificate's common name as the user."
+            )
+        elif not values.get("etcd_cluster_tls"):
+            yield f"The client {client['name']} cannot log in. Give it a password, or enable etcd_cluster_tls."
+
+
+def login_warnings(values: t.Mapping[str, t.Any]) -> t.Iterator[str]:
+    for client in (client for client in values.get(CLIENTS, ()) if not client["prefixes"]):
+        yield (
+            f"The client {client['name']} has no prefixes, so the role creates no etcd user for it. Set its prefixes, "
+            "or create the user with quorum.etcd.etcd_user."
+        )

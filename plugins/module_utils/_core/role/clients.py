@@ -1,0 +1,145 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The work for etcd_cluster_clients. A target is one client on one of its hosts."""
+
+from __future__ import annotations
+
+from ..config import client_config
+from ..config.client_config import CA_FILE, CERTIFICATE_FILE, KEY_FILE, KUBE_APISERVER, ClientConfig
+from ..options.clients import hosts_of, passwords
+from .context import Context, Data
+from .endpoints import client_endpoints
+
+
+def managed_clients(context: Context) -> list[Data]:
+    """The role has neither the CA nor the membership of another tool's cluster under its control."""
+    is_foreign = any(options.get("desired", {}).get("is_foreign") for options in context.results("options").values())
+    return [] if is_foreign else list(context.options.get("clients", ()))
+
+
+def client_targets(context: Context) -> list[Data]:
+    return [
+        {**client, "host": host, "label": f"{client['name']} on {host}"}
+        for client in managed_clients(context)
+        for host in hosts_of(client, context.variables["groups"])
+    ]
+
+
+def has_clients(context: Context) -> bool:
+    return bool(context.options.get("clients") and managed_clients(context))
+
+
+def inspected(context: Context) -> list[tuple[Data, Data]]:
+    """Each target with its result of the last inspection."""
+    return list(zip(client_targets(context), context["client_states"].get("results", ())))
+
+
+def unreachable_clients(context: Context) -> list[str]:
+    return [target["label"] for target, state in inspected(context) if state.get("unreachable")]
+
+
+def _config(context: Context, target: Data) -> ClientConfig:
+    password = passwords(context["raw_clients"])[target["name"]] if target["has_password"] else ""
+    return ClientConfig(target["name"], target["type"], target["dest"], tuple(client_endpoints(context)), password)
+
+
+def _changes_certificates(context: Context) -> bool:
+    """`remove` changes only the endpoints, so that it needs no CA."""
+    return bool(context.options["tls"]) and context.entry_point != "remove"
+
+
+def _bundle(context: Context) -> str:
+    if context.entry_point != "check":
+        return str(context["ca"]["bundles"]["ca"])
+    # A health check has no access to the CA directory, but the members have the same bundle.
+    bundles = (text for result in context.reachable.values() for text in result["contents"].values())
+    return next(filter(None, bundles), "")
+
+
+def client_request(context: Context) -> Data:
+    """The options of client_files for the current target. It has a new certificate if `issued` gives its index."""
+    target = context["client"]
+    config = _config(context, target)
+    settings = config.files() if config.endpoints else {}
+    files, secrets = ({}, settings) if config.password else (settings, {})
+    if _changes_certificates(context) and _bundle(context):
+        files[CA_FILE] = _bundle(context)
+    if target.get("issued") is not None:
+        files[CERTIFICATE_FILE] = context["signed"]["results"][target["issued"]]["certificate"]
+        secrets[KEY_FILE] = context["keys"]["results"][target["issued"]]["privatekey"]
+    return {
+        "files": files,
+        "secrets": secrets,
+        # An API server reads its certificate for each connection.
+        "live_files": [CERTIFICATE_FILE, KEY_FILE] if target["type"] == KUBE_APISERVER else [],
+        "flags": config.api_server_flags() if config.endpoints else {},
+        "certificate": _requirements(context, config) if _changes_certificates(context) else None,
+    }
+
+
+def _requirements(context: Context, config: ClientConfig) -> Data:
+    required = {"renew_before_days": context.options["renew_before_days"]}
+    if context.entry_point == "check":
+        healthy = [member for member in context["status"].get("members", ()) if member["healthy"]]
+        addresses = {url.partition("://")[2] for member in healthy for url in member["client_urls"]}
+        urls = [url for url in config.endpoints if url.startswith("https:") and url.partition("://")[2] in addresses]
+        return {**required, "accepted_by": urls}
+    if not context.desired["private_ca"]:
+        return required
+    return {**required, "ca": context["ca"]["signing"].get("ca", ""), "common_name": config.common_name}
+
+
+def client_updates(context: Context) -> list[Data]:
+    """The targets to update, in order. One whose reload failed is first, so that a second one is not taken down."""
+    issues = context.desired["private_ca"] and _changes_certificates(context)
+    updates: list[Data] = []
+    issued = 0
+    for target, state in inspected(context):
+        if state.get("unreachable") or (context.entry_point == "remove" and not state["installed"]):
+            continue
+        if issues and (state["due"] or context.desired["renew"] == "all"):
+            updates.append({**target, "issued": issued, "interrupted": state["interrupted"]})
+            issued += 1
+        elif state["changed_paths"] or state["interrupted"]:
+            updates.append({**target, "issued": None, "interrupted": state["interrupted"]})
+    return sorted(updates, key=lambda update: not update["interrupted"])
+
+
+def certificates_to_issue(context: Context) -> list[Data]:
+    """The label and common name of each new client certificate, in the order of `issued`."""
+    due = sorted((one for one in client_updates(context) if one["issued"] is not None), key=lambda one: one["issued"])
+    return [{"label": one["label"], "common_name": _config(context, one).common_name} for one in due]
+
+
+def client_accounts(context: Context) -> list[Data]:
+    """The clients that get an etcd user and a role of their name."""
+    return [
+        {"name": client["name"], "permissions": client_config.permissions(client["type"], client["prefixes"])}
+        for client in managed_clients(context)
+        if client["prefixes"]
+    ]
+
+
+def client_password(context: Context) -> str:
+    return passwords(context["raw_clients"])[context["client"]["name"]]
+
+
+def client_phase(context: Context) -> str:
+    """When to update the clients: `before` or `after` authentication is enabled, or empty for not at all."""
+    if context.check_mode or not has_clients(context):
+        return ""
+    if context.entry_point == "main" and not (context.plan["plan"] or client_updates(context)):
+        return ""
+    # Running clients need their credentials first. New ones must not write before, or the cluster would count as used.
+    return "before" if "would_lock_out_clients" in context.options["accept"] else "after"
+
+
+def trusts_old_ca(context: Context) -> bool:
+    """Whether a client has not finished the last stage of a CA rotation."""
+    states = (one for one in inspected(context) if one[1].get("installed"))
+    return any(
+        state["interrupted"] or f"{target['dest']}/{CA_FILE}" in state["changed_paths"] for target, state in states
+    )

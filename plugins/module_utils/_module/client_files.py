@@ -1,0 +1,87 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""client_files: from its parameters to its return values."""
+
+from __future__ import annotations
+
+import os
+import time
+import typing as t
+
+from .._client.errors import PREFLIGHT_FAILED, EtcdError
+from .._core.config.client_config import CA_FILE, CERTIFICATE_FILE, ENVIRONMENT_FILE
+from .._operations.clients.certificate import handshake_problem, renewal_reason, would_lose_trust
+from .._operations.clients.delivery import Client, Delivery
+from .._operations.host.host_files import HostFileProblem
+from .arguments import VERBATIM
+from .etcd_host_files import diff_of
+from .results import Result
+
+_WORDS = {"type": "list", "elements": "str", "default": [], **VERBATIM}
+OPTIONS: dict[str, t.Any] = {
+    "dest": {"type": "path", "required": True},
+    "owner": {"type": "str", "default": "root"},
+    "files": {"type": "dict", "default": {}, **VERBATIM},
+    "secrets": {"type": "dict", "default": {}, "no_log": True, **VERBATIM},
+    "live_files": _WORDS,
+    "reload_command": _WORDS,
+    "health_command": _WORDS,
+    "manifest": {"type": "path"},
+    "flags": {"type": "dict", "default": {}, **VERBATIM},
+    "certificate": {
+        "type": "dict",
+        "options": {
+            "ca": {"type": "str", "default": "", **VERBATIM},
+            "common_name": {"type": "str", **VERBATIM},
+            "renew_before_days": {"type": "float", "default": 30.0},
+            "accepted_by": _WORDS,
+        },
+    },
+    "request_timeout": {"type": "float", "default": 5.0},
+    "wait_timeout": {"type": "float", "default": 120.0},
+}
+
+
+def deliver(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
+    """Raises EtcdError."""
+    dest, files, secrets = params["dest"], params["files"], params["secrets"]
+    for name in (name for name in (*files, *secrets) if "/" in name):
+        raise EtcdError(PREFLIGHT_FAILED, f"{name} is not a file name", next_step="Put the directory in dest.")
+    reload = {name: params[name] for name in ("live_files", "reload_command", "health_command", "flags")}
+    client = Client(dest, params["owner"], files, secrets, manifest=params["manifest"] or "", **reload)
+    try:
+        found = {"installed": os.path.exists(f"{dest}/{ENVIRONMENT_FILE}"), **_certificate(params)}
+        delivery = Delivery(client)
+        warning = "" if check_mode else delivery.apply(params["wait_timeout"])
+    except HostFileProblem as problem:
+        cause, _dot, next_step = str(problem).rpartition(". ")
+        raise EtcdError(PREFLIGHT_FAILED, cause, next_step=f"{next_step}.") from problem
+    except OSError as error:
+        message = f"cannot access {error.filename}: {error.strerror}"
+        raise EtcdError(PREFLIGHT_FAILED, message, next_step="Check the path, and run the task with become.") from error
+    renews = [f"{dest}/{CERTIFICATE_FILE} needs a new certificate: {found['due']}."] if found["due"] else []
+    notes = [*renews, *(["The client is reloaded."] if delivery.needs_reload else [])]
+    return {
+        **found,
+        "changed": bool(delivery.differences or delivery.needs_reload or (check_mode and found["due"])),
+        "changed_paths": list(dict.fromkeys(one.path for one in delivery.differences)),
+        "interrupted": delivery.was_interrupted,
+        "reloaded": delivery.needs_reload and not warning,
+        "diff": [*map(diff_of, delivery.differences), *({"prepared": note + "\n"} for note in notes)],
+        "warnings": [warning] if warning else [],
+    }
+
+
+def _certificate(params: t.Mapping[str, t.Any]) -> Result:
+    dest, wanted, bundle = params["dest"], params["certificate"], params["files"].get(CA_FILE)
+    if wanted is None:
+        return {"due": "", "loses_trust": False, "tls_problem": ""}
+    urls = wanted["accepted_by"]
+    return {
+        "due": renewal_reason(dest, wanted["ca"], wanted["common_name"], wanted["renew_before_days"], time.time()),
+        "loses_trust": bool(bundle) and would_lose_trust(dest, bundle),
+        "tls_problem": handshake_problem(dest, urls, params["request_timeout"]) if urls else "",
+    }

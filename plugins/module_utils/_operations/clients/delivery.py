@@ -1,0 +1,144 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Installs a client's files on its host, and reloads the client."""
+
+from __future__ import annotations
+
+import os
+import pwd
+import time
+import typing as t
+from dataclasses import dataclass
+
+from ..._client.errors import PREFLIGHT_FAILED, RESTART_FAILED, EtcdError
+from ..._core.config.client_config import manifest_problem, with_flags
+from ..host.file_facts import text_of
+from ..host.host_files import Access, Difference, Directory, File, ensure_files
+from ..host.user_command import run_user_command
+from ..service.static_pod import StaticPod
+
+# Exists from before the first file changes until the client has been reloaded.
+RELOAD_MARKER = ".reload-pending"
+_FIRST_DELIVERY = "first delivery\n"
+_POLL_SECONDS = 0.5
+_IF_SLOW = "Check the client, or raise the wait timeout"
+
+
+@dataclass(frozen=True)
+class Client:
+    """`contents` and `secrets` are by file name. The client reads its `live_files` again without a reload."""
+
+    directory: str
+    owner: str
+    contents: t.Mapping[str, str]
+    secrets: t.Mapping[str, str]
+    live_files: t.Sequence[str]
+    reload_command: t.Sequence[str]
+    health_command: t.Sequence[str]
+    manifest: str
+    flags: t.Mapping[str, str]
+
+
+class Delivery:
+    """Observes the host when it is created. Raises EtcdError, HostFileProblem and OSError."""
+
+    def __init__(self, client: Client) -> None:
+        self._client = client
+        self._files = _files(client)
+        self._marker = f"{client.directory}/{RELOAD_MARKER}"
+        self._manifest, self._new_manifest = _manifests(client)
+        exists = os.path.isdir(client.directory)
+        self._directories = [] if exists else [Directory(client.directory, _own_access(0o755))]
+        self.differences = ensure_files(self._directories, self._files, check=True)
+        if self._manifest != self._new_manifest:
+            self.differences += (Difference(client.manifest, self._manifest, self._new_manifest, is_content=True),)
+        marker = text_of(self._marker)
+        is_new = not any(os.path.lexists(file.path) for file in self._files)
+        self._is_first = not self._manifest and (marker == _FIRST_DELIVERY if marker else is_new)
+        self.was_interrupted = marker is not None
+        live = {f"{client.directory}/{name}" for name in client.live_files}
+        is_stale = self.was_interrupted or any(one.path not in live for one in self.differences)
+        self.needs_reload = is_stale and bool(client.reload_command or self._manifest)
+
+    def apply(self, seconds: float) -> str:
+        """Returns a warning, or an empty string."""
+        # A client gets its first files before it is installed, so it need not be there to reload.
+        is_optional = self.needs_reload and self._is_first and not self._is_healthy(seconds)
+        text = _FIRST_DELIVERY if self._is_first else "update\n"
+        marker = [File(self._marker, text.encode(), _own_access(0o644))] if self.needs_reload else []
+        ensure_files(self._directories, marker)
+        ensure_files([], self._files)
+        problem = self._reload(seconds) if self.needs_reload else None
+        if self.needs_reload and not (problem or is_optional):
+            problem = self._wait_until_healthy(seconds)
+        if problem and not is_optional:
+            raise EtcdError(
+                RESTART_FAILED,
+                f"the files in {self._client.directory} are installed, but {problem.rstrip('.')}",
+                next_step="Check the client's log, then run this again. It reloads this host first.",
+            )
+        if os.path.lexists(self._marker):
+            os.unlink(self._marker)
+        return f"The first files in {self._client.directory} are installed, but {problem}" if problem else ""
+
+    def _reload(self, seconds: float) -> str | None:
+        if not self._manifest:
+            return run_user_command(self._client.reload_command, seconds, _IF_SLOW)
+        pod = StaticPod(self._client.manifest)
+        if self._manifest == self._new_manifest:
+            pod.restart(seconds)
+        else:
+            pod.replace(self._new_manifest, seconds)
+        return None
+
+    def _is_healthy(self, seconds: float) -> bool:
+        command = self._client.health_command
+        return bool(command) and not run_user_command(command, seconds, _IF_SLOW)
+
+    def _wait_until_healthy(self, seconds: float) -> str | None:
+        deadline = time.monotonic() + seconds
+        while self._client.health_command:
+            problem = run_user_command(self._client.health_command, max(deadline - time.monotonic(), 1), _IF_SLOW)
+            if not problem:
+                break
+            if time.monotonic() >= deadline:
+                return f"the client is not healthy {seconds:.0f} s after its reload: {problem}"
+            time.sleep(_POLL_SECONDS)
+        return None
+
+
+def _own_access(mode: int) -> Access:
+    return Access(str(os.geteuid()), str(os.getegid()), mode)
+
+
+def _files(client: Client) -> list[File]:
+    """Sorted by name, so that the certificate and its key are renamed in direct succession."""
+    try:
+        user = pwd.getpwuid(int(client.owner)) if client.owner.isdigit() else pwd.getpwnam(client.owner)
+        group = str(user.pw_gid)
+    except KeyError:
+        if not client.owner.isdigit():
+            message, next_step = f"there is no user {client.owner}", "Create the user, or correct the client's owner."
+            raise EtcdError(PREFLIGHT_FAILED, message, next_step=next_step) from None
+        group = client.owner
+    return [
+        File(
+            f"{client.directory}/{name}",
+            text.encode("utf-8"),
+            Access(client.owner, group, 0o600 if name in client.secrets else 0o644),
+            "secret" if name in client.secrets else "",
+        )
+        for name, text in sorted({**client.contents, **client.secrets}.items())
+    ]
+
+
+def _manifests(client: Client) -> tuple[str, str]:
+    """The current and the desired manifest. Both are empty until the pod is installed."""
+    current = (text_of(client.manifest) if client.manifest else "") or ""
+    problem = manifest_problem(current, client.flags) if current else ""
+    if problem:
+        raise EtcdError(PREFLIGHT_FAILED, f"{client.manifest} {problem}", next_step="Add it to the manifest.")
+    return current, with_flags(current, client.flags)

@@ -1,0 +1,176 @@
+#!/usr/bin/python
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: client_files
+short_description: Install the files of an etcd client and reload it
+version_added: 0.2.0
+description:
+  - Installs the CA bundle, certificate, key and endpoints of one client on its host, reloads the client, and waits
+    until it is healthy.
+  - A reload that failed or was interrupted is repeated by the next run.
+  - When none of the files existed and the client is not known to be running, a failed reload is only a warning.
+author:
+  - The quorum.etcd founders (@quorum-etcd)
+extends_documentation_fragment:
+  - quorum.etcd._attributes
+  - quorum.etcd._building_block
+attributes:
+  check_mode:
+    support: full
+    details: A certificate that is due counts as a change.
+  diff_mode:
+    support: full
+  idempotent:
+    support: full
+options:
+  dest:
+    description:
+      - The directory of the files. An existing directory keeps its owner, its mode and its other files.
+    type: path
+    required: true
+  owner:
+    description:
+      - The name or ID of the user that owns the files.
+    type: str
+    default: root
+  files:
+    description:
+      - The contents of the files with mode 0644, by file name.
+    type: dict
+    default: {}
+  secrets:
+    description:
+      - The contents of the files with mode 0600, by file name.
+    type: dict
+    default: {}
+  live_files:
+    description:
+      - The names of the files that the client reads again without a reload.
+    type: list
+    elements: str
+    default: []
+  reload_command:
+    description:
+      - The command and arguments that make the client read its files.
+    type: list
+    elements: str
+    default: []
+  health_command:
+    description:
+      - The command and arguments that are repeated after a reload until they succeed.
+    type: list
+    elements: str
+    default: []
+  manifest:
+    description:
+      - The manifest of a kube-apiserver static pod. If it exists, the pod is restarted instead of O(reload_command).
+    type: path
+  flags:
+    description:
+      - The values to set in O(manifest), by flag name without the dashes.
+    type: dict
+    default: {}
+  certificate:
+    description:
+      - The requirements for the installed C(client.crt). They are checked before any change.
+    type: dict
+    suboptions:
+      ca:
+        description:
+          - The PEM certificate of the CA that must have signed it. Empty accepts any.
+        type: str
+        default: ""
+      common_name:
+        description:
+          - The common name that it must have. By default, any is accepted.
+        type: str
+      renew_before_days:
+        description:
+          - The number of days for which it must remain valid.
+        type: float
+        default: 30
+      accepted_by:
+        description:
+          - The client URLs with which to verify a TLS handshake.
+        type: list
+        elements: str
+        default: []
+  request_timeout:
+    description:
+      - Seconds to wait for one TLS handshake.
+    type: float
+    default: 5
+  wait_timeout:
+    description:
+      - Seconds to wait for the reload, and again for the client to become healthy.
+    type: float
+    default: 120
+"""
+
+EXAMPLES = r"""
+- name: Give a service its endpoints
+  quorum.etcd.client_files:
+    dest: /etc/orders/etcd
+    owner: orders
+    files:
+      client.env: |
+        ETCDCTL_ENDPOINTS="https://10.0.0.1:2379,https://10.0.0.2:2379,https://10.0.0.3:2379"
+    reload_command: [systemctl, restart, orders]
+"""
+
+RETURN = r"""
+installed:
+  description: Whether C(client.env) existed before the task.
+  type: bool
+  returned: success
+  sample: true
+changed_paths:
+  description: The files and directories that differed.
+  type: list
+  elements: str
+  returned: success
+  sample: [/etc/orders/etcd/client.env]
+interrupted:
+  description: Whether an earlier run left a reload unfinished.
+  type: bool
+  returned: success
+  sample: false
+reloaded:
+  description: Whether the client was reloaded, or would be in check mode.
+  type: bool
+  returned: success
+  sample: true
+due:
+  description: Why C(client.crt) does not meet O(certificate). Empty if it does.
+  type: str
+  returned: success
+  sample: it expires in 12 days
+loses_trust:
+  description: With O(certificate), whether the installed C(ca.crt) verifies C(client.crt) and the new one does not.
+  type: bool
+  returned: success
+  sample: false
+tls_problem:
+  description: Why a handshake with O(certificate.accepted_by) failed. Empty if all succeeded.
+  type: str
+  returned: success
+  sample: "https://10.0.0.1:2379 does not accept /etc/orders/etcd/client.crt: unknown CA"
+"""
+
+from ansible_collections.quorum.etcd.plugins.module_utils._module.client_files import OPTIONS, deliver
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
+from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
+
+
+def main() -> None:
+    module = EtcdModule(argument_spec=OPTIONS, supports_check_mode=True)
+    run_module(module, lambda: deliver(module.params, module.check_mode))
+
+
+if __name__ == "__main__":
+    main()

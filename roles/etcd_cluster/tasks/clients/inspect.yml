@@ -1,0 +1,28 @@
+---
+# The client hosts need not be in the play. `check` reports a failure as a finding.
+- name: Inspect the clients
+  quorum.etcd.client_files:
+    dest: "{{ etcd_cluster__client.dest }}"
+    owner: "{{ etcd_cluster__client.owner }}"
+    files: "{{ etcd_cluster__request.files }}"
+    secrets: "{{ etcd_cluster__request.secrets }}"
+    live_files: "{{ etcd_cluster__request.live_files }}"
+    reload_command: "{{ etcd_cluster__client.reload_command }}"
+    manifest: "{{ etcd_cluster__client.manifest or omit }}"
+    flags: "{{ etcd_cluster__request.flags }}"
+    certificate: "{{ etcd_cluster__request.certificate or omit }}"
+    request_timeout: "{{ etcd_cluster__options.request_timeout }}"
+  loop: "{{ lookup('quorum.etcd.role_value', 'client_targets') }}"
+  loop_control:
+    loop_var: etcd_cluster__client
+    label: "{{ etcd_cluster__client.label }}"
+  register: etcd_cluster__client_states
+  check_mode: true
+  diff: "{{ etcd_cluster__show_clients | default(false) }}"
+  changed_when: etcd_cluster__show_clients | default(false) and etcd_cluster__client_states is changed
+  failed_when: etcd_cluster__client_states is failed and etcd_cluster__desired.entry_point != 'check'
+  ignore_unreachable: true
+  run_once: true
+  delegate_to: "{{ etcd_cluster__client.host }}"
+  vars:
+    etcd_cluster__request: "{{ lookup('quorum.etcd.role_value', 'client_request') }}"

@@ -1,0 +1,113 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A cluster with two clients on two hosts outside its group. A client is etcdctl with the delivered files."""
+
+from __future__ import annotations
+
+import json
+from contextlib import contextmanager
+
+import yaml
+
+from etcd_testbed.docker.engine import connect
+from tests.ansible_playbook import PlaybookRun, TaskEnded
+from tests.integration.changes.deployment import prefixed
+from tests.integration.site import VARIABLES, hosts_with_systemd
+from tests.integration.testbed_docker.commands import printed_by
+
+CLIENT_HOSTS = ("c1", "c2")
+PASSWORD = 'it\'s "$HOME" \\ `id` {x} é'
+PREPARE = r"""
+set -e
+useradd --system app
+cat > /usr/local/bin/client <<'END'
+#!/bin/sh
+set -a; . "/etc/$1/client.env"; shift; exec etcdctl "$@"
+END
+cat > /usr/local/bin/reload <<'END'
+#!/bin/sh
+[ ! -e /broken ] || { echo cannot reload; exit 1; }
+. "/etc/$1/client.env"; echo "$1 $(date +%s%N) $ETCDCTL_ENDPOINTS" >> /reloads
+END
+chmod +x /usr/local/bin/client /usr/local/bin/reload
+touch /reloads
+"""
+
+
+def client(name, **options):
+    return {
+        "name": name,
+        "hosts": "apps",
+        "dest": f"/etc/{name}",
+        "prefixes": [f"/{name}/"],
+        "reload_command": f"reload {name}",
+        "health_command": ["client", name, "put", f"/{name}/health", "ok"],
+        **options,
+    }
+
+
+class ClientSite:
+    def __init__(self, folder, hosts, members, variables):
+        self.folder, self._hosts, self.variables = folder, hosts, variables
+        by_address = {
+            network["IPAddress"]: container
+            for container in connect().containers.list(ignore_removed=True)
+            for network in container.attrs["NetworkSettings"]["Networks"].values()
+        }
+        self.containers = {name: by_address[host["etcd_address"]] for name, host in hosts.items()}
+        self.members = list(members)
+        self.unreachable = ()
+        self.output = ""
+
+    def shell(self, name, command):
+        return printed_by(self.containers[name], command).strip()
+
+    def on_clients(self, command):
+        return [self.shell(name, command) for name in CLIENT_HOSTS]
+
+    def endpoints(self, *names):
+        return ",".join(sorted(f"https://{self._hosts[name]['etcd_address']}:2379" for name in names))
+
+    def reloads(self):
+        """The client, host and endpoints of the reloads since the last call, in order."""
+        logs = zip(CLIENT_HOSTS, self.on_clients("cat /reloads; : > /reloads"), strict=True)
+        lines = [(*line.split(), host) for host, log in logs for line in log.splitlines()]
+        return [(name, host, urls) for name, _time, urls, host in sorted(lines, key=lambda line: int(line[1]))]
+
+    def start(self, playbook, *options, **variables):
+        closed_port = {"ansible_connection": "ssh", "ansible_host": "127.0.0.1", "ansible_port": 1}
+        inventory = {
+            "etcd": {"hosts": {name: self._hosts[name] for name in self.members}},
+            "apps": {
+                "hosts": {name: closed_port if name in self.unreachable else self._hosts[name] for name in CLIENT_HOSTS}
+            },
+            "all": {"vars": {**VARIABLES, **prefixed(backup_before_change=False, **self.variables)}},
+        }
+        (self.folder / "hosts.yml").write_text(yaml.safe_dump(inventory))
+        arguments = ["-i", str(self.folder / "hosts.yml"), f"quorum.etcd.{playbook}", "--diff", *options]
+        return PlaybookRun([*arguments, "-e", json.dumps(prefixed(**variables))], self.folder)
+
+    def run(self, playbook, *options, exit_code=0, **variables):
+        run = self.start(playbook, *options, **variables)
+        tasks = [event for event in run if isinstance(event, TaskEnded)]
+        self.output = "".join(run.text) + json.dumps([task.result for task in tasks], ensure_ascii=False)
+        failed = [(task.name, task.result) for task in tasks if task.outcome == "failed"]
+        assert run.exit_code == exit_code, f"{failed} {''.join(run.text)}"
+        return tasks
+
+    def changes(self, playbook, *options, **variables):
+        return [task.name for task in self.run(playbook, *options, **variables) if task.changed]
+
+    def failure(self, playbook, *options, **variables):
+        return next(
+            task.result for task in self.run(playbook, *options, exit_code=2, **variables) if task.outcome == "failed"
+        )
+
+
+@contextmanager
+def client_site(folder, members, spares=(), **variables):
+    with hosts_with_systemd(folder, *members, *spares, *CLIENT_HOSTS) as hosts:
+        site = ClientSite(folder, hosts, members, variables)
+        site.on_clients(PREPARE)
+        yield site
