@@ -9,6 +9,7 @@ import json
 from contextlib import contextmanager
 
 from tests.ansible_playbook import PlaybookRun, TaskEnded
+from tests.integration import reboots
 from tests.integration.changes.deployment import codes
 
 
@@ -103,6 +104,16 @@ def restart(cluster, **variables):
         succeeds(cluster, "restart", **variables)
     assert state(cluster) == before
     assert [name for name, start in cluster.starts().items() if start == starts[name]] == []
+
+
+def reboot(cluster, **variables):
+    reboots.allow(host.container for host in cluster.hosts.values())
+    boots = [cluster.shell(name, reboots.OPTIONS["boot_time_command"]) for name in cluster.names]
+    before = state(cluster)
+    with cluster.writing():
+        succeeds(cluster, "reboot", reboot_options=reboots.OPTIONS, **variables)
+    assert state(cluster) == before
+    assert not {*boots} & {cluster.shell(name, reboots.OPTIONS["boot_time_command"]) for name in cluster.names}
 
 
 def reconnect(cluster):

@@ -34,6 +34,10 @@ def test_status_check_and_maintain(cluster):
     day_two.observe_and_maintain(cluster)
 
 
+def test_reboot(cluster):
+    day_two.reboot(cluster)
+
+
 def test_backups(cluster):
     day_two.schedule_backups(cluster)
 

@@ -49,6 +49,10 @@ def test_restart(cluster):
     day_two.restart(cluster)
 
 
+def test_reboot(cluster):
+    day_two.reboot(cluster)
+
+
 def test_a_killed_restore_resumes_and_the_api_server_serves_the_restored_data(cluster):
     (server,) = cluster.layout.api_servers
     server.wait_ready()

@@ -44,6 +44,10 @@ def test_restart(cluster):
     day_two.restart(cluster)
 
 
+def test_reboot(cluster):
+    day_two.reboot(cluster)
+
+
 def test_restore(cluster):
     day_two.restore(cluster)
 

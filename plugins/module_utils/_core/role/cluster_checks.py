@@ -72,7 +72,7 @@ def cluster_preflight(context: Context) -> t.Iterator[str]:
     elif not desired["manages_certificates"] and certificates.get("ca_problem"):
         yield certificates["ca_problem"]
     unknown = [name for name in context.options["members"] if name not in context.host_of]
-    if unknown and context.entry_point == "restart":
+    if unknown and context.entry_point in ("restart", "reboot"):
         yield (
             f"etcd_cluster_members names {', '.join(unknown)}, but the members of the group "
             f"{context.options['group']} are {', '.join(sorted(context.host_of))}. Correct the names."
@@ -98,6 +98,8 @@ def plan_scope(context: Context) -> t.Iterator[str | Refusal]:
         )
     elif entry_point == "replace":
         yield from _replacement(context)
+    elif entry_point == "reboot":
+        yield from _reboot(context, actions)
     elif entry_point == "migrate_tls" and actions - {"restart", "update_peer_urls"}:
         yield f"The cluster differs from the inventory in more than TLS. {_DEPLOY_PLAINTEXT}"
     elif entry_point == "adopt" or (entry_point == "restart" and context.desired["is_foreign"]):
@@ -110,6 +112,19 @@ def plan_scope(context: Context) -> t.Iterator[str | Refusal]:
     elif context.desired["renew"] == "ca" and plan["unlisted"]:
         names = ", ".join(member["name"] or member["id"] for member in plan["unlisted"])
         yield f"{names} has no host in the group and would not get the new CAs. Add its host, or remove the member."
+
+
+def _reboot(context: Context, actions: set[str]) -> t.Iterator[str]:
+    if actions - {"restart"}:
+        yield (
+            f"Every host of the group {context.options['group']} must have a running voting member. Check them with "
+            "quorum.etcd.status, and start or repair the members first."
+        )
+    names: dict[str, str] = {}
+    for name, host in context.host_of.items():
+        other = names.setdefault(context.results("options")[host]["address"], name)
+        if other != name:
+            yield f"{other} and {name} have the same address, so a reboot would stop both. Use quorum.etcd.restart."
 
 
 def _unclaimed_data(context: Context) -> t.Iterator[Refusal]:

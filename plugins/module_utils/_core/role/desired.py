@@ -27,6 +27,7 @@ PRESETS: dict[str, Data] = {
 }
 LEAF_FILES = ("server.key", "server.crt", "peer.key", "peer.crt", "client.key", "client.crt")
 _KEEP_ALL_BACKUPS = 1_000_000
+_REBOOT_TIMEOUT = 600
 
 
 def desired_state(parsed: t.Mapping[str, t.Any], entry_point: str, check_mode: bool) -> Data:
@@ -43,7 +44,7 @@ def desired_state(parsed: t.Mapping[str, t.Any], entry_point: str, check_mode: b
         "packages": options["packages"] if options["install_from"] == "package" else [],
         "archive_is_url": bool(re.match("(https?|ftp)://", options["archive"])),
         # A move waits up to three times, and the lease must outlast it.
-        "lease_ttl": 3 * (options["wait_timeout"] or 0) + 60,
+        "lease_ttl": 3 * (options["wait_timeout"] or 0) + 60 + _reboot_seconds(options, entry_point),
         "is_foreign": False,
         "supervisor": {"kind": SYSTEMD, "name": options["service"]},
         "unit": options["service"],
@@ -54,6 +55,12 @@ def desired_state(parsed: t.Mapping[str, t.Any], entry_point: str, check_mode: b
     if options["instance"] and entry_point in OPERATIONS:
         desired.update(foreign_state(options, desired))
     return {**desired, "backup": _backup(options, entry_point, desired["binary"])}
+
+
+def _reboot_seconds(options: Data, entry_point: str) -> int:
+    """ansible.builtin.reboot applies its timeout twice."""
+    seconds = str((options["reboot_options"] or {}).get("reboot_timeout", _REBOOT_TIMEOUT))
+    return 2 * int(seconds) if entry_point == "reboot" and seconds.isdecimal() else 0
 
 
 def _mode(options: Data, entry_point: str, check_mode: bool) -> Data:
@@ -68,7 +75,7 @@ def _mode(options: Data, entry_point: str, check_mode: bool) -> Data:
         "restores": restores,
         # A restored cluster keeps the users and the authentication state of its snapshot.
         "manages_authentication": (deploys and not restores) or entry_point == "plan",
-        "manages_certificates": entry_point not in ("restart", "upgrade", "downgrade"),
+        "manages_certificates": entry_point not in ("restart", "reboot", "upgrade", "downgrade"),
         "renew": ("ca" if options["rotate_ca"] else "all") if entry_point == "rotate_certificates" else "due",
         "version": options[f"{entry_point}_to"] if entry_point in ("upgrade", "downgrade") else "",
     }

@@ -35,11 +35,12 @@ def planned_hosts(context: Context) -> list[Data]:
     if context["whole_rotation"]:
         return list(context["certificate_plan"]["planned_hosts"])
     hosts = [{**host, "changes": _changes(context, host)} for host in context.hosts]
-    if context.entry_point != "restart":
+    if context.entry_point not in ("restart", "reboot"):
         return hosts
+    reason = "reboot" if context.entry_point == "reboot" else "requested"
     names = context.options["members"] or context.host_of
     return [
-        *({**host, "outdated": ["requested"]} for host in hosts if host["name"] in names),
+        *({**host, "outdated": [reason]} for host in hosts if host["name"] in names),
         *({**host, "outdated": []} for host in hosts if host["name"] not in names),
     ]
 

@@ -19,7 +19,7 @@ from ..state.peer_urls import are_loopback
 from .context import Data
 
 # The entry points that work on another tool's cluster, and leave its configuration as it is.
-OPERATIONS = ("status", "check", "monitor", "backup", "maintain", "restart", "remove", "restore", "recover")
+OPERATIONS = ("status", "check", "monitor", "backup", "maintain", "restart", "reboot", "remove", "restore", "recover")
 ADOPT = "adopt"
 _FIRST_LOGIN_UID = 1000
 _CONFIG_DIR = "/etc/quorum-etcd"

@@ -1,0 +1,28 @@
+---
+# The playbook `reboot`: one host at a time, the leader last, each only while the others have quorum.
+- name: Check the options
+  ansible.builtin.import_tasks: phases/options.yml
+  vars:
+    etcd_cluster__entry_point: reboot
+
+- name: Reboot the hosts one at a time
+  any_errors_fatal: true
+  module_defaults:
+    group/quorum.etcd.etcd: "{{ etcd_cluster__connection }}"
+  block:
+    - name: Preflight
+      ansible.builtin.import_tasks: phases/preflight.yml
+
+    - name: Plan
+      ansible.builtin.import_tasks: phases/plan.yml
+
+    - name: Apply the changes
+      ansible.builtin.include_tasks: phases/apply.yml
+      when: etcd_cluster__phases.apply
+
+    - name: Verify
+      ansible.builtin.import_tasks: tls/verify.yml
+      when: not ansible_check_mode
+  always:
+    - name: Release the lease
+      ansible.builtin.import_tasks: lease/release.yml
