@@ -91,6 +91,7 @@ options:
 notes:
   - If several permissions start at the same key, etcd cannot reduce the access of one in place. The module revokes it
     and grants it again, and requests between these two steps may be denied.
+  - On etcd 3.3, revoking a permission requires O(transport=grpc).
 seealso:
   - module: quorum.etcd.etcd_user
   - module: quorum.etcd.etcd_authentication

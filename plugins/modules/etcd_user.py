@@ -95,8 +95,8 @@ options:
     type: bool
     default: false
 notes:
-  - In check mode, V(user_not_found) and V(role_not_found) are only warnings, because an earlier task may create the user
-    or role.
+  - In check mode, V(user_not_found) and V(role_not_found) are only warnings, because an earlier task may create the
+    user or role.
   - etcd logs a failed login when the module finds a different password, verifies O(no_password=true), or connects
     without O(username).
 seealso:

@@ -19,7 +19,7 @@ from ..._client import errors
 from ..._client.errors import EtcdError
 from ..._core.refusals.preconditions import check_changeable
 from ..._core.refusals.refusal import Refusal
-from ..._core.state.model import Cluster
+from ..._core.state.model import Cluster, Status
 from ..._core.state.steps import Step
 from ..cluster.endpoint_pool import EndpointPool
 from ..cluster.exceptions import ApplyFailed, Refused
@@ -73,12 +73,17 @@ class AuthChange(abc.ABC, t.Generic[State, Plan]):
         self._clock = clock
         self._done: list[Step] = []
         self._cluster: Cluster | None = None
+        self._check_mode = False
+
+    @property
+    def _statuses(self) -> tuple[Status, ...]:
+        return self._cluster.statuses if self._cluster else ()
 
     @abc.abstractmethod
-    def _read(self, endpoint: Endpoint, cluster: Cluster) -> State: ...
+    def _read(self, endpoint: Endpoint) -> State: ...
 
     @abc.abstractmethod
-    def _plan(self, state: State, check_mode: bool) -> Plan | Refusal: ...
+    def _plan(self, state: State) -> Plan | Refusal: ...
 
     @abc.abstractmethod
     def _expected(self, state: State) -> State: ...
@@ -88,17 +93,18 @@ class AuthChange(abc.ABC, t.Generic[State, Plan]):
 
     def run(self, check_mode: bool) -> Outcome[State, Plan]:
         """Raises Refused or EtcdError if no step was completed, and ApplyFailed otherwise."""
+        self._check_mode = check_mode
         try:
-            return self._run(check_mode)
+            return self._run()
         except (Refused, EtcdError) as cause:
             if not self._done:
                 raise
             raise ApplyFailed(cause, tuple(self._done), tuple(self._waiter.waits), self._cluster) from cause
 
-    def _run(self, check_mode: bool) -> Outcome[State, Plan]:
-        before, plan, endpoint = self._replan(check_mode)
+    def _run(self) -> Outcome[State, Plan]:
+        before, plan, endpoint = self._replan()
         outcome = Outcome(before, self._expected(before), plan)
-        if check_mode or not plan.steps:
+        if self._check_mode or not plan.steps:
             return outcome
         for attempt in range(1, MAX_ATTEMPTS + 1):
             failure = None
@@ -111,7 +117,7 @@ class AuthChange(abc.ABC, t.Generic[State, Plan]):
                     raise
                 failure = error
                 self._clock.sleep(RETRY_DELAY_SECONDS * attempt)
-            _state, plan, endpoint = self._replan(check_mode)
+            _state, plan, endpoint = self._replan()
             if not plan.steps:
                 return outcome
         raise failure or EtcdError(
@@ -120,12 +126,12 @@ class AuthChange(abc.ABC, t.Generic[State, Plan]):
             next_step="Check whether another run or an administrator is changing users and roles, then retry.",
         )
 
-    def _replan(self, check_mode: bool) -> tuple[State, Plan, Endpoint]:
+    def _replan(self) -> tuple[State, Plan, Endpoint]:
         """The current state, the plan and the endpoint to send it to. Raises Refused, EtcdError."""
         cluster = self._changeable_cluster()
         endpoint = t.cast("Endpoint", self._pool.voter_of(cluster))  # with quorum, a voting member responds
-        state = self._read(endpoint, cluster)
-        verdict = self._plan(state, check_mode)
+        state = self._read(endpoint)
+        verdict = self._plan(state)
         if isinstance(verdict, Refusal):
             raise Refused(verdict)
         return state, verdict, endpoint

@@ -17,7 +17,6 @@ from .auth_store import AuthChange, Outcome
 if t.TYPE_CHECKING:
     from ..._client.endpoint import Endpoint
     from ..._core.refusals.refusal import Refusal
-    from ..._core.state.model import Cluster
     from ..cluster.endpoint_pool import EndpointPool
     from ..cluster.waiting import Clock
 
@@ -34,14 +33,14 @@ class _Enabling(AuthChange[Authentication, AuthenticationPlan]):
         super().__init__(pool, "enable authentication", wait_timeout, clock)
         self._accept = accept
 
-    def _read(self, endpoint: Endpoint, cluster: Cluster) -> Authentication:
+    def _read(self, endpoint: Endpoint) -> Authentication:
         is_enabled = endpoint.requires_users()
         users = endpoint.user_list()
         root_roles = endpoint.user_roles(authentication.ROOT) if authentication.ROOT in users else ()
-        revision = max((status.revision for status in cluster.statuses), default=authentication.FIRST_REVISION)
+        revision = max((status.revision for status in self._statuses), default=authentication.FIRST_REVISION)
         return Authentication(is_enabled, users, endpoint.role_list(), root_roles, revision)
 
-    def _plan(self, state: Authentication, check_mode: bool) -> AuthenticationPlan | Refusal:
+    def _plan(self, state: Authentication) -> AuthenticationPlan | Refusal:
         return plan_authentication(state, self._accept)
 
     def _expected(self, state: Authentication) -> Authentication:

@@ -18,7 +18,6 @@ from .auth_store import AuthChange, Outcome
 if t.TYPE_CHECKING:
     from ..._client.endpoint import Endpoint
     from ..._core.refusals.refusal import Refusal
-    from ..._core.state.model import Cluster
     from ..cluster.endpoint_pool import EndpointPool
     from ..cluster.waiting import Clock
 
@@ -35,7 +34,7 @@ class _RoleChange(AuthChange[Role, AccessPlan]):
         super().__init__(pool, f"change the role {goal.name}", wait_timeout, clock)
         self._goal = goal
 
-    def _read(self, endpoint: Endpoint, cluster: Cluster) -> Role:
+    def _read(self, endpoint: Endpoint) -> Role:
         name = self._goal.name
         exists = name in endpoint.role_list()
         if name == ROOT:
@@ -43,7 +42,7 @@ class _RoleChange(AuthChange[Role, AccessPlan]):
             return Role(exists, is_auth_enabled=endpoint.requires_users())
         return Role(exists, endpoint.role_permissions(name) if exists else ())
 
-    def _plan(self, state: Role, check_mode: bool) -> AccessPlan | Refusal:
+    def _plan(self, state: Role) -> AccessPlan | Refusal:
         return roles.plan_role(state, self._goal)
 
     def _expected(self, state: Role) -> Role:

@@ -22,7 +22,6 @@ from .auth_store import AuthChange, Outcome
 if t.TYPE_CHECKING:
     from ..._client.endpoint import Connection, Endpoint
     from ..._core.refusals.refusal import Refusal
-    from ..._core.state.model import Cluster
     from ..cluster.endpoint_pool import EndpointPool
     from ..cluster.waiting import Clock
 
@@ -40,14 +39,14 @@ class _UserChange(AuthChange[User, AccessPlan]):
         self._goal = goal
         self._has_sent_password = False
 
-    def _replan(self, check_mode: bool) -> tuple[User, AccessPlan, Endpoint]:
+    def _replan(self) -> tuple[User, AccessPlan, Endpoint]:
         """An earlier run, or a request whose response was lost, may have changed the login password."""
         try:
-            return super()._replan(check_mode)
+            return super()._replan()
         except EtcdError as error:
             if error.code != errors.AUTH_FAILED or not self._switch_login():
                 raise
-        return super()._replan(check_mode)
+        return super()._replan()
 
     def _switch_login(self) -> bool:
         """Uses the goal's password from now on, if the goal is about the login user. Returns whether that is new."""
@@ -57,7 +56,7 @@ class _UserChange(AuthChange[User, AccessPlan]):
         self._pool.use_password(password)
         return True
 
-    def _read(self, endpoint: Endpoint, cluster: Cluster) -> User:
+    def _read(self, endpoint: Endpoint) -> User:
         name = self._goal.name
         exists = name in endpoint.user_list()
         is_enabled = endpoint.requires_users()
@@ -68,7 +67,7 @@ class _UserChange(AuthChange[User, AccessPlan]):
             defined_roles=endpoint.role_list() if self._goal.roles else (),
             is_auth_enabled=is_enabled,
             is_in_use=is_enabled and name in _accounts(self._pool.connection),
-            supports_no_password=all(release(status.version) != (3, 3) for status in cluster.statuses),
+            supports_no_password=all(release(status.version) != (3, 3) for status in self._statuses),
         )
 
     def _compare_password(self, endpoint: Endpoint, is_enabled: bool) -> str:
@@ -81,8 +80,8 @@ class _UserChange(AuthChange[User, AccessPlan]):
             return users.NONE
         return users.MATCHES if check.matches and not self._goal.no_password else users.DIFFERS
 
-    def _plan(self, state: User, check_mode: bool) -> AccessPlan | Refusal:
-        return users.plan_user(state, self._goal, check_mode)
+    def _plan(self, state: User) -> AccessPlan | Refusal:
+        return users.plan_user(state, self._goal, self._check_mode)
 
     def _expected(self, state: User) -> User:
         return users.expected_user(state, self._goal)
