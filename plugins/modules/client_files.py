@@ -22,7 +22,7 @@ extends_documentation_fragment:
 attributes:
   check_mode:
     support: full
-    details: A certificate that is due counts as a change.
+    details: With O(certificate.ca), a certificate that is due counts as a change.
   diff_mode:
     support: full
   idempotent:

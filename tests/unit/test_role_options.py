@@ -131,6 +131,14 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
         (["10.0.0.9"], "etcd_cluster_endpoints has '10.0.0.9'. It has no port"),
         (["https://10.0.0.9"], "It has no port"),
     ],
+    "etcd_cluster_clients": [
+        ([{"name": "app", "dest": "/etc/app"}], "Correct hosts of client app"),
+        ([{"name": "app", "hosts": "aps", "dest": "/etc/app"}], "neither a group nor a host"),
+    ],
+    "etcd_cluster_pause_rotation": [("maybe", NO_BOOLEAN)],
+    "etcd_cluster_before_reboot_tasks": [("missing.yml", "no such file on the controller")],
+    "etcd_cluster_after_reboot_tasks": [("missing.yml", "no such file on the controller")],
+    "etcd_cluster_reboot_options": [({"timeout": 1}, "Its keys must be among")],
     "etcd_cluster_remove_unlisted": [("maybe", NO_BOOLEAN)],
     "etcd_cluster_wipe_stale_data": [("etcd", NO_BOOLEAN)],
     "etcd_cluster_accept": [

@@ -63,10 +63,11 @@ def deliver(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
         message = f"cannot access {error.filename}: {error.strerror}"
         raise EtcdError(PREFLIGHT_FAILED, message, next_step="Check the path, and run the task with become.") from error
     renews = [f"{dest}/{CERTIFICATE_FILE} needs a new certificate: {found['due']}."] if found["due"] else []
+    is_renewed = check_mode and renews and params["certificate"]["ca"]
     notes = [*renews, *(["The client is reloaded."] if delivery.needs_reload else [])]
     return {
         **found,
-        "changed": bool(delivery.differences or delivery.needs_reload or (check_mode and found["due"])),
+        "changed": bool(delivery.differences or delivery.needs_reload or is_renewed),
         "changed_paths": list(dict.fromkeys(one.path for one in delivery.differences)),
         "interrupted": delivery.was_interrupted,
         "reloaded": delivery.needs_reload and not warning,

@@ -37,4 +37,6 @@
           run_once: true
           when:
             - etcd_cluster__plan is not changed and etcd_cluster__authentication is not changed
-            - not (etcd_cluster__has_clients and etcd_cluster__client_states is changed)
+            - >-
+              [etcd_cluster__client_states | default({}), etcd_cluster__roles | default({}),
+               etcd_cluster__users | default({})] | select('changed') | list | length == 0

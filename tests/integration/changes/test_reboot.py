@@ -44,7 +44,7 @@ def test_check_mode_and_bad_input_reboot_nothing(deployment):
 
 
 def test_each_host_reboots_between_its_hooks_and_the_leader_is_last(deployment):
-    before, leader = boots(deployment), deployment.cluster.leader.name
+    before = boots(deployment)
     variables = hooks(deployment, before="systemctl is-active etcd", after="test -e /run/quorum-etcd/etcd.lease")
     with Writer(deployment.cluster, rate=5, deadline=waiting.DEADLINE_SECONDS) as writer:
         tasks = deployment.run("reboot", **variables)
@@ -54,6 +54,7 @@ def test_each_host_reboots_between_its_hooks_and_the_leader_is_last(deployment):
     steps = [step for step in steps if step[0] in ("before", "Reboot", "after")]
     order = list(dict.fromkeys(host for _step, host in steps))
     assert steps == [(step, host) for host in order for step in ("before", "Reboot", "after")]
+    leader = next(task.result["leader"]["name"] for task in tasks if task.name.endswith("Plan the cluster changes"))
     assert (sorted(order), order[-1]) == (list(NAMES), leader)
     assert all(boot != before[name] for name, boot in boots(deployment).items())
     assert (report.lost, list(report.violations)) == (0, [])

@@ -6,6 +6,8 @@
 from __future__ import annotations
 
 import pytest
+import yaml
+from ansible_collections.quorum.etcd.plugins.module_utils._core.config.client_config import ClientConfig
 
 from etcd_testbed import waiting
 from tests.ansible_playbook import PlaybookRun, TaskEnded
@@ -51,6 +53,36 @@ def test_restart(cluster):
 
 def test_reboot(cluster):
     day_two.reboot(cluster)
+
+
+def test_an_api_server_pod_follows_its_client_files(cluster):
+    (server,) = cluster.layout.api_servers
+    manifest, dest = f"{MANIFESTS}/kube-apiserver.yaml", "/etc/kubernetes/pki/etcd-client"
+    sources = {
+        "ca.crt": "etcd/ca.crt",
+        "client.crt": "apiserver-etcd-client.crt",
+        "client.key": "apiserver-etcd-client.key",
+    }
+    files = {name: cluster.shell("node1", f"cat /etc/kubernetes/pki/{path}") + "\n" for name, path in sources.items()}
+    urls = tuple(cluster.hosts[name].url(2379) for name in ("node1", "node2"))
+    flags = ClientConfig("api", "kube_apiserver", dest, urls).api_server_flags()
+    ready = (
+        "import ssl, urllib.request\n"
+        "urllib.request.urlopen('https://127.0.0.1:6443/readyz', context=ssl._create_unverified_context())"
+    )
+    options = {"dest": dest, "manifest": manifest, "flags": flags, "health_command": ["python3", "-c", ready]}
+    playbook = cluster.folder / "client.yml"
+
+    def restarts(files):
+        task = {"quorum.etcd.client_files": {**options, "files": files}}
+        playbook.write_text(yaml.safe_dump([{"hosts": "control_plane[0]", "gather_facts": False, "tasks": [task]}]))
+        started = server.last_start()
+        day_two.succeeds(cluster, playbook)
+        server.request("/readyz")
+        return server.last_start() != started
+
+    assert [restarts(files), restarts(files), restarts({**files, "ca.crt": files["ca.crt"] * 2})] == [True, False, True]
+    assert f"--etcd-servers={','.join(urls)}" in cluster.shell("node1", "pgrep -a kube-apiserver").split()
 
 
 def test_a_killed_restore_resumes_and_the_api_server_serves_the_restored_data(cluster):

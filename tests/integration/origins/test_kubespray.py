@@ -49,6 +49,11 @@ def test_scheduled_backups(cluster):
 
 
 @pytest.mark.expensive
+def test_reboot(cluster):
+    day_two.reboot(cluster)
+
+
+@pytest.mark.expensive
 def test_restore(cluster):
     day_two.restore(cluster)
 

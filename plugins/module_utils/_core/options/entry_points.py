@@ -18,7 +18,7 @@ from .parser import REBOOT_HOOKS, TYPES, Parsed, variables
 
 _TARGET_VERSION_VARIABLES = {"upgrade": "etcd_cluster_upgrade_to", "downgrade": "etcd_cluster_downgrade_to"}
 _PASSPHRASE = "etcd_cluster_ca_passphrase"
-_ROOT_PASSWORD = "etcd_cluster_root_password"  # noqa: S105
+_ROOT_PASSWORD = "etcd_cluster_root_password"
 _MIN_PASSPHRASE_LENGTH = 8
 
 

@@ -10,6 +10,7 @@ from __future__ import annotations
 from ..config import client_config
 from ..config.client_config import CA_FILE, CERTIFICATE_FILE, KEY_FILE, KUBE_APISERVER, ClientConfig
 from ..options.clients import hosts_of, passwords
+from ..refusals.refusal import WOULD_LOCK_OUT_CLIENTS
 from .context import Context, Data
 from .endpoints import client_endpoints
 
@@ -131,10 +132,11 @@ def client_phase(context: Context) -> str:
     """When to update the clients: `before` or `after` authentication is enabled, or empty for not at all."""
     if context.check_mode or not has_clients(context):
         return ""
-    if context.entry_point == "main" and not (context.plan["plan"] or client_updates(context)):
+    needs_attention = any(state.get("unreachable") or state.get("due") for _target, state in inspected(context))
+    if context.entry_point == "main" and not (context.plan["plan"] or client_updates(context) or needs_attention):
         return ""
     # Running clients need their credentials first. New ones must not write before, or the cluster would count as used.
-    return "before" if "would_lock_out_clients" in context.options["accept"] else "after"
+    return "before" if WOULD_LOCK_OUT_CLIENTS in context.options["accept"] else "after"
 
 
 def trusts_old_ca(context: Context) -> bool:

@@ -22,7 +22,7 @@ from ..service.static_pod import StaticPod
 
 # Exists from before the first file changes until the client has been reloaded.
 RELOAD_MARKER = ".reload-pending"
-_FIRST_DELIVERY = "first delivery\n"
+_OPTIONAL, _REQUIRED = "optional\n", "required\n"
 _POLL_SECONDS = 0.5
 _IF_SLOW = "Check the client, or raise the wait timeout"
 
@@ -57,7 +57,8 @@ class Delivery:
             self.differences += (Difference(client.manifest, self._manifest, self._new_manifest, is_content=True),)
         marker = text_of(self._marker)
         is_new = not any(os.path.lexists(file.path) for file in self._files)
-        self._is_first = not self._manifest and (marker == _FIRST_DELIVERY if marker else is_new)
+        self._is_first = is_new and not self._manifest
+        self._was_optional = marker == _OPTIONAL and not self._manifest
         self.was_interrupted = marker is not None
         live = {f"{client.directory}/{name}" for name in client.live_files}
         is_stale = self.was_interrupted or any(one.path not in live for one in self.differences)
@@ -66,8 +67,8 @@ class Delivery:
     def apply(self, seconds: float) -> str:
         """Returns a warning, or an empty string."""
         # A client gets its first files before it is installed, so it need not be there to reload.
-        is_optional = self.needs_reload and self._is_first and not self._is_healthy(seconds)
-        text = _FIRST_DELIVERY if self._is_first else "update\n"
+        is_optional = self._was_optional or (self._is_first and not self._is_healthy(seconds))
+        text = _OPTIONAL if is_optional else _REQUIRED
         marker = [File(self._marker, text.encode(), _own_access(0o644))] if self.needs_reload else []
         ensure_files(self._directories, marker)
         ensure_files([], self._files)

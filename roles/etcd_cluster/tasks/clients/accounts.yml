@@ -13,6 +13,7 @@
       loop_control: &each_account
         loop_var: etcd_cluster__client
         label: "{{ etcd_cluster__client.name }}"
+      register: etcd_cluster__roles
 
     # Roles that an administrator has granted stay.
     - name: Create each client's user
@@ -24,3 +25,4 @@
         append: true
       loop: *accounts
       loop_control: *each_account
+      register: etcd_cluster__users

@@ -36,6 +36,12 @@ def inputs(entry_point, variables):
     [
         ("main", PRIVATE, ""),
         ("main", {"preset": "fast"}, "preset"),
+        ("reboot", {"before_reboot_tasks": "found", "reboot_options": "reboot_timeout=900"}, ""),
+        ("reboot", {"after_reboot_tasks": "missing"}, "after_reboot_tasks"),
+        ("reboot", {"reboot_options": {"timeout": 900}}, "reboot_options"),
+        ("reboot", {"reboot_options": {"reboot_timeout": "15m"}}, "reboot_options"),
+        ("status", {"clients": "app"}, ""),
+        ("check", {"clients": "app"}, "clients"),
         ("status", {"preset": "fast", "group": "all", "settings": {"name": "a"}}, ""),
         ("status", {"tls": "maybe"}, "tls"),
         ("backup", {"backup_keep": 0}, "backup_keep"),

@@ -31,6 +31,7 @@ def member(number, **fields):
         "peer_urls": [f"https://10.0.0.{number}:2380"],
         "client_urls": [f"https://10.0.0.{number}:2379"],
         "healthy": True,
+        "is_learner": False,
         **fields,
     }
 

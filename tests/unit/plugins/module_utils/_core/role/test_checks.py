@@ -92,6 +92,17 @@ def test_an_entry_point_makes_only_its_own_moves(entry_point, action, word):
     assert_names(check("plan_scope", run), word)
 
 
+def test_a_reboot_needs_running_members_on_separate_hosts():
+    run = Run("reboot")
+    run.moves(move("restart", 1))
+    assert not check("plan_scope", run)
+    run.of["h3"]["options"]["address"] = "10.0.0.1"
+    assert_names(check("plan_scope", run), "n1 and n3")
+    run = Run("reboot")
+    run.moves(move("start", 1))
+    assert_names(check("plan_scope", run), "quorum.etcd.status")
+
+
 def test_the_second_plan_must_be_complete():
     run = Run()
     run.plan["complete"] = False

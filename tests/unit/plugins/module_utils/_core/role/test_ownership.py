@@ -85,6 +85,10 @@ def test_an_instance_that_no_variable_matches_is_reported():
     assert len(beside(instance("kv"), entry_point="status")) == 1
 
 
+def test_clients_are_ignored_with_a_warning():
+    assert ["etcd_cluster_clients" in one for one in verdict("check", instance(), clients=[{"name": "app"}])] == [True]
+
+
 def test_a_takeover_keeps_the_directories():
     assert verdict("main", instance()) == "data_dir_changed"
     assert verdict("main", instance(**STOPPED)) == "would_drop_settings"

@@ -6,7 +6,8 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.sequence import moves, rotation_steps
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.rotation import rotation_steps
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.sequence import moves
 
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, ROLE, Run, move
 
@@ -26,7 +27,8 @@ def test_every_move_has_a_task_file_and_every_file_a_move():
     run.plan.update(bootstrap=["n1"], start=["n1"], restore=["n1"])
     run.certificates["rolling"] = ["n1"]
     found = moves(run.context())
-    assert set(files(found["first_pass"] + found["final_pass"])) == {
+    # Those two have tests of their own.
+    assert {*files(found["first_pass"] + found["final_pass"]), "reboot", "update_clients"} == {
         path.stem for path in (ROLE / "tasks" / "moves").iterdir()
     }
     assert [moves(run.context(host)) for host in HOSTS] == [found] * 3
@@ -105,6 +107,15 @@ def test_a_rotation_resumes_at_its_stage(options, stage, steps):
     run.ca["stage"] = stage
     assert rotation_steps(run.context()) == steps.split()
     assert set(steps.split()) <= {path.stem for path in (ROLE / "tasks" / "rotation").iterdir()}
+
+
+def test_a_reboot_takes_the_place_of_each_restart():
+    run = Run("reboot")
+    run.moves(move("restart", 2), move("restart", 1))
+    assert [(step["file"], step["host"]) for step in moves(run.context())["final_pass"]] == [
+        ("reboot", "h2"),
+        ("reboot", "h1"),
+    ]
 
 
 def test_an_unfinished_rollout_creates_no_further_cas():

@@ -47,13 +47,15 @@ def test_a_recovery_names_the_hosts_that_it_could_not_stop(unreachable):
 @pytest.mark.parametrize(("name", "changed", "named"), [("n2", True, True), ("h2", False, True), ("n4", True, False)])
 def test_remove_names_a_listed_member_or_the_likely_one(name, changed, named):
     text = summary(Run("remove", member=name).context(removal={"changed": changed}))
-    assert ("n2" in text, bool(text)) == (named, named)
+    assert ("n2" in text, "endpoints" in text) == (named, changed)
 
 
 def test_rotation():
     run = Run("rotate_certificates", rotate_ca=True)
     assert summary(run.context(ca_requests={"results": []})) == ""
     assert summary(run.context())
+    run.ca["stage"] = "new_ca_trusted"
+    assert "/etc/etcd/pki/ca.crt" in summary(run.context())
     run.ca["stage"] = "new_ca_signs"
     assert "/ca/new-signing" in summary(run.context())
 

@@ -327,6 +327,9 @@ def arrived(where: str, signed_by: dict[str, str] = OLD) -> tuple[CaState, HostC
         ("new ones sign", OLD, {"due": True}, ["certificates of n1", "only the new"]),
         ("new ones sign", NEW, {}, ["only the new"]),
         ("new ones sign", NEW, {"keep_old_ca": True}, []),
+        ("only the old", OLD, {"pause": True}, ["created", "both"]),
+        ("new ones are trusted", OLD, {"pause": True}, []),
+        ("new ones sign", NEW, {"pause": True}, []),
         ("both have taken over", NEW, {}, ["only the new"]),
     ],
 )
@@ -348,6 +351,7 @@ def test_rotation_describes_its_remaining_steps(where, signed_by, options, steps
         ("new ones are trusted", {"renew": ROTATE_CA}, True),
         ("new ones sign", {"renew": ROTATE_CA}, True),
         ("new ones sign", {"renew": ROTATE_CA, "keep_old_ca": True}, False),
+        ("new ones are trusted", {"renew": ROTATE_CA, "pause": True}, False),
         ("both have taken over", {"renew": ROTATE_CA}, True),
     ],
 )

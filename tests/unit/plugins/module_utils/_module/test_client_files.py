@@ -1,0 +1,131 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""client_files on real files, with commands that record their calls."""
+
+from __future__ import annotations
+
+import os
+import shutil
+
+import pytest
+import trustme
+from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
+from ansible_collections.quorum.etcd.plugins.module_utils._module.client_files import OPTIONS, deliver
+
+FILES = {"client.env": "one\n", "ca.crt": "bundle\n"}
+CHANGED = {**FILES, "client.env": "two\n"}
+
+
+class Host:
+    """The reload succeeds unless the file `broken` exists, and the client is healthy unless `sick` does."""
+
+    def __init__(self, folder):
+        self.folder, self.dest = folder, folder / "client"
+
+    def deliver(self, files=FILES, check_mode=False, **options):
+        params = {name: option.get("default") for name, option in OPTIONS.items()}
+        params.update(
+            dest=str(self.dest),
+            owner=str(os.getuid()),
+            files=files,
+            reload_command=["sh", "-c", 'cd "$0" && test ! -e broken && echo >> reloads', str(self.folder)],
+            health_command=["test", "!", "-e", str(self.folder / "sick")],
+            wait_timeout=1,
+        )
+        return deliver({**params, **options}, check_mode)
+
+    def fails(self, *arguments, **options):
+        with pytest.raises(EtcdError) as raised:
+            self.deliver(*arguments, **options)
+        return raised.value.code
+
+    @property
+    def reloads(self):
+        log = self.folder / "reloads"
+        return len(log.read_text()) if log.exists() else 0
+
+
+@pytest.fixture
+def host(tmp_path):
+    return Host(tmp_path)
+
+
+def test_only_a_change_reloads_the_client(host):
+    assert host.deliver(check_mode=True)["changed"]
+    assert not host.dest.exists()
+    results = [host.deliver(), host.deliver(), host.deliver(CHANGED), host.deliver(live_files=["client.env"])]
+    assert [(one["changed"], one["reloaded"]) for one in results] == [
+        (True, True),
+        (False, False),
+        (True, True),
+        (True, False),
+    ]
+    assert (host.reloads, sorted(path.name for path in host.dest.iterdir())) == (2, ["ca.crt", "client.env"])
+
+
+def test_an_existing_directory_is_left_as_it_is(host):
+    host.dest.mkdir(0o750)
+    (host.dest / "other").touch()
+    result = host.deliver(secrets={"client.key": "PRIVATE"})
+    modes = [path.stat().st_mode & 0o777 for path in (host.dest, host.dest / "client.key")]
+    assert (modes, (host.dest / "other").exists(), "PRIVATE" in str(result)) == ([0o750, 0o600], True, False)
+
+
+@pytest.mark.parametrize("fault", ["broken", "sick"])
+def test_a_failed_reload_is_repeated(host, fault):
+    host.deliver()
+    (host.folder / fault).touch()
+    assert host.fails(CHANGED) == host.fails(CHANGED) == "restart_failed"
+    assert host.deliver(CHANGED, check_mode=True)["interrupted"]
+    (host.folder / fault).unlink()
+    assert [host.deliver(CHANGED)["reloaded"] for _run in range(2)] == [True, False]
+
+
+def test_the_first_files_may_precede_the_client(host):
+    (host.folder / "broken").touch()
+    (host.folder / "sick").touch()
+    assert host.deliver()["warnings"]
+    assert not host.deliver()["changed"]
+
+
+def test_a_running_client_must_survive_its_first_files(host):
+    (host.folder / "broken").touch()
+    assert host.fails() == "restart_failed"
+
+
+def test_a_running_client_that_its_first_reload_broke_keeps_failing(host):
+    breaks = ["touch", str(host.folder / "sick")]
+    assert host.fails(reload_command=breaks) == host.fails(reload_command=breaks) == "restart_failed"
+
+
+@pytest.mark.parametrize("options", [{"owner": "no-such-user"}, {"files": {"../a": ""}}, {"dest": "/dev/null/a"}])
+def test_bad_input_changes_nothing(host, options):
+    assert (host.fails(**options), list(host.folder.iterdir())) == ("preflight_failed", [])
+
+
+def test_a_pod_that_is_not_installed_yet_is_not_reloaded(host):
+    manifest = host.folder / "pod.yaml"
+    options = {"manifest": str(manifest), "flags": {"etcd-servers": "https://a:1"}, "reload_command": []}
+    assert not host.deliver(**options)["reloaded"]
+    manifest.write_text("kind: Pod\n")
+    assert host.fails(CHANGED, **options) == "preflight_failed"
+    assert (host.dest / "client.env").read_text() == FILES["client.env"]
+
+
+def test_the_certificate_must_fit_its_key_ca_and_name(host):
+    old, new = trustme.CA(), trustme.CA()
+    leaf, bundles = old.issue_cert("app", common_name="app"), [ca.cert_pem.bytes().decode() for ca in (old, new)]
+    host.deliver({"ca.crt": bundles[0], "client.crt": leaf.cert_chain_pems[0].bytes().decode()})
+    leaf.private_key_pem.write_to_path(host.dest / "client.key")
+
+    def inspect(bundle=bundles[0], **wanted):
+        required = {"ca": bundles[0], "common_name": "app", "renew_before_days": 1, "accepted_by": [], **wanted}
+        result = host.deliver({"ca.crt": bundle}, check_mode=True, certificate=required)
+        return bool(result["due"]), result["loses_trust"]
+
+    assert inspect() == inspect("".join(bundles)) == inspect(common_name=None) == (False, False)
+    assert inspect(common_name="") == inspect(ca=bundles[1]) == inspect(renew_before_days=10**6) == (True, False)
+    assert inspect(bundles[1]) == (False, True)
+    shutil.copy(host.dest / "client.crt", host.dest / "client.key")
+    assert inspect() == (True, False)
