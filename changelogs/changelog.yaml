@@ -15,6 +15,8 @@ releases:
       major_changes:
       - Backups - verified on-demand and scheduled backups, with retention, restore
         rehearsals and off-site copies.
+      - Clients - a certificate, the CA bundle and current endpoints for each client,
+        with ready settings for kube-apiserver and Patroni.
       - Configuration - test changes on all hosts, apply them one member at a time,
         and roll back a member that fails.
       - Connections - the HTTP gateway or gRPC with only Python on the host, and the
@@ -33,9 +35,9 @@ releases:
       - Recovery - restore a snapshot, or recover from quorum loss with a surviving
         member's database and WAL.
       - Security - private CAs or your own certificates, renewal without restarts,
-        CA rotation, migration to TLS, and authentication.
-      - Upgrades - rolling restarts, upgrades and downgrades, with checks for known
-        etcd bugs and translation of renamed flags.
+        CA rotation, migration to TLS, authentication, users and roles.
+      - Upgrades - rolling restarts, reboots, upgrades and downgrades, with checks
+        for known etcd bugs and translation of renamed flags.
       release_summary: The first release. If you used an earlier checkout, read ``docs/reference/upgrade-notes.md``
         before you install it.
     fragments:
@@ -169,4 +171,4 @@ releases:
       - description: Test whether a version string matches an etcd version
         name: same_release
         namespace: null
-    release_date: '2026-12-25'
+    release_date: '2026-12-26'

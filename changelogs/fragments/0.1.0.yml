@@ -9,10 +9,12 @@ major_changes:
     and adopt those that run under systemd.
   - Connections - the HTTP gateway or gRPC with only Python on the host, and the environment variables of etcdctl.
   - Configuration - test changes on all hosts, apply them one member at a time, and roll back a member that fails.
-  - Upgrades - rolling restarts, upgrades and downgrades, with checks for known etcd bugs and translation of
+  - Upgrades - rolling restarts, reboots, upgrades and downgrades, with checks for known etcd bugs and translation of
     renamed flags.
   - Security - private CAs or your own certificates, renewal without restarts, CA rotation, migration to TLS,
-    and authentication.
+    authentication, users and roles.
+  - Clients - a certificate, the CA bundle and current endpoints for each client, with ready settings for kube-apiserver
+    and Patroni.
   - Backups - verified on-demand and scheduled backups, with retention, restore rehearsals and off-site copies.
   - Recovery - restore a snapshot, or recover from quorum loss with a surviving member's database and WAL.
   - Maintenance - compaction, defragmentation, alarm handling and leadership transfer.
