@@ -84,6 +84,7 @@ def test_check_reports_a_damaged_client_and_deploy_repairs_only_that_one(site):
 
 def test_a_failed_reload_spares_the_other_hosts_and_is_repeated_first(site):
     before = keys(site)
+    site.reloads()
     site.shell("c2", "touch /broken")
     failure = site.failure("rotate_certificates")
     assert failure["results"][-1]["error"]["code"] == "restart_failed"

@@ -16,10 +16,22 @@ from .clients import client_updates, inspected, unreachable_clients
 from .context import Context, Data
 
 
+def _has_failed(result: Data) -> bool:
+    return "installed" not in result and not result.get("unreachable")
+
+
 def _lock_out(context: Context, message: str, next_step: str) -> t.Iterator[Refusal]:
     if codes.WOULD_LOCK_OUT_CLIENTS not in context.options["accept"]:
         advice = f"{next_step} To continue anyway, accept {codes.WOULD_LOCK_OUT_CLIENTS}."
         yield Refusal(codes.WOULD_LOCK_OUT_CLIENTS, message, advice)
+
+
+def inspected_clients(context: Context) -> t.Iterator[str]:
+    """`check` reports these failures as findings."""
+    failed = [(target, state) for target, state in inspected(context) if _has_failed(state)]
+    if failed and context.entry_point != "check":
+        yield from (f"Cannot update the client {target['label']}: {state['msg']}" for target, state in failed)
+        yield "To run without the clients, add -e etcd_cluster_clients=[]."
 
 
 def client_preflight(context: Context) -> t.Iterator[str | Refusal]:
@@ -52,6 +64,8 @@ def updated_clients(context: Context) -> t.Iterator[str]:
     for target, result in zip(client_updates(context), context["client_results"].get("results", ())):
         if result.get("unreachable"):
             yield f"{target['host']} became unreachable while {target['name']} was updated. Run the playbook again."
+        elif _has_failed(result):
+            yield f"Cannot update the client {target['label']}: {result['msg']}"
 
 
 def client_findings(context: Context) -> list[str]:
@@ -65,7 +79,7 @@ def client_findings(context: Context) -> list[str]:
 def _problems(state: Data) -> t.Iterator[str]:
     if state.get("unreachable"):
         yield "cannot be reached."
-    elif "installed" not in state:
+    elif _has_failed(state):
         yield f"cannot be inspected: {state['msg']}"
     elif not state["installed"]:
         yield "has no files yet. Run quorum.etcd.deploy."

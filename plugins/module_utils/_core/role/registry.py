@@ -85,6 +85,7 @@ VALUES = _by_name(
 CHECKS = _by_name(
     adoption.adoptable_group,
     client_checks.client_preflight,
+    client_checks.inspected_clients,
     client_checks.reachable_clients,
     client_checks.updated_clients,
     cluster_checks.cluster_preflight,

@@ -1,5 +1,5 @@
 ---
-# The client hosts need not be in the play. `check` reports a failure as a finding.
+# The client hosts need not be in the play.
 - name: Inspect the clients
   quorum.etcd.client_files:
     dest: "{{ etcd_cluster__client.dest }}"
@@ -20,9 +20,15 @@
   check_mode: true
   diff: "{{ etcd_cluster__show_clients | default(false) }}"
   changed_when: etcd_cluster__show_clients | default(false) and etcd_cluster__client_states is changed
-  failed_when: etcd_cluster__client_states is failed and etcd_cluster__desired.entry_point != 'check'
+  # With run_once, an unreachable host would otherwise end the play. The next task reports failures.
+  ignore_errors: true # noqa: ignore-errors
   ignore_unreachable: true
   run_once: true
   delegate_to: "{{ etcd_cluster__client.host }}"
   vars:
     etcd_cluster__request: "{{ lookup('quorum.etcd.role_value', 'client_request') }}"
+
+- name: Verify that the clients were inspected
+  quorum.etcd.role_check:
+    name: inspected_clients
+  run_once: true

@@ -30,7 +30,8 @@
     break_when:
       - etcd_cluster__client_results is failed or etcd_cluster__client_results is unreachable
   register: etcd_cluster__client_results
-  # Otherwise the play's first host would count as unreachable, and could not release its lease.
+  # With run_once, an unreachable host would otherwise end the play. The next task reports failures.
+  ignore_errors: true # noqa: ignore-errors
   ignore_unreachable: true
   run_once: true
   delegate_to: "{{ etcd_cluster__client.host }}"

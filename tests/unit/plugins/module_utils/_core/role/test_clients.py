@@ -194,8 +194,17 @@ def test_an_unreachable_client_stops_a_rotation(stage, state, refused):
     assert ("cp1" in rotation_text(run.context())) is (state is UNREACHABLE)
 
 
-def test_a_host_that_is_lost_during_its_update_stops_the_run():
-    context = with_clients("main", DUE, DUE, DUE).context(client_results={"results": [{}, UNREACHABLE]})
+@pytest.mark.parametrize(("entry_point", "stops"), [("main", True), ("check", False)])
+def test_a_failed_inspection_stops_a_change(entry_point, stops):
+    problems = " ".join(
+        client_checks.inspected_clients(with_clients(entry_point, UNREACHABLE, {"msg": "no"}).context())
+    )
+    assert ("cp1" in problems, "cp2" in problems) == (False, stops)
+
+
+@pytest.mark.parametrize("result", [UNREACHABLE, {"msg": "reload failed"}])
+def test_a_host_that_is_lost_or_fails_during_its_update_stops_the_run(result):
+    context = with_clients("main", DUE, DUE, DUE).context(client_results={"results": [CURRENT, result]})
     (problem,) = client_checks.updated_clients(context)
     assert "cp2" in problem
 
