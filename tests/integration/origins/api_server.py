@@ -19,6 +19,13 @@ from etcd_testbed import waiting
 CONFIG_MAPS = "/api/v1/namespaces/default/configmaps"
 
 
+class HttpError(OSError):
+    def __init__(self, path, status, text):
+        super().__init__(f"{path}: HTTP {status}: {text}")
+        self.status = status
+        self.text = text
+
+
 class ApiServer:
     """Each call raises `OSError` if the server does not answer or returns an error."""
 
@@ -47,17 +54,30 @@ class ApiServer:
         listed = json.loads(self.request(CONFIG_MAPS + ("?resourceVersion=0" if cached else "")))
         return {item["metadata"]["name"]: item.get("data", {}) for item in listed["items"]}
 
+    def watch_config_maps(self, resource_version, seconds=5):
+        """Yields the events after this resource version, until the server ends the watch."""
+        path = f"{CONFIG_MAPS}?watch=true&resourceVersion={resource_version}&timeoutSeconds={seconds}"
+        with self._connect() as connection:
+            connection.request("GET", path)
+            response = connection.getresponse()
+            if response.status >= 300:
+                raise HttpError(path, response.status, response.read().decode())
+            yield from (json.loads(line) for line in response if line.endswith(b"\n"))
+
     def last_start(self):
         """A value that changes whenever the server starts; empty while it is stopped."""
         return self.host.process_start("kube-apiserver")
 
     def request(self, path, body=None):
         """A GET, or a POST of `body`."""
-        with closing(http.client.HTTPSConnection(self.host.address, 6443, context=self._tls, timeout=10)) as connection:
+        with self._connect() as connection:
             method, content = ("POST", json.dumps(body)) if body else ("GET", None)
             connection.request(method, path, content, {"Content-Type": "application/json"})
             response = connection.getresponse()
             text = response.read().decode()
         if response.status >= 300:
-            raise OSError(f"{path}: HTTP {response.status}: {text}")
+            raise HttpError(path, response.status, text)
         return text
+
+    def _connect(self):
+        return closing(http.client.HTTPSConnection(self.host.address, 6443, context=self._tls, timeout=10))

@@ -1,0 +1,84 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Patroni as a systemd service that merges its own file with the role's `etcd3.yml`."""
+
+from __future__ import annotations
+
+import json
+import urllib.request
+from collections.abc import Sequence
+
+import yaml
+
+from etcd_testbed import waiting
+from tests.integration.origins.host import Host
+
+UNIT = "patroni.service"
+DIRECTORY = "/etc/patroni"
+SERVICE = f"""
+[Service]
+User=postgres
+ExecStart=/usr/local/bin/patroni {DIRECTORY}
+KillMode=process
+"""
+
+
+def install(host: Host) -> None:
+    """The timeouts are Patroni's defaults, and `failsafe_mode` is off, so an etcd outage demotes the primary."""
+    config = {
+        "scope": "demo",
+        "name": host.name,
+        "restapi": {"listen": f"{host.address}:8008", "connect_address": f"{host.address}:8008"},
+        "bootstrap": {"dcs": {"ttl": 30, "loop_wait": 10, "retry_timeout": 10}, "initdb": ["no-sync"]},
+        "watchdog": {"mode": "off"},
+        "postgresql": {
+            "listen": f"{host.address}:5432",
+            "connect_address": f"{host.address}:5432",
+            "data_dir": "/var/lib/postgresql/data",
+            "bin_dir": "/usr/local/lib/postgresql-bin",
+            "authentication": {"superuser": {"username": "postgres"}, "replication": {"username": "replicator"}},
+            "parameters": {"unix_socket_directories": "/tmp", "shared_buffers": "16MB", "fsync": "off"},
+            "pg_hba": ["local all all trust", "host all all samenet trust", "host replication all samenet trust"],
+        },
+    }
+    host.file(f"{DIRECTORY}/patroni.yml", yaml.safe_dump(config))
+    host.file(f"/etc/systemd/system/{UNIT}", SERVICE)
+    host.queue("systemctl daemon-reload")
+    host.apply()
+
+
+def start(hosts: Sequence[Host]) -> None:
+    """Starts the first host as the primary, and the others as its replicas."""
+    for host in hosts:
+        host.shell(f"systemctl start {UNIT}")
+        path = "primary" if host is hosts[0] else "replica"
+        waiting.for_answer(f"the {path} on {host.name}", lambda: _get(host, path), 120)  # noqa: B023
+
+
+def primary_history(host: Host) -> tuple[str, int, str]:
+    """A value that changes with every demotion, failover and PostgreSQL restart."""
+    status = _get(host, "patroni")
+    return status["role"], status["timeline"], status["postmaster_start_time"]
+
+
+def etcd_servers(host: Host) -> set[str]:
+    """The URLs in `etcd3.yml`. A running Patroni takes them from the member list instead."""
+    section = yaml.safe_load(host.shell(f"cat {DIRECTORY}/etcd3.yml"))["etcd3"]
+    hosts = section["hosts"].split(",") if isinstance(section["hosts"], str) else section["hosts"]
+    return {f"{section['protocol']}://{address}" for address in hosts}
+
+
+def wait_for_etcd_contact(host: Host) -> None:
+    """Waits until Patroni has reached etcd again, which it otherwise does only every `loop_wait` seconds."""
+    before = _get(host, "patroni")["dcs_last_seen"]
+    waiting.until(
+        f"Patroni on {host.name} to reach etcd",
+        lambda: None if _get(host, "patroni")["dcs_last_seen"] > before else "no new contact",
+    )
+
+
+def _get(host: Host, path: str) -> dict:
+    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+    with opener.open(f"{host.url(8008, 'http')}/{path}", timeout=10) as response:
+        return json.load(response)
