@@ -29,6 +29,7 @@ jobs:
           - robustness
           - changes
           - origins
+          - clients
           - ecosystem
           - docs
           - targets
@@ -47,5 +48,5 @@ jobs:
             3.13
       # For Kubernetes from conda-forge.
       - uses: mamba-org/setup-micromamba@v2
-        if: matrix.part == 'origins'
+        if: matrix.part == 'origins' || matrix.part == 'clients'
       - run: sudo env "PATH=$PATH" "LD_LIBRARY_PATH=$LD_LIBRARY_PATH" .ci/run test-all PART=${{ matrix.part }}
