@@ -19,7 +19,7 @@ from . import availability, imports, snapshot, suite, tasks, testbed
 from .figures import Target
 
 PLOT = Path(__file__).resolve().parents[2] / "docs" / "images" / "availability.svg"
-BENCHMARKS = ("tasks", "imports", "testbed", "availability", "snapshot", "role", "suite")
+BENCHMARKS = ("tasks", "imports", "testbed", "availability", "snapshot", "role", "clients", "suite")
 RELEASES = ("3.4.23", "3.5.30")
 
 
@@ -38,6 +38,7 @@ def main() -> int:
         ),
         "snapshot": lambda: snapshot.measure(arguments.rounds or 5, arguments.size or snapshot.SIZES),
         "role": lambda: _role(arguments.rounds or 5, arguments.growth),
+        "clients": lambda: _clients(arguments.rounds or 1),
         "suite": suite.measure,
     }
     try:
@@ -60,10 +61,16 @@ def _availability(rounds: int, versions: list[str], file: Path) -> list[Target]:
 
 
 def _role(rounds: int, growth: bool) -> list[Target]:
-    # Only this benchmark needs the Docker library.
+    # Only this benchmark and the next need the Docker library.
     from . import role
 
     return role.measure(rounds, growth)
+
+
+def _clients(rounds: int) -> list[Target]:
+    from . import clients
+
+    return clients.measure(rounds)
 
 
 def _size(text: str) -> int:
@@ -76,7 +83,9 @@ def _arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="python -m tools.benchmarks", description=__doc__)
     parser.add_argument("benchmark", nargs="*", choices=[[], *BENCHMARKS], metavar="|".join(BENCHMARKS))
     parser.add_argument(
-        "--rounds", type=int, help="number of repetitions (default: 20 for tasks, imports and testbed, otherwise 5)"
+        "--rounds",
+        type=int,
+        help="number of repetitions (default: 20 for tasks, imports and testbed, 1 for clients, otherwise 5)",
     )
     parser.add_argument(
         "--release",
