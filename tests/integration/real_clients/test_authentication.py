@@ -16,7 +16,7 @@ from tests.integration.real_clients.stack import stack
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1200)]
 
 ACCESS = {
-    "kube-apiserver": {"prefixes": ["/registry/", "compact_rev_key"]},
+    "kube-apiserver": {"prefixes": ["/registry/"]},
     "patroni": {"prefixes": ["/service/"], "password": "patroni-secret"},
 }
 ROOT_PASSWORD = "root-secret"
