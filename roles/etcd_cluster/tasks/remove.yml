@@ -15,9 +15,18 @@
     - name: Take the lease
       ansible.builtin.import_tasks: lease/take.yml
 
-    - name: Take the member off the clients
-      ansible.builtin.include_tasks: clients/drain.yml
-      when: etcd_cluster__has_clients
+    # The removal reports any error.
+    - name: Query the cluster
+      quorum.etcd.etcd_cluster_info:
+        expires_within_days: 0
+      register: etcd_cluster__status
+      failed_when: false
+      run_once: true
+      delegate_to: "{{ etcd_cluster__query_host }}"
+
+    - name: Drain the member
+      ansible.builtin.include_tasks: removal/drain.yml
+      when: not ansible_check_mode and lookup('quorum.etcd.role_value', 'leaving_member').is_healthy
 
     - name: Remove the member {{ etcd_cluster__options.member }}
       quorum.etcd.etcd_member:
@@ -50,6 +59,12 @@
         - name: Wipe the data
           ansible.builtin.include_tasks: host/wipe.yml
           when: etcd_cluster__options.wipe_stale_data and not ansible_check_mode
+
+    - name: Show the changes to the clients
+      ansible.builtin.include_tasks: clients/inspect.yml
+      vars:
+        etcd_cluster__show_clients: true
+      when: etcd_cluster__has_clients and ansible_check_mode
 
     - name: Update the clients
       ansible.builtin.include_tasks: clients/update.yml

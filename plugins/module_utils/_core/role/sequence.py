@@ -13,6 +13,7 @@ from .clients import has_clients
 from .context import Context, Data, find_named
 from .endpoints import endpoints_after
 from .pending import rolling_renewals
+from .removal import can_stop_first
 
 _TASK_FILES = {"start": "join", "downgrade": "upgrade"}
 
@@ -80,5 +81,6 @@ def _member_move(context: Context, action: str, member: Data) -> Data:
         "version": find_named(context.hosts, name).get("release"),
         "has_new_peer_urls": member["id"] in updated,
         "is_restarted": name in (*plan["restart"], *plan["start"]),
+        "stops_first": action == "remove" and can_stop_first(context, plan["members"], member),
         "snapshot": find_named(plan["snapshots"], name),
     }

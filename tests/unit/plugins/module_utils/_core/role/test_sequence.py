@@ -6,10 +6,11 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.removal import leaving_member
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.rotation import rotation_steps
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.sequence import moves
 
-from tests.unit.plugins.module_utils._core.role.runs import HOSTS, ROLE, Run, move
+from tests.unit.plugins.module_utils._core.role.runs import HOSTS, ROLE, Run, member, move
 
 ACTIONS = (
     "downgrade", "enable_downgrade", "promote", "remove", "restart", "start", "take_snapshot", "update_peer_urls",
@@ -107,6 +108,28 @@ def test_a_rotation_resumes_at_its_stage(options, stage, steps):
     run.ca["stage"] = stage
     assert rotation_steps(run.context()) == steps.split()
     assert set(steps.split()) <= {path.stem for path in (ROLE / "tasks" / "rotation").iterdir()}
+
+
+@pytest.mark.parametrize(
+    ("members", "stops_first"),
+    [
+        ([member(1), member(2), member(3)], True),
+        ([member(1), member(2), member(3), member(4, is_learner=True, healthy=False)], True),
+        ([member(1), member(2), member(3), member(4)], False),
+        ([member(1, healthy=False), member(2), member(3)], False),
+        ([member(3)], False),
+        ([member(3), member(4), member(5)], False),
+        ([member(1), member(2), member(4), member(3, is_learner=True)], False),
+        ([member(1), member(2), member(3, id="another")], False),
+        ([], False),
+    ],
+)
+def test_a_member_stops_before_its_removal_if_that_costs_no_fault_tolerance(members, stops_first):
+    run = Run("remove", member="n3")
+    assert leaving_member(run.context(status={"members": members}))["stops_first"] is stops_first
+    run.plan["members"] = members
+    run.moves(move("remove", 3))
+    assert moves(run.context())["final_pass"][0]["stops_first"] is stops_first
 
 
 def test_a_reboot_takes_the_place_of_each_restart():

@@ -1,0 +1,34 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Whether a running member is stopped before its removal.
+
+A member that is removed while it runs fails the requests that it is serving. One that is stopped finishes them.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from .context import Context, Data, find_named
+
+
+def can_stop_first(context: Context, members: t.Sequence[Data], leaving: Data) -> bool:
+    """With an odd number of voting members, all healthy, the stop costs no more fault tolerance than the removal."""
+    voters = {member["id"]: member["healthy"] for member in members if not member["is_learner"]}
+    # The removal must then go through another member that has a host in this run.
+    with_host = {host["data_dir"]["member_id"]: host["name"] for host in context.hosts}
+    is_own_host = bool(leaving) and leaving["id"] in voters and with_host.get(leaving["id"]) == leaving["name"]
+    return is_own_host and len(voters.keys() & with_host) > 1 and len(voters) % 2 == 1 and all(voters.values())
+
+
+def leaving_member(context: Context) -> Data:
+    """The member that `remove` is about to remove."""
+    members = context["status"].get("members", ())
+    member = find_named(members, context.options["member"])
+    return {
+        "is_healthy": member.get("healthy", False),
+        "stops_first": can_stop_first(context, members, member),
+    }
