@@ -50,7 +50,7 @@ def test_each_host_reboots_between_its_hooks_and_the_leader_is_last(deployment):
         tasks = deployment.run("reboot", **variables)
         report = writer.stop()
     assert [task for task in tasks if task.outcome not in ("ok", "skipped")] == []
-    steps = [(task.name.split(" : ")[-1].split()[0], task.host) for task in tasks if task.outcome == "ok"]
+    steps = [(task.name.split(" : ")[-1].split()[0], task.host) for task in tasks if task.changed]
     steps = [step for step in steps if step[0] in ("before", "Reboot", "after")]
     order = list(dict.fromkeys(host for _step, host in steps))
     assert steps == [(step, host) for host in order for step in ("before", "Reboot", "after")]

@@ -74,8 +74,8 @@ def _refuse_distribution(instance: Data, entry_point: str) -> Refusal:
 
 
 def _check_operation(instance: Data, entry_point: str) -> Refusal | None:
-    if instance["distribution"] and entry_point not in _DISTRIBUTION_OPERATIONS:
-        return _refuse_distribution(instance, entry_point)
+    if instance["distribution"]:
+        return None if entry_point in _DISTRIBUTION_OPERATIONS else _refuse_distribution(instance, entry_point)
     problems = _start_problems(instance) if entry_point in _STARTS_MEMBERS else ()
     subject = f"cannot safely start {describe(instance)} again"
     return next((Refusal(codes.MANAGED_ELSEWHERE, f"{subject}: {cause}", step) for cause, step in problems), None)
