@@ -11,11 +11,12 @@ RUN mkdir -p /etc/postgresql-common/createcluster.d \
  && apt-get update \
  && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends curl postgresql python3-click \
       python3-dateutil python3-etcd python3-pip python3-prettytable python3-psutil python3-psycopg2 python3-yaml \
+      ydiff \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/archives/*.deb \
  && systemctl mask postgresql.service \
  && ln -s /usr/lib/postgresql/*/bin /usr/local/lib/postgresql-bin
 
-# The dependencies come from Debian, except those that only patronictl and Consul need.
+# The dependencies come from Debian, except those that only Consul needs.
 COPY *.whl /tmp/wheels/
 RUN pip install --break-system-packages --no-index --no-deps /tmp/wheels/*.whl \
  && rm -r /tmp/wheels

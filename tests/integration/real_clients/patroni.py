@@ -20,6 +20,7 @@ SERVICE = f"""
 [Service]
 User=postgres
 ExecStart=/usr/local/bin/patroni {DIRECTORY}
+ExecReload=/bin/kill -HUP $MAINPID
 KillMode=process
 """
 

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""kube-apiserver and Patroni with etcd's authentication on, each limited to its prefixes."""
+"""kube-apiserver and Patroni with etcd's authentication on, each limited to its prefixes. The tests run in order."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1200)
 
 ACCESS = {
     "kube-apiserver": {"prefixes": ["/registry/"]},
-    "patroni": {"prefixes": ["/service/"], "password": "patroni-secret"},
+    "patroni": {"prefixes": ["/service/"], "password": "patroni-secret", "reload_command": "systemctl reload patroni"},
 }
 ROOT_PASSWORD = "root-secret"
 EVENT = {"metadata": {"name": "leased"}, "involvedObject": {"namespace": "default"}}
@@ -26,9 +26,7 @@ EVENT = {"metadata": {"name": "leased"}, "involvedObject": {"namespace": "defaul
 @pytest.fixture(scope="module")
 def running(tmp_path_factory):
     with stack(tmp_path_factory.mktemp("authentication"), "3.7") as made:
-        made.variables["etcd_cluster_root_password"] = ROOT_PASSWORD
-        for client in made.variables["etcd_cluster_clients"]:
-            client.update(ACCESS[client["name"]])
+        made.variables["etcd_cluster_settings"]["auto-compaction-retention"] = "1h"
         for host in made.client_hosts:
             host.shell("echo KUBE_API_ARGS=--etcd-compaction-interval=5s > /etc/default/kube-apiserver")
         made.start()
@@ -45,6 +43,16 @@ def stored(running, key):
     """The key's record, read as root, or `None`."""
     output = etcdctl(running.members["etcd1"], "/etc/etcd/pki", f"--user=root:{ROOT_PASSWORD} get {key} -w json")
     return json.loads(output.splitlines()[0]).get("kvs", [None])[0]
+
+
+def test_authentication_is_enabled_under_the_running_clients(running):
+    running.variables["etcd_cluster_root_password"] = ROOT_PASSWORD
+    for client in running.variables["etcd_cluster_clients"]:
+        client.update(ACCESS[client["name"]])
+    running.play("deploy", accept=["would_lock_out_clients"])
+    assert running.report().harm == {}
+    assert etcdctl(running.members["etcd1"], "/etc/etcd/pki", "get /registry/health").endswith("1")
+    assert "Leader" in running.client_hosts[0].shell("patronictl -c /etc/patroni list")
 
 
 def test_both_clients_work_through_a_restart_and_a_renewal(running):

@@ -177,6 +177,17 @@ def login_problems(values: t.Mapping[str, t.Any]) -> t.Iterator[str]:
             yield f"The client {client['name']} cannot log in. Give it a password, or enable etcd_cluster_tls."
 
 
+def compaction_problems(values: t.Mapping[str, t.Any], settings: t.Mapping[str, t.Any]) -> t.Iterator[str]:
+    """From 3.4.42, 3.5.28 and 3.6.9, Compact needs the role root (server/etcdserver/api/v3rpc/key.go)."""
+    compacts = re.search("[1-9]", str(settings.get("auto-compaction-retention", "")))
+    for client in values.get(CLIENTS, ()) if not compacts else ():
+        if client["type"] == KUBE_APISERVER and client["prefixes"]:
+            yield (
+                f"With authentication, the client {client['name']} may not compact the history, so the database would "
+                "fill up. Add auto-compaction-retention: 1h to etcd_cluster_settings."
+            )
+
+
 def login_warnings(values: t.Mapping[str, t.Any]) -> t.Iterator[str]:
     for client in (client for client in values.get(CLIENTS, ()) if not client["prefixes"]):
         yield (

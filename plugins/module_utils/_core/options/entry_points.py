@@ -101,11 +101,14 @@ def problems(
     if not scope.needs_all_hosts:
         return [*found, *validation.typed_problems(checked, errors)]
     found += [
-        *(clients.login_problems(checked) if secrets.get(_ROOT_PASSWORD) else ()),
         *role_controller.problems(checked, controller),
         *validation.typed_problems({**checked, validation.ALL_SETTINGS: all_settings}, errors, scope.release),
         *validation.secret_problems(secrets, checked),
     ]
+    if secrets.get(_ROOT_PASSWORD):
+        found += clients.login_problems(checked)
+        # The settings are empty if a variable is invalid.
+        found += clients.compaction_problems(checked, all_settings) if all_settings else ()
     length = len(str(secrets.get(_PASSPHRASE) or ""))
     if role_controller.uses_certificates(checked, "private_ca") and 0 < length < _MIN_PASSPHRASE_LENGTH:
         found.append(f"{_PASSPHRASE} is shorter than {_MIN_PASSPHRASE_LENGTH} characters. Set a longer one.")

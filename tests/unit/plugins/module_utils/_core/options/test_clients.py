@@ -123,6 +123,14 @@ def test_a_client_needs_a_way_to_log_in(entry, tls, can_log_in):
     assert (not list(clients.login_problems(values(entry, tls=tls)))) is can_log_in
 
 
+@pytest.mark.parametrize(
+    ("retention", "count"), [({}, 1), ({"auto-compaction-retention": "0h"}, 1), ({"auto-compaction-retention": 1}, 0)]
+)
+def test_etcd_must_compact_for_an_api_server_without_the_root_role(retention, count):
+    listed = values({"type": "kube-apiserver", "prefixes": "/registry/"}, {"name": "other", "prefixes": "/a"})
+    assert len(list(clients.compaction_problems(listed, retention))) == count
+
+
 def test_a_client_without_a_user_is_reported():
     (warning,) = clients.login_warnings(values({"prefixes": "/a"}, {"name": "other"}))
     assert "other" in warning
