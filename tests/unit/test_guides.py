@@ -54,6 +54,12 @@ def test_tasks_pass_argument_validation(page):
         assert errors_of_arguments(name, task[f"quorum.etcd.{name}"]) == [], task
 
 
+@pytest.mark.parametrize("client", ["kubernetes", "patroni"])
+def test_a_client_guide_shows_the_inventory_of_the_scenario(client):
+    inventory = yaml.safe_load((ROOT / f"tests/integration/real_clients/{client}.yml").read_text())
+    assert inventory in yaml_blocks(PAGES[f"docs/integrations/{client}.md"])
+
+
 @pytest.mark.parametrize("page", PAGES)
 def test_links_resolve(page):
     for target in re.findall(r"\]\(([^)]+)\)", PAGES[page]):
