@@ -15,7 +15,7 @@ from etcd_testbed import cache, release_cache
 from etcd_testbed.docker.preflight import engine_for_labs
 from etcd_testbed.images import build, recipe
 
-PATRONI = "patroni==4.1.5"
+WHEELS = ("patroni==4.1.5", "ydiff==1.4.2")
 DOCKERFILE = Path(__file__).with_name("Dockerfile")
 SECONDS = 600
 
@@ -24,13 +24,13 @@ def clients_image() -> str:
     """The name of the test bed's systemd image with PostgreSQL and Patroni added."""
     base = recipe.image_name("systemd")
     client = engine_for_labs([base]).client
-    digest = hashlib.sha256(f"{base} {PATRONI} {DOCKERFILE.read_text()}".encode())
+    digest = hashlib.sha256(f"{base} {WHEELS} {DOCKERFILE.read_text()}".encode())
     name = f"{recipe.REPOSITORY}:clients-{digest.hexdigest()[:12]}"
     with cache.locked("clients", SECONDS), tempfile.TemporaryDirectory() as context:
         if not build.image_id(client, name):
             shutil.copy(DOCKERFILE, context)
-            # The controller downloads the wheel, because only it has pip's index settings.
-            download = [sys.executable, "-m", "pip", "download", "--no-deps", "--dest", context, PATRONI]
+            # The controller downloads the wheels, because only it has pip's index settings.
+            download = [sys.executable, "-m", "pip", "download", "--no-deps", "--dest", context, *WHEELS]
             release_cache.run("pip download", download, SECONDS)
             client.images.build(
                 path=context,
