@@ -11,8 +11,8 @@ import typing as t
 
 from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal
-from ..tls.certificates import TAKING_OVER
-from .clients import client_updates, inspected, unreachable_clients
+from ..tls.certificates import TAKING_OVER, TRUSTED
+from .clients import awaiting_restart, client_updates, inspected, unreachable_clients
 from .context import Context, Data
 
 
@@ -56,6 +56,12 @@ def reachable_clients(context: Context) -> t.Iterator[Refusal]:
             f"the next stage of the CA rotation would lock out {', '.join(missed)}, which cannot be reached",
             "The current stage is safe to stay in. Run the playbook again when the host is back, or remove it from "
             "etcd_cluster_clients.",
+        )
+    if awaiting_restart(context) and context["ca"]["stage"] == TRUSTED:
+        yield from _lock_out(
+            context,
+            f"{', '.join(awaiting_restart(context))} has no reload_command, and has not read the new CA yet",
+            "Restart these API servers one at a time, then run the playbook again.",
         )
 
 

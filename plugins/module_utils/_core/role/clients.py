@@ -42,6 +42,16 @@ def unreachable_clients(context: Context) -> list[str]:
     return [target["label"] for target, state in inspected(context) if state.get("unreachable")]
 
 
+def awaiting_restart(context: Context) -> list[str]:
+    """The API servers that have just got files which they read only at startup, and that the role cannot reload."""
+    return [
+        target["label"]
+        for target, state in inspected(context)
+        if target["type"] == KUBE_APISERVER and not (target["reload_command"] or target["manifest"])
+        if state.get("installed") and state["changed_paths"]
+    ]
+
+
 def _config(context: Context, target: Data) -> ClientConfig:
     password = passwords(context["raw_clients"])[target["name"]] if target["has_password"] else ""
     return ClientConfig(target["name"], target["type"], target["dest"], tuple(client_endpoints(context)), password)

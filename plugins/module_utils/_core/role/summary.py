@@ -10,7 +10,7 @@ from __future__ import annotations
 import typing as t
 
 from ..discovery.pods import parked_path
-from .clients import inspected, unreachable_clients
+from .clients import awaiting_restart, inspected, unreachable_clients
 from .context import Context
 from .endpoints import client_endpoints
 
@@ -36,6 +36,7 @@ def client_notes(context: Context) -> str:
     notes = [
         f"{label} is unreachable. Run quorum.etcd.deploy when it is back." for label in unreachable_clients(context)
     ]
+    notes += [f"Restart {label} so that it reads its new files." for label in awaiting_restart(context)]
     if not context.desired["private_ca"]:
         notes += [
             f"Install a new certificate for {target['label']} as client.crt and client.key in {target['dest']}: "

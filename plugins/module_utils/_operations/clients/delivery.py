@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import os
 import pwd
+import stat
 import time
 import typing as t
 from dataclasses import dataclass
@@ -54,7 +55,7 @@ class Delivery:
         self._directories = [] if exists else [Directory(client.directory, _own_access(0o755))]
         self.differences = ensure_files(self._directories, self._files, check=True)
         if self._manifest != self._new_manifest:
-            self.differences += (Difference(client.manifest, self._manifest, self._new_manifest, is_content=True),)
+            self.differences += (_manifest_difference(client.manifest, self._manifest, self._new_manifest),)
         marker = text_of(self._marker)
         is_new = not any(os.path.lexists(file.path) for file in self._files)
         self._is_first = is_new and not self._manifest
@@ -115,6 +116,18 @@ def _own_access(mode: int) -> Access:
     return Access(str(os.geteuid()), str(os.getegid()), mode)
 
 
+def _is_private(path: str) -> bool:
+    """Such a file may hold a password that the new content no longer has."""
+    return os.path.isfile(path) and not os.stat(path).st_mode & stat.S_IROTH
+
+
+def _manifest_difference(path: str, old: str, new: str) -> Difference:
+    """Only the changed lines, because the others may hold secrets."""
+    pairs = [pair for pair in zip(old.splitlines(True), new.splitlines(True)) if pair[0] != pair[1]]
+    before, after = map("".join, zip(*pairs))
+    return Difference(path, before, after, is_content=True)
+
+
 def _files(client: Client) -> list[File]:
     """Sorted by name, so that the certificate and its key are renamed in direct succession."""
     try:
@@ -130,7 +143,7 @@ def _files(client: Client) -> list[File]:
             f"{client.directory}/{name}",
             text.encode("utf-8"),
             Access(client.owner, group, 0o600 if name in client.secrets else 0o644),
-            "secret" if name in client.secrets else "",
+            "secret" if name in client.secrets or _is_private(f"{client.directory}/{name}") else "",
         )
         for name, text in sorted({**client.contents, **client.secrets}.items())
     ]

@@ -72,6 +72,18 @@ def test_an_existing_directory_is_left_as_it_is(host):
     assert (modes, (host.dest / "other").exists(), "PRIVATE" in str(result)) == ([0o750, 0o600], True, False)
 
 
+def test_a_diff_shows_neither_a_former_secret_nor_the_rest_of_a_manifest(host):
+    host.deliver({}, secrets={"client.env": "PRIVATE"})
+    manifest = host.folder / "pod.yaml"
+    manifest.write_text("- --token=PRIVATE\n- --etcd-servers=https://old:1\n")
+    result = host.deliver(check_mode=True, manifest=str(manifest), flags={"etcd-servers": "https://new:1"})
+    assert [word in str(result["diff"]) for word in ("PRIVATE", "https://old:1", "https://new:1")] == [
+        False,
+        True,
+        True,
+    ]
+
+
 @pytest.mark.parametrize("fault", ["broken", "sick"])
 def test_a_failed_reload_is_repeated(host, fault):
     host.deliver()

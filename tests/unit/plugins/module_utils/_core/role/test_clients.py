@@ -17,7 +17,14 @@ from tests.unit.plugins.module_utils._core.role.instances import instance
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, PKI, ROLE, Run, member, move
 
 RAW = [
-    {"name": "api", "type": "kube-apiserver", "hosts": "cp", "dest": "/k", "prefixes": ["/registry/"]},
+    {
+        "name": "api",
+        "type": "kube-apiserver",
+        "hosts": "cp",
+        "dest": "/k",
+        "reload_command": "true",
+        "prefixes": ["/registry/"],
+    },
     {"name": "db", "type": "patroni", "hosts": ["pg"], "dest": "/p", "password": "secret"},
 ]
 CURRENT = {"installed": True, "changed_paths": [], "interrupted": False, "due": "", "tls_problem": ""}
@@ -192,6 +199,16 @@ def test_an_unreachable_client_stops_a_rotation(stage, state, refused):
     run.ca["stage"] = stage
     assert codes(client_checks.reachable_clients(run.context())) == refused
     assert ("cp1" in rotation_text(run.context())) is (state is UNREACHABLE)
+
+
+@pytest.mark.parametrize(("state", "refused"), [(OLD_BUNDLE, ACCEPT), (CURRENT, [])])
+def test_a_rotation_pauses_for_an_api_server_that_the_role_cannot_reload(state, refused):
+    run = with_clients("rotate_certificates", state, CURRENT, OLD_BUNDLE, rotate_ca=True)
+    run.ca["stage"] = "new_ca_trusted"
+    assert codes(client_checks.reachable_clients(run.context())) == []
+    run.of["h1"]["options"]["clients"] = convert([{**client, "reload_command": None} for client in RAW])
+    assert codes(client_checks.reachable_clients(run.context())) == refused
+    assert ("cp1" in summary.client_notes(run.context())) is bool(refused)
 
 
 @pytest.mark.parametrize(("entry_point", "stops"), [("main", True), ("check", False)])
