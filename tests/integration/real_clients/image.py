@@ -30,8 +30,8 @@ def clients_image() -> str:
         if not build.image_id(client, name):
             shutil.copy(DOCKERFILE, context)
             # The controller downloads the wheels, because only it has pip's index settings.
-            download = [sys.executable, "-m", "pip", "download", "--no-deps", "--dest", context, *WHEELS]
-            release_cache.run("pip download", download, SECONDS)
+            download = [sys.executable, "-m", "pip", "wheel", "--no-deps", "--wheel-dir", context, *WHEELS]
+            release_cache.run("pip wheel", download, SECONDS)
             client.images.build(
                 path=context,
                 tag=name,
