@@ -82,3 +82,13 @@ def test_paths_on_the_controller_become_absolute():
         "etcd_cluster_ca_cert": "/files/found",
         "etcd_cluster_restore_from": "/cwd/a.db",
     }
+
+
+@pytest.mark.parametrize(("password", "count"), [("", 0), ("root-secret", 2)])
+def test_clients_must_work_with_authentication_only_if_it_is_enabled(password, count):
+    listed = [
+        {"name": "api", "type": "kube-apiserver", "hosts": "n2", "dest": "/etc/api", "prefixes": "/registry/"},
+        {"name": "db", "type": "patroni", "hosts": "n2", "dest": "/etc/db"},
+    ]
+    given = inputs("main", {"clients": listed, "tls": True, "root_password": password})
+    assert len(entry_points.problems(*given, {"name": "n1"}, CONTROLLER)) == count
