@@ -26,11 +26,9 @@ VARIABLES = {
 
 
 @contextmanager
-def hosts_with_systemd(folder: Path, *names: str, capabilities: tuple[str, ...] = ()) -> Iterator[Mapping[str, Any]]:
-    """Each host's variables for Ansible, by its name. They are gone afterwards."""
-    scenario = Scenario(
-        "site", folder / "lab", names, cluster={}, kind="systemd", version=None, capabilities=capabilities
-    )
+def hosts_with_systemd(folder: Path, *names: str, **options: Any) -> Iterator[Mapping[str, Any]]:
+    """Each host's variables for Ansible, by its name. They are gone afterwards. `options` are those of a Scenario."""
+    scenario = Scenario("site", folder / "lab", names, cluster={}, kind="systemd", version=None, **options)
     try:
         lab.create(scenario)
         yield yaml.safe_load(scenario.inventory.read_text())["all"]["hosts"]

@@ -55,6 +55,8 @@ class Place:
 
     Its command must mount the container's cgroups writable, which needs SYS_ADMIN in `capabilities`.
     """
+    suite: str = recipe.SUITE
+    """The Debian release of the image."""
 
 
 class DockerBackend(Backend):
@@ -66,8 +68,8 @@ class DockerBackend(Backend):
 
     def __init__(self, version: str | None, *, partitionable: bool, place: Place | None = None) -> None:
         kind = place.kind if place else "node"
-        runtime_image = place.runtime_image if place else None
-        image, release = runtime_image or recipe.image_name(kind), releases.find(version)
+        runtime_image, suite = (place.runtime_image, place.suite) if place else (None, recipe.SUITE)
+        image, release = runtime_image or recipe.image_name(kind, suite), releases.find(version)
         engine = engine_for_clusters(image)
         self._client = engine.client
         place = place or place_of_this_run(self._client)

@@ -76,6 +76,7 @@ class Scenario:
     """Two projects, or two users' Molecule folders, are two labs."""
     runtime_image: str | None = None
     """See :class:`Place`."""
+    suite: str = recipe.SUITE
 
     @classmethod
     def from_environment(cls, variables: Mapping[str, str]) -> Scenario:
@@ -152,7 +153,7 @@ def create(scenario: Scenario) -> None:
 
     Whatever an earlier run of the scenario left goes first.
     """
-    engine = engine_for_labs([recipe.image_name(scenario.kind)])
+    engine = engine_for_labs([recipe.image_name(scenario.kind, scenario.suite)])
     if engine.tunnel and scenario.has_writer:
         raise WrongScenario(
             f"driver.options.writer needs direct access to the members on {engine.tunnel.destination}; run the "
@@ -172,6 +173,7 @@ def create(scenario: Scenario) -> None:
         capabilities=scenario.capabilities,
         has_etcd=scenario.has_etcd,
         runtime_image=scenario.runtime_image,
+        suite=scenario.suite,
     )
     backends: list[DockerBackend] = []
 

@@ -19,20 +19,24 @@ import requests.exceptions
 from .. import cache
 from .bootstrap import bootstrap
 from .errors import ImageError
-from .recipe import ARCHIVES, CONTEXT, LABEL, REPOSITORY, Image, recipe_hash
+from .recipe import ARCHIVES, CONTEXT, LABEL, REPOSITORY, SUITE, Image, recipe_hash
 
 PULL_TIMEOUT = 300
 BUILD_TIMEOUT = 900
 
 
 def build(
-    client: docker.DockerClient, kinds: t.Sequence[str], tell: t.Callable[[str], None], refresh: bool = False
+    client: docker.DockerClient,
+    kinds: t.Sequence[str],
+    tell: t.Callable[[str], None],
+    refresh: bool = False,
+    suite: str = SUITE,
 ) -> None:
     """Make the images of these kinds that are missing (all of them if `refresh`), telling one line for each step.
 
     A clone that wants the same ones at the same time waits, and finds them.
     """
-    images = [Image(kind) for kind in kinds]
+    images = [Image(kind, suite) for kind in kinds]
     are_there = not refresh and all(image_id(client, image.name) for image in images)
     with contextlib.nullcontext() if are_there else cache.locked("images", BUILD_TIMEOUT):
         make_missing(client, images, tell, refresh)

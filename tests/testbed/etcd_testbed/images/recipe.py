@@ -66,6 +66,6 @@ def all_names() -> list[str]:
     return sorted({image_name(kind) for kind in KINDS})
 
 
-def image_name(kind: str = "node") -> str:
+def image_name(kind: str = "node", suite: str = SUITE) -> str:
     """The image for hosts of this kind, unless the environment variable ETCD_TEST_IMAGE names another."""
-    return os.environ.get(OVERRIDE) or Image(kind).name
+    return os.environ.get(OVERRIDE) or Image(kind, suite).name

@@ -1,0 +1,59 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A mirror of etcd's releases on loopback, with the layout of the official download site."""
+
+from __future__ import annotations
+
+import functools
+import hashlib
+import http.server
+import platform
+import threading
+from contextlib import contextmanager
+
+from etcd_testbed import archives
+from etcd_testbed.official_archive import ARCHITECTURES
+
+ARCHITECTURE = ARCHITECTURES[platform.machine()]
+
+
+class Mirror:
+    def __init__(self, directory):
+        self.directory, self.url, self.requests = directory, "", []
+        directory.mkdir()
+
+    def add(self, version, content=None, architecture=ARCHITECTURE):
+        """Publishes an archive with this content, or with the real binaries. Returns its path."""
+        path = self.directory / f"v{version}" / f"etcd-v{version}-linux-{architecture}.tar.gz"
+        path.parent.mkdir(exist_ok=True)
+        path.write_bytes(archives.pack(self.directory, version).read_bytes() if content is None else content)
+        with path.with_name("SHA256SUMS").open("a") as sums:
+            print(f"{hashlib.sha256(path.read_bytes()).hexdigest()}  {path.name}", file=sums)
+        return path
+
+    @property
+    def downloads(self):
+        return [path.rpartition("/")[2] for path in self.requests if path.endswith(".tar.gz")]
+
+
+@contextmanager
+def serving(directory):
+    mirror = Mirror(directory)
+
+    class Handler(http.server.SimpleHTTPRequestHandler):
+        def log_message(self, *_arguments):
+            pass
+
+        def send_head(self):
+            mirror.requests.append(self.path)
+            return super().send_head()
+
+    handler = functools.partial(Handler, directory=str(directory))
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), handler) as server:
+        mirror.url = f"http://127.0.0.1:{server.server_port}"
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        try:
+            yield mirror
+        finally:
+            server.shutdown()
