@@ -34,6 +34,25 @@ attributes:
       - The O(secrets) are never shown.
   idempotent:
     support: full
+options:
+  account:
+    description:
+      - A system account to create before the directories and files. An existing user or group is left unchanged.
+    type: dict
+    version_added: 0.2.0
+    suboptions:
+      user:
+        description: The name of the user, who cannot log in.
+        type: str
+        required: true
+      group:
+        description: The name of the user's group.
+        type: str
+        required: true
+      home:
+        description: The home directory. It is not created.
+        type: path
+        required: true
 seealso:
   - module: quorum.etcd.etcd_host_info
 """
@@ -73,12 +92,16 @@ diff:
       after: "ETCD_NAME=n1\n"
 """
 
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_host_files import OPTIONS, bring_host_files
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_host_files import (
+    ACCOUNT,
+    OPTIONS,
+    bring_host_files,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
 
 
 def main() -> None:
-    module = EtcdModule(argument_spec=OPTIONS, supports_check_mode=True)
+    module = EtcdModule(argument_spec={**OPTIONS, "account": ACCOUNT}, supports_check_mode=True)
     bring_host_files(module)
 
 

@@ -11,8 +11,10 @@ import base64
 import re
 import typing as t
 
+from .._operations.host.accounts import ensure_account
 from .._operations.host.host_files import Access, Difference, Directory, File, HostFileProblem, Rename, ensure_files
 from .arguments import VERBATIM
+from .commands import runner_of
 
 if t.TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
@@ -59,12 +61,26 @@ OPTIONS: dict[str, t.Any] = {
     # again.
     "secrets": {"type": "dict", "default": {}, "no_log": True, **VERBATIM},
 }
+ACCOUNT: dict[str, t.Any] = {
+    "type": "dict",
+    "options": {
+        "user": {"type": "str", "required": True},
+        "group": {"type": "str", "required": True},
+        "home": {"type": "path", "required": True},
+    },
+}
 
 
 def bring_host_files(module: AnsibleModule) -> None:
     """Exits with what was other than wanted, or fails with what stands in the way."""
+    account, check = module.params["account"], module.check_mode
     try:
-        module.exit_json(**settled(module.params, module.check_mode))
+        # Invalid paths fail before the account is created.
+        settled(module.params, check=True)
+        created = ensure_account(runner_of(module), **account, check=check) if account else []
+        result = settled(module.params, check)
+        result["diff"][:0] = map(diff_of, created)
+        module.exit_json(**{**result, "changed": result["changed"] or bool(created)})
     except HostFileProblem as problem:
         module.fail_json(msg=f"{problem}.")
 

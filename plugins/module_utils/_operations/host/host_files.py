@@ -8,7 +8,6 @@
 from __future__ import annotations
 
 import contextlib
-import errno
 import grp
 import os
 import pwd
@@ -16,6 +15,8 @@ import shutil
 import stat
 import typing as t
 from dataclasses import dataclass
+
+from .selinux import restore_contexts
 
 # The suffix of the temporary file next to each destination.
 _TEMPORARY_SUFFIX = ".new"
@@ -91,12 +92,11 @@ def ensure_files(
             _require_owners([*directories, *files])
             _ensure_directories(directories, files)
             _replace(files, due)
+            restore_contexts(difference.path for difference in differences)
         return differences
     except OSError as error:
         raise HostFileProblem(
-            "{}: {}. Fix the error, then retry".format(
-                error.filename or "a file", os.strerror(error.errno or errno.EIO)
-            )
+            f"{error.filename or 'a file'}: {error.strerror or error}. Fix the error, then retry"
         ) from error
 
 
@@ -159,9 +159,16 @@ def _access_diff(wanted: Directory | File) -> t.Iterator[Difference]:
     found = os.stat(wanted.path)
     mode, access = stat.S_IMODE(found.st_mode), wanted.access
     if mode != access.mode or not _is_user(found.st_uid, access.owner) or not _is_group(found.st_gid, access.group):
-        yield Difference(
-            wanted.path, str(Access(_user_name(found.st_uid), _group_name(found.st_gid), mode)), str(access)
-        )
+        yield Difference(wanted.path, access_of(wanted.path, follow=True), str(access))
+
+
+def access_of(path: str, follow: bool) -> str | None:
+    """The owner, group and mode, as an Access prints them. None if the path cannot be read."""
+    try:
+        found = os.stat(path, follow_symlinks=follow)
+    except OSError:
+        return None
+    return str(Access(_user_name(found.st_uid), _group_name(found.st_gid), stat.S_IMODE(found.st_mode)))
 
 
 def _require_owners(wanted: t.Iterable[Directory | File]) -> None:

@@ -21,6 +21,7 @@ import time
 import typing as t
 
 from ..host.host_files import Access, Directory, File, HostFileProblem, Rename, ensure_files, sync_directory
+from ..host.selinux import restore_contexts
 from ..host.stored_format import StoredFormat
 
 # The phases of a change.
@@ -114,6 +115,7 @@ class Change:
         _set_permissions(directories)
         for path in paths:
             os.rename(staged_path(path), path)
+        restore_contexts(paths)
         _sync_parents(paths)
         return [*directories, *paths]
 

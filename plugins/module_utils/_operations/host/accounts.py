@@ -1,0 +1,36 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Creates the system account of a member."""
+
+from __future__ import annotations
+
+import shutil
+import typing as t
+
+from .host_files import Difference, HostFileProblem
+from .system_facts import has_group, has_user
+
+if t.TYPE_CHECKING:
+    from .service import Runner
+
+
+def ensure_account(run: Runner, user: str, group: str, home: str, check: bool) -> list[Difference]:
+    """An existing user or group is left unchanged, because it may be in use. Raises HostFileProblem."""
+    commands = {}
+    if not has_group(group):
+        commands[f"group {group}"] = ["groupadd", "--system", "--", group]
+    if not has_user(user):
+        details = [f"--gid={group}", f"--home-dir={home}", "--no-create-home", "--shell=/usr/sbin/nologin"]
+        commands[f"user {user}"] = ["useradd", "--system", *details, "--", user]
+    for name, (program, *arguments) in () if check else commands.items():
+        code, _output, errors = run([_find(program), *arguments])
+        if code:
+            raise HostFileProblem(f"cannot create the {name}: {errors.strip()}. Create it, then retry")
+    return [Difference(name, "absent", "present") for name in commands]
+
+
+def _find(program: str) -> str:
+    return shutil.which(program) or f"/usr/sbin/{program}"

@@ -1,0 +1,32 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Restores the SELinux contexts of installed files."""
+
+from __future__ import annotations
+
+import errno
+import os
+import shutil
+import subprocess
+import typing as t
+
+_SECONDS = 60
+
+
+def restore_contexts(paths: t.Iterable[str]) -> None:
+    """A new file has the context of its directory, and a renamed one keeps its own. Raises OSError.
+
+    restorecon does nothing if SELinux is disabled.
+    """
+    program = shutil.which("restorecon", path=os.pathsep.join((os.environ.get("PATH", ""), "/usr/sbin", "/sbin")))
+    names = sorted({os.path.abspath(path) for path in paths})
+    if not (program and names):
+        return
+    try:
+        subprocess.run([program, "-i", *names], capture_output=True, text=True, check=True, timeout=_SECONDS)
+    except subprocess.SubprocessError as error:
+        cause = str(getattr(error, "stderr", "") or error).strip()
+        raise OSError(errno.EIO, f"restorecon failed: {cause}", ", ".join(names)) from error
