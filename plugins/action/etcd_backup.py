@@ -7,10 +7,10 @@ from __future__ import annotations
 import os
 import typing as t
 
-from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.snapshots import Retention, Snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import converters
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.sizes import size_text
 from ansible_collections.quorum.etcd.plugins.module_utils._module.option_forms import InvalidOption, parse_options
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import failure
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.backups import (
@@ -29,8 +29,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.sna
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import path_error
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
-
-Result = t.Dict[str, t.Any]
+from ansible_collections.quorum.etcd.plugins.plugin_utils._action import Action, Result
+from ansible_collections.quorum.etcd.plugins.plugin_utils._progress import progress
 
 CONTROLLER_OPTIONS = {
     "keep": {"type": "int"},
@@ -42,7 +42,7 @@ CONTROLLER_OPTIONS = {
 }
 
 
-class ActionModule(ActionBase):  # type: ignore[misc]
+class ActionModule(Action):
     """Has the module take a snapshot in the directory that Ansible makes for the task, fetches it, checks it here, and
     removes old ones.
 
@@ -52,35 +52,37 @@ class ActionModule(ActionBase):  # type: ignore[misc]
     TRANSFERS_FILES = True
     _supports_check_mode = True
 
-    def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> Result:
-        result = super().run(tmp, task_vars)
+    def execute(self, task_vars: dict[str, t.Any]) -> Result:
         directory = os.path.expanduser(str(self._task.args.get("dest") or "").strip())
         if not os.path.isabs(directory):
-            return {**result, "failed": True, "msg": _NO_DIRECTORY.format(directory)}
+            return {"failed": True, "msg": _NO_DIRECTORY.format(directory)}
         staging = self._connection._shell.join_path(self._connection._shell.tmpdir, STAGING_NAME)
         try:
             arguments = {**_parse(self._task.args), "dest": directory, "staging": staging}
             operation = self._rehearse_existing if arguments.get("src") else self._back_up
-            return {**result, **operation(arguments, task_vars)}
+            return operation(arguments, task_vars)
         except InvalidOption as problem:
-            return {**result, "failed": True, "msg": str(problem)}
+            return {"failed": True, "msg": str(problem)}
         except Refused as refused:
-            return {**result, "failed": True, **failure(refused)}
+            return {"failed": True, **failure(refused)}
         except OSError as error:
-            return {**result, "failed": True, **failure(path_error(directory, error))}
+            return {"failed": True, **failure(path_error(directory, error))}
         finally:
             self._remove_tmp_path(self._connection._shell.tmpdir)
 
     def _back_up(self, arguments: Result, task_vars: Result | None) -> Result:
         directory = arguments["dest"]
         # The host logs module arguments, and does not need the command.
-        taken: Result = self._execute_module(module_args={**arguments, "offsite_command": []}, task_vars=task_vars)
+        with progress(lambda: "Taking the snapshot"):
+            taken: Result = self._execute_module(module_args={**arguments, "offsite_command": []}, task_vars=task_vars)
         if taken.get("failed"):
             return taken
         if self._task.check_mode:
             return {**taken, "diff": _diff(f"a new file in {directory}")}
         with staging_file(directory, taken["snapshot"]["size"]) as path:
-            self._connection.fetch_file(arguments["staging"], path)
+            total = size_text(taken["snapshot"]["size"])
+            with progress(lambda: f"Fetching the snapshot: {size_text(os.path.getsize(path))} of {total}"):
+                self._connection.fetch_file(arguments["staging"], path)
             snapshot = verify_and_store(path, directory, taken["snapshot"])
         return _finish(snapshot, taken, arguments)
 
@@ -92,7 +94,8 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             ready = self._execute_module(module_args={**arguments, "staging_size": snapshot.size}, task_vars=task_vars)
             if ready.get("failed") or self._task.check_mode:
                 return {**ready, **found}
-            self._transfer_file(snapshot.path, staging)
+            with progress(lambda: f"Copying the snapshot ({size_text(snapshot.size)}) to the host"):
+                self._transfer_file(snapshot.path, staging)
         self._fixup_perms2((self._connection._shell.tmpdir, staging))
         outcome = self._execute_module(module_args=arguments, task_vars=task_vars)
         error = None if outcome.get("rehearsed") else outcome["msg"]

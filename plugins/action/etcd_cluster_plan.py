@@ -6,28 +6,27 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
+from ansible_collections.quorum.etcd.plugins.plugin_utils._action import Action, Result
 
 # Strategies that run `run_once` on every host (ansible-core lib/ansible/plugins/strategy/free.py).
 WITHOUT_RUN_ONCE = ("free", "host_pinned")
 
 
-class ActionModule(ActionBase):  # type: ignore[misc]
+class ActionModule(Action):
     """Runs the module, unless the play would make each of its hosts carry out a plan of its own."""
 
     _supports_check_mode = True
 
-    def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
-        result = super().run(tmp, task_vars)
+    def execute(self, task_vars: dict[str, t.Any]) -> Result:
         strategy = str(self._task.get_play().strategy)
         if self._task.run_once and strategy.rpartition(".")[2] in WITHOUT_RUN_ONCE:
-            return {**result, "failed": True, "msg": _refusal(strategy)}
-        planned = self._execute_module(task_vars=task_vars, wrap_async=self._task.async_val)
+            return {"failed": True, "msg": _refusal(strategy)}
+        planned: Result = self._execute_module(task_vars=task_vars, wrap_async=self._task.async_val)
         # Of a plan that is refused nothing is shown as a difference.
         if planned.get("failed") and planned.get("text"):
             Display().display(planned["text"])
-        return {**result, **planned}
+        return planned
 
 
 def _refusal(strategy: str) -> str:

@@ -8,8 +8,7 @@ import os
 import time
 import typing as t
 
-from ansible import context
-from ansible.plugins.action import ActionBase
+from ansible import constants, context
 from ansible.utils.display import Display
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.run_lease import (
     holder_from_dict,
@@ -23,17 +22,17 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.lease.cont
     current_run,
     is_dead_local_run,
 )
+from ansible_collections.quorum.etcd.plugins.plugin_utils._action import Action, Result
 
+_KEPT = ("holder", "renewed", "directory", "previous_run")
 PAUSE = 3.0
 # How often a run that waits says so.
 SECONDS_OF_SILENCE = 30.0
 # Paths are resolved on the host, by the module.
 CONTROLLER_OPTIONS = {name: OPTIONS[name] for name in ("state", "ttl", "wait_timeout", "last")}
 
-Result = t.Dict[str, t.Any]
 
-
-class ActionModule(ActionBase):  # type: ignore[misc]
+class ActionModule(Action):
     """Tells the module which run this is, takes over from a dead one of this controller, and waits for a live one.
 
     A host whose lease this run has only just taken or renewed is not asked again.
@@ -41,19 +40,18 @@ class ActionModule(ActionBase):  # type: ignore[misc]
 
     _supports_check_mode = True
 
-    def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> Result:
-        result = super().run(tmp, task_vars)
+    def execute(self, task_vars: dict[str, t.Any]) -> Result:
         try:
             self._task.args = parse_options(CONTROLLER_OPTIONS, self._task.args, Display().warning)
         except InvalidOption as problem:
-            return {**result, "failed": True, "msg": str(problem)}
-        host, last = self._host(task_vars or {}), self._task.args.pop("last", None) or {}
+            return {"failed": True, "msg": str(problem)}
+        host, last = self._host(task_vars), self._task.args.pop("last", None) or {}
         if self._is_still_good(host, last):
-            return {**result, "changed": False, **{key: last.get(key) for key in ("holder", "renewed", "directory")}}
+            return {"changed": False, **{key: last.get(key) for key in _KEPT}}
         now = _now()
         took = self._take_or_wait(task_vars)
         renewed = {} if took.get("failed") or now is None else {"renewed": {"host": host, "at": now}}
-        return {**result, **took, **renewed}
+        return {**took, **renewed}
 
     def _host(self, task_vars: dict[str, t.Any]) -> str:
         return str(self._task.delegate_to or task_vars.get("inventory_hostname"))
@@ -85,7 +83,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
     def _try(self, task_vars: dict[str, t.Any] | None) -> Result:
         play = self._task.get_play()
         # The parent of a worker is the process that runs the playbook, from the first play to the last.
-        mine = current_run(os.getppid(), _playbook(), str(play.get_name()), str(play._uuid))
+        mine = current_run(os.getppid(), _playbook(), str(play.get_name()), str(constants.DEFAULT_LOCAL_TMP))
         arguments = {**self._task.args, "holder": holder_to_dict(mine)}
         tried: Result = self._execute_module(module_args=arguments, task_vars=task_vars)
         if _is_in_progress(tried):

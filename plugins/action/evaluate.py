@@ -9,7 +9,7 @@ import typing as t
 
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
-from ansible.utils.unsafe_proxy import wrap_var
+from ansible_collections.quorum.etcd.plugins.plugin_utils._templating import as_data
 
 ARGUMENTS = {
     "variables": {"type": "list", "elements": "str", "required": True},
@@ -31,7 +31,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         for name in arguments["variables"]:
             # Where it is needed after all, it is evaluated there, and that fails with the same words.
             with contextlib.suppress(AnsibleError):
-                variables[name] = values[name] = wrap_var(self._evaluated(name, variables))
+                variables[name] = values[name] = as_data(self._evaluated(name, variables))
         problems = self._evaluated(arguments["problems"], variables)
         if problems:
             return {**result, "failed": True, "msg": "\n".join(problems)}

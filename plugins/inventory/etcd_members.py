@@ -133,7 +133,6 @@ import typing as t
 
 from ansible.errors import AnsibleError, AnsibleParserError
 from ansible.plugins.inventory import BaseInventoryPlugin, Cacheable, Constructable
-from ansible.utils.unsafe_proxy import wrap_var
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.inventory import InventoryHost, Naming, hosts_of
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import CONNECTION, environment_warnings
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_members import (
@@ -143,6 +142,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_members i
     doubts_about,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._module.option_forms import InvalidOption, parse_options
+from ansible_collections.quorum.etcd.plugins.plugin_utils._templating import as_data
 
 try:
     from ansible.template import trust_as_template
@@ -285,7 +285,7 @@ def _harmless(value: t.Any) -> t.Any:
     `ansible-inventory --list`.
     """
     if isinstance(value, str):
-        return wrap_var(value) if _CODE.search(value) else trust_as_template(value)
+        return as_data(value) if _CODE.search(value) else trust_as_template(value)
     if isinstance(value, list):
         return [_harmless(part) for part in value]
     if isinstance(value, dict):

@@ -12,9 +12,9 @@ import typing as t
 from pathlib import Path
 
 from ansible.errors import AnsibleActionFail, AnsibleError
-from ansible.utils.unsafe_proxy import wrap_var
 from ansible.utils.vars import load_extra_vars
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import parser
+from ansible_collections.quorum.etcd.plugins.plugin_utils._templating import as_data
 
 DEFAULT_ADDRESS = "etcd_cluster__default_address"
 _DEFAULTS = Path(__file__).parents[2] / "roles" / "etcd_cluster" / "defaults" / "main.yml"
@@ -43,7 +43,7 @@ class RoleVariables:
         try:
             if not isinstance(value, (int, str)) or "{" in str(value):
                 # Not a copy of the templar: in ansible-core 2.18 its lookups would read the original variables.
-                self._templar.available_variables = {**self._raw, **wrap_var(dict(values))}
+                self._templar.available_variables = {**self._raw, **as_data(dict(values))}
                 value = self._templar.template(value)
             return json.loads(json.dumps(value, default=_serializable))
         except (AnsibleError, TypeError) as error:

@@ -64,13 +64,16 @@ class Processes:
             return []
 
 
-def current_run(process: int, playbook: str, play: str, play_id: str, processes: Processes | None = None) -> Holder:
-    """The lease holder for the run with this main process. All its plays share one run ID."""
+def current_run(process: int, playbook: str, play: str, unique: str, processes: Processes | None = None) -> Holder:
+    """The lease holder for the run with this main process. All its plays share one run ID.
+
+    `unique` tells runs apart where the start time of a process is unknown.
+    """
     processes = processes or Processes()
     boot_id, pid_namespace = processes.pid_scope()
     start = processes.start_time(process) if boot_id else ""
     host = socket.gethostname()
-    identity = (host, boot_id, pid_namespace, str(process), start or play_id)
+    identity = (host, boot_id, pid_namespace, str(process), start or unique)
     return Holder(
         run_id=hashlib.sha256("\n".join(identity).encode()).hexdigest()[:16],
         host=host,

@@ -1,0 +1,31 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Wraps text for a terminal of 80 columns."""
+
+from __future__ import annotations
+
+import textwrap
+import typing as t
+
+WIDTH = 79
+
+
+def wrap(text: str, first: str = "", rest: str = "") -> list[str]:
+    """`first` and `rest` precede the lines. URLs and paths stay whole, so that they can be copied."""
+    return textwrap.wrap(
+        text, WIDTH, initial_indent=first, subsequent_indent=rest, break_long_words=False, break_on_hyphens=False
+    )
+
+
+def labeled(sections: t.Mapping[str, t.Sequence[str]]) -> list[str]:
+    """Each label beside its paragraphs. A label without paragraphs is omitted."""
+    width = max((len(label) for label, paragraphs in sections.items() if paragraphs), default=0) + len(": ")
+    return [
+        line
+        for label, paragraphs in sections.items()
+        for index, paragraph in enumerate(paragraphs)
+        for line in wrap(paragraph, ("" if index else f"{label}:").ljust(width), " " * width)
+    ]

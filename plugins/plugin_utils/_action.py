@@ -1,0 +1,43 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The base of the action plugins, which shortens failures in the collection's playbooks."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible import constants
+from ansible.plugins.action import ActionBase
+from ansible.utils.display import Display
+from ansible_collections.quorum.etcd.plugins.module_utils._core.output.failure_text import brief_result, failure_text
+
+Result = t.Dict[str, t.Any]
+
+# Set by the playbooks, whose results no `rescue` of a user can read.
+IN_PLAYBOOK = "etcd_cluster__play_hosts"
+# Set by a task that may continue after a failure.
+_READS_FAILURE = "etcd_cluster__reads_failure"
+
+
+class Action(ActionBase):  # type: ignore[misc]
+    """Subclasses implement `execute`."""
+
+    def execute(self, task_vars: dict[str, t.Any]) -> Result:
+        raise NotImplementedError
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> Result:
+        variables = task_vars or {}
+        result = {**super().run(tmp, task_vars), **self.execute(variables)}
+        if result.get("failed") and "module_stderr" not in result and self._is_brief(variables):
+            Display().error(failure_text(result), wrap_text=False)
+            return brief_result(result)
+        return result
+
+    def _is_brief(self, task_vars: dict[str, t.Any]) -> bool:
+        """The default callback would print the whole result as one line. Other callbacks, and -v, get all of it."""
+        is_default = constants.DEFAULT_STDOUT_CALLBACK in ("default", "ansible.builtin.default")
+        is_unread = IN_PLAYBOOK in task_vars and not self._templar.template(task_vars.get(_READS_FAILURE, False))
+        return is_default and is_unread and not Display().verbosity

@@ -1,0 +1,41 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Reports on a long step while it runs. Ansible prints nothing until a task has ended."""
+
+from __future__ import annotations
+
+import contextlib
+import threading
+import time
+import typing as t
+
+from ansible.utils.display import Display
+
+INTERVAL_SECONDS = 10.0
+
+
+def report(text: str, seconds: float) -> None:
+    """Writes to standard error, which no callback uses for machine-readable output."""
+    Display().display(f"{text} ({seconds:.0f} s)", stderr=True)
+
+
+@contextlib.contextmanager
+def progress(describe: t.Callable[[], str]) -> t.Iterator[None]:
+    """Prints the description at intervals. A step that ends within the first one prints nothing."""
+    began, done = time.monotonic(), threading.Event()
+
+    def repeat() -> None:
+        while not done.wait(INTERVAL_SECONDS):
+            with contextlib.suppress(OSError):
+                report(describe(), time.monotonic() - began)
+
+    thread = threading.Thread(target=repeat, daemon=True)
+    thread.start()
+    try:
+        yield
+    finally:
+        done.set()
+        thread.join()
