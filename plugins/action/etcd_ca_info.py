@@ -13,12 +13,12 @@ from ansible.plugins.action import ActionBase
 from ansible.plugins.loader import lookup_loader, module_loader
 
 COLLECTION = "community.crypto"
-SIGNS = f"{COLLECTION}.x509_certificate_pipe"
+SIGNS = f"{COLLECTION}.x509_certificate"
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
-    """Runs the module, with what only the controller can tell: whether it has the collection that signs, and what is in
-    keys that are encrypted with ansible-vault.
+    """Runs the module, with what only the controller can tell: whether it has the collection that creates CAs, and what
+    is in keys that are encrypted with ansible-vault.
     """
 
     _supports_check_mode = True
@@ -47,6 +47,6 @@ class ActionModule(ActionBase):  # type: ignore[misc]
 
 
 _WITHOUT_COLLECTION = (
-    f"The controller lacks the collection {COLLECTION}, which signs certificates. Install it: ansible-galaxy "
+    f"The controller lacks the collection {COLLECTION}, which creates the private CAs. Install it: ansible-galaxy "
     f"collection install {COLLECTION}."
 )

@@ -1,0 +1,58 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import os
+import re
+import typing as t
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.sizes import size_text
+from ansible_collections.quorum.etcd.plugins.module_utils._module.member_binaries import OPTIONS
+from ansible_collections.quorum.etcd.plugins.plugin_utils._action import Action, Result
+from ansible_collections.quorum.etcd.plugins.plugin_utils._progress import progress
+
+
+class ActionModule(Action):
+    """Brings the archive to the task's temporary directory on the host, and runs the module."""
+
+    TRANSFERS_FILES = True
+
+    def execute(self, task_vars: dict[str, t.Any]) -> Result:
+        _valid, arguments = self.validate_argument_spec(argument_spec=OPTIONS)
+        host, directory = task_vars["inventory_hostname"], self._connection._shell.tmpdir
+        diff = {
+            "before": "",
+            "after": f"the binaries of the archive in {arguments['dest'] or arguments['staging_dir']}\n",
+        }
+        try:
+            result = {"changed": True} if self._task.check_mode else self._unpack(arguments, host, task_vars)
+        finally:
+            self._remove_tmp_path(directory)
+        if result.get("failed"):
+            cause = result.get("msg", "")
+            return {
+                "failed": True,
+                "msg": f"Cannot stage the etcd binaries on {host}. No member was restarted. {cause}",
+            }
+        return {**result, "diff": diff}
+
+    def _unpack(self, arguments: Result, host: str, task_vars: dict[str, t.Any]) -> Result:
+        source, directory = arguments["archive"], self._connection._shell.tmpdir
+        copy = self._connection._shell.join_path(directory, "archive.tar.gz")
+        is_url = re.match("(https?|ftp)://", source)
+        if not is_url:
+            if not os.path.isfile(source):
+                return {"failed": True, "msg": f"There is no file {source} on the controller."}
+            with progress(lambda: f"Copying the archive ({size_text(os.path.getsize(source))}) to {host}"):
+                self._transfer_file(source, copy)
+            self._fixup_perms2((directory, copy), execute=False)
+        if is_url or "://" in arguments["checksum"]:
+            request = {"url": source if is_url else f"file://{copy}", "dest": copy, "checksum": arguments["checksum"]}
+            with progress(lambda: f"Downloading the archive to {host}"):
+                fetched: Result = self._execute_module("ansible.legacy.get_url", request, task_vars=task_vars)
+            if fetched.get("failed"):
+                return fetched
+        given = {name: value for name, value in arguments.items() if value is not None}
+        return t.cast(Result, self._execute_module(module_args={**given, "archive": copy}, task_vars=task_vars))

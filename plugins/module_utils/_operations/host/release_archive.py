@@ -1,0 +1,75 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Unpacks the binaries of a release archive."""
+
+from __future__ import annotations
+
+import hashlib
+import os
+import shutil
+import tarfile
+import typing as t
+import zlib
+
+from ..._core.state.sizes import size_text
+from .host_files import HostFileProblem
+
+if t.TYPE_CHECKING:
+    from .service import Runner
+
+BINARIES = ("etcd", "etcdctl", "etcdutl")
+_ZSTD_MAGIC = b"\x28\xb5\x2f\xfd"
+_CHUNK = 1 << 20
+
+
+def checksum_of(path: str, algorithm: str) -> str:
+    """In the form `algorithm:digest`. Raises OSError."""
+    digest = hashlib.new(algorithm)
+    with open(path, "rb") as file:
+        for chunk in iter(lambda: file.read(_CHUNK), b""):
+            digest.update(chunk)
+    return f"{algorithm}:{digest.hexdigest()}"
+
+
+def unpack(run: Runner, archive: str, directory: str) -> list[str]:
+    """Writes the binaries to the directory, and returns their names. Raises HostFileProblem, OSError."""
+    names: list[str] = []
+    try:
+        with tarfile.open(_without_zstd(run, archive)) as packed:
+            for member in packed:
+                name = os.path.basename(member.name)
+                if member.isfile() and name in BINARIES and name not in names:
+                    _write(t.cast("t.BinaryIO", packed.extractfile(member)), member.size, os.path.join(directory, name))
+                    names.append(name)
+    except (tarfile.TarError, EOFError, zlib.error) as error:
+        raise HostFileProblem(f"The file is not an intact tar archive ({error}). Use a release archive") from error
+    if "etcd" not in names:
+        raise HostFileProblem("The archive contains no file named etcd. Use a release archive for Linux")
+    return sorted(names)
+
+
+def _without_zstd(run: Runner, archive: str) -> str:
+    """Python reads the other compression formats itself."""
+    with open(archive, "rb") as file:
+        if file.read(len(_ZSTD_MAGIC)) != _ZSTD_MAGIC:
+            return archive
+    code, _output, errors = run(["zstd", "--decompress", "--force", "-o", f"{archive}.tar", archive])
+    if code:
+        raise HostFileProblem(f"zstd cannot decompress the archive: {errors.strip()}. Install zstd, or use gzip")
+    return f"{archive}.tar"
+
+
+def _write(source: t.BinaryIO, size: int, path: str) -> None:
+    """A running member may write to the same disk, and would fail if it filled up."""
+    free = shutil.disk_usage(os.path.dirname(path)).free
+    if free < size:
+        raise HostFileProblem(
+            f"Not enough disk space for {path}: {size_text(size)} needed, {size_text(free)} free. Free some space "
+            "without deleting etcd's data, and run this again"
+        )
+    with open(path, "wb") as file:
+        shutil.copyfileobj(source, file, _CHUNK)
+    os.chmod(path, 0o755)  # noqa: S103

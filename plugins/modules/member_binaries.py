@@ -1,0 +1,92 @@
+#!/usr/bin/python
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: member_binaries
+short_description: Unpack the binaries of an etcd release archive
+version_added: 0.2.0
+description:
+  - Brings an archive to the host, verifies its checksum, unpacks C(etcd), C(etcdctl) and C(etcdutl), and runs C(etcd)
+    to read its version. After a failure, no file remains.
+author:
+  - The quorum.etcd founders (@quorum-etcd)
+extends_documentation_fragment:
+  - quorum.etcd._attributes
+  - quorum.etcd._building_block
+attributes:
+  check_mode:
+    support: partial
+    details:
+      - The archive is neither transferred nor verified.
+  diff_mode:
+    support: partial
+    details:
+      - The diff shows only the directory.
+  idempotent:
+    support: none
+    details:
+      - The role runs it only for a host that lacks the version.
+options:
+  archive:
+    description:
+      - A file on the controller, or a URL that the host downloads.
+    type: str
+    required: true
+  checksum:
+    description:
+      - The checksum of the archive, as in O(ansible.builtin.get_url#module:checksum).
+    type: str
+    required: true
+  staging_dir:
+    description:
+      - A directory on the file system of O(dest). Its contents are replaced, and the binaries are written to its
+        subdirectory C(unpacked).
+    type: path
+    required: true
+  dest:
+    description:
+      - If set, the binaries are moved to this directory, and O(staging_dir) is removed.
+    type: path
+  version:
+    description:
+      - The version that the archive must contain.
+    type: str
+"""
+
+EXAMPLES = r"""
+- name: Install etcd
+  quorum.etcd.member_binaries:
+    archive: /srv/etcd-v3.6.16-linux-amd64.tar.gz
+    checksum: "{{ lookup('ansible.builtin.file', '/srv/checksum') }}"
+    staging_dir: /usr/local/bin/.quorum-etcd
+    dest: /usr/local/bin
+"""
+
+RETURN = r"""
+binaries:
+  description: The names of the binaries.
+  type: list
+  elements: str
+  returned: on success, except in check mode
+  sample: [etcd, etcdctl, etcdutl]
+version:
+  description: The version that etcd reports.
+  type: str
+  returned: on success, except in check mode
+  sample: 3.6.16
+"""
+
+from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.quorum.etcd.plugins.module_utils._module.member_binaries import OPTIONS, run_binaries
+
+
+def main() -> None:
+    run_binaries(AnsibleModule(argument_spec=OPTIONS, supports_check_mode=True))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,123 @@
+#!/usr/bin/python
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: member_certificates
+short_description: Issue keys and certificates from the private CAs
+version_added: 0.2.0
+description:
+  - Creates a P-256 key and a certificate for each item of O(certificates), and returns them. It writes no file.
+  - Run it on the host that has the CA keys, with C(no_log), because the result contains private keys. The cause of a
+    failure is also reported as a warning.
+requirements:
+  - cryptography
+author:
+  - The quorum.etcd founders (@quorum-etcd)
+extends_documentation_fragment:
+  - quorum.etcd._attributes
+  - quorum.etcd._building_block
+attributes:
+  check_mode:
+    support: full
+  diff_mode:
+    support: none
+  idempotent:
+    support: none
+    details:
+      - Every call returns new keys.
+options:
+  certificates:
+    description:
+      - The certificates to issue.
+    type: list
+    elements: dict
+    required: true
+    suboptions:
+      unit:
+        description: The organizational unit in the subject.
+        type: str
+        required: true
+      common_name:
+        description: The common name in the subject. etcd treats that of a client as its user name.
+        type: str
+        default: ""
+      names:
+        description: The host names and IP addresses.
+        type: list
+        elements: str
+        default: []
+      usages:
+        description: The extended key usages.
+        type: list
+        elements: str
+        choices: [serverAuth, clientAuth]
+        required: true
+      ca_cert:
+        description: The certificate of the CA.
+        type: path
+        required: true
+      ca_key:
+        description: The key of the CA.
+        type: path
+        required: true
+  organization:
+    description:
+      - The organization in the subjects.
+    type: str
+    required: true
+  days:
+    description:
+      - The validity period. It starts ten minutes ago, because the clock of a host may be behind.
+    type: int
+    required: true
+  passphrase:
+    description:
+      - The passphrase of encrypted CA keys.
+    type: str
+  ca_keys:
+    description:
+      - The contents of CA keys by path, which are used instead of the files.
+    type: dict
+    default: {}
+"""
+
+EXAMPLES = r"""
+- name: Issue a client certificate
+  quorum.etcd.member_certificates:
+    organization: orders
+    days: 365
+    certificates:
+      - {unit: client, common_name: app, usages: [clientAuth], ca_cert: /srv/ca/ca.crt, ca_key: /srv/ca/ca.key}
+  register: issued
+  no_log: true
+"""
+
+RETURN = r"""
+certificates:
+  description: The certificates in PEM format, in the order of O(certificates).
+  type: list
+  elements: str
+  returned: success
+  sample: ["-----BEGIN CERTIFICATE-----..."]
+private_keys:
+  description: Their keys in PEM format.
+  type: list
+  elements: str
+  returned: success
+  sample: ["..."]
+"""
+
+from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.quorum.etcd.plugins.module_utils._module.member_certificates import OPTIONS, issue_certificates
+
+
+def main() -> None:
+    issue_certificates(AnsibleModule(argument_spec=OPTIONS, supports_check_mode=True))
+
+
+if __name__ == "__main__":
+    main()

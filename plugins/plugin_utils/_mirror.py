@@ -1,0 +1,133 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Gets release archives from a mirror: a URL, or a directory on the controller."""
+
+from __future__ import annotations
+
+import contextlib
+import http.client
+import os
+import re
+import tempfile
+import time
+import typing as t
+import urllib.parse
+
+from ansible.module_utils import urls
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.sizes import size_text
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.release_archive import checksum_of
+from ansible_collections.quorum.etcd.plugins.plugin_utils._progress import progress
+
+_SUMS = "SHA256SUMS"
+_STALL_SECONDS = 60
+_CHUNK = 1 << 16
+_LARGEST_SUMS = 1 << 20
+# A partial file of this age is that of a killed run.
+_ABANDONED_SECONDS = 3600
+_PARTIAL_SUFFIX = ".partial"
+_ERRORS = (OSError, ValueError, http.client.HTTPException, urls.ConnectionError)
+
+
+class MirrorError(Exception):
+    """The message gives the cause and the next step."""
+
+
+class Release:
+    """The archive of one version and architecture. Methods raise MirrorError."""
+
+    def __init__(self, mirror: str, version: str, architecture: str) -> None:
+        self._name = f"etcd-v{version}-linux-{architecture}.tar.gz"
+        mirror = urllib.parse.unquote(mirror[len("file://") :]) if mirror.startswith("file://") else mirror
+        self._is_local = "://" not in mirror
+        root = os.path.abspath(os.path.expanduser(mirror)) if self._is_local else mirror.rstrip("/")
+        is_flat = self._is_local and not os.path.isdir(f"{root}/v{version}")
+        self._base = root if is_flat else f"{root}/v{version}"
+
+    def checksum(self, pinned: str) -> str:
+        """The checksum as `algorithm:digest`. `pinned` is that, or `algorithm:URL`, or empty for the mirror's list."""
+        algorithm, _colon, source = (pinned or f"sha256:{self._base}/{_SUMS}").partition(":")
+        if "/" not in source:
+            return pinned.lower()
+        with _reading(source) as file:
+            lines = [line.split() for line in file.read(_LARGEST_SUMS).decode("utf-8-sig", "replace").splitlines()]
+        for words in lines:
+            if len(words) == 2 and words[1].lstrip("*").rpartition("/")[2] == self._name:
+                return f"{algorithm}:{words[0].lower()}"
+        raise MirrorError(
+            f"{_shown(source)} does not list {self._name}. Check etcd_cluster_version and etcd_cluster_mirror, or "
+            "set etcd_cluster_archive_checksum."
+        )
+
+    def provide(self, checksum: str, directory: str, check: bool) -> tuple[str, bool]:
+        """The path of the verified archive, and whether it had to be downloaded."""
+        source, path = f"{self._base}/{self._name}", os.path.join(directory, self._name)
+        if self._is_local:
+            with _reading(source):
+                _verify(source, source, checksum)
+            return source, False
+        try:
+            if os.path.isfile(path) and checksum_of(path, checksum.partition(":")[0]) == checksum:
+                return path, False
+            if not check:
+                self._download(source, path, checksum)
+        except OSError as error:
+            raise MirrorError(
+                f"Cannot write to {directory}: {error.strerror}. Correct that, or set etcd_cluster_download_dir."
+            ) from error
+        return path, True
+
+    def _download(self, source: str, path: str, checksum: str) -> None:
+        directory = os.path.dirname(path)
+        os.makedirs(directory, exist_ok=True)
+        _remove_abandoned(directory)
+        descriptor, partial = tempfile.mkstemp(dir=directory, prefix=".", suffix=_PARTIAL_SUFFIX)
+        try:
+            reporting = progress(lambda: f"Downloading {self._name}: {size_text(os.path.getsize(partial))}")
+            with reporting, os.fdopen(descriptor, "wb") as file:
+                file.writelines(_chunks(source))
+            _verify(partial, source, checksum)
+            os.rename(partial, path)
+        finally:
+            with contextlib.suppress(FileNotFoundError):
+                os.unlink(partial)
+
+
+def _remove_abandoned(directory: str) -> None:
+    with os.scandir(directory) as entries, contextlib.suppress(FileNotFoundError):
+        for entry in entries:
+            if entry.name.endswith(_PARTIAL_SUFFIX) and time.time() - entry.stat().st_mtime > _ABANDONED_SECONDS:
+                os.unlink(entry.path)
+
+
+def _chunks(source: str) -> t.Iterator[bytes]:
+    with _reading(source) as file:
+        yield from iter(lambda: file.read(_CHUNK), b"")
+
+
+@contextlib.contextmanager
+def _reading(source: str) -> t.Iterator[t.BinaryIO]:
+    try:
+        with urls.open_url(source, timeout=_STALL_SECONDS) if "://" in source else open(source, "rb") as file:
+            yield file
+    except _ERRORS as error:
+        raise MirrorError(
+            f"The controller cannot read {_shown(source)}: {_shown(str(getattr(error, 'strerror', '') or error))}. "
+            "Check etcd_cluster_version, or set etcd_cluster_mirror to a URL or a directory that has the release."
+        ) from error
+
+
+def _verify(path: str, source: str, checksum: str) -> None:
+    found = checksum_of(path, checksum.partition(":")[0])
+    if found != checksum:
+        raise MirrorError(
+            f"{_shown(source)} has the checksum {found}, but {checksum} was expected. Check the mirror, and "
+            "etcd_cluster_archive_checksum if it is set."
+        )
+
+
+def _shown(text: str) -> str:
+    """Without the credentials in a URL."""
+    return re.sub("(?<=://)[^/]*@", "", text)
