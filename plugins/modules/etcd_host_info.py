@@ -133,6 +133,13 @@ options:
     type: list
     elements: path
     default: []
+  directories:
+    description:
+      - Directories to return the owner, group and mode of.
+    type: list
+    elements: path
+    default: []
+    version_added: 0.2.0
   read:
     description:
       - Files to return the content of, such as certificates. The content appears in the task result, so do not list
@@ -578,6 +585,12 @@ files:
   type: dict
   returned: success
   sample: {/etc/etcd/pki/ca.crt: null}
+access:
+  description: The owner, group and mode of O(files) and O(directories), by path. V(null) for one that does not exist.
+  type: dict
+  returned: success
+  sample: {/etc/etcd/etcd.env: "root:etcd 0640"}
+  version_added: 0.2.0
 contents:
   description: The contents of the files in O(read), by path. V(null) for a file that does not exist.
   type: dict
@@ -733,6 +746,7 @@ def main() -> None:
             "environment": {"type": "dict", "default": {}},
             "settings": {"type": "dict", "default": {}},
             "files": {"type": "list", "elements": "path", "default": [], **VERBATIM},
+            "directories": {"type": "list", "elements": "path", "default": [], **VERBATIM},
             "read": {"type": "list", "elements": "path", "default": [], **VERBATIM},
             "certificates": {
                 "type": "list",

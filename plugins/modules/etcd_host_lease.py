@@ -182,6 +182,12 @@ directory:
   returned: when this run holds the lease
   sample: /run/quorum-etcd
   version_added: 0.2.0
+previous_run:
+  description: The ID of the run that had the lease last, before this task. Empty if there was none.
+  type: str
+  returned: when this run holds the lease
+  sample: 0c6f2a9d41b7e385
+  version_added: 0.2.0
 renewed:
   description: The host name and the controller's time at the last renewal. Used by O(last).
   type: dict

@@ -148,29 +148,18 @@ error:
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module.deprecation import DEPRECATED, require_either
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_served_certificate import prove_served
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_served_certificate import OPTIONS, prove_served
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
-
-CERTIFICATE = {
-    "certificate": {"type": "path", "required": True},
-    "key": {"type": "path", "required": True, "no_log": False},
-    "ca_cert": {"type": "path"},
-    "served_at": {"type": "list", "elements": "str", "default": []},
-    "accepted_by": {"type": "list", "elements": "str", "default": []},
-}
 
 
 def main() -> None:
     module = EtcdModule(
         argument_spec={
-            "certificates": {"type": "list", "elements": "dict", "options": CERTIFICATE},
+            **OPTIONS,
             "certificate": {"type": "path", **DEPRECATED},
             "key": {"type": "path", "no_log": False, **DEPRECATED},
             "served_at": {"type": "list", "elements": "str", "default": [], **DEPRECATED},
             "accepted_by": {"type": "list", "elements": "str", "default": [], **DEPRECATED},
-            "listen_urls": {"type": "list", "elements": "str", "default": []},
-            "request_timeout": {"type": "float", "default": 5.0},
-            "wait_timeout": {"type": "float", "default": 10.0},
         },
         mutually_exclusive=[("certificates", old) for old in ("certificate", "key", "served_at", "accepted_by")],
         required_by={"certificate": "key"},

@@ -105,6 +105,32 @@ options:
       - The URLs at which etcd listens for peers. Required for O(state=started).
     type: list
     elements: str
+  certificates:
+    description:
+      - Certificates that O(state=staged) checks, as in O(quorum.etcd.etcd_certificate_check#module:certificates).
+        A staged file takes the place of its live path. If a check fails, the staged files are discarded.
+    type: list
+    elements: dict
+    default: []
+    version_added: 0.2.0
+  preflight:
+    description:
+      - Options of M(quorum.etcd.member_preflight), with which O(state=staged) tests a change. If the test fails, the
+        staged files are discarded.
+    type: dict
+    version_added: 0.2.0
+  always_test:
+    description:
+      - Whether to run O(preflight) even if no file differs.
+    type: bool
+    default: false
+    version_added: 0.2.0
+  handshakes:
+    description:
+      - Options of M(quorum.etcd.etcd_served_certificate). These handshakes must succeed before any state other than
+        V(staged) is entered.
+    type: dict
+    version_added: 0.2.0
   cause:
     description:
       - The reason for the rollback. Required for O(state=rolled_back).

@@ -44,6 +44,10 @@ options:
     description:
       - A certificate whose first subject alternative name is the address. It is used if no URL has the placeholder.
     type: path
+  lease:
+    description:
+      - The name of a lease of M(quorum.etcd.etcd_host_lease), for RV(lease).
+    type: str
   documents:
     description:
       - Parsed YAML files by path. The action plugin sets this option.
@@ -98,6 +102,21 @@ instances:
       type: dict
       returned: always
       sample: {name: etcd1, data-dir: /var/lib/etcd}
+    unit_binary:
+      description: The program that the unit starts. Empty without a unit.
+      type: str
+      returned: always
+      sample: /usr/bin/etcd
+system:
+  description: The architecture, and the name, IDs and version of the distribution.
+  type: dict
+  returned: success
+  sample: {architecture: x86_64, name: Ubuntu 24.04 LTS, ids: [ubuntu, debian], version: "24.04"}
+lease:
+  description: The last run that took the lease, and whether it has not released it. V(null) without O(lease).
+  type: dict
+  returned: success
+  sample: {run_id: 5d1c8b7f3a20e946, held: false}
 data_dirs:
   description: The directories in O(data_dirs) that contain a database with keys.
   type: list
@@ -133,6 +152,7 @@ def main() -> None:
             "settings_file": {"type": "path"},
             "urls": {"type": "dict"},
             "certificate": {"type": "path"},
+            "lease": {"type": "str"},
             "documents": {"type": "dict", "default": {}},
         },
         required_together=[("settings_file", "urls")],

@@ -123,26 +123,13 @@ error:
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.commands import runner_of
-from ansible_collections.quorum.etcd.plugins.module_utils._module.member_preflight import preflight
+from ansible_collections.quorum.etcd.plugins.module_utils._module.member_preflight import OPTIONS, preflight
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
 
 
 def main() -> None:
     module = AnsibleModule(
-        argument_spec={
-            "program": {"type": "path"},
-            "user": {"type": "str"},
-            "group": {"type": "str"},
-            "environment": {"type": "dict"},
-            "settings_file": {"type": "path"},
-            "client_cert": {"type": "path"},
-            "client_key": {"type": "path", "no_log": False},
-            "staged": {"type": "dict", "default": {}},
-            "service": {"type": "str"},
-            "unit": {"type": "str"},
-            "calendar": {"type": "str"},
-            "wait_timeout": {"type": "float", "default": 60},
-        },
+        argument_spec=OPTIONS,
         required_together=[("client_cert", "client_key")],
         required_by={"unit": "service"},
         supports_check_mode=True,

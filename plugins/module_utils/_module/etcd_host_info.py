@@ -20,6 +20,7 @@ from .._core.state.hosts import DATA
 from .._core.state.model import hex_id
 from .._operations.host.data_dir import has_wal, inspect_data_dir, is_in_use, wal_directory
 from .._operations.host.file_facts import CertificateSpec, certificate_due, checksum, expiring, is_usable, text_of
+from .._operations.host.host_files import access_of
 from .._operations.host.raft_files import examine_raft_files
 from .._operations.host.service import (
     DataPaths,
@@ -104,6 +105,10 @@ def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
         },
         "version": release or None,
         "files": {path: checksum(path) for path in params["files"]},
+        "access": {
+            **{path: access_of(path, follow=False) for path in params["files"]},
+            **{path: access_of(path, follow=True) for path in params["directories"]},
+        },
         "contents": {path: text_of(path) for path in params["read"]},
         "certificates": [_certificate(wanted) for wanted in params["certificates"]],
         "backups": _backups(params, run) if params["backup_timer"] else None,

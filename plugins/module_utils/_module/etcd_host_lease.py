@@ -75,7 +75,12 @@ def settle_lease(module: AnsibleModule) -> None:
     elif decision is None or decision.is_released:
         module.exit_json(changed=False, holder=None)
     else:
-        module.exit_json(changed=False, holder=holder_to_dict(decision.holder), directory=params["directory"])
+        module.exit_json(
+            changed=False,
+            holder=holder_to_dict(decision.holder),
+            directory=params["directory"],
+            previous_run=holders[0].run_id if holders else "",
+        )
 
 
 def _refusal_data(refusal: Refusal) -> dict[str, t.Any]:

@@ -12,6 +12,20 @@ import typing as t
 from .._operations.tls.served_certificate import CertificateCheck, verify_certificates
 from .results import Result
 
+_CERTIFICATE = {
+    "certificate": {"type": "path", "required": True},
+    "key": {"type": "path", "required": True, "no_log": False},
+    "ca_cert": {"type": "path"},
+    "served_at": {"type": "list", "elements": "str", "default": []},
+    "accepted_by": {"type": "list", "elements": "str", "default": []},
+}
+OPTIONS: dict[str, t.Any] = {
+    "certificates": {"type": "list", "elements": "dict", "options": _CERTIFICATE},
+    "listen_urls": {"type": "list", "elements": "str", "default": []},
+    "request_timeout": {"type": "float", "default": 5.0},
+    "wait_timeout": {"type": "float", "default": 10.0},
+}
+
 
 def prove_served(params: t.Mapping[str, t.Any]) -> Result:
     """What the addresses serve. Raises EtcdError, InvalidEndpoint."""

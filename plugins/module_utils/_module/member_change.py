@@ -20,7 +20,7 @@ from .._operations.host.service import find_service, replaced_binary
 from .._operations.lease import lease_file
 from .._operations.service.activation import ALWAYS, IF_CHANGED, UNLESS_READY, Activation
 from .._operations.service.staged_files import Change, open_change
-from . import etcd_host_files
+from . import change_checks, etcd_host_files
 from .arguments import VERBATIM
 from .commands import runner_of
 from .results import Result, failure
@@ -45,6 +45,10 @@ OPTIONS: dict[str, t.Any] = {
     "restart": {"type": "str", "default": UNLESS_READY, "choices": [ALWAYS, IF_CHANGED, UNLESS_READY]},
     "peer_urls": {"type": "list", "elements": "str", "default": []},
     "listen_urls": {"type": "list", "elements": "str"},
+    "certificates": {"type": "list", "elements": "dict", "default": [], **VERBATIM},
+    "preflight": {"type": "dict", **VERBATIM},
+    "always_test": {"type": "bool", "default": False},
+    "handshakes": {"type": "dict", **VERBATIM},
     "cause": {"type": "str"},
     "run_id": {"type": "str"},
     "wait_timeout": {"type": "float", "default": 120.0},
@@ -67,10 +71,13 @@ def change_member(module: AnsibleModule) -> Result:
         if params["state"] == "staged":
             result = _stage(module, change)
             result["changed"] |= _remove_obsolete(params["obsolete"], module.check_mode)
+            result["warnings"] = _test(module, change, result["changed"])
         elif module.check_mode:
             would_start = params["state"] == "started" and not find_service(runner_of(module), change.service).pid
             result = {"changed": would_start or os.path.exists(change.record)}
         else:
+            if params["handshakes"]:
+                change_checks.verify_handshakes(module)
             result = _advance(module, change)
         pending = os.path.exists(change.record)
         return {
@@ -119,6 +126,20 @@ def _stage(module: AnsibleModule, change: Change) -> Result:
         change.discard()
         raise
     return result
+
+
+def _test(module: AnsibleModule, change: Change, is_changed: bool) -> list[str]:
+    """Returns warnings. Files that fail a check do not stay staged."""
+    params = module.params
+    try:
+        if params["certificates"] and not module.check_mode:
+            change_checks.check_certificates(module, change.staged)
+        is_tested = params["preflight"] and (is_changed or params["always_test"])
+        return change_checks.run_preflight(module, {} if module.check_mode else change.staged) if is_tested else []
+    except (EtcdError, Refused):
+        if not module.check_mode:
+            change.discard()
+        raise
 
 
 def _remove_obsolete(paths: t.Sequence[str], check: bool) -> bool:

@@ -10,6 +10,7 @@ from __future__ import annotations
 import typing as t
 
 from .._core.config.member_address import kept_address
+from .._core.deploy.run_lease import Lease
 from .._core.discovery.instance import Instance, find_instances
 from .._core.discovery.origins import DISTRIBUTIONS
 from .._core.discovery.pods import etcd_pod, may_run_etcd
@@ -19,6 +20,8 @@ from .._operations.discovery.processes import etcd_processes, owner_of
 from .._operations.host.data_dir import has_stored_keys, is_in_use
 from .._operations.host.local_address import is_local
 from .._operations.host.service import Runner, read_environment_file
+from .._operations.host.system_facts import describe_system
+from .._operations.lease import lease_file
 
 Result = t.Dict[str, t.Any]
 
@@ -52,7 +55,20 @@ def discover(params: t.Mapping[str, t.Any], run: Runner) -> Result:
         "instances": [_instance(one, params["pki_dir"] or "", run) for one in instances],
         "data_dirs": [path for path in params["data_dirs"] if has_stored_keys(path)],
         "address": find_address(params) if params["urls"] else None,
+        "system": describe_system(),
+        "lease": _lease(params["lease"]) if params["lease"] else None,
     }
+
+
+def _lease(name: str) -> Result:
+    """A lease that cannot be read counts as held. The task that takes it reports the cause."""
+    try:
+        found = lease_file.change(lease_file.DIRECTORY, name, lambda lease, _now: lease, check=True)
+    except lease_file.LeaseProblem:
+        return {"run_id": "", "held": True}
+    if isinstance(found, Lease):
+        return {"run_id": found.holder.run_id, "held": not found.is_released}
+    return {"run_id": "", "held": found is not None}
 
 
 def _instance(instance: Instance, pki_dir: str, run: Runner) -> Result:
@@ -64,6 +80,7 @@ def _instance(instance: Instance, pki_dir: str, run: Runner) -> Result:
         "enabled": instance.is_enabled,
         "settings": instance.settings,
         "image": instance.image,
+        "unit_binary": instance.unit.binary if instance.unit else "",
     }
     if found["managed"]:
         return found

@@ -21,6 +21,21 @@ from .._operations.service.preflight_systemd import check_calendar, check_unit, 
 from .._operations.service.trial import Candidate, run_trial
 from .results import Result
 
+OPTIONS: dict[str, t.Any] = {
+    "program": {"type": "path"},
+    "user": {"type": "str"},
+    "group": {"type": "str"},
+    "environment": {"type": "dict"},
+    "settings_file": {"type": "path"},
+    "client_cert": {"type": "path"},
+    "client_key": {"type": "path", "no_log": False},
+    "staged": {"type": "dict", "default": {}},
+    "service": {"type": "str"},
+    "unit": {"type": "str"},
+    "calendar": {"type": "str"},
+    "wait_timeout": {"type": "float", "default": 60},
+}
+
 
 def preflight(params: t.Mapping[str, t.Any], run: Runner) -> Result:
     """Runs the checks whose options are given. Raises EtcdError."""

@@ -3,11 +3,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Queries the host's accounts and distribution packages."""
+"""Queries the host's distribution, accounts and packages."""
 
 from __future__ import annotations
 
+import contextlib
 import grp
+import os
 import pwd
 import re
 import typing as t
@@ -19,6 +21,20 @@ _VERSION_OR_SUITE = re.compile(r"[=/].*")
 _QUERY = ["dpkg-query", "--show", "--showformat=${Package} ${db:Status-Want} ${db:Status-Status}\\n"]
 _HOLD = "hold"
 _INSTALLED = "installed"
+
+
+def describe_system(paths: t.Sequence[str] = ("/etc/os-release", "/usr/lib/os-release")) -> dict[str, t.Any]:
+    """The architecture and the distribution. `ids` has its ID, then those of the distributions that it is like."""
+    fields: dict[str, str] = {}
+    for path in reversed(paths):
+        with contextlib.suppress(OSError), open(path, encoding="utf-8", errors="replace") as file:
+            fields = {name: value.strip("\"' \r") for name, value in re.findall(r"(?m)^(\w+)=(.*)$", file.read())}
+    return {
+        "architecture": os.uname().machine,
+        "name": fields.get("PRETTY_NAME", "Linux"),
+        "ids": [fields.get("ID", "linux"), *fields.get("ID_LIKE", "").split()],
+        "version": fields.get("VERSION_ID", ""),
+    }
 
 
 def has_user(name: str) -> bool:

@@ -209,7 +209,10 @@ class Activation:
         change = self._change
         binary = previous_path(change.previous.binary or change.program)
         if not os.path.exists(binary):
-            return ""
+            # A new binary in another directory leaves the previous one in its place.
+            if "etcd" not in map(os.path.basename, change.previous.created):
+                return ""
+            binary = change.program
         database = read_database(change.data_dir)
         local = (database.storage_version, database.cluster_version) if database else ()
         return rollback.storage_obstacle(binary_version(self._run, binary), filter(None, (*local, *versions)))

@@ -1,0 +1,53 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The checks that member_change makes in the same task as a step. Each takes the options of another module.
+
+The imports are local, because most steps have no checks.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+
+from .commands import runner_of
+
+if t.TYPE_CHECKING:
+    from ansible.module_utils.basic import AnsibleModule
+
+
+def _validated(module: AnsibleModule, spec: dict[str, t.Any], given: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    result = ArgumentSpecValidator(spec).validate({name: value for name, value in given.items() if value is not None})
+    if result.error_messages:
+        module.fail_json(msg=result.error_messages[0])
+    return t.cast("dict[str, t.Any]", result.validated_parameters)
+
+
+def check_certificates(module: AnsibleModule, staged: t.Mapping[str, str]) -> None:
+    """Raises Refused."""
+    from .._operations.tls.certificate_files import read_unchanged  # pylint: disable=import-outside-toplevel
+    from .etcd_certificate_check import CERTIFICATE, check_files  # pylint: disable=import-outside-toplevel
+
+    certificates = [_validated(module, CERTIFICATE, one) for one in module.params["certificates"]]
+    for one in certificates:
+        one.update({name: staged.get(one[name], one[name]) for name in ("certificate", "key", "ca_cert")})
+    check_files(certificates, read_unchanged)
+
+
+def run_preflight(module: AnsibleModule, staged: t.Mapping[str, str]) -> list[str]:
+    """Returns warnings. Raises EtcdError."""
+    from .member_preflight import OPTIONS, preflight  # pylint: disable=import-outside-toplevel
+
+    options = _validated(module, OPTIONS, {**module.params["preflight"], "staged": staged})
+    return list(preflight(options, runner_of(module))["warnings"])
+
+
+def verify_handshakes(module: AnsibleModule) -> None:
+    """Raises EtcdError, InvalidEndpoint."""
+    from .etcd_served_certificate import OPTIONS, prove_served  # pylint: disable=import-outside-toplevel
+
+    prove_served(_validated(module, OPTIONS, module.params["handshakes"]))
