@@ -1,16 +1,15 @@
 ---
 # Shows what `deploy` would do. Changes nothing. See docs/guides/deploy.md.
-- name: Check that the inventory has the group
-  ansible.builtin.import_playbook: common/check_group.yml
-
 - name: Plan the etcd deployment
-  hosts: "{{ etcd_cluster_group | default('etcd') }}"
+  hosts: "{{ etcd_cluster__play_hosts }}"
+  vars_files: [common/vars.yml]
   strategy: ansible.builtin.linear
   gather_facts: false
   become: true
   any_errors_fatal: true
   tasks:
     - name: Plan
-      ansible.builtin.include_role:
+      ansible.builtin.import_role:
         name: quorum.etcd.etcd_cluster
         tasks_from: plan
+        rolespec_validate: false

@@ -1,15 +1,14 @@
 ---
 # Removes the member `etcd_cluster_member` and stops its etcd. See docs/guides/members.md.
-- name: Check that the inventory has the group
-  ansible.builtin.import_playbook: common/check_group.yml
-
 - name: Remove an etcd member
-  hosts: "{{ etcd_cluster_group | default('etcd') }}"
+  hosts: "{{ etcd_cluster__play_hosts }}"
+  vars_files: [common/vars.yml]
   strategy: ansible.builtin.linear
   gather_facts: false
   become: true
   tasks:
     - name: Remove
-      ansible.builtin.include_role:
+      ansible.builtin.import_role:
         name: quorum.etcd.etcd_cluster
         tasks_from: remove
+        rolespec_validate: false

@@ -1,16 +1,15 @@
 ---
 # Creates a new cluster from the snapshot `etcd_cluster_restore_from`. See docs/guides/backup-restore.md.
-- name: Check that the inventory has the group
-  ansible.builtin.import_playbook: common/check_group.yml
-
 - name: Restore the etcd cluster
-  hosts: "{{ etcd_cluster_group | default('etcd') }}"
+  hosts: "{{ etcd_cluster__play_hosts }}"
+  vars_files: [common/vars.yml]
   strategy: ansible.builtin.linear
   gather_facts: false
   become: true
   any_errors_fatal: true
   tasks:
     - name: Restore
-      ansible.builtin.include_role:
+      ansible.builtin.import_role:
         name: quorum.etcd.etcd_cluster
         tasks_from: restore
+        rolespec_validate: false

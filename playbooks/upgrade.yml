@@ -1,16 +1,15 @@
 ---
 # Upgrades the members to `etcd_cluster_upgrade_to` one at a time, the leader last. See docs/guides/upgrade.md.
-- name: Check that the inventory has the group
-  ansible.builtin.import_playbook: common/check_group.yml
-
 - name: Upgrade the etcd cluster
-  hosts: "{{ etcd_cluster_group | default('etcd') }}"
+  hosts: "{{ etcd_cluster__play_hosts }}"
+  vars_files: [common/vars.yml]
   strategy: ansible.builtin.linear
   gather_facts: false
   become: true
   any_errors_fatal: true
   tasks:
     - name: Upgrade
-      ansible.builtin.include_role:
+      ansible.builtin.import_role:
         name: quorum.etcd.etcd_cluster
         tasks_from: upgrade
+        rolespec_validate: false

@@ -54,5 +54,5 @@
   vars:
     run_arguments: *passphrase
     runs:
-      - {arguments: [-e, etcd_cluster_rotate_ca=true], killed_at: Stage the changed files}
+      - {arguments: [-e, etcd_cluster_rotate_ca=true], killed_at: Stage and test the changed files}
       - {arguments: [-e, etcd_cluster_rotate_ca=true], says: This run finished an earlier rotation}

@@ -13,4 +13,4 @@
     label: "{{ refused.says }}"
   register: tried
   changed_when: false
-  failed_when: tried.rc == 0 or tried.stderr is not search(refused.says)
+  failed_when: tried.rc == 0 or tried.stderr.split() | join(' ') is not search(refused.says)

@@ -21,7 +21,7 @@
       changed_when: true
       failed_when: >-
         (ran.rc != 0) != run.refused | default(false) or ran.rc != run.code | default(ran.rc)
-        or run.says | default('') not in ran.stdout
+        or (run.says | default('')).split() | join(' ') not in ran.stdout.split() | join(' ')
         or not run.changes | default(true) and ran.stdout is search('changed=[1-9]')
         or ('killed_at' in run) != ('killed' in ran.stdout_lines[-1:])
       vars:

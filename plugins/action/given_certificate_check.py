@@ -7,12 +7,12 @@ from __future__ import annotations
 import typing as t
 
 from ansible.plugins.action import ActionBase
-from ansible.plugins.loader import lookup_loader
 from ansible.utils.display import Display
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_certificate_check import CERTIFICATE, check_files
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_certificate_check import CERTIFICATE
 from ansible_collections.quorum.etcd.plugins.module_utils._module.option_forms import InvalidOption, parse_options
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import failure
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
+from ansible_collections.quorum.etcd.plugins.plugin_utils._given_certificates import check_given
 
 # The lookup resolves relative paths.
 PATHS = {name: {"type": "str", "required": True} for name in ("certificate", "key", "ca_cert")}
@@ -20,18 +20,15 @@ OPTIONS = {"certificates": {"type": "list", "elements": "dict", "required": True
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
-    """Checks in the controller's process, so that decrypted keys are never module arguments."""
-
     TRANSFERS_FILES = False
     _requires_connection = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         result = {**super().run(tmp, task_vars), "changed": False}
-        lookup = lookup_loader.get("quorum.etcd.pem", loader=self._loader, templar=self._templar)
         try:
             self._task.args = parse_options(OPTIONS, self._task.args, Display().warning)
             _valid, arguments = self.validate_argument_spec(argument_spec=OPTIONS)
-            check_files(arguments["certificates"], lambda path, kind: lookup.read(path, kind, task_vars).encode())
+            check_given(arguments["certificates"], self._loader, self._templar, task_vars or {})
         except InvalidOption as problem:
             return {**result, "failed": True, "msg": str(problem)}
         except Refused as refused:

@@ -10,28 +10,31 @@ import typing as t
 from pathlib import Path
 
 from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure, AnsibleError
-from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
-from ansible.utils.unsafe_proxy import wrap_var
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.member_address import PLACEHOLDER
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import controller as role_controller
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import deprecated_names, entry_points, parser
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.report import refusal_result
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.context import OPTIONS
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.certificates import given_certificate_checks
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.context import OPTIONS, PREFIX, Context
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.desired import desired_state, discovery_query
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.installation import host_defaults
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.ownership import check_ownership, unclaimed_data
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.selection import (
     ADOPT,
     OPERATIONS,
     adopted_variables,
     discovered_variables,
-    is_unit,
+    host_facts,
     select_instance,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
+from ansible_collections.quorum.etcd.plugins.plugin_utils._action import IN_PLAYBOOK, Action, Result
 from ansible_collections.quorum.etcd.plugins.plugin_utils._discovery import discover
+from ansible_collections.quorum.etcd.plugins.plugin_utils._given_certificates import check_given
 from ansible_collections.quorum.etcd.plugins.plugin_utils._role_variables import DEFAULT_ADDRESS, RoleVariables
+from ansible_collections.quorum.etcd.plugins.plugin_utils._templating import as_data
 
 ARGUMENTS = {
     "entry_point": {"type": "str", "required": True},
@@ -41,28 +44,38 @@ ARGUMENTS = {
 }
 
 
-class ActionModule(ActionBase):  # type: ignore[misc]
+class ActionModule(Action):
     """Gives the parser the role's variables, what is discovered on the host, and the controller's files."""
 
     TRANSFERS_FILES = False
 
-    def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
-        result = super().run(tmp, task_vars)
+    def execute(self, task_vars: dict[str, t.Any]) -> Result:
         _valid, arguments = self.validate_argument_spec(argument_spec=ARGUMENTS)
-        self._task_vars = task_vars or {}
+        self._task_vars = task_vars
         self._facts: dict[str, t.Any] = {}
         raw = {
             **self._task_vars,
-            **{parser.PREFIX + name: wrap_var(value) for name, value in arguments["overrides"].items()},
+            **{parser.PREFIX + name: as_data(value) for name, value in arguments["overrides"].items()},
             "ansible_search_path": self._task.get_search_path(),
             # Hides the result of an earlier use of the role.
             OPTIONS: {},
         }
         self._variables = RoleVariables(raw, self._templar, self._loader)
         try:
-            return {**result, **self._run(arguments)}
+            return self._missing_group() or self._run(arguments)
         except Refused as refused:
-            return {**result, "failed": True, **refusal_result(refused.refusal)}
+            return {"failed": True, **refusal_result(refused.refusal)}
+
+    def _missing_group(self) -> Result:
+        """A playbook runs on localhost if its group has no hosts."""
+        host, groups = self._task_vars["inventory_hostname"], self._task_vars["groups"]
+        if host != "localhost" or IN_PLAYBOOK not in self._task_vars:
+            return {}
+        group = str(self._variables.evaluate("etcd_cluster_group", {}))
+        if host in groups.get(group, ()):
+            return {}
+        named = (self._task_vars["hostvars"][other].get("etcd_cluster_group") for other in groups["all"])
+        return {"failed": True, "msg": role_controller.missing_group(group, groups, named)}
 
     def _run(self, arguments: dict[str, t.Any]) -> dict[str, t.Any]:
         entry_point = arguments["entry_point"]
@@ -70,12 +83,16 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         parsed = self._variables.parse(PLACEHOLDER)
         scope = entry_points.scope_of(entry_point, parsed.values)
         needs_address = parsed.values.get("etcd_cluster_address") == PLACEHOLDER
-        found = self._discover(discovery_query(_options(parsed), needs_address), scope, entry_point)
+        found = self._discover(discovery_query(_options(parsed), needs_address, entry_point), scope, entry_point)
         instances, explicit = found.get("instances", []), self._variables.explicit(self._task)
         instance = select_instance(instances, _options(parsed), explicit, entry_point)
         if isinstance(instance, Refusal):
             raise Refused(instance)
-        discovered = discovered_variables(instance, entry_point)
+        host = host_facts(found, _options(parsed).get("service", ""))
+        discovered = {
+            **host_defaults({**_options(parsed), **host}, entry_point),
+            **discovered_variables(instance, entry_point),
+        }
         self._variables.discovered = {
             parser.PREFIX + name: value for name, value in discovered.items() if name not in explicit
         }
@@ -84,13 +101,12 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         address = (discovered.get("address") or self._default_address(found)) if needs_address else ""
         if needs_address or self._variables.discovered:
             parsed = self._variables.parse(address)
-        service = _options(parsed).get("service", "")
         adoptable = adopted_variables(instance) if instance and entry_point == ADOPT else {}
         try:
             facts = {
+                **host,
                 "instance": instance,
                 "explicit": explicit,
-                "is_deployed": any(one["managed"] and is_unit(one, service) for one in instances),
                 "other_data": unclaimed_data(_options(parsed), instances, found.get("data_dirs", ())),
                 "adopted": self._variables.unsaved(adoptable, parsed),
                 "default_address": address,
@@ -130,6 +146,8 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             return {"failed": True, "msg": "\n".join(problems)}
         for warning in (*entry_points.warnings(scope, parsed, secrets), *verdict):
             Display().warning(warning)
+        if scope.needs_all_hosts:
+            self._check_given_certificates(options)
         return {
             **options,
             "evaluated": {
@@ -141,6 +159,13 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             "ansible_facts": self._facts,
             "_ansible_verbose_override": True,
         }
+
+    def _check_given_certificates(self, options: dict[str, t.Any]) -> None:
+        if not (options["desired"]["given_certificates"] and options["desired"]["manages_certificates"]):
+            return
+        variables = {**self._task_vars, OPTIONS: options, f"{PREFIX}plan": {}}
+        certificates = given_certificate_checks(Context(variables, self._templar.template))
+        check_given(certificates, self._loader, self._templar, variables)
 
     def _derive(self, name: str, parsed: parser.Parsed) -> t.Any:
         """An internal variable of the role, as tasks will see it."""

@@ -24,6 +24,10 @@ options:
       - The name of the check. The names are private and can change in any release.
     type: str
     required: true
+  value:
+    description:
+      - The name of a value of P(quorum.etcd.role_value#lookup) to return if the check passes.
+    type: str
 """
 
 EXAMPLES = r"""
@@ -33,6 +37,11 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+value:
+  description: The value.
+  type: raw
+  returned: on success, if O(value) is set
+  sample: {prepare: false, change: true}
 msg:
   description: The problems, one per line.
   type: str
@@ -45,7 +54,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 def main() -> None:
     """The action plugin of the same name does the work on the controller. This only validates the arguments."""
-    spec = {"name": {"type": "str", "required": True}}
+    spec = {"name": {"type": "str", "required": True}, "value": {"type": "str"}}
     AnsibleModule(argument_spec=spec, supports_check_mode=True).exit_json(changed=False)
 
 

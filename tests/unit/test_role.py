@@ -63,6 +63,7 @@ def test_every_default_is_specified_and_the_reverse():
         "etcd_cluster_defrag_threshold",
         "etcd_cluster_defrag_min_size",
         "etcd_cluster_compact",
+        "etcd_cluster_upgrade_to",
         "etcd_cluster_upgrade_take_snapshots",
         "etcd_cluster_downgrade_to",
         "etcd_cluster_downgrade_cancel",
@@ -91,8 +92,8 @@ def test_every_entry_point_is_specified_and_has_its_playbook():
 @pytest.mark.parametrize("playbook", [*ENTRY_POINTS.values()])
 def test_a_playbook_finds_its_group_and_pins_what_it_depends_on(playbook):
     """Ansible takes an empty group for a success, and a strategy of ansible.cfg for every play."""
-    first, play = yaml.safe_load((ROLE.parents[1] / "playbooks" / f"{playbook}.yml").read_text())
-    assert first["ansible.builtin.import_playbook"] == "common/check_group.yml"
+    (play,) = yaml.safe_load((ROLE.parents[1] / "playbooks" / f"{playbook}.yml").read_text())
+    assert (play["hosts"], play["vars_files"]) == ("{{ etcd_cluster__play_hosts }}", ["common/vars.yml"])
     assert play["strategy"] == "ansible.builtin.linear"
     assert "serial" not in play
 
@@ -106,15 +107,16 @@ def test_the_top_level_task_files_are_the_entry_points():
 
 
 def test_task_files_and_their_references_match():
-    """The core names the files in moves/ and rotation/; its own tests check that they exist."""
+    """The core names the files in moves/, rotation/ and deploy/; its own tests check that they exist."""
     text = "\n".join(path.read_text() for path in files_of("tasks"))
     named = set(re.findall(r'(?:_tasks|file): (?:"{{ role_path }}/tasks/)?([\w/]+\.yml)"?$', text, re.MULTILINE)) - {
         "plan.yml"
     }
     nested = {f"{path.parent.name}/{path.name}" for path in files_of("tasks") if path.parent.name != "tasks"}
     assert named <= nested
-    assert {name for name in nested - named if not name.startswith(("moves/", "rotation/"))} == {
+    assert {name for name in nested - named if not name.startswith(("moves/", "rotation/", "deploy/"))} == {
         "backup/schedule.yml",
+        "download/archive.yml",
         "download/package.yml",
     }
 
@@ -129,7 +131,7 @@ def test_a_nested_file_imports_by_an_absolute_path():
 
 def test_the_registry_has_exactly_the_rules_that_the_role_calls():
     text = "\n".join(path.read_text() for path in files_of("tasks", "vars", "templates"))
-    assert set(re.findall(r"role_value', '(\w+)'", text)) == set(registry.VALUES)
+    assert set(re.findall(r"(?:role_value', '|^ +value: )(\w+)", text, re.MULTILINE)) == set(registry.VALUES)
     assert set(re.findall(r"role_check:\s+name: (\w+)", text)) == set(registry.CHECKS)
 
 
@@ -295,7 +297,25 @@ def test_each_move_renews_the_lease_before_its_first_change(move):
     first = next(
         task for task in MOVES[move] if task.get("changed_when", True) and "quorum.etcd.role_check" not in task
     )
-    assert first["ansible.builtin.import_tasks"] == "{{ role_path }}/tasks/lease/renew.yml"
+    # The restart begins with the renewal.
+    imported = "moves/restart" if move == "upgrade" else "lease/renew"
+    assert first["ansible.builtin.import_tasks"] == f"{{{{ role_path }}}}/tasks/{imported}.yml"
+
+
+def tasks_in(items):
+    for item in items:
+        yield item
+        yield from tasks_in([task for part in ("block", "rescue", "always") for task in item.get(part, ())])
+
+
+def test_a_task_that_may_continue_after_a_failure_gets_the_whole_result():
+    """The playbooks shorten the failures of these actions."""
+    routed = yaml.safe_load((ROLE.parents[1] / "meta" / "runtime.yml").read_text())["plugin_routing"]["modules"]
+    shortened = {f"quorum.etcd.{name}" for name in (*routed, "etcd_member", "etcd_backup", "etcd_cluster_plan")}
+    tasks = [task for path in files_of("tasks") for task in tasks_in(yaml.safe_load(path.read_text()))]
+    reading = [task for task in tasks if shortened & set(task) and {"failed_when", "until"} & set(task)]
+    assert reading
+    assert all("etcd_cluster__reads_failure" in task.get("vars", {}) for task in reading)
 
 
 @pytest.mark.parametrize(("index", "is_taken"), [(7, False), (8, True), (9, True)])

@@ -25,6 +25,13 @@ role etcd_cluster variable etcd_cluster_rotate_authorities:
 role etcd_cluster variable etcd_cluster_keep_old_authorities:
   default: null
   reason: Undefined means false, and lets the role warn only when the deprecated name is used.
+role etcd_cluster variable etcd_cluster_install_from:
+  default: "{{ 'archive' if etcd_cluster_version else 'package' }}"
+  reason: Still `package`, unless the new variable is set.
+role etcd_cluster variable etcd_cluster_upgrade_to: &target_version
+  default: "{{ etcd_cluster_version }}"
+  reason: Still required, unless the new variable is set.
+role etcd_cluster variable etcd_cluster_downgrade_to: *target_version
 testbed_program main command up argument --size:
   default: null
   reason: Still 3. The default moved from the parser to State.

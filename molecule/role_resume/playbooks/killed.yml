@@ -6,8 +6,8 @@
   gather_facts: false
   vars:
     killed_at:
-      - Test the configuration
-      - Write the (bootstrap|join) settings
+      - Apply the plan
+      - Write the settings for the next start
       - Start
       - Wait until
       - no task at all

@@ -8,7 +8,7 @@
   vars:
     killed_runs:
       - [no task at all, --check, --diff]
-      - [Read the version of the binary]
+      - [Stage and test the changed files]
       - [Restart etcd]
       - [Verify that all members run]
       - [no task at all]

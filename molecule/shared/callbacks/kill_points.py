@@ -39,9 +39,12 @@ READS = {
         "etcd_served_certificate",
         "evaluate",
         "given_certificate_check",
+        "member_certificates",
         "member_preflight",
+        "release_archive",
         "role_check",
         "role_options",
+        "role_summary",
         "show",
     )
 }

@@ -37,7 +37,7 @@ etcd_cluster_defrag_min_size: 104857600
 etcd_cluster_compact: true
 
 # downgrade
-etcd_cluster_downgrade_to: ""
+etcd_cluster_downgrade_to: "{{ etcd_cluster_version }}"
 etcd_cluster_downgrade_cancel: false
 
 # restore: a new label restores the same snapshot again
@@ -59,10 +59,15 @@ etcd_cluster_keep_old_ca: "{{ etcd_cluster_keep_old_authorities | default(false)
 etcd_cluster_pause_rotation: false
 
 # upgrade
+etcd_cluster_upgrade_to: "{{ etcd_cluster_version }}"
 etcd_cluster_upgrade_take_snapshots: true
 
 # Installation
-etcd_cluster_install_from: package
+etcd_cluster_version: ""
+etcd_cluster_mirror: https://github.com/etcd-io/etcd/releases/download
+etcd_cluster_download_dir: ~/.cache/quorum.etcd
+etcd_cluster_install_from: "{{ 'archive' if etcd_cluster_version else 'package' }}"
+# Unless this is set, the role uses the names of the host's distribution.
 etcd_cluster_packages:
   - etcd-server
   - etcd-client

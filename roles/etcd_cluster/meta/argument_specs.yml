@@ -118,17 +118,36 @@ argument_specs:
         type: list
         elements: str
         default: []
+      etcd_cluster_version:
+        description:
+          - The etcd release to install, such as V(3.6.16).
+          - C(quorum.etcd.deploy) installs it on new hosts, and only reports members that run another version.
+            C(quorum.etcd.upgrade) and C(quorum.etcd.downgrade) move the cluster to it.
+        type: str
+        default: ""
+      etcd_cluster_mirror:
+        description:
+          - URL or directory from which the controller gets the release archives and C(SHA256SUMS).
+          - The files of a release are in a subdirectory such as C(v3.6.16). A directory may also hold them directly.
+        type: str
+        default: https://github.com/etcd-io/etcd/releases/download
+      etcd_cluster_download_dir:
+        description:
+          - Directory on the controller that keeps downloaded archives.
+        type: str
+        default: ~/.cache/quorum.etcd
       etcd_cluster_install_from:
         description:
           - Source of the etcd binary, V(package), V(archive) or V(present).
-          - V(package) installs O(etcd_cluster_packages), V(archive) installs O(etcd_cluster_archive), and V(present)
-            uses the binary in O(etcd_cluster_program_dir).
+          - V(package) installs O(etcd_cluster_packages), V(archive) installs O(etcd_cluster_archive) or else the
+            release O(etcd_cluster_version), and V(present) uses the binary in O(etcd_cluster_program_dir).
           - An existing binary is not replaced. Use the C(quorum.etcd.upgrade) playbook for that.
         type: str
-        default: package
+        default: "{{ 'archive' if etcd_cluster_version else 'package' }}"
       etcd_cluster_packages:
         description:
           - Distribution packages to install.
+          - Unless this is set, a host outside the Debian family gets the packages of its own family.
         type: list
         elements: str
         default:
@@ -137,8 +156,8 @@ argument_specs:
       etcd_cluster_hold_packages:
         description:
           - Whether to prevent unattended upgrades and restarts, which could stop all members at once.
-          - With O(etcd_cluster_install_from=package), apt holds the packages; C(quorum.etcd.upgrade) still upgrades
-            them. needrestart skips etcd.
+          - With O(etcd_cluster_install_from=package), the package manager holds the packages; C(quorum.etcd.upgrade)
+            still upgrades them. needrestart skips etcd.
           - V(false) does not release existing holds.
         type: bool
         default: true
@@ -150,12 +169,14 @@ argument_specs:
       etcd_cluster_archive_checksum:
         description:
           - Checksum of the archive, such as V(sha256:0123...). Required with O(etcd_cluster_archive).
+          - For the release O(etcd_cluster_version), it is used instead of the mirror's C(SHA256SUMS).
         type: str
         default: ""
       etcd_cluster_program_dir:
         description:
           - Directory of the etcd binaries.
           - An installation from an archive creates it.
+          - If this is not set and O(etcd_cluster_version) is, a member keeps its directory until its version changes.
         type: str
         default: "{{ '/usr/local/bin' if etcd_cluster_install_from == 'archive' else '/usr/bin' }}"
       etcd_cluster_service:
@@ -620,7 +641,7 @@ argument_specs:
           - Target etcd version, such as V(3.5.30).
           - O(etcd_cluster_install_from) must provide exactly this version.
         type: str
-        required: true
+        default: "{{ etcd_cluster_version }}"
       etcd_cluster_upgrade_take_snapshots:
         description:
           - Whether to restart members to force a snapshot if their WAL has entries that would crash 3.6 or 3.7.
@@ -646,7 +667,7 @@ argument_specs:
           - O(etcd_cluster_install_from) must provide exactly this version. Required unless
             O(etcd_cluster_downgrade_cancel) is set.
         type: str
-        default: ""
+        default: "{{ etcd_cluster_version }}"
       etcd_cluster_downgrade_cancel:
         description:
           - Whether to cancel the downgrade in progress.

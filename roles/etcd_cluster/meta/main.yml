@@ -6,8 +6,6 @@ galaxy_info:
   min_ansible_version: "2.18"
   platforms:
     - name: Debian
-      versions: [bookworm, trixie]
-    - name: Ubuntu
-      versions: [noble]
+      versions: [bullseye, bookworm, trixie]
   galaxy_tags: [etcd, cluster, database]
 dependencies: []

@@ -30,8 +30,5 @@
       ansible.builtin.include_tasks: backup/{{ etcd_cluster__backup_schedule }}.yml
       when: etcd_cluster__backup_schedule | length > 0
 
-    - name: Show the summary
-      quorum.etcd.show:
-        text: "{{ lookup('quorum.etcd.role_value', 'summary') }}"
-      run_once: true
-      when: not ansible_check_mode
+- name: Report the result
+  ansible.builtin.import_tasks: phases/summary.yml

@@ -36,3 +36,6 @@
 - name: Cancel the downgrade
   ansible.builtin.include_tasks: version/cancel_downgrade.yml
   when: etcd_cluster__options.downgrade_cancel
+
+- name: Report the result
+  ansible.builtin.import_tasks: phases/summary.yml

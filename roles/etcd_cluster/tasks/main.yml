@@ -5,48 +5,38 @@
   vars:
     etcd_cluster__entry_point: main
 
+# Most runs have nothing to do, so the lease is taken only after a first plan.
 - name: Deploy the cluster
   any_errors_fatal: true
   module_defaults:
     group/quorum.etcd.etcd: "{{ etcd_cluster__connection }}"
   block:
-    - name: Preflight
-      ansible.builtin.import_tasks: phases/preflight.yml
+    - name: Read the CAs
+      ansible.builtin.import_tasks: ca/read.yml
 
-    - name: Replace unusable certificates
-      ansible.builtin.include_tasks: tls/replace_unusable.yml
-      when: etcd_cluster__certificate_plan.unusable | default([]) | length > 0 and not ansible_check_mode
+    - name: Inspect the hosts
+      ansible.builtin.import_tasks: host/inspect.yml
 
-    - name: Report the certificates that prevent planning
-      quorum.etcd.show:
-        text: "{{ etcd_cluster__certificate_plan.cut_off }}"
-      changed_when: true
-      run_once: true
-      when: etcd_cluster__certificate_plan.cut_off | default('') != ''
+    - name: Plan the certificates
+      ansible.builtin.import_tasks: tls/plan.yml
+      when: lookup('quorum.etcd.role_value', 'is_undisturbed')
 
-    - name: Plan and apply the changes
-      when: etcd_cluster__certificate_plan.cut_off | default('') == ''
-      block:
-        - name: Plan
-          ansible.builtin.import_tasks: phases/plan.yml
+    - name: Check the prerequisites
+      quorum.etcd.role_check:
+        name: preflight
+        value: host_work
+      register: etcd_cluster__checked
+      when: lookup('quorum.etcd.role_value', 'is_undisturbed')
 
-        - name: Plan the clients
-          ansible.builtin.include_tasks: clients/plan.yml
-          when: etcd_cluster__has_clients
+    - name: Plan
+      ansible.builtin.import_tasks: plan/cluster.yml
+      when: lookup('quorum.etcd.role_value', 'can_plan_first')
 
-        - name: Install the prerequisites
-          ansible.builtin.include_tasks: phases/install.yml
-          when: etcd_cluster__phases.install
+    - name: Apply the changes
+      ansible.builtin.include_tasks: "{{ etcd_cluster__step }}.yml"
+      loop: "{{ lookup('quorum.etcd.role_value', 'deployment_steps') }}"
+      loop_control:
+        loop_var: etcd_cluster__step
 
-        - name: Stage
-          ansible.builtin.import_tasks: phases/stage.yml
-
-        - name: Apply the changes
-          ansible.builtin.include_tasks: phases/apply.yml
-          when: etcd_cluster__phases.apply
-
-        - name: Verify
-          ansible.builtin.import_tasks: phases/verify.yml
-  always:
-    - name: Release the lease
-      ansible.builtin.import_tasks: lease/release.yml
+- name: Show the summary
+  ansible.builtin.import_tasks: summary/show.yml

@@ -50,6 +50,7 @@
         lease: *lease
         accept: "{{ etcd_cluster__options.accept }}"
         wait_timeout: "{{ etcd_cluster__options.wait_timeout }}"
+      register: etcd_cluster__defrag
       diff: true
       run_once: true
       delegate_to: "{{ etcd_cluster__query_host }}"
@@ -57,3 +58,6 @@
   always:
     - name: Release the lease
       ansible.builtin.import_tasks: lease/release.yml
+
+- name: Report the result
+  ansible.builtin.import_tasks: phases/summary.yml

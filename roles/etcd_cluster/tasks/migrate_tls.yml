@@ -46,16 +46,9 @@
       loop: [clients, peers]
       loop_control:
         loop_var: etcd_cluster__step
-
-    - name: Show the next step
-      quorum.etcd.show:
-        text: >-
-          Peer traffic now uses TLS. Clients can use both https and http at the same addresses. When all clients use
-          https, run quorum.etcd.deploy to disable http.
-      run_once: true
-      when: >-
-        etcd_cluster__before_migration.members | map(attribute='client_urls') | flatten | select('match', '^http:')
-        | length > 0
   always:
     - name: Release the lease
       ansible.builtin.import_tasks: lease/release.yml
+
+- name: Show the summary
+  ansible.builtin.import_tasks: summary/show.yml

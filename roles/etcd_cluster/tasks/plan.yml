@@ -40,3 +40,6 @@
             - >-
               [etcd_cluster__client_states | default({}), etcd_cluster__roles | default({}),
                etcd_cluster__users | default({})] | select('changed') | list | length == 0
+
+- name: Show the summary
+  ansible.builtin.import_tasks: summary/show.yml

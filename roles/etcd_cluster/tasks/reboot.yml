@@ -26,3 +26,6 @@
   always:
     - name: Release the lease
       ansible.builtin.import_tasks: lease/release.yml
+
+- name: Report the result
+  ansible.builtin.import_tasks: phases/summary.yml

@@ -3,6 +3,7 @@
 - name: Find the reachable hosts
   ansible.builtin.ping:
   register: etcd_cluster__ping
+  become: false
   ignore_unreachable: true
 
 - name: Check that a host is reachable
@@ -65,3 +66,8 @@
   always:
     - name: Release the lease
       ansible.builtin.import_tasks: lease/release.yml
+
+- name: Report the result
+  ansible.builtin.import_tasks: phases/summary.yml
+  vars:
+    etcd_cluster__unreachable: *unreachable

@@ -69,12 +69,9 @@
     - name: Update the clients
       ansible.builtin.include_tasks: clients/update.yml
       when: etcd_cluster__has_clients and not ansible_check_mode
-
-    - name: Show the summary
-      quorum.etcd.show:
-        text: "{{ lookup('quorum.etcd.role_value', 'summary') }}"
-      run_once: true
-      when: lookup('quorum.etcd.role_value', 'summary') | length > 0
   always:
     - name: Release the lease
       ansible.builtin.import_tasks: lease/release.yml
+
+- name: Show the summary
+  ansible.builtin.import_tasks: summary/show.yml

@@ -36,3 +36,6 @@
   always:
     - name: Release the lease
       ansible.builtin.import_tasks: lease/release.yml
+
+- name: Show the summary
+  ansible.builtin.import_tasks: summary/show.yml

@@ -56,12 +56,9 @@
 
     - name: Verify
       ansible.builtin.import_tasks: phases/verify.yml
-
-    - name: Show the summary
-      quorum.etcd.show:
-        text: "{{ lookup('quorum.etcd.role_value', 'summary') }}"
-      run_once: true
-      when: not ansible_check_mode
   always:
     - name: Release the lease
       ansible.builtin.import_tasks: lease/release.yml
+
+- name: Show the summary
+  ansible.builtin.import_tasks: summary/show.yml

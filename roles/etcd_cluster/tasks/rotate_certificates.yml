@@ -44,6 +44,7 @@
             wait_timeout: "{{ etcd_cluster__options.wait_timeout }}"
           run_once: true
           delegate_to: "{{ etcd_cluster__query_host }}"
+          when: not etcd_cluster__plan.healthy
 
     - name: Show the planned changes
       quorum.etcd.show:
@@ -71,12 +72,9 @@
     - name: Verify
       ansible.builtin.import_tasks: tls/verify.yml
       when: not ansible_check_mode
-
-    - name: Show the summary
-      quorum.etcd.show:
-        text: "{{ lookup('quorum.etcd.role_value', 'summary') }}"
-      run_once: true
-      when: etcd_cluster__options.rotate_ca and not ansible_check_mode
   always:
     - name: Release the lease
       ansible.builtin.import_tasks: lease/release.yml
+
+- name: Report the result
+  ansible.builtin.import_tasks: phases/summary.yml

@@ -31,3 +31,6 @@
 
     - name: Release the lease
       ansible.builtin.import_tasks: lease/release.yml
+
+- name: Show the summary
+  ansible.builtin.import_tasks: summary/show.yml

@@ -50,7 +50,7 @@ def killed_after(site, arguments, module, results):
 def test_a_run_without_a_change_runs_no_preflight(site):
     ran = [task for task in site.run("deploy") if task.outcome != "skipped"]
     assert [task.name for task in ran if task.changed or task.outcome != "ok"] == []
-    assert "quorum.etcd.member_preflight" not in {task.result["action"] for task in ran}
+    assert "quorum.etcd.member_change" not in {task.result["action"] for task in ran}
 
 
 def test_check_mode_finds_a_bad_change(site):
@@ -84,7 +84,7 @@ def test_a_stopped_cluster_is_started_with_its_previous_files(site):
 
 def test_a_task_that_is_killed_before_its_rollback_is_finished_with_the_old_variables(site):
     arguments = site.arguments("deploy", unit_settings={"ExecStartPre": [WAITS, "/bin/false"]})
-    with killed_after(site, arguments, "member_preflight", 3):
+    with killed_after(site, arguments, "member_change", 3):
         waiting.until("the start", lambda: None if "start-pre" in site.shell(IS_WAITING).values() else "none", 120)
     site.shell("for pid in $(pgrep -x timeout); do kill -9 $(ps -o ppid= $pid); done; touch /run/continue")
     assert site.failures("deploy") == []

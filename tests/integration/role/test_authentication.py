@@ -16,11 +16,12 @@ from etcd_testbed import Cluster
 from tests.ansible_playbook import ROOT, TaskEnded, run
 
 PASSWORD = "sesame-of-the-role"
+FILES = {"plan": "plan/authentication", "verify": "deploy/enable_authentication"}
 
 
 def task_in(phase: str) -> dict[str, Any]:
     """The task of this phase of the role that calls etcd_authentication."""
-    tasks = yaml.safe_load((ROOT / f"roles/etcd_cluster/tasks/phases/{phase}.yml").read_text())
+    tasks = yaml.safe_load((ROOT / f"roles/etcd_cluster/tasks/{FILES[phase]}.yml").read_text())
     (task,) = (task for task in tasks if "quorum.etcd.etcd_authentication" in task)
     return task
 

@@ -30,10 +30,10 @@ def vaulted(data):
 def play(pki, *arguments, **files):
     """Returns the result of the last task. All paths are relative."""
     options = {"tls": True, "certificates": "given", "address": "127.0.0.1", "ca_cert": "bundle"}
-    options.update(config_dir=str(pki.folder / "etc"), data_dir=str(pki.folder / "data"))
+    options.update(config_dir=str(pki.folder / "etc"), data_dir="/var/lib/etcd-of-nobody/data", install_from="present")
     options.update(server_cert="certificate", server_key="key", client_cert="leaf", client_key="key", **files)
     tasks = [
-        PARSE_OPTIONS,
+        {**PARSE_OPTIONS, "vars": {"etcd_cluster__entry_point": "plan"}},
         {"ansible.builtin.import_role": {"name": "quorum.etcd.etcd_cluster", "tasks_from": "phases/preflight.yml"}},
         {"ansible.builtin.debug": {"msg": REPORT}},
     ]

@@ -159,7 +159,8 @@ class AptHost:
         )
         ended = run(["-i", str(self.folder / "hosts.yml"), str(self.folder / "stage.yml")], self.folder)
         assert self.leftovers == ""
-        return [task.result["msg"] for task in ended if task.outcome == "failed" and "staging failure" in task.name]
+        messages = (task.result.get("msg", "") for task in ended if task.outcome == "failed")
+        return [message for message in messages if message.startswith("Cannot stage")]
 
     @property
     def leftovers(self) -> str:
@@ -263,19 +264,16 @@ def refuses_packages(host: AptHost) -> None:
 
 def refuses_an_archive_without_room(host: AptHost) -> None:
     archive = archives.pack(host.folder, NEW)
-    host.root("mkdir /opt/some && mount -t tmpfs -o size=50m etcd /opt/some")
     host.root("mkdir /opt/less && mount -t tmpfs -o size=5m etcd /opt/less")
     variables = {
         "etcd_cluster_install_from": "archive",
         "etcd_cluster_archive": str(archive),
         "etcd_cluster_archive_checksum": archive.with_name(f"{archive.name}.checksum").read_text(),
     }
-    some, less = host.stages(*({**variables, "etcd_cluster_program_dir": f"/opt/{one}"} for one in ("some", "less")))
-    assert "Not enough disk space in /opt/some on etcd1" in some
-    needed, free = map(float, re.findall(r"([0-9.]+) MB", some))
-    assert 51 - archive.stat().st_size / 10**6 < free < needed
-    assert "No space left on device" in less
-    assert re.search(r"/opt/less has 5[.]2 MB free, and the archive alone is [0-9.]+ MB", less)
+    (refused,) = host.stages({**variables, "etcd_cluster_program_dir": "/opt/less"})
+    assert "Not enough disk space for /opt/less/" in refused
+    needed, free = map(float, re.findall(r"([0-9.]+) MB", refused))
+    assert free == 5.2 < needed
 
 
 def goes_up_and_down(host: AptHost) -> None:
@@ -300,5 +298,5 @@ def restarts_a_program_that_was_replaced_by_hand(host: AptHost) -> None:
     assert BEFORE in words
     host.root(LOWER)
     ended = host.plays("restart", "--check", "--diff", etcd_cluster_install_from="present")
-    (written,) = (task.result["diff"] for task in ended if task.name.endswith("Stage the changed files"))
+    (written,) = (task.result["diff"] for task in ended if task.name.endswith("Stage and test the changed files"))
     assert 'ETCD_EXPERIMENTAL_COMPACTION_BATCH_LIMIT="2000"' in str(written)

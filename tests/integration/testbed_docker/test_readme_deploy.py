@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The README's commands for whole clusters, as they stand there, on hosts with an init system and no etcd that runs."""
+"""The README's commands for whole clusters, as they stand there, on hosts with an init system and no etcd."""
 
 from __future__ import annotations
 
@@ -15,6 +15,7 @@ import yaml
 from tests.ansible_playbook import TaskEnded, run
 from tests.integration.docs.readme import DEPLOY, commands, files
 from tests.integration.site import VARIABLES, hosts_with_systemd
+from tests.mirror import serving
 
 ETCDCTL = {
     "ETCDCTL_ENDPOINTS": "https://127.0.0.1:2379",
@@ -29,10 +30,14 @@ ETCDCTL = {
 def folder(engine, tmp_path: Path) -> Iterator[Path]:
     """A folder with the README's hosts.yml, whose hosts are containers."""
     inventory = yaml.safe_load(files()["hosts.yml"])
-    with hosts_with_systemd(tmp_path, *inventory["etcd"]["hosts"]) as made:
+    shared = inventory["etcd"]["vars"]
+    lab = hosts_with_systemd(tmp_path, *inventory["etcd"]["hosts"], has_etcd=False)
+    with lab as made, serving(tmp_path / "mirror") as mirror:
+        mirror.add(shared["etcd_cluster_version"])
         for name, variables in inventory["etcd"]["hosts"].items():
             variables.update(made[name])
-        inventory["etcd"]["vars"].update(VARIABLES)
+        shared.update(VARIABLES, etcd_cluster_mirror=mirror.url, etcd_cluster_download_dir=str(tmp_path / "downloads"))
+        del shared["etcd_cluster_install_from"]
         (tmp_path / "hosts.yml").write_text(yaml.safe_dump(inventory))
         yield tmp_path
 

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 
 from .parser import CERTIFICATE_FILES, REBOOT_HOOKS, variables
 
-_PATHS = variables("backup_dir monitoring_dir restore_from rehearse_from")
+_PATHS = variables("backup_dir monitoring_dir restore_from rehearse_from download_dir")
 _ARCHIVE = "etcd_cluster_archive"
 
 
@@ -57,6 +57,19 @@ def problems(values: t.Mapping[str, t.Any], controller: Controller) -> list[str]
     if uses_certificates(values, "private_ca"):
         found += _ca_problems(values, controller)
     return found
+
+
+def missing_group(group: str, groups: t.Mapping[str, t.Sequence[str]], named: t.Iterable[str]) -> str:
+    """Why a playbook has found no hosts. `named` has the values of etcd_cluster_group in the inventory."""
+    other = next(iter(filter(None, named)), "")
+    # If the group exists, an inventory variable has named it, which the playbook did not see.
+    problem = f"The inventory has no hosts in the group {'etcd' if groups.get(group) else group}, so nothing was done."
+    if other and (other != group or groups.get(group)):
+        return (
+            f"{problem} It sets etcd_cluster_group for some hosts, but a playbook cannot select hosts by a host "
+            f"variable. Run it with -e etcd_cluster_group={other}."
+        )
+    return f"{problem} Add the etcd hosts to it, or name their group: -e etcd_cluster_group=NAME."
 
 
 def _group_problems(group: str, controller: Controller) -> t.Iterator[str]:

@@ -100,12 +100,13 @@ def _half_a_pair(certificate: str, key: str) -> str:
     return "Set both etcd_cluster_host_client_cert and etcd_cluster_host_client_key, or neither."
 
 
-def _missing_archive(install_from: str, archive: str, checksum: str) -> str:
-    if install_from != "archive" or (archive and checksum):
+def _missing_archive(install_from: str, archive: str, checksum: str, version: str) -> str:
+    if install_from != "archive" or (checksum if archive else version):
         return ""
     return (
         "To install from an archive, set etcd_cluster_archive to its path on the controller or its URL, and "
-        "etcd_cluster_archive_checksum to its checksum, for example sha256:0123...."
+        "etcd_cluster_archive_checksum to its checksum, for example sha256:0123.... For an official release, set only "
+        "etcd_cluster_version."
     )
 
 
@@ -143,7 +144,10 @@ RELATIONS = (
     ),
     Relation(("etcd_cluster_certificate_days", "etcd_cluster_ca_days"), _outlives_its_ca),
     Relation(("etcd_cluster_host_client_cert", "etcd_cluster_host_client_key"), _half_a_pair),
-    Relation(("etcd_cluster_install_from", "etcd_cluster_archive", "etcd_cluster_archive_checksum"), _missing_archive),
+    Relation(
+        ("etcd_cluster_install_from", "etcd_cluster_archive", "etcd_cluster_archive_checksum", "etcd_cluster_version"),
+        _missing_archive,
+    ),
     Relation(("etcd_cluster_install_from", "etcd_cluster_packages"), _missing_packages),
     Relation(("etcd_cluster_upgrade_to", "etcd_cluster_install_from", "etcd_cluster_packages"), _unpinned_packages),
     Relation(("etcd_cluster_downgrade_to", "etcd_cluster_install_from", "etcd_cluster_packages"), _unpinned_packages),

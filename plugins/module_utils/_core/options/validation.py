@@ -28,6 +28,8 @@ LISTS = names(
 ALL_SETTINGS = "etcd_cluster__all_settings"
 # The variables from which each default is derived. If a source variable is invalid, only it is reported.
 _DERIVED_FROM: t.Mapping[str, tuple[str, ...]] = {
+    "etcd_cluster_upgrade_to": ("etcd_cluster_version",),
+    "etcd_cluster_downgrade_to": ("etcd_cluster_version",),
     "etcd_cluster_ca_dir": ("etcd_cluster_name",),
     "etcd_cluster_backup_dir": ("etcd_cluster_name",),
     "etcd_cluster_backup_host_dir": ("etcd_cluster_service",),
@@ -64,7 +66,14 @@ SECRETS: t.Mapping[str, Secret] = {
     ),
     # Existing CA keys may be encrypted with a number.
     "etcd_cluster_ca_passphrase": Secret(
-        (), ("passphrase", "-----BEGIN CERTIFICATE-----", "-----END CERTIFICATE REQUEST-----"), may_be_number=True
+        (),
+        (
+            "passphrase",
+            "-----BEGIN CERTIFICATE-----",
+            "-----END CERTIFICATE REQUEST-----",
+            "-----BEGIN EC PRIVATE KEY-----",
+        ),
+        may_be_number=True,
     ),
 }
 
@@ -95,6 +104,7 @@ def _masking_message(name: str, places: t.Sequence[str]) -> str:
 
 def problems(options: t.Mapping[str, t.Any], release: str = "") -> tuple[str, ...]:
     """A message for each invalid variable in `options`. `release` is the running or target etcd version."""
+    options = {"etcd_cluster_version": "", **options}
     parsed = parser.parse(options, lambda name, _parsed: options[name])
     return typed_problems({**options, **parsed.values}, parsed.errors, release)
 

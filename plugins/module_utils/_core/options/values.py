@@ -24,6 +24,8 @@ def names(text: str) -> frozenset[str]:
     return frozenset(text.split())
 
 
+_VERSION = r"[0-9]+[.][0-9]+[.][0-9]+"
+_OR_THE_VERSION = ". Its default is etcd_cluster_version"
 _MAX_PORT = 65535
 # A common name is limited to 64 characters, and a CA's name is the cluster name plus a suffix.
 _MAX_NAME_LENGTH = 56
@@ -203,6 +205,11 @@ CHECKS: t.Mapping[str, Check] = {
     "etcd_cluster_endpoints": _endpoint,
     "etcd_cluster_accept": _refusal_code,
     "etcd_cluster_packages": matching(r"\S+", "the name of a package, without spaces"),
+    "etcd_cluster_version": _optional(matching(_VERSION, "a full version, such as 3.6.16")),
+    "etcd_cluster_mirror": matching(
+        r"(https?|ftp|file)://\S+|(?!\w+://)\S.*", "a URL or a directory on the controller"
+    ),
+    "etcd_cluster_download_dir": matching(r"[/~].*[^/].*", "an absolute path"),
     "etcd_cluster_archive": matching(r"|\S.*", "a path on the controller or a URL"),
     "etcd_cluster_archive_checksum": _optional(_checksum),
     "etcd_cluster_program_dir": _directory,
@@ -241,8 +248,8 @@ CHECKS: t.Mapping[str, Check] = {
     "etcd_cluster_member": matching(r"\S+", "the name of a member"),
     "etcd_cluster_defrag_threshold": between(0, 99, "It must be a percentage from 0 to 99."),
     "etcd_cluster_defrag_min_size": between(0, 10**15, "It must be a whole number of bytes, 0 or more."),
-    "etcd_cluster_upgrade_to": matching(r"[0-9]+[.][0-9]+[.][0-9]+", "a full version, such as 3.5.30"),
-    "etcd_cluster_downgrade_to": matching(r"[0-9]+[.][0-9]+[.][0-9]+", "a full version, such as 3.6.16"),
+    "etcd_cluster_upgrade_to": matching(_VERSION, f"a full version, such as 3.5.30{_OR_THE_VERSION}"),
+    "etcd_cluster_downgrade_to": matching(_VERSION, f"a full version, such as 3.6.16{_OR_THE_VERSION}"),
     "etcd_cluster_restore_max_size": between(1, 10**15, "It must be a size of 1 byte or more, such as 32GiB."),
     "etcd_cluster_restore_from": matching(r"[/~].*[^/]", "an absolute path on the controller"),
 }

@@ -8,7 +8,6 @@
 from __future__ import annotations
 
 import hashlib
-import re
 import typing as t
 from urllib.parse import urlsplit
 
@@ -17,7 +16,6 @@ from .context import Context, Data, find_named, unique
 
 CA_BY_KIND = {"server": "ca", "peer": "peer-ca", "client": "ca"}
 TRUST_MARK = "QUORUM_ETCD_TRUST"
-_IP_ADDRESS = re.compile(r"[0-9]+([.][0-9]+){3}|.*:.*")
 
 
 def planned_certificates(context: Context) -> Data:
@@ -50,21 +48,26 @@ def _subject_names(context: Context, kind: str) -> list[str]:
 def certificate_requests(context: Context) -> list[Data]:
     """The certificates to issue. Those of a member have no common name, which etcd would treat as a user name."""
     if context["for_clients"]:
-        return [{**_request(context, "client"), **client} for client in certificates_to_issue(context)]
+        return [{**_request(context, "client"), "common_name": name} for name in certificates_to_issue(context)]
     return [_request(context, kind) for kind in CA_BY_KIND]
 
 
+def vaulted_keys(context: Context) -> list[str]:
+    """The CA keys that the controller must decrypt for these requests."""
+    directory = context.options["ca_dir"]
+    vaulted = {f"{directory}/{name}.key" for name, protection in context["ca"]["keys"].items() if protection == "vault"}
+    return sorted(vaulted & {request["ca_key"] for request in certificate_requests(context)})
+
+
 def _request(context: Context, kind: str) -> Data:
-    signer, names = context["ca"]["signers"][CA_BY_KIND[kind]], _subject_names(context, kind)
+    signer = context["ca"]["signers"][CA_BY_KIND[kind]]
     return {
-        "kind": kind,
-        "label": kind,
+        "unit": kind,
         "common_name": "",
-        "alt_names": [("IP:" if _IP_ADDRESS.fullmatch(name) else "DNS:") + name for name in names],
-        "usage": ["clientAuth"] if kind == "client" else ["serverAuth", "clientAuth"],
+        "names": _subject_names(context, kind),
+        "usages": ["clientAuth"] if kind == "client" else ["serverAuth", "clientAuth"],
         "ca_cert": f"{context.options['ca_dir']}/{signer}.crt",
         "ca_key": f"{context.options['ca_dir']}/{signer}.key",
-        "protection": context["ca"]["keys"][signer],
     }
 
 
@@ -116,7 +119,7 @@ def given_certificate_checks(context: Context) -> list[Data]:
 
 
 def staged_certificate_checks(context: Context) -> list[Data]:
-    return [{**_files(context, kind, with_ca=True, staged=True), **_usage(context, kind)} for kind in CA_BY_KIND]
+    return [{**_files(context, kind, with_ca=True), **_usage(context, kind)} for kind in CA_BY_KIND]
 
 
 def _https(urls: t.Iterable[str]) -> list[str]:
@@ -124,12 +127,12 @@ def _https(urls: t.Iterable[str]) -> list[str]:
 
 
 def renewal_handshakes(context: Context) -> Data:
-    """The TLS handshakes that must succeed before and after a running member's certificates are replaced."""
+    """The options of etcd_served_certificate before and after a running member's certificates are replaced."""
     connected = [member for member in context.plan["members"] if member["name"] in context.plan["connected"]]
     # A host can reach every peer URL, but perhaps only its own client URLs.
     peers = _https(url for member in connected for url in member["peer_urls"])
     own = _https(_current_urls(context, "client_urls"))
-    return {
+    certificates = {
         "before": [
             {**_files(context, kind, with_ca=False, staged=True), "accepted_by": peers if kind == "peer" else own}
             for kind in CA_BY_KIND
@@ -141,6 +144,8 @@ def renewal_handshakes(context: Context) -> Data:
             {**_files(context, "client", with_ca=False), "accepted_by": own},
         ],
     }
+    shared = {"listen_urls": context.options["listen_peer_urls"], "request_timeout": context.options["request_timeout"]}
+    return {moment: {"certificates": some, **shared} for moment, some in certificates.items()}
 
 
 def handshakes(context: Context) -> list[Data]:

@@ -74,6 +74,22 @@ def updated_clients(context: Context) -> t.Iterator[str]:
             yield f"Cannot update the client {target['label']}: {result['msg']}"
 
 
+def client_notes(context: Context) -> str:
+    """What an update of the clients has left undone."""
+    notes = [
+        f"{label} is unreachable. Run quorum.etcd.deploy when it is back." for label in unreachable_clients(context)
+    ]
+    notes += [f"Restart {label} so that it reads its new files." for label in awaiting_restart(context)]
+    if not context.desired["private_ca"]:
+        notes += [
+            f"Install a new certificate for {target['label']} as client.crt and client.key in {target['dest']}: "
+            f"{state['due']}."
+            for target, state in inspected(context)
+            if state.get("due")
+        ]
+    return "\n".join(notes)
+
+
 def client_findings(context: Context) -> list[str]:
     return [
         f"The client {target['label']} {problem}"

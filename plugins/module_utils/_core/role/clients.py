@@ -79,8 +79,8 @@ def client_request(context: Context) -> Data:
     if _changes_certificates(context) and _bundle(context):
         files[CA_FILE] = _bundle(context)
     if target.get("issued") is not None:
-        files[CERTIFICATE_FILE] = context["signed"]["results"][target["issued"]]["certificate"]
-        secrets[KEY_FILE] = context["keys"]["results"][target["issued"]]["privatekey"]
+        files[CERTIFICATE_FILE] = context["issued"]["certificates"][target["issued"]]
+        secrets[KEY_FILE] = context["issued"]["private_keys"][target["issued"]]
     return {
         "files": files,
         "secrets": secrets,
@@ -119,10 +119,10 @@ def client_updates(context: Context) -> list[Data]:
     return sorted(updates, key=lambda update: not update["interrupted"])
 
 
-def certificates_to_issue(context: Context) -> list[Data]:
-    """The label and common name of each new client certificate, in the order of `issued`."""
+def certificates_to_issue(context: Context) -> list[str]:
+    """The common name of each new client certificate, in the order of `issued`."""
     due = sorted((one for one in client_updates(context) if one["issued"] is not None), key=lambda one: one["issued"])
-    return [{"label": one["label"], "common_name": _config(context, one).common_name} for one in due]
+    return [_config(context, one).common_name for one in due]
 
 
 def client_accounts(context: Context) -> list[Data]:

@@ -14,7 +14,7 @@ from ..refusals.refusal import Refusal
 from .certificates import keys_to_encrypt
 from .context import Context, find_named
 from .group import query_host
-from .host_checks import client_certificate
+from .host_checks import client_certificate, host_preflight
 
 _DEPLOY_PLAINTEXT = "Run quorum.etcd.deploy with -e etcd_cluster_tls=false -e etcd_cluster_allow_plaintext=true first."
 
@@ -53,6 +53,14 @@ def reachable_hosts(context: Context) -> t.Iterator[str]:
         yield f"No host in the group {context.options['group']} is reachable. Check the network and Ansible's login."
     else:
         yield from client_certificate(query_host(context), context.results("options")[query_host(context)])
+
+
+def preflight(context: Context) -> list[str | Refusal]:
+    """The first host reports the problems of the cluster. Those of the hosts may only be their consequences."""
+    problems = list(cluster_preflight(context))
+    if problems:
+        return list(problems) if context.host == next(iter(context.reachable)) else []
+    return list(host_preflight(context))
 
 
 def cluster_preflight(context: Context) -> t.Iterator[str]:

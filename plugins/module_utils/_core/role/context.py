@@ -56,6 +56,12 @@ class Context:
         """The result of etcd_host_info for each host that responded."""
         return {host: result for host, result in self.results("observed").items() if "host" in result}
 
+    @property
+    def reachable_options(self) -> list[Data]:
+        """The options of the reachable hosts. `recover` has none for the others."""
+        options = self.results("options")
+        return [options[host] for host in self.reachable]
+
     @cached_property
     def hosts(self) -> list[Data]:
         """The reachable hosts in the form that etcd_cluster_plan takes."""

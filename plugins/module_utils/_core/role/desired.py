@@ -16,6 +16,7 @@ from ..discovery.launch import normal_path
 from ..discovery.origins import DATA_DIRS
 from .context import Data, unique
 from .foreign import foreign_state
+from .installation import installation_state
 from .selection import ADOPT, OPERATIONS
 
 _HOURLY_COMPACTION = {"auto-compaction-mode": "periodic", "auto-compaction-retention": "1h"}
@@ -34,15 +35,15 @@ def desired_state(parsed: t.Mapping[str, t.Any], entry_point: str, check_mode: b
     """An option that could not be parsed counts as empty. Only entry points that do not need it get this far."""
     options: Data = defaultdict(str, parsed)
     paths = _paths(options)
+    mode = _mode(options, "plan" if entry_point == "preview" else entry_point, check_mode)
     desired = {
-        **_mode(options, "plan" if entry_point == "preview" else entry_point, check_mode),
+        **mode,
         **paths,
         **_storage(options, paths),
         **_tls(options, paths["pki"]),
         **_network(options),
+        **installation_state(options, mode["version"], paths["binary"]),
         "settings": _settings(options, paths),
-        "packages": options["packages"] if options["install_from"] == "package" else [],
-        "archive_is_url": bool(re.match("(https?|ftp)://", options["archive"])),
         # A move waits up to three times, and the lease must outlast it.
         "lease_ttl": 3 * (options["wait_timeout"] or 0) + 60 + _reboot_seconds(options, entry_point),
         "is_foreign": False,
@@ -73,6 +74,7 @@ def _mode(options: Data, entry_point: str, check_mode: bool) -> Data:
         "read_only": check_mode or entry_point in ("plan", "status") or lacks_consent,
         "deploys": deploys,
         "restores": restores,
+        "installs": deploys or entry_point in ("plan", "upgrade", "downgrade"),
         # A restored cluster keeps the users and the authentication state of its snapshot.
         "manages_authentication": (deploys and not restores) or entry_point == "plan",
         "manages_certificates": entry_point not in ("restart", "reboot", "upgrade", "downgrade"),
@@ -98,7 +100,6 @@ def _paths(options: Data) -> dict[str, str]:
         "unfinished_file": f"{config}/unfinished",
         "snapshot_copy": f"{options['data_dir']}/restore.snapshot",
         "staging_dir": staging,
-        "archive_file": f"{staging}/archive.tar.gz",
         "apt_config": f"{staging}/apt.conf",
         "packages_dir": f"{staging}/packages",
         "unpacked_dir": f"{staging}/unpacked",
@@ -215,13 +216,15 @@ def _backup(options: Data, entry_point: str, binary: str) -> Data:
     }
 
 
-def discovery_query(parsed: t.Mapping[str, t.Any], needs_address: bool) -> Data:
+def discovery_query(parsed: t.Mapping[str, t.Any], needs_address: bool, entry_point: str) -> Data:
     """The options of member_discovery_info. Those that depend on invalid input are omitted."""
     if not {"config_dir", "data_dir", "peer_urls", "client_urls", "tls"} <= set(parsed):
         return {}
     desired = desired_state(parsed, "plan", check_mode=True)
     nearby = [normal_path(f"{parsed['data_dir']}/{name}") for name in ("..", "default")]
     query = {"pki_dir": desired["pki"], "data_dirs": [*DATA_DIRS, *nearby]}
+    if entry_point == "main":
+        query["lease"] = parsed.get("service", "")
     address = {
         "settings_file": desired["settings_file"],
         "urls": {

@@ -45,11 +45,15 @@ def endpoints_after(context: Context, moves: t.Iterable[Data]) -> list[str]:
     return _endpoints(context, members.values())
 
 
+def voter_endpoints(context: Context, members: t.Iterable[Data]) -> list[str]:
+    return _endpoints(context, _voters(members).values())
+
+
 def client_endpoints(context: Context) -> list[str]:
     """Empty if the members are unknown."""
     if context.entry_point in ("check", "remove"):
         members = context["status" if context.entry_point == "check" else "removal"].get("members", ())
-        return _endpoints(context, _voters(members).values())
+        return voter_endpoints(context, members)
     if "endpoints" in context["move"]:
         return list(context["move"]["endpoints"])
     unlisted = _voters(context.plan["unlisted"]).values()

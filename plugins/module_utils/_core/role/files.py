@@ -7,6 +7,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import re
 
 from .certificates import CA_BY_KIND, TRUST_MARK, planned_certificates
@@ -39,8 +40,40 @@ def next_trust_mark(context: Context) -> Data:
 def inspected_files(context: Context) -> list[str]:
     """The files whose checksum or existence the role needs."""
     desired = context.desired
-    names = ("settings_file", "change_record", "backup_config_file", "needrestart_config", "archive_file", "apt_config")
-    return [*desired["bundle_files"], *desired["leaf_files"], *(desired[name] for name in names)]
+    names = ("settings_file", "change_record", "backup_config_file", "needrestart_config", "unit_file")
+    paths = (*(desired[name] for name in names), _needrestart_file(context))
+    return [*desired["bundle_files"], *desired["leaf_files"], *paths]
+
+
+def inspected_directories(context: Context) -> list[str]:
+    managed = [directory["path"] for directory in context.desired["directories"]]
+    return [*managed, context.desired["staging_dir"], _obsolete_directory(context)]
+
+
+def _needrestart_file(context: Context) -> str:
+    return f"/etc/needrestart/conf.d/quorum-etcd-{context.options['service']}.conf"
+
+
+def _obsolete_directory(context: Context) -> str:
+    return f"{context.desired['pki']}/new"
+
+
+def files_are_current(context: Context) -> bool:
+    """True only if staging is certain to find no difference. The host makes the exact comparison."""
+    if planned_certificates(context).get("due"):
+        return False
+    checksums, access = context.observed["files"], context.observed["access"]
+    files = staged_files(context)
+    return (
+        all(checksums[file["path"]] == hashlib.sha256(file["content"].encode()).hexdigest() for file in files)
+        and all(access[file["path"]] == _access(file, "0644") for file in files)
+        and all(access[one["path"]] == _access(one, "0755") for one in context.desired["directories"])
+        and not access[_obsolete_directory(context)]
+    )
+
+
+def _access(item: Data, mode: str) -> str:
+    return f"{item.get('owner', 'root')}:{item.get('group', 'root')} {item.get('mode', mode)}"
 
 
 def staged_files(context: Context) -> list[Data]:
@@ -57,8 +90,7 @@ def staged_files(context: Context) -> list[Data]:
         files.append({"path": desired["unit_file"], "content": context["unit_text"]})
         # After a library update, needrestart would restart all members in the same night.
         if options["hold_packages"] and context.observed["files"][desired["needrestart_config"]]:
-            path = f"/etc/needrestart/conf.d/quorum-etcd-{options['service']}.conf"
-            files.append({"path": path, "content": context["needrestart_text"]})
+            files.append({"path": _needrestart_file(context), "content": context["needrestart_text"]})
     return files
 
 
@@ -68,7 +100,7 @@ def _certificate_files(context: Context) -> list[Data]:
     if planned.get("installs_ca"):
         files += [{"path": f"{pki}/{ca}.crt", "content": context["ca"]["bundles"][ca]} for ca in ("ca", "peer-ca")]
     if planned.get("renews"):
-        certificates = context["given_certificates"] or [one["certificate"] for one in context["signed"]["results"]]
+        certificates = context["given_certificates"] or context["issued"]["certificates"]
         for kind, certificate in zip(CA_BY_KIND, certificates):
             # The client certificate is for administrators, and belongs to root.
             owner = {} if kind == "client" else {"owner": context.options["system_user"]}
@@ -77,32 +109,51 @@ def _certificate_files(context: Context) -> list[Data]:
     return files
 
 
+def preflight_options(context: Context) -> Data:
+    """The options of member_preflight, which tests the staged files with a temporary etcd."""
+    options, desired, parts = context.options, context.desired, changed_parts(context)
+    client = {"client_cert": f"{desired['pki']}/client.crt", "client_key": f"{desired['pki']}/client.key"}
+    return {
+        "program": desired["binary"],
+        "user": options["system_user"],
+        "group": options["system_group"],
+        "settings_file": desired["settings_file"],
+        "service": options["service"],
+        "wait_timeout": options["wait_timeout"],
+        **(client if options["tls"] else {}),
+        **({"environment": context["environment"]} if "settings" in parts else {}),
+        **({"unit": context["unit_text"]} if "unit" in parts else {}),
+    }
+
+
 def staged_keys(context: Context) -> dict[str, str]:
     """Private keys by path. They are kept apart from `staged_files` so that Ansible hides them."""
     if not (stages_certificates(context) and planned_certificates(context).get("renews")):
         return {}
-    keys = context["given_keys"] or [one["privatekey"] for one in context["keys"]["results"]]
+    keys = context["given_keys"] or context["issued"]["private_keys"]
     return {f"{context.desired['pki']}/{kind}.key": key for kind, key in zip(CA_BY_KIND, keys)}
 
 
-def unpacked_binaries(context: Context) -> list[Data]:
-    """The renames that install the binaries. etcd is last, because a run that finds it does not install again."""
-    root = context.options["program_dir"] if context.options["install_from"] == "archive" else ""
+def _unpacked_binaries(context: Context) -> list[Data]:
+    """The renames that install the binaries of an archive, or those of packages."""
+    root, unpacked = context.options["program_dir"] if "binaries" in context["unpacked"] else "", context["unpacked"]
     return [
         {"path": f"{root}/{name}", "source": f"{context.desired['unpacked_dir']}/{name}"}
-        for name in sorted(context["unpacked"].get("stdout_lines", ()), reverse=True)
+        for name in sorted(unpacked.get("binaries") or unpacked.get("stdout_lines", ()), reverse=True)
         if re.search("(^|/)etcd(ctl|utl)?$", name)
     ]
 
 
 def staged_binaries(context: Context) -> list[Data]:
-    return unpacked_binaries(context) if needs_download(context) else []
+    return _unpacked_binaries(context) if needs_download(context) else []
 
 
 def obsolete_files(context: Context) -> list[str]:
-    """Private keys that an interrupted run of an earlier version of the collection may have left."""
-    directory = f"{context.desired['pki']}/new"
-    return [*(f"{directory}/{name}{suffix}" for name in LEAF_FILES for suffix in ("", ".new")), directory]
+    """An archive's emptied directories, and keys that an earlier version of the collection may have left."""
+    directory = _obsolete_directory(context)
+    keys = [f"{directory}/{name}{suffix}" for name in LEAF_FILES for suffix in ("", ".new")]
+    emptied = ("unpacked_dir", "staging_dir") if "binaries" in context["unpacked"] else ()
+    return [*keys, directory, *(context.desired[name] for name in emptied)]
 
 
 def backup_config(context: Context) -> Data:

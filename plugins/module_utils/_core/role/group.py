@@ -79,6 +79,11 @@ def _connection(context: Context, options: Data) -> Data:
     return result
 
 
+def _is_unstaged(unpacked: Data, change: Data) -> bool:
+    """Staging the binaries of an archive removes its directory. The commit later replaces the result with a skip."""
+    return "binaries" in unpacked and not (change.get("staged") or change.get("skipped"))
+
+
 def cleanup(context: Context) -> Data:
     """The hosts on which this run has left something. Once another run has taken the lease, the files are its own."""
     leases = context.results("lease")
@@ -89,5 +94,7 @@ def cleanup(context: Context) -> Data:
     return {
         "leases": [host for host in hosts if leases[host].get("holder")],
         "changes": [host for host in owned if changes[host].get("pending")],
-        "downloads": [host for host in owned if "stdout_lines" in unpacked[host]],
+        "downloads": [
+            host for host in owned if "stdout_lines" in unpacked[host] or _is_unstaged(unpacked[host], changes[host])
+        ],
     }

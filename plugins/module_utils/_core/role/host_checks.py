@@ -15,6 +15,7 @@ from ..state.sizes import size_text
 from ..state.versions import same_release
 from .adoption import check_trusted_cas
 from .context import Context, Data
+from .installation import check_source
 
 # etcd preallocates the current and the next WAL file.
 _WAL_BYTES = 2 * 64_000_000
@@ -22,7 +23,6 @@ _WAL_BYTES = 2 * 64_000_000
 _DISK_FULL = re.compile("No space left|Errno 28|enough free space|(Failed to|Could not) replace")
 _VERSION_REMEDIES = {
     "package": "Set etcd_cluster_packages to the packages of that version.",
-    "archive": "Set etcd_cluster_archive to the archive of that version.",
     "present": "Install that version there, or set etcd_cluster_install_from so that the role installs it.",
 }
 
@@ -42,6 +42,7 @@ def host_preflight(context: Context) -> t.Iterator[str | Refusal]:
         yield from _foreign_files(context)
         return
     yield from check_trusted_cas(context)
+    yield from check_source(context) if context.desired["installs"] else ()
     # etcd silently ignores unknown settings. A version change has checked them against its target.
     if context.options["settings"] and observed["version"] and not context.desired["version"]:
         yield from context["settings_problems"]
@@ -95,10 +96,8 @@ def _disk_space(context: Context, path: str, needed: int) -> t.Iterator[str]:
 
 def unpacking_space(context: Context) -> t.Iterator[str]:
     """A running member may write to the same disk, and would fail if it filled up."""
-    lines = context["listing"]["stdout_lines"]
-    is_archive = context.options["install_from"] == "archive"
-    # tar lists bytes in its third column, and dpkg-deb reports KiB.
-    needed = sum(int(line.split()[2]) if is_archive else 1024 * int(line) for line in lines if line)
+    # dpkg-deb reports KiB.
+    needed = sum(1024 * int(line) for line in context["listing"]["stdout_lines"] if line)
     return _disk_space(context, context.options["program_dir"], needed)
 
 
@@ -125,9 +124,7 @@ def download_failure(context: Context) -> t.Iterator[str]:
     failed = context.variables.get("ansible_failed_result") or {}
     cause = (failed.get("stderr") or failed.get("msg") or "Another host failed. See the output above.").strip()
     if _DISK_FULL.search(cause) and context["df"]["rc"] == 0:
-        size = context["stat"].get("stat", {}).get("size")
-        archive = f", and the archive alone is {size_text(size)}" if size else ""
-        cause += f" ({context.options['program_dir']} has {size_text(_free_bytes(context))} free{archive}.)"
+        cause += f" ({context.options['program_dir']} has {size_text(_free_bytes(context))} free.)"
     elif "no available installation candidate" in cause:
         cause += " (An apt pin probably forbids this version. Check apt-cache policy and /etc/apt/preferences.d.)"
     yield f"Cannot stage the etcd binaries on {context.host}. No member was restarted. {cause}"

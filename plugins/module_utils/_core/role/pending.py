@@ -29,7 +29,8 @@ def changed_parts(context: Context) -> list[str]:
         return ["certificates", "settings", "unit"]
     # Another etcd version, even one installed by hand, may know the settings under other names.
     has_new_binary = context.desired["version"] or "etcd" in context.observed["host"]["outdated"]
-    return ["settings"] if has_new_binary and _is_configured(context) else []
+    parts = ["settings", "unit"] if context.desired["former_binary"] else ["settings"]
+    return parts if has_new_binary and _is_configured(context) else []
 
 
 def stages_certificates(context: Context) -> bool:
@@ -57,15 +58,14 @@ def pending(context: Context) -> Data:
 def _installation(context: Context) -> Data:
     desired, observed, applies = context.desired, context.observed, not context.check_mode
     unheld = observed["system"]["not_held"] if context.options["hold_packages"] else []
-    has_leftovers = any(observed["files"][desired[name]] for name in ("archive_file", "apt_config"))
+    has_leftovers = bool(observed["access"][desired["staging_dir"]])
     # On a new host, check mode shows only the plan.
     manages_accounts = (applies or _is_configured(context)) and not desired["is_foreign"]
     issues = applies and desired["private_ca"]
     return {
         "resume_installation": bool(unheld) or has_leftovers,
         "protect_ca": desired["private_ca"] and bool(context["ca"]["exposed"] or keys_to_encrypt(context)),
-        "create_group": manages_accounts and not observed["system"]["group"],
-        "create_user": manages_accounts and not observed["system"]["user"],
+        "create_account": manages_accounts and not (observed["system"]["user"] and observed["system"]["group"]),
         "create_directories": applies and observed["host"]["data_dir"]["state"] in ("absent", "empty"),
         "create_ca": issues and not context["ca"]["exists"] and _certificates_are_due(context),
         "issue_certificates": issues and planned_certificates(context).get("renews", False),
@@ -93,20 +93,23 @@ def _version_change(context: Context) -> Data:
 def _change(context: Context) -> Data:
     observed, planned, parts = context.observed, planned_certificates(context), changed_parts(context)
     configured, applies = _is_configured(context), not context.check_mode
-    changes = context["change"].get("changed", False) or context.member_name in context.plan.get("restart", ())
     is_installed = bool(observed["version"] and observed["system"]["user"] and observed["system"]["group"])
     # Check mode can test only with what is on the host already.
     can_test = (
         (configured or "settings" in parts) if applies else (configured and is_installed and not planned.get("due"))
     )
+    # A restart commits the change itself.
+    restarts = context.member_name in context.plan.get("restart", ()) or _changes_version(context)
+    is_restarted = restarts and not context["certificates_only"]
     has_unit = configured or (applies and observed["host"]["running"])
     needs_enabling = not observed["service"]["enabled"] or observed["service"]["need_daemon_reload"]
     return {
         "parts": parts,
-        "stage": (applies or configured) and not context.desired["is_foreign"],
+        "stage": (applies or configured) and bool(parts or restarts) and not context.desired["is_foreign"],
         "certificates_due": _certificates_are_due(context),
-        "check_certificates": changes and stages_certificates(context) and planned.get("renews", False),
-        "test_configuration": changes and can_test and not context.desired["is_foreign"],
+        "check_certificates": stages_certificates(context) and planned.get("renews", False),
+        "test_configuration": can_test and not context.desired["is_foreign"],
+        "commit": applies and context["change"].get("pending", False) and not (is_restarted or _only_renews(context)),
         "unused_tls_files": _unused_tls_files(context),
         "enable_unit": context.desired["deploys"] and has_unit and needs_enabling,
     }
@@ -118,6 +121,12 @@ def rolling_renewals(context: Context) -> list[str]:
     # A rotation has waited for all members, including those that were unhealthy when it was planned.
     all_healthy = context.entry_point == "rotate_certificates"
     return [name for name in rolling if all_healthy or name in context.plan.get("connected", ())]
+
+
+def _only_renews(context: Context) -> bool:
+    """Whether the member's turn to renew its certificates commits everything that is staged."""
+    changed = set(context["change"].get("changed_paths", ()))
+    return context.member_name in rolling_renewals(context) and changed <= set(context.desired["leaf_files"])
 
 
 def _unused_tls_files(context: Context) -> list[str]:
@@ -140,6 +149,16 @@ def _cluster(context: Context) -> Data:
         "moves": bool(context.plan.get("plan")) and not context.check_mode,
         # Whether a new member can join, or read a snapshot, depends on the version that was installed.
         "plan_after_installation": bool(context.plan.get("cluster_id")) or context.entry_point == "recover",
+    }
+
+
+def preparation(context: Context) -> Data:
+    """What must be done on this host between its inspection and the plan."""
+    desired, observed = context.desired, context.observed
+    return {
+        "resume": observed["files"][desired["change_record"]] is not None and not desired["read_only"],
+        "read_raft_files": group(context)["needs_raft_files"] and observed["host"]["raft_files"] is None,
+        "check_schedule": desired["manages_certificates"] and backup_schedule(context) == "schedule",
     }
 
 

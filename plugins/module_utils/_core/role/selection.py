@@ -53,6 +53,17 @@ def select_instance(
     return next(iter(candidates), {})
 
 
+def host_facts(found: Data, service: str) -> Data:
+    """What discovery has found about the host and the role's own member. `found` is empty for an unreachable host."""
+    own = [one for one in found.get("instances", ()) if one["managed"] and is_unit(one, service)]
+    return {
+        "is_deployed": bool(own),
+        "unit_binary": own[0]["unit_binary"] if own else "",
+        "system": found.get("system", {}),
+        "last_run": found.get("lease"),
+    }
+
+
 def is_unit(instance: Data, service: str) -> bool:
     return bool(instance["supervisor"] == {"kind": SYSTEMD, "name": service})
 

@@ -49,10 +49,16 @@ def _sequence(context: Context) -> t.Iterator[Data]:
         yield _member_move(context, move["action"], move["member"])
 
 
+def _task_file(context: Context, action: str) -> str:
+    name = "reboot" if context.entry_point == "reboot" else _TASK_FILES.get(action, action)
+    uses_packages = any(options["desired"]["packages"] for options in context.reachable_options)
+    return "upgrade_packages" if name == "upgrade" and uses_packages else name
+
+
 def _step(context: Context, action: str, name: str = "") -> Data:
     return {
         "action": action,
-        "file": "reboot" if context.entry_point == "reboot" else _TASK_FILES.get(action, action),
+        "file": _task_file(context, action),
         "name": name,
         "host": context.host_of.get(name, ""),
         "label": f"{action} {name}".strip(),

@@ -12,6 +12,7 @@
       {{ etcd_cluster__backup_files + [{'path': etcd_cluster__desired.backup_config_file,
                                         'owner': etcd_cluster__options.system_user, 'mode': '0600'}] }}
     secrets: "{{ {etcd_cluster__desired.backup_config_file: etcd_cluster__backup_config_text} }}"
+  register: etcd_cluster__scheduled
 
 # No rescue section: with any_errors_fatal, every host would enter it.
 - name: Start and test the scheduled backup

@@ -19,6 +19,8 @@
   diff: true
   run_once: true
   delegate_to: "{{ etcd_cluster__query_host }}"
+  vars:
+    etcd_cluster__reads_failure: "{{ etcd_cluster__desired.restores }}"
 
 # Both names are public.
 - name: Record the backup

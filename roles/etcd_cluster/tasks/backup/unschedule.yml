@@ -4,6 +4,7 @@
   ansible.builtin.command:
     argv: [systemctl, disable, "{{ '--now' if etcd_cluster__observed.backups.active else '--quiet' }}",
            "{{ etcd_cluster__options.service }}-backup.timer"]
+  register: etcd_cluster__unscheduled
   changed_when: true
 
 # Existing backups are kept. The timer is removed last, because it shows the next run that work remains.

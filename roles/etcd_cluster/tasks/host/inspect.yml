@@ -24,6 +24,7 @@
     settings: "{{ etcd_cluster__desired.settings }}"
     environment: "{{ lookup('quorum.etcd.role_value', 'process_marks') }}"
     files: "{{ lookup('quorum.etcd.role_value', 'inspected_files') }}"
+    directories: "{{ lookup('quorum.etcd.role_value', 'inspected_directories') }}"
     read: "{{ etcd_cluster__desired.certificate_files if etcd_cluster__desired.manages_tls else [] }}"
     certificates: "{{ lookup('quorum.etcd.role_value', 'required_certificates') }}"
     raft_files: "{{ etcd_cluster__group.needs_raft_files }}"

@@ -15,20 +15,13 @@
   when: etcd_cluster__observed.version is none and etcd_cluster__options.install_from == 'package'
 
 - name: Install etcd from the archive
+  quorum.etcd.member_binaries:
+    archive: "{{ lookup('quorum.etcd.role_value', 'archive').path }}"
+    checksum: "{{ lookup('quorum.etcd.role_value', 'archive').checksum }}"
+    staging_dir: "{{ etcd_cluster__desired.staging_dir }}"
+    version: "{{ etcd_cluster__desired.archive_version or omit }}"
+    dest: "{{ etcd_cluster__options.program_dir }}"
   when: etcd_cluster__observed.version is none and etcd_cluster__options.install_from == 'archive'
-  block:
-    - name: Download and unpack the archive
-      ansible.builtin.include_tasks: download/archive.yml
-
-    - name: Install the binaries
-      quorum.etcd.etcd_host_files:
-        renames: "{{ lookup('quorum.etcd.role_value', 'unpacked_binaries') }}"
-
-    - name: Remove the staging directory
-      ansible.builtin.file:
-        path: "{{ etcd_cluster__desired.staging_dir }}"
-        state: absent
-      register: etcd_cluster__unpacked
 
 # The version is known only now. A refusal still comes before any membership change.
 - name: Inspect the hosts again
@@ -40,7 +33,7 @@
 
 - name: Read the WALs that a newer member must replay
   ansible.builtin.include_tasks: host/inspect.yml
-  when: etcd_cluster__group.needs_raft_files and etcd_cluster__observed.host.raft_files is none
+  when: etcd_cluster__preparation.read_raft_files
 
 - name: Plan again with the installed version
   ansible.builtin.include_tasks: phases/plan.yml

@@ -23,26 +23,20 @@
     policy_rc_d: 101
   when: ansible_facts.pkg_mgr == 'apt'
 
+# It fails if there is no hold.
+- name: Release the hold
+  ansible.builtin.command:
+    argv: "{{ etcd_cluster__desired.release_command }}"
+  changed_when: true
+  failed_when: false
+  when: etcd_cluster__desired.release_command | length > 0 and etcd_cluster__observed.version is not none
+
 - name: Install the packages
   ansible.builtin.package:
     name: "{{ etcd_cluster__options.packages }}"
     state: present
   when: ansible_facts.pkg_mgr != 'apt'
 
-# Unattended upgrades would restart all members at once. apt releases the hold on a package that it changes.
-- name: Find the packages that are not on hold
-  quorum.etcd.etcd_host_info:
-    name: "{{ etcd_cluster__options.member_name }}"
-    peer_urls: "{{ etcd_cluster__options.peer_urls }}"
-    data_dir: "{{ etcd_cluster__options.data_dir }}"
-    packages: "{{ etcd_cluster__options.packages }}"
-  register: etcd_cluster__result
-  when: ansible_facts.pkg_mgr == 'apt' and etcd_cluster__options.hold_packages
-
+# apt releases the hold on a package that it changes.
 - name: Hold the packages
-  ansible.builtin.dpkg_selections:
-    name: "{{ etcd_cluster__item }}"
-    selection: hold
-  loop: "{{ etcd_cluster__result.system.not_held | default([]) }}"
-  loop_control:
-    loop_var: etcd_cluster__item
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/install/hold.yml"

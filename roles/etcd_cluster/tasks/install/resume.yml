@@ -1,12 +1,7 @@
 ---
 - name: Hold the packages
-  ansible.builtin.dpkg_selections:
-    name: "{{ etcd_cluster__item }}"
-    selection: hold
-  loop: "{{ etcd_cluster__observed.system.not_held }}"
-  loop_control:
-    loop_var: etcd_cluster__item
-  when: etcd_cluster__options.hold_packages
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/install/hold.yml"
+  when: etcd_cluster__observed.system.not_held | length > 0
 
 - name: Remove the staging directory
   ansible.builtin.file:

@@ -14,13 +14,8 @@
   run_once: true
   delegate_to: "{{ etcd_cluster__query_host }}"
 
-- name: Write the join settings of {{ etcd_cluster__move.name }}
-  ansible.builtin.template:
-    src: first_start.env.j2
-    dest: "{{ etcd_cluster__desired.first_start_file }}"
-    owner: root
-    group: "{{ etcd_cluster__options.system_group }}"
-    mode: "0640"
+- name: Write the join settings
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/host/first_start.yml"
   vars:
     etcd_cluster__first_start: "{{ etcd_cluster__joining.environment }}"
   when: inventory_hostname == etcd_cluster__move.host

@@ -20,7 +20,7 @@
     name: restore_space
 
 - name: Copy the snapshot to the host
-  ansible.builtin.copy:
+  quorum.etcd.host_copy:
     src: "{{ etcd_cluster__snapshot.snapshot.path }}"
     dest: "{{ etcd_cluster__desired.snapshot_copy }}"
     owner: root

@@ -3,12 +3,7 @@
   ansible.builtin.import_tasks: "{{ role_path }}/tasks/lease/renew.yml"
 
 - name: Write the bootstrap settings
-  ansible.builtin.template:
-    src: first_start.env.j2
-    dest: "{{ etcd_cluster__desired.first_start_file }}"
-    owner: root
-    group: "{{ etcd_cluster__options.system_group }}"
-    mode: "0640"
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/host/first_start.yml"
   vars:
     etcd_cluster__first_start:
       ETCD_INITIAL_CLUSTER: "{{ etcd_cluster__plan.initial_cluster }}"

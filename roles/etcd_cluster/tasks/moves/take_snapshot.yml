@@ -4,13 +4,8 @@
   ansible.builtin.import_tasks: "{{ role_path }}/tasks/lease/renew.yml"
 
 # The unit deletes this file when the member is ready, so the setting applies to one start, even if the run is killed.
-- name: Lower the snapshot count for the next start of {{ etcd_cluster__move.name }}
-  ansible.builtin.template:
-    src: first_start.env.j2
-    dest: "{{ etcd_cluster__desired.first_start_file }}"
-    owner: root
-    group: "{{ etcd_cluster__options.system_group }}"
-    mode: "0640"
+- name: Lower the snapshot count for the next start
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/host/first_start.yml"
   vars:
     etcd_cluster__first_start: {ETCD_SNAPSHOT_COUNT: "{{ etcd_cluster__move.snapshot.snapshot_count }}"}
   when: inventory_hostname == etcd_cluster__move.host

@@ -14,6 +14,8 @@
     - not etcd_cluster__move.is_restarted or etcd_cluster__update.refusal.code | default('') != 'peer_url_unreachable'
   run_once: true
   delegate_to: "{{ etcd_cluster__query_host }}"
+  vars:
+    etcd_cluster__reads_failure: "{{ etcd_cluster__move.is_restarted }}"
 
 - name: Roll back if the new peer URLs are unreachable
   quorum.etcd.member_change:

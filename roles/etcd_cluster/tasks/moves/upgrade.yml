@@ -1,12 +1,5 @@
 ---
 # Upgrades or downgrades one member.
-- name: Renew the lease
-  ansible.builtin.import_tasks: "{{ role_path }}/tasks/lease/renew.yml"
-
-- name: Install the packages before restarting {{ etcd_cluster__move.name }}
-  ansible.builtin.include_tasks: version/install_packages.yml
-  when: inventory_hostname == etcd_cluster__move.host and etcd_cluster__pending.packages_before_restart
-
 - name: Restart the member
   ansible.builtin.import_tasks: "{{ role_path }}/tasks/moves/restart.yml"
 
@@ -19,7 +12,3 @@
   when:
     - inventory_hostname == etcd_cluster__move.host
     - etcd_cluster__restart.version is not quorum.etcd.same_release(etcd_cluster__desired.version)
-
-- name: Install the packages after restarting {{ etcd_cluster__move.name }}
-  ansible.builtin.include_tasks: version/install_packages.yml
-  when: inventory_hostname == etcd_cluster__move.host and etcd_cluster__pending.packages_after_restart

@@ -31,6 +31,9 @@
       loop: "{{ etcd_cluster__moves.final_pass }}"
       loop_control: *each_move
 
+- name: Record the changes
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/summary/record.yml"
+
 # The remaining files need no restart, for example a unit whose [Unit] section has changed.
 - name: Commit the change
   quorum.etcd.member_change:
@@ -40,7 +43,7 @@
     run_id: "{{ etcd_cluster__lease.holder.run_id }}"
     wait_timeout: "{{ etcd_cluster__options.wait_timeout }}"
   register: etcd_cluster__change
-  when: etcd_cluster__change.pending | default(false) and not ansible_check_mode
+  when: etcd_cluster__pending.commit
 
 - name: Enable the service
   ansible.builtin.systemd_service:

@@ -1,5 +1,12 @@
 ---
 # Provides what a member needs before it can be configured: accounts, directories, certificates and binaries.
+# First, so that a wrong version or mirror changes nothing.
+- name: Download the release
+  ansible.builtin.include_tasks: download/release.yml
+  when:
+    - etcd_cluster__group.lacks_binaries and not ansible_check_mode
+    - lookup('quorum.etcd.role_value', 'releases') | length > 0
+
 - name: Finish an interrupted installation
   ansible.builtin.include_tasks: install/resume.yml
   when: etcd_cluster__pending.resume_installation
@@ -9,28 +16,15 @@
   when: etcd_cluster__pending.protect_ca
   run_once: true
 
-# Existing accounts are left unchanged, because they may be in use.
-- name: Create the system group
-  ansible.builtin.group:
-    name: "{{ etcd_cluster__options.system_group }}"
-    system: true
-  when: etcd_cluster__pending.create_group
-
-- name: Create the system user
-  ansible.builtin.user:
-    name: "{{ etcd_cluster__options.system_user }}"
-    group: "{{ etcd_cluster__options.system_group }}"
-    system: true
-    home: "{{ etcd_cluster__options.data_dir | dirname }}"
-    create_home: false
-    shell: /usr/sbin/nologin
-  when: etcd_cluster__pending.create_user
-
-- name: Create the directories
+- name: Create the account and the directories
   quorum.etcd.etcd_host_files:
-    directories: "{{ etcd_cluster__desired.directories }}"
-    files: ["{{ etcd_cluster__desired.unfinished_marker }}"]
-  when: etcd_cluster__pending.create_directories
+    account:
+      user: "{{ etcd_cluster__options.system_user }}"
+      group: "{{ etcd_cluster__options.system_group }}"
+      home: "{{ etcd_cluster__options.data_dir | dirname }}"
+    directories: "{{ etcd_cluster__desired.directories if etcd_cluster__pending.create_directories else [] }}"
+    files: "{{ [etcd_cluster__desired.unfinished_marker] if etcd_cluster__pending.create_directories else [] }}"
+  when: etcd_cluster__pending.create_account or etcd_cluster__pending.create_directories
 
 - name: Create the private CAs
   ansible.builtin.include_tasks: ca/create.yml

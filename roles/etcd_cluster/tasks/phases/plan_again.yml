@@ -1,4 +1,7 @@
 ---
+- name: Record the changes
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/summary/record.yml"
+
 # Started members reveal the membership, and restarts may have changed the leader.
 - name: Inspect the hosts again
   ansible.builtin.import_tasks: "{{ role_path }}/tasks/host/inspect.yml"

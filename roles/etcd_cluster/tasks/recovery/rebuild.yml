@@ -40,8 +40,3 @@
 
 - name: Verify
   ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/verify.yml"
-
-- name: Show the summary
-  quorum.etcd.show:
-    text: "{{ lookup('quorum.etcd.role_value', 'summary') }}"
-  run_once: true

@@ -30,6 +30,9 @@
         etcd_cluster__restart_when: if_changed
       when: etcd_cluster__options.member_name in etcd_cluster__certificate_plan.restart_together
 
+    - name: Record the changes
+      ansible.builtin.import_tasks: "{{ role_path }}/tasks/summary/record.yml"
+
     - name: Commit the change
       quorum.etcd.member_change:
         state: committed

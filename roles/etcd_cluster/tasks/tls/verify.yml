@@ -7,4 +7,6 @@
     request_timeout: "{{ etcd_cluster__options.request_timeout }}"
   register: etcd_cluster__handshakes
   failed_when: etcd_cluster__handshakes is failed and etcd_cluster__desired.entry_point != 'check'
+  vars:
+    etcd_cluster__reads_failure: "{{ etcd_cluster__desired.entry_point == 'check' }}"
   when: etcd_cluster__options.tls

@@ -14,14 +14,14 @@
       quorum.etcd.etcd_downgrade:
         state: cancelled
         wait_timeout: "{{ etcd_cluster__options.wait_timeout }}"
-      register: etcd_cluster__result
+      register: etcd_cluster__cancelled
       diff: true
       run_once: true
       delegate_to: "{{ etcd_cluster__query_host }}"
 
     - name: Show the member versions
       quorum.etcd.show:
-        text: "{{ etcd_cluster__result.text }}"
+        text: "{{ etcd_cluster__cancelled.text }}"
       run_once: true
   always:
     - name: Release the lease

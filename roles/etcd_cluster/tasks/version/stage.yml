@@ -10,7 +10,11 @@
     etcd_cluster__binary: "{{ etcd_cluster__desired.binary }}"
   when: etcd_cluster__pending.change_version and etcd_cluster__options.install_from == 'present'
 
-- name: Download the new version
+- name: Download the release
+  ansible.builtin.include_tasks: download/release.yml
+  when: etcd_cluster__pending.download and etcd_cluster__desired.uses_mirror
+
+- name: Unpack the new version
   ansible.builtin.include_tasks: download/{{ etcd_cluster__options.install_from }}.yml
   when: etcd_cluster__pending.download
 

@@ -1,6 +1,6 @@
 ---
 - name: Plan again
-  ansible.builtin.include_tasks: phases/plan.yml
+  ansible.builtin.include_tasks: plan/cluster.yml
   when: etcd_cluster__pending.moves
 
 - name: Verify that all members run the new version
@@ -23,8 +23,9 @@
   ansible.builtin.import_tasks: "{{ role_path }}/tasks/tls/verify.yml"
   when: not ansible_check_mode
 
-- name: Show the summary
+# A plan with changes is shown as a diff.
+- name: Show the member versions
   quorum.etcd.show:
-    text: "{{ lookup('quorum.etcd.role_value', 'summary') }}"
+    text: "{{ etcd_cluster__plan.text }}"
   run_once: true
   when: etcd_cluster__plan is not changed

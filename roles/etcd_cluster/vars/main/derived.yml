@@ -6,6 +6,7 @@
 etcd_cluster__desired: "{{ etcd_cluster__options.desired }}"
 # The work that is pending on this host.
 etcd_cluster__pending: "{{ lookup('quorum.etcd.role_value', 'pending') }}"
+etcd_cluster__preparation: "{{ lookup('quorum.etcd.role_value', 'preparation') }}"
 etcd_cluster__phases: "{{ lookup('quorum.etcd.role_value', 'phases') }}"
 etcd_cluster__backup_schedule: "{{ lookup('quorum.etcd.role_value', 'backup_schedule') }}"
 etcd_cluster__has_clients: "{{ lookup('quorum.etcd.role_value', 'has_clients') }}"

@@ -10,7 +10,7 @@ from pathlib import Path
 import yaml
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.context import PREFIX, Context
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.desired import desired_state
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.files import inspected_files
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.files import inspected_directories, inspected_files
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.selection import discovered_variables
 
 ROLE = Path(__file__).resolve().parents[6] / "roles" / "etcd_cluster"
@@ -18,6 +18,7 @@ DEFAULTS = {
     name.removeprefix("etcd_cluster_"): "" if "{{" in str(value) else value
     for name, value in yaml.safe_load((ROLE / "defaults" / "main.yml").read_text()).items()
 }
+DEBIAN = {"architecture": "x86_64", "name": "Debian 13", "ids": ["debian"], "version": "13"}
 HOSTS = ("h1", "h2", "h3")
 PKI = "/etc/etcd/pki"
 SETTINGS = "/etc/etcd/etcd.env"
@@ -48,9 +49,10 @@ class Run:
         self.plan = {
             **{key: [] for key in ("plan", "sequence", "bootstrap", "start", "restore", "restart", "snapshots")},
             "unlisted": [],
+            "changed": False,
             "complete": True,
             "cluster_id": "c1",
-            "quorum": {"healthy": 3, "size": 2},
+            "quorum": {"voters": 3, "healthy": 3, "size": 2},
             "members": [member(number) for number in (1, 2, 3)],
             "connected": ["n1", "n2", "n3"],
         }
@@ -73,6 +75,7 @@ class Run:
         for host in HOSTS:
             self.observed(host)["files"] = dict.fromkeys(inspected_files(self.context(host)))
             self.observed(host)["files"][SETTINGS] = "checksum"
+            self.observed(host)["access"] = dict.fromkeys(inspected_directories(self.context(host)))
 
     def observed(self, host="h1"):
         return self.of[host]["observed"]
@@ -95,10 +98,11 @@ class Run:
             options.update(explicit, explicit=list(explicit), is_deployed=False)
             options["desired"] = desired_state(options, entry_point, self.check_mode)
             self.observed(host)["files"] = dict.fromkeys(inspected_files(self.context(host)))
+            self.observed(host)["access"] = dict.fromkeys(inspected_directories(self.context(host)))
         return self
 
     def moves(self, *sequence):
-        self.plan.update(plan=list(sequence), sequence=list(sequence))
+        self.plan.update(plan=list(sequence), sequence=list(sequence), changed=True)
 
     def context(self, host="h1", **private):
         hostvars = {
@@ -129,6 +133,10 @@ def _host(number, entry_point, check_mode, overrides):
         "listen_client_urls": [*own["client_urls"], "https://127.0.0.1:2379"],
         "program_dir": "/usr/bin",
         "ca_dir": "/ca",
+        "install_from": "package",
+        "system": DEBIAN,
+        "unit_binary": "/usr/bin/etcd",
+        "last_run": {"run_id": "earlier", "held": False},
         "instance": {},
         "explicit": [],
         "is_deployed": True,
@@ -140,7 +148,15 @@ def _host(number, entry_point, check_mode, overrides):
     options["desired"] = desired_state(options, entry_point, check_mode)
     data_dir = {"state": "data", "member_id": own["id"]}
     observed = {
-        "host": {**own, "running": True, "release": "3.6.16", "outdated": [], "changes": {}, "data_dir": data_dir},
+        "host": {
+            **own,
+            "running": True,
+            "release": "3.6.16",
+            "outdated": [],
+            "changes": {},
+            "data_dir": data_dir,
+            "raft_files": None,
+        },
         "version": "3.6.16",
         "system": {"user": True, "group": True, "not_held": []},
         "service": {"enabled": True, "need_daemon_reload": False, "marks": {}},

@@ -7,11 +7,13 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options.clients import convert
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role import client_checks, clients, summary
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role import client_checks, clients
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.certificates import certificate_requests
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.deployment import deployment_steps, final_steps
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.endpoints import client_endpoints
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.rotation import rotation_steps, rotation_text
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.sequence import moves
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.summary import summary
 
 from tests.unit.plugins.module_utils._core.role.instances import instance
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, PKI, ROLE, Run, member, move
@@ -103,7 +105,7 @@ def test_clients_leave_a_running_member_before_its_removal(sequence, healthy, ex
 
 def test_files_with_a_password_or_key_are_secrets():
     run = with_clients()
-    run.shared.update(signed={"results": [{}, {"certificate": "C"}]}, keys={"results": [{}, {"privatekey": "K"}]})
+    run.shared.update(issued={"certificates": ["", "C"], "private_keys": ["", "K"]})
     api, db = request(run, 0, issued=1), request(run, 2)
     assert (set(api["files"]), api["secrets"]) == ({"client.env", "ca.crt", "client.crt"}, {"client.key": "K"})
     assert (db["files"], set(db["secrets"])) == ({"ca.crt": "BUNDLE"}, {"client.env", "etcd3.yml"})
@@ -138,10 +140,7 @@ def test_an_interrupted_host_is_first_and_keeps_its_own_certificate():
     run = with_clients("main", DUE, UNREACHABLE, {**DUE, "interrupted": True})
     assert updates(run) == [("pg", 1), ("cp1", 0)]
     issued = certificate_requests(run.context(for_clients=True))
-    assert [(one["label"], one["common_name"], one["usage"]) for one in issued] == [
-        ("api on cp1", "api", ["clientAuth"]),
-        ("db on pg", "", ["clientAuth"]),
-    ]
+    assert [(one["common_name"], one["usages"]) for one in issued] == [("api", ["clientAuth"]), ("", ["clientAuth"])]
 
 
 def test_a_renewal_covers_every_client_and_a_ca_rotation_those_that_are_due():
@@ -152,8 +151,8 @@ def test_a_renewal_covers_every_client_and_a_ca_rotation_those_that_are_due():
 def test_given_certificates_are_reported_instead_of_issued():
     run = with_clients("main", DUE, UNREACHABLE, certificates="given")
     assert (updates(run), "ca" in request(run, 0)["certificate"]) == ([], False)
-    assert ["cp2" in note for note in summary.client_notes(run.context()).splitlines()] == [True, False]
-    assert summary.client_notes(with_clients("main", DUE).context()) == ""
+    assert ["cp2" in note for note in client_checks.client_notes(run.context()).splitlines()] == [True, False]
+    assert client_checks.client_notes(with_clients("main", DUE).context()) == ""
 
 
 @pytest.mark.parametrize(
@@ -208,7 +207,7 @@ def test_a_rotation_pauses_for_an_api_server_that_the_role_cannot_reload(state, 
     assert codes(client_checks.reachable_clients(run.context())) == []
     run.of["h1"]["options"]["clients"] = convert([{**client, "reload_command": None} for client in RAW])
     assert codes(client_checks.reachable_clients(run.context())) == refused
-    assert ("cp1" in summary.client_notes(run.context())) is bool(refused)
+    assert ("cp1" in client_checks.client_notes(run.context())) is bool(refused)
 
 
 @pytest.mark.parametrize(("entry_point", "stops"), [("main", True), ("check", False)])
@@ -266,8 +265,14 @@ def test_findings(state, count):
     assert ["api on cp2" in finding for finding in findings] == [True] * count
 
 
-@pytest.mark.parametrize(("action", "is_shown"), [("remove", True), ("promote", True), ("restart", False)])
-def test_new_endpoints_are_shown_for_clients_that_the_role_does_not_manage(action, is_shown):
-    run = Run()
-    run.moves(move(action, 3))
-    assert (",".join(urls(1, 2, 3)) in summary.endpoints_note(run.context())) is is_shown
+@pytest.mark.parametrize(("accept", "first"), [([], "deploy/enable_authentication"), (ACCEPT, "clients/update")])
+def test_running_clients_get_their_credentials_before_authentication_is_enabled(accept, first):
+    run = with_clients("main", DUE, accept=accept)
+    assert deployment_steps(run.context()) == ["deploy/change"]
+    assert final_steps(run.context(root_password="x"))[1:3] == ["clients/accounts", first]
+
+
+def test_the_summary_repeats_what_the_clients_still_need():
+    assert ["cp2" in step for step in summary(with_clients("main", CURRENT, UNREACHABLE).context())["next_steps"]] == [
+        True
+    ]

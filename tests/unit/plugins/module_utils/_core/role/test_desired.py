@@ -91,15 +91,15 @@ def test_only_the_backup_playbook_rehearses_an_existing_file():
 
 def test_unparsed_options_do_not_hide_their_own_error():
     assert desired_state({}, "status", check_mode=False)["entry_point"] == "status"
-    assert discovery_query({}, needs_address=True) == {}
+    assert discovery_query({}, True, "main") == {}
 
 
 @pytest.mark.parametrize(("source", "certificate"), [("private_ca", f"{PKI}/server.crt"), ("given", None)])
 def test_only_an_issued_certificate_reveals_the_address(source, certificate):
-    assert discovery_query(Run(certificates=source).context().options, True).get("certificate") == certificate
+    assert discovery_query(Run(certificates=source).context().options, True, "status").get("certificate") == certificate
 
 
 def test_data_is_searched_for_next_to_the_data_directory():
-    query = discovery_query(Run(data_dir="/srv/kv/data").context().options, needs_address=False)
+    query = discovery_query(Run(data_dir="/srv/kv/data").context().options, False, "main")
     assert {"/srv/kv", "/var/lib/etcd"} <= set(query["data_dirs"])
-    assert "urls" not in query
+    assert ("urls" in query, query["lease"]) == (False, "etcd")

@@ -13,8 +13,10 @@ from tests.unit.plugins.module_utils._core.role.runs import KINDS, PKI, SETTINGS
 UNIT = "/etc/systemd/system/etcd.service"
 TEXTS = {"settings_text": "settings", "unit_text": "unit", "needrestart_text": "needrestart"}
 ISSUED = {
-    "signed": {"results": [{"certificate": f"{kind} certificate"} for kind in KINDS]},
-    "keys": {"results": [{"privatekey": f"{kind} secret"} for kind in KINDS]},
+    "issued": {
+        "certificates": [f"{kind} certificate" for kind in KINDS],
+        "private_keys": [f"{kind} secret" for kind in KINDS],
+    }
 }
 GIVEN = {
     "given_certificates": [f"{kind} certificate" for kind in KINDS],
@@ -29,12 +31,9 @@ def staged(context):
 def test_a_certificate_names_the_current_and_the_future_addresses():
     run = Run(address="2001:db8::1", peer_urls=["https://[2001:db8::1]:2380"], certificate_names=["Etcd.example", "H1"])
     server, peer, client = certificates.certificate_requests(run.context())
-    assert set(server["alt_names"]) == {
-        *("IP:2001:db8::1", "IP:10.0.0.1", "IP:127.0.0.1", "IP:::1"),
-        *("DNS:h1", "DNS:localhost", "DNS:Etcd.example"),
-    }
-    assert (peer["ca_key"], peer["protection"]) == ("/ca/peer-ca.key", "vault")
-    assert (client["alt_names"], client["usage"]) == ([], ["clientAuth"])
+    assert set(server["names"]) == {"2001:db8::1", "10.0.0.1", "127.0.0.1", "::1", "h1", "localhost", "Etcd.example"}
+    assert certificates.vaulted_keys(run.context()) == [peer["ca_key"]] == ["/ca/peer-ca.key"]
+    assert (client["names"], client["usages"]) == ([], ["clientAuth"])
 
 
 def test_hosts_compare_given_keys_by_checksum():
@@ -52,15 +51,21 @@ def test_with_a_password_the_client_certificate_must_have_no_common_name(passwor
     assert (peer["ca_cert"], client["ca_cert"], client["anonymous"]) == ("peer-ca", "ca", bool(password))
 
 
+@pytest.mark.parametrize(("entry_point", "extra"), [("main", {"environment", "unit"}), ("restart", set())])
+def test_the_trial_uses_the_live_files_that_are_not_staged(entry_point, extra):
+    options = files.preflight_options(Run(entry_point).context(**TEXTS, environment={"A": "b"}))
+    assert {"environment", "unit"} & set(options) == extra
+
+
 def test_staged_certificates_are_tested_before_live_ones():
     run = Run()
     run.plan["connected"] = ["n1", "n2"]
     context = run.context(change={"staged": {f"{PKI}/peer.crt": "/staged"}})
     peer = certificates.staged_certificate_checks(context)[1]
-    assert (peer["certificate"], peer["ca_cert"]) == ("/staged", f"{PKI}/peer-ca.crt")
+    assert (peer["certificate"], peer["ca_cert"]) == (f"{PKI}/peer.crt", f"{PKI}/peer-ca.crt")
     found = certificates.renewal_handshakes(context)
-    assert found["before"][1]["certificate"] == "/staged"
-    assert found["before"][1]["accepted_by"] == member(1)["peer_urls"] + member(2)["peer_urls"]
+    assert found["before"]["certificates"][1]["certificate"] == "/staged"
+    assert found["before"]["certificates"][1]["accepted_by"] == member(1)["peer_urls"] + member(2)["peer_urls"]
     assert "/staged" not in str(found["after"])
 
 
@@ -115,7 +120,11 @@ def test_the_trust_mark_changes_only_with_the_bundles(entry_point, mark):
 def test_etcd_is_the_last_binary_to_be_installed(source, folder):
     run = Run("upgrade", upgrade_to="3.7.3", install_from=source)
     run.plan["upgrade"] = ["n1"]
-    unpacked = {"stdout_lines": [folder + name for name in ("etcd", "README.md", "etcdutl", "etcdctl")]}
+    unpacked = {
+        "stdout_lines" if folder else "binaries": [
+            folder + name for name in ("etcd", "README.md", "etcdutl", "etcdctl")
+        ]
+    }
     paths = [one["path"] for one in files.staged_binaries(run.context(unpacked=unpacked))]
     assert paths == ["/usr/bin/etcdutl", "/usr/bin/etcdctl", "/usr/bin/etcd"]
     assert files.staged_binaries(run.context("h2", unpacked=unpacked)) == []

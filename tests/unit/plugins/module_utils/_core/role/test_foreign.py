@@ -142,7 +142,7 @@ def test_backup_changes_the_schedule_only_on_request(explicit, expected):
 
 @pytest.mark.parametrize(("found", "names_manifest"), [(instance(), False), (STATIC_POD, True)])
 def test_a_removal_says_where_the_manifest_is(found, names_manifest):
-    text = summary.summary(Run("remove", member="n3").discover(found).context(removal={"changed": True}))
+    text = str(summary.summary(Run("remove", member="n3").discover(found).context(removal={"changed": True})))
     assert ("/manifests/.etcd.yaml.stopped" in text) is names_manifest
 
 
@@ -226,6 +226,6 @@ def test_the_identity_of_a_single_member_is_not_saved_for_the_group():
 
 
 def test_the_summary_of_an_adoption_names_what_to_keep():
-    text = summary.summary(Run("adopt").context(saved={"files": ["/inventory/group_vars/etcd.yml"]}))
+    text = str(summary.summary(Run("adopt").context(saved={"files": ["/inventory/group_vars/etcd.yml"]}))["back_up"])
     assert ["/inventory/group_vars/etcd.yml" in text, "/ca" in text] == [True, True]
-    assert "/" not in summary.summary(Run("adopt", tls=False).context())
+    assert "/" not in str(summary.summary(Run("adopt", tls=False).context())["back_up"])

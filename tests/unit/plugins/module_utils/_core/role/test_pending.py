@@ -13,13 +13,27 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.pending imp
 from tests.unit.plugins.module_utils._core.role.runs import PKI, Run, move
 
 BUNDLES = [f"{PKI}/ca.crt", f"{PKI}/peer-ca.crt"]
-CREATIONS = ("create_group", "create_user", "create_directories", "create_ca", "issue_certificates")
+CREATIONS = ("create_account", "create_directories", "create_ca", "issue_certificates")
 
 
 def test_a_converged_host_skips_the_optional_phases():
     context = Run().context()
     assert phases(context) == {"install": False, "apply": False}
-    assert not pending(context)["test_configuration"]
+
+
+@pytest.mark.parametrize(("restart", "commits"), [([], True), (["n1"], False)])
+def test_a_change_is_committed_unless_a_restart_has_done_that(restart, commits):
+    run = Run()
+    run.plan["restart"] = restart
+    assert pending(run.context(change={"pending": True}))["commit"] is commits
+
+
+@pytest.mark.parametrize(("others", "commits"), [([], False), ([PKI], True)])
+def test_a_renewal_commits_only_the_certificates(others, commits):
+    run = Run()
+    run.certificates["rolling"] = ["n1"]
+    change = {"pending": True, "changed_paths": [f"{PKI}/peer.crt", *others]}
+    assert pending(run.context(change=change))["commit"] is commits
 
 
 @pytest.mark.parametrize("check_mode", [False, True])

@@ -22,14 +22,27 @@ def files(steps):
     return [step["file"] for step in steps]
 
 
+def test_only_packages_are_installed_around_the_restart_of_an_upgrade():
+    run = Run("upgrade", install_from="archive")
+    run.moves(move("upgrade", 1))
+    assert files(moves(run.context())["final_pass"]) == ["upgrade"]
+
+
+def test_a_recovery_is_sequenced_without_the_hosts_that_it_could_not_reach():
+    run = Run("recover")
+    run.plan["restore"] = ["n1"]
+    run.of["h3"] = {}
+    assert files(moves(run.context())["final_pass"])[0] == "save_survivor"
+
+
 def test_every_move_has_a_task_file_and_every_file_a_move():
     run = Run("recover")
     run.moves(*(move(action, 1) for action in ACTIONS))
     run.plan.update(bootstrap=["n1"], start=["n1"], restore=["n1"])
     run.certificates["rolling"] = ["n1"]
     found = moves(run.context())
-    # Those two have tests of their own.
-    assert {*files(found["first_pass"] + found["final_pass"]), "reboot", "update_clients"} == {
+    # The others have tests of their own.
+    assert {*files(found["first_pass"] + found["final_pass"]), "reboot", "update_clients", "upgrade"} == {
         path.stem for path in (ROLE / "tasks" / "moves").iterdir()
     }
     assert [moves(run.context(host)) for host in HOSTS] == [found] * 3

@@ -1,68 +1,174 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The last message of a playbook names the files and variables that the user needs next."""
+"""The summary of a playbook names the changes, and the files and variables that the user needs next."""
 
 from __future__ import annotations
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.summary import summary
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.changes import history, reported
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.summary import (
+    needs_final_state,
+    summary,
+    summary_text,
+)
 
-from tests.unit.plugins.module_utils._core.role.runs import Run
+from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, member, move
 
-BACKUP = {"path": "/backups/1.db"}
+BACKUP = {"backup": {"path": "/backups/1.db"}, "backup_run": {"changed": True, "rehearsed": False}}
 RESTORED = {"cluster_id": "c2", "snapshot_revision": 7}
+DEGRADED = {
+    "quorum": {"voters": 3, "healthy": 2},
+    "members": [member(1), member(2, healthy=False), member(4, is_learner=True)],
+}
+
+
+def applied(run, *moves, **private):
+    run.moves(*moves)
+    run.shared["history"] = history(run.context(**private))
+    return summary(run.context())
+
+
+def text(run, **private):
+    return " ".join(summary_text(summary(run.context(**private))).split())
+
+
+def test_a_run_without_changes_reports_the_health_and_the_endpoints_of_its_plan():
+    data = summary(Run().context())
+    assert (data["changes"], data["next_steps"], data["quorum"]["healthy"], len(data["endpoints"])) == ([], [], 3, 3)
+    assert [line.partition(":")[0] for line in summary_text(data).splitlines()] == ["Changes", "Health", "Endpoints"]
+
+
+def test_a_change_that_another_one_implies_is_omitted():
+    run = Run()
+    run.certificates["hosts"][1].update(renews=True)
+    run.certificates["hosts"][2].update(renews=True, installs_ca=True)
+    for host in HOSTS:
+        run.of[host]["change"] = {"changed_paths": ["/etc/etcd/etcd.env"]}
+    data = applied(run, move("add_learner", 3), move("start", 3), move("promote", 3), move("move_leader", 1))
+    assert data["changes"] == ["Added n3.", "Renewed the certificates of n2.", "Updated the files of n1."]
+    assert len(data["next_steps"]) == 1
+
+
+def test_the_moves_of_every_plan_are_reported_once():
+    run = Run("upgrade", upgrade_to="3.7.3")
+    applied(run, move("take_snapshot", 2), move("upgrade", 2), move("upgrade", 1))
+    changes = applied(run, move("upgrade", 1), move("upgrade", 2))["changes"]
+    assert changes == ["Forced a Raft snapshot on n2.", "Upgraded n1, n2 to etcd 3.7.3."]
+
+
+def test_the_restarts_that_a_renewal_does_not_make_are_not_reported():
+    assert applied(Run("rotate_certificates"), move("restart", 1), certificates_only=True)["changes"] == []
+    assert applied(Run("reboot"), move("restart", 1))["changes"] == ["Rebooted n1."]
+
+
+def test_a_second_use_of_the_role_does_not_repeat_the_changes_of_the_first():
+    run = Run()
+    run.shared.update(BACKUP, enabled={"changed": True})
+    assert len(summary(run.context())["changes"]) == 2
+    assert summary(run.context(history={"reported": reported(run.context())}))["changes"] == []
+
+
+@pytest.mark.parametrize(
+    ("entry_point", "source"), [("main", "status"), ("restart", "restart"), ("remove", "removal"), ("reboot", "final")]
+)
+def test_the_health_is_that_after_the_last_change(entry_point, source):
+    run = Run(entry_point, member="n9")
+    run.moves(move("restart", 1), move("restart", 2))
+    run.plan["restart"] = ["n1", "n2"]
+    (run.of["h2"] if source == "restart" else run.shared)[source] = {**DEGRADED, "changed": True}
+    data = summary(run.context())
+    assert needs_final_state(run.context()) is (source == "final")
+    assert (data["quorum"]["healthy"], data["unhealthy"], len(data["endpoints"])) == (2, ["n2"], 2)
+
+
+def test_a_failed_query_is_not_reported_as_health():
+    assert "quorum.etcd.status" in text(Run("maintain"), final={"msg": "no member responds"})
+
+
+@pytest.mark.parametrize(
+    ("entry_point", "options", "words"),
+    [
+        ("main", {}, ["/ca", "quorum.etcd.backup"]),
+        ("main", {"ca_host": "h2", "backup_schedule": "daily", "backup_host_dir": "/b"}, ["/ca on h2", "/b"]),
+        ("backup", {"tls": False, "backup_dir": "/backups"}, ["/backups"]),
+    ],
+)
+def test_what_to_back_up(entry_point, options, words):
+    found = summary(Run(entry_point, **options).context(**BACKUP))["back_up"]
+    assert all(word in line for word, line in zip(words, found, strict=True))
 
 
 @pytest.mark.parametrize("rehearsed", [False, True])
 @pytest.mark.parametrize("existing", ["", "/backups/1.db"])
 def test_backup(existing, rehearsed):
-    text = summary(Run("backup", rehearse_from=existing).context(backup=BACKUP, backup_run={"rehearsed": rehearsed}))
-    assert BACKUP["path"] in text
-    assert len(text.splitlines()) == 1 + rehearsed
+    run = Run("backup", rehearse_from=existing)
+    run.shared.update(BACKUP, backup_run={"changed": True, "rehearsed": rehearsed})
+    changes = summary(run.context())["changes"]
+    assert ("/backups/1.db" in str(changes), len(changes)) == (True, 1 + rehearsed)
 
 
 def test_restore():
     run = Run("restore", restore_from="/old.db")
-    assert "etcd_cluster_restore_again" in summary(run.context())
+    assert "etcd_cluster_restore_again" in text(run)
     run.plan["restore"] = ["n1"]
-    text = summary(run.context(restored=RESTORED, backup=BACKUP))
-    assert all(word in text for word in ("c2", "/old.db", BACKUP["path"]))
+    run.shared.update(BACKUP)
+    assert all(word in text(run, restored=RESTORED) for word in ("c2", "/old.db", "/backups/1.db"))
 
 
 @pytest.mark.parametrize("unreachable", [[], ["h3"]])
 def test_a_recovery_names_the_hosts_that_it_could_not_stop(unreachable):
-    text = summary(
-        Run("recover").context(
-            recovery={"survivor": "n1", "database_only": False},
-            snapshot={"snapshot": {**BACKUP, "revision": 7}},
-            restored=RESTORED,
-            unreachable=unreachable,
-        )
+    found = text(
+        Run("recover", recover_from="n1"),
+        recovery={"action": "recover", "survivor": "n1", "database_only": False},
+        snapshot={"snapshot": {"path": "/final.db", "revision": 7}},
+        restored=RESTORED,
+        unreachable=unreachable,
     )
-    assert BACKUP["path"] in text
-    assert ("h3" in text) is bool(unreachable)
+    assert ("/final.db" in found, "h3" in found) == (True, bool(unreachable))
+
+
+@pytest.mark.parametrize(("action", "count"), [("start", 1), ("none", 0)])
+def test_a_recovery_that_rebuilds_nothing(action, count):
+    assert len(summary(Run("recover", recover_from="n1").context(recovery={"action": action}))["changes"]) == count
 
 
 @pytest.mark.parametrize(("name", "changed", "named"), [("n2", True, True), ("h2", False, True), ("n4", True, False)])
 def test_remove_names_a_listed_member_or_the_likely_one(name, changed, named):
-    text = summary(Run("remove", member=name).context(removal={"changed": changed}))
-    assert ("n2" in text, "endpoints" in text) == (named, changed)
+    steps = str(summary(Run("remove", member=name).context(removal={"changed": changed}))["next_steps"])
+    assert ("n2" in steps, "endpoints" in steps) == (named, changed)
 
 
 def test_rotation():
     run = Run("rotate_certificates", rotate_ca=True)
-    assert summary(run.context(ca_requests={"results": []})) == ""
-    assert summary(run.context())
+    assert summary(run.context())["next_steps"]
+    run.shared["ca_requests"] = {"changed": True}
+    assert summary(run.context())["next_steps"] == []
     run.ca["stage"] = "new_ca_trusted"
-    assert "/etc/etcd/pki/ca.crt" in summary(run.context())
+    assert "/etc/etcd/pki/ca.crt" in text(run)
     run.ca["stage"] = "new_ca_signs"
-    assert "/ca/new-signing" in summary(run.context())
+    assert "/ca/new-signing" in text(run)
 
 
-def test_version_change():
-    run = Run("upgrade", upgrade_to="3.7.3")
-    run.plan["text"] = "plan\n"
-    plan, backup = summary(run.context(backup=BACKUP)).splitlines()
-    assert plan == "plan"
-    assert BACKUP["path"] in backup
+@pytest.mark.parametrize(("scheme", "count"), [("http", 1), ("https", 0)])
+def test_a_migration_asks_for_a_deploy_only_if_clients_used_http(scheme, count):
+    run = Run("migrate_tls")
+    run.shared["final_options"] = {"client_urls": []}
+    before = {"members": [member(1, client_urls=[f"{scheme}://10.0.0.1:2379"])]}
+    assert len(summary(run.context(before_migration=before))["next_steps"]) == count
+
+
+@pytest.mark.parametrize(("version", "count"), [("", 0), ("3.7.3", 0), ("3.6.16", 1)])
+def test_an_upgrade_to_another_version_than_that_of_the_inventory(version, count):
+    assert len(summary(Run("upgrade", upgrade_to="3.7.3", version=version).context())["next_steps"]) == count
+
+
+@pytest.mark.parametrize(
+    ("entry_point", "options", "word"),
+    [("main", {"version": "3.7.3"}, "n1 has 3.6.16"), ("remove", {"member": "h2"}, "member n2"), ("restart", {}, "")],
+)
+def test_check_mode_shows_only_next_steps(entry_point, options, word):
+    run = Run(entry_point, check_mode=True, **options)
+    assert list(summary(run.context(removal={"changed": False}))) == ["next_steps"]
+    found = text(run, removal={"changed": False})
+    assert (word in found, bool(found)) == (True, bool(word))

@@ -1,0 +1,104 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Where a host gets its etcd binaries, and what prevents their installation."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..state.versions import same_release
+from .context import Context, Data
+from .distributions import family_of, with_packages
+
+# The names in etcd's archives, by the output of `uname -m`.
+_ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64", "arm64": "arm64", "ppc64le": "ppc64le", "s390x": "s390x"}
+_VERSION_CHANGES = ("upgrade", "downgrade")
+
+
+def host_defaults(options: Data, entry_point: str) -> Data:
+    """The defaults that differ on this host, by their names without the prefix."""
+    defaults: Data = {"packages": list(family_of(options["system"]).packages)}
+    # Setting a version changes the default directory. A binary there would upgrade the member without any check.
+    if options.get("version") and entry_point not in _VERSION_CHANGES:
+        defaults["program_dir"] = options["unit_binary"].rpartition("/")[0]
+    return {name: value for name, value in defaults.items() if value and value != options.get(name)}
+
+
+def installation_state(options: Data, target: str, binary: str) -> Data:
+    """A part of the desired state. `target` is the version of an upgrade or downgrade."""
+    family, source = family_of(options["system"] or {}), options["install_from"]
+    packages = options["packages"] if source == "package" else []
+    holds = packages and options["hold_packages"]
+    moves = target and options["version"] and source == "archive" and options["unit_binary"] not in ("", binary)
+    return {
+        "packages": packages,
+        "hold_command": list(family.hold) if holds else [],
+        "release_command": with_packages(family.release, packages) if holds else [],
+        "archive_version": target or options["version"],
+        "uses_mirror": source == "archive" and not options["archive"],
+        # The binary that the unit starts, if the new version is installed in another directory.
+        "former_binary": options["unit_binary"] if moves else "",
+    }
+
+
+def hold_command(context: Context) -> list[str]:
+    return with_packages(context.desired["hold_command"], context.desired["packages"])
+
+
+def _release(options: Data) -> Data:
+    return {
+        "version": options["desired"]["archive_version"],
+        "architecture": _ARCHITECTURES.get(options["system"]["architecture"], ""),
+        "mirror": options["mirror"],
+        "checksum": options["archive_checksum"],
+        "dest": options["download_dir"],
+    }
+
+
+def releases(context: Context) -> list[Data]:
+    """The options of release_archive for each distinct archive that the hosts of the group use."""
+    wanted = [_release(options) for options in context.reachable_options if options["desired"]["uses_mirror"]]
+    return [one for index, one in enumerate(wanted) if one["architecture"] and one not in wanted[:index]]
+
+
+def archive(context: Context) -> Data:
+    """The path or URL of this host's archive, and its checksum."""
+    if not context.desired["uses_mirror"]:
+        return {"path": context.options["archive"], "checksum": context.options["archive_checksum"]}
+    result = context["downloads"]["results"][releases(context).index(_release(context.options))]
+    return {"path": result["path"], "checksum": result["checksum"]}
+
+
+def check_source(context: Context) -> t.Iterator[str]:
+    """A host that lacks etcd, or that changes its version, needs a source that has one."""
+    options, system = context.options, context.options["system"]
+    if context.observed["version"] and not context.desired["version"]:
+        return
+    if context.desired["uses_mirror"] and system["architecture"] not in _ARCHITECTURES:
+        yield (
+            f"etcd publishes no archive for {system['architecture']}, the architecture of {context.host}. Set "
+            "etcd_cluster_archive to your own build."
+        )
+    elif context.desired["packages"] and "packages" not in options["explicit"] and not family_of(system).packages:
+        yield (
+            f"{system['name']} on {context.host} has no package of etcd 3.4 or newer. Set etcd_cluster_version, for "
+            "example to 3.6.16. If you have your own repository, set etcd_cluster_packages."
+        )
+
+
+def version_difference(context: Context) -> t.Iterator[str]:
+    """Only `upgrade` and `downgrade` replace a binary."""
+    wanted = context.options.get("version")
+    others = [
+        f"{host['name']} has {host['release']}"
+        for host in context.hosts
+        if wanted and host["release"] and not same_release(host["release"], wanted)
+    ]
+    if others:
+        yield (
+            f"etcd_cluster_version is {wanted}, but {', '.join(others)}. Run quorum.etcd.upgrade or "
+            "quorum.etcd.downgrade to change that."
+        )

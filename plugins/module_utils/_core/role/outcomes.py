@@ -1,0 +1,170 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""What each entry point adds to its summary: its own changes, and the next steps."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..discovery.pods import parked_path
+from .changes import is_new
+from .client_checks import client_notes
+from .clients import has_clients
+from .context import Context
+from .installation import version_difference
+
+CHANGE, NEXT_STEP = "changes", "next_steps"
+Notes = t.Iterator[t.Tuple[str, str]]
+
+
+def _change(text: str) -> tuple[str, str]:
+    return CHANGE, text
+
+
+def _next(text: str) -> tuple[str, str]:
+    return NEXT_STEP, text
+
+
+def _new_endpoints(context: Context) -> tuple[str, str]:
+    others = " that are not in etcd_cluster_clients" if context.options.get("clients") else ""
+    return _next(f"Update the clients{others} to the new endpoints.")
+
+
+def _deploy(context: Context) -> Notes:
+    if any(action in ("promote", "remove") for action, _name in context["history"].get("applied", ())):
+        yield _new_endpoints(context)
+    yield from map(_next, version_difference(context))
+
+
+def _backup(context: Context) -> Notes:
+    if context.options["rehearse_from"]:
+        yield _change(f"{context['backup']['path']} is intact.")
+    if context["backup_run"]["rehearsed"]:
+        yield _change("The restore rehearsal succeeded.")
+
+
+def _restore(context: Context) -> Notes:
+    if context.plan["restore"]:
+        restored = context["restored"]
+        yield _change(
+            f"The cluster {restored['cluster_id']} was restored from {context.options['restore_from']}, which ends at "
+            f"revision {restored['snapshot_revision']}."
+        )
+    else:
+        yield _next(
+            "The cluster was already restored from this snapshot and is unchanged. To restore it again and lose all "
+            "later writes, set etcd_cluster_restore_again to a new value."
+        )
+
+
+def _recover(context: Context) -> Notes:
+    recovery = context["recovery"]
+    if recovery["action"] == "start":
+        yield _change("Started the members that an interrupted run had stopped.")
+    if recovery["action"] != "recover":
+        return
+    snapshot, source = context["snapshot"]["snapshot"], "database" if recovery["database_only"] else "database and WAL"
+    yield _change(
+        f"The cluster {context['restored']['cluster_id']} was recovered from the {source} of {recovery['survivor']}, "
+        f"up to revision {snapshot['revision']}. The same data is saved in {snapshot['path']}."
+    )
+    if context["unreachable"]:
+        hosts = ", ".join(context["unreachable"])
+        yield _next(f"Prevent etcd from starting on {hosts}: it may have the old cluster's data.")
+
+
+def _remove(context: Context) -> Notes:
+    name, is_removed = context.options["member"], context["removal"]["changed"]
+    desired = context.results("options").get(context.host_of.get(name, ""), {}).get("desired", {})
+    meant = context.results("options").get(name, {}).get("member_name", name)
+    if meant != name and not is_removed:
+        yield _next(f"Nothing was removed: {name} is an inventory hostname. Did you mean the member {meant}?")
+    if context.check_mode:
+        return
+    if is_removed:
+        yield _change(f"Removed {name}.")
+        yield _new_endpoints(context)
+    if desired.get("is_foreign"):
+        pod = f" Its manifest is now {parked_path(desired['manifest'])}." if desired["manifest"] else ""
+        yield _next(
+            f"{name} is no longer a member.{pod} Remove {context.host_of[name]} from the inventory, from the tool that "
+            "manages the cluster, and from the endpoints of its clients."
+        )
+    elif name in context.host_of:
+        outcome = "adds it again" if context.options["wipe_stale_data"] else "is refused because of its stale data"
+        yield _next(
+            f"{name} is no longer a member. Remove its host from the group {context.options['group']}, or the next "
+            f"deploy {outcome}."
+        )
+
+
+def _rotate_certificates(context: Context) -> Notes:
+    if not context.options["rotate_ca"]:
+        return
+    if context["ca"]["stage"] == "new_ca_trusted":
+        yield _next(
+            f"Both the old and the new CAs are trusted, and the old CAs sign. Copy {context.desired['pki']}/ca.crt "
+            "from a member to every client that is not in etcd_cluster_clients, and reload those clients. Then run "
+            "the playbook again with etcd_cluster_keep_old_ca instead of etcd_cluster_pause_rotation."
+        )
+    elif context["ca"]["stage"] == "new_ca_signs":
+        pauses = [f"etcd_cluster_{name}" for name in ("keep_old_ca", "pause_rotation") if context.options[name]]
+        yield _next(
+            "Both the old and the new CAs are trusted, and the new CAs sign. Issue every client that is not in "
+            f"etcd_cluster_clients a certificate from {context.options['ca_dir']}/new-signing/ca.crt, then run the "
+            f"playbook again without {' and '.join(pauses)}."
+        )
+    elif not is_new(context, "ca_requests"):
+        yield _next(
+            "This run finished an earlier rotation and created no new CAs. Run it again to replace the current CAs."
+        )
+
+
+def _migrate_tls(context: Context) -> Notes:
+    if any(url.startswith("http:") for one in context["before_migration"]["members"] for url in one["client_urls"]):
+        yield _next(
+            "Peer traffic now uses TLS. Clients can use both https and http at the same addresses. When all clients "
+            "use https, run quorum.etcd.deploy to disable http."
+        )
+
+
+def _version_change(context: Context) -> Notes:
+    target, configured = context.desired["version"], context.options.get("version")
+    if configured and target and configured != target:
+        yield _next(f"Set etcd_cluster_version to {target}, so that new hosts get the same version.")
+
+
+def _adopt(_context: Context) -> Notes:
+    yield _next("The role now manages this cluster. Do not run the previous tool on these hosts again.")
+
+
+_BY_ENTRY_POINT = {
+    **dict.fromkeys(("main", "plan", "replace"), _deploy),
+    **dict.fromkeys(("upgrade", "downgrade"), _version_change),
+    "adopt": _adopt,
+    "backup": _backup,
+    "migrate_tls": _migrate_tls,
+    "recover": _recover,
+    "remove": _remove,
+    "restore": _restore,
+    "rotate_certificates": _rotate_certificates,
+}
+
+
+def preview_notes(context: Context) -> list[str]:
+    """The next steps that hold even if nothing was applied."""
+    rule = _BY_ENTRY_POINT.get(context.entry_point)
+    if rule is _deploy:
+        return list(version_difference(context))
+    return [text for _kind, text in _remove(context)] if rule is _remove else []
+
+
+def notes(context: Context) -> Notes:
+    yield from _BY_ENTRY_POINT.get(context.entry_point, lambda _context: ())(context)
+    if is_new(context, "backup_run") and not context.desired["backup"]["src"]:
+        yield _change(f"This run has backed up the cluster to {context['backup']['path']}.")
+    if has_clients(context):
+        yield from map(_next, client_notes(context).splitlines())

@@ -1,0 +1,53 @@
+#!/usr/bin/python
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: role_summary
+short_description: Show the summary of a run of the etcd_cluster role
+version_added: 0.2.0
+description:
+  - Prints what the run has changed, the health and the client endpoints of the cluster, what to back up, and the next
+    steps. In check mode it prints only the next steps.
+  - Like M(ansible.builtin.set_stats), it adds the same data to the statistics of the run, as C(etcd_clusters.GROUP).
+  - It runs on the controller and works only inside the role P(quorum.etcd.etcd_cluster#role).
+author:
+  - The quorum.etcd founders (@quorum-etcd)
+extends_documentation_fragment:
+  - quorum.etcd._attributes
+  - quorum.etcd._attributes.info_module
+  - quorum.etcd._building_block
+options: {}
+"""
+
+EXAMPLES = r"""
+- name: Show the summary
+  quorum.etcd.role_summary:
+"""
+
+RETURN = r"""
+summary:
+  description: The summary as data.
+  type: dict
+  returned: success
+  sample: {playbook: restart, changes: ["Restarted n1, n2, n3."], next_steps: []}
+reported:
+  description: Identifies the results that the summary has covered. The contents are private.
+  type: dict
+  returned: success
+  sample: {}
+"""
+
+from ansible.module_utils.basic import AnsibleModule
+
+
+def main() -> None:
+    """The action plugin of the same name does the work on the controller."""
+    AnsibleModule(argument_spec={}, supports_check_mode=True).exit_json(changed=False)
+
+
+if __name__ == "__main__":
+    main()

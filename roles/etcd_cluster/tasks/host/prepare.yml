@@ -1,0 +1,13 @@
+---
+- name: Resume an interrupted change
+  ansible.builtin.include_tasks: host/resume.yml
+  when: etcd_cluster__preparation.resume
+
+- name: Read the WALs that a newer member must replay
+  ansible.builtin.include_tasks: host/inspect.yml
+  when: etcd_cluster__preparation.read_raft_files
+
+- name: Check the backup schedule
+  quorum.etcd.member_preflight:
+    calendar: "{{ etcd_cluster__options.backup_schedule }}"
+  when: etcd_cluster__preparation.check_schedule

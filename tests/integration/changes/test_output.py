@@ -1,0 +1,100 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the playbooks print with Ansible's default callback, and what `deploy` does without the lease."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import re
+
+import pytest
+
+from tests.ansible_playbook import PlaybookBroken, PlaybookRun, TaskEnded
+from tests.integration.changes.deployment import NAMES, deployed
+
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
+
+DEFAULT_CALLBACK = {"ANSIBLE_STDOUT_CALLBACK": "default"}
+LEASE = "/run/quorum-etcd/etcd.lease"
+MOST_LINES = 46
+
+
+@pytest.fixture(scope="module")
+def site(tmp_path_factory):
+    with deployed(tmp_path_factory.mktemp("output"), tls=True) as deployment:
+        yield deployment
+
+
+def lines_of(site, playbook, *options, stats=False, **variables):
+    environment = {**DEFAULT_CALLBACK, "ANSIBLE_SHOW_CUSTOM_STATS": str(int(stats)), "PYTHONWARNINGS": "ignore"}
+    run = PlaybookRun([*site.arguments(playbook, **variables), *options], site.folder, environment)
+    # Without the JSON callback, a failed run has no events.
+    with contextlib.suppress(PlaybookBroken):
+        list(run)
+    return "".join(run.text).splitlines()
+
+
+def test_a_deploy_with_nothing_to_do_is_short_and_writes_nothing(site):
+    before = site.files, site.shell(f"cat {LEASE}")
+    assert len(lines_of(site, "deploy")) <= MOST_LINES
+    assert (site.files, site.shell(f"cat {LEASE}")) == before
+
+
+@pytest.mark.parametrize(
+    "drift", ["chmod 644 /etc/etcd/etcd.env", "chown root /var/lib/etcd/data", "systemctl disable --quiet etcd"]
+)
+def test_drift_that_the_plan_does_not_show_is_repaired(site, drift):
+    before = site.files
+    site.shell(drift, names=["n2"])
+    assert {task.host for task in site.run("deploy") if task.changed} == {"n2"}
+    assert site.files == before
+    assert not any(task.changed for task in site.run("deploy"))
+
+
+def test_the_first_plan_is_discarded_if_another_run_has_held_the_lease_since(site):
+    def plans(between):
+        site.shell("chmod 644 /etc/etcd/etcd.env", names=["n1"])
+        names = []
+        for event in PlaybookRun(site.arguments("deploy"), site.folder):
+            if isinstance(event, TaskEnded) and event.outcome != "skipped":
+                assert event.outcome == "ok", event
+                if event.name.endswith("Inspect the host") and not any("Inspect" in name for name in names):
+                    site.shell(between, names=["n3"])
+                names.append(event.name)
+        return sum(name.endswith("Plan the cluster changes") for name in names)
+
+    assert plans("true") == 1
+    assert plans(f"""sed -i 's/"run_id": "[^"]*"/"run_id": "other"/' {LEASE}""") == 2
+
+
+def test_the_summary_is_last_and_is_in_the_statistics(site):
+    lines = lines_of(site, "restart", stats=True, members=["n2"])
+    last_task = max(index for index, line in enumerate(lines) if line.startswith("TASK ["))
+    labels = [match[1] for line in lines[last_task:] if (match := re.match(r"([A-Z][a-z ]+): ", line))]
+    assert labels == ["Changes", "Health", "Endpoints", "Back up"]
+    (summary,) = json.loads("".join(lines).partition("RUN:")[2])["etcd_clusters"].values()
+    assert summary["changes"] == ["Restarted n2."]
+    assert summary["quorum"] == {"voters": 3, "healthy": 3, "size": 2, "fault_tolerance": 1}
+    assert len(summary["endpoints"]) == len(NAMES)
+
+
+def test_a_refusal_is_shown_once_in_short_lines_unless_the_run_is_verbose(site):
+    site.shell("systemctl stop etcd", names=["n3"])
+    try:
+        brief, verbose = (lines_of(site, "remove", *option, member="n1", wait_timeout=1) for option in ((), ("-v",)))
+    finally:
+        site.shell("systemctl start etcd", names=["n3"])
+        site.wait_healthy()
+    start = next(index for index, line in enumerate(brief) if "Refused (would_lose_quorum)" in line)
+    end = next(index for index, line in enumerate(brief) if line.startswith("Next:"))
+    assert max(map(len, brief[start : end + 1])) < 80
+    assert [line.split()[0] for line in brief[end - 2 : end]] == ["Now:", "After:"]
+    assert "".join(brief).count("cannot remove n1") == 1
+
+    def refusal(lines):
+        return json.loads(next(line for line in lines if line.startswith("fatal:")).partition("=> ")[2])["refusal"]
+
+    assert refusal(brief) == {"code": "would_lose_quorum"}
+    assert refusal(verbose)["arithmetic"]["after"]["healthy"] == 1
