@@ -11,6 +11,7 @@ import os
 import signal
 import subprocess
 import sys
+import time
 import uuid
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -88,6 +89,8 @@ class PlaybookRun:
         }
         self.exit_code: int | None = None
         self.text: list[str] = []
+        self.began = 0.0
+        """When the first play began, by the monotonic clock."""
 
     def __iter__(self) -> Iterator[Event]:
         process = None
@@ -113,6 +116,7 @@ class PlaybookRun:
     def _events(self, process: subprocess.Popen[str]) -> Iterator[Event]:
         seen = False
         for line in process.stdout or ():
+            self.began = self.began or (time.monotonic() if line.startswith("{") else 0.0)
             event = _event(line)
             if event is not None:
                 seen = True

@@ -95,7 +95,7 @@ def _arguments() -> argparse.Namespace:
     parser.add_argument(
         "--growth",
         action="store_true",
-        help="role: also measure 7 and 9 hosts, and an inventory of 10 clusters (slow)",
+        help="role: also measure 5 and 9 hosts, and an inventory with 1,000 unrelated hosts",
     )
     parser.add_argument(
         "--size",

@@ -35,22 +35,26 @@ _RESTART = {
 }
 
 
-def playbooks(directory: Path, hosts: Sequence[str], archives: Mapping[str, Path]) -> dict[str, Path]:
-    """Writes the playbooks and returns their paths by operation. `archives` has the keys `deploy` and `upgrade`."""
+def deploy_tasks(archive: Path, unit: str) -> list[dict[str, Any]]:
+    """The last two start etcd and check its health."""
     start = {"name": "plain", "state": "started", "enabled": True, "daemon_reload": True, "no_block": True}
-    deploy = [
+    return [
         {"name": "Create directories", "ansible.builtin.file": {"path": "{{ item }}", "state": "directory"}}
         | {"loop": [HOME, "/var/lib/plain"]},
-        _unpack(archives["deploy"]),
+        _unpack(archive),
         {
             "name": "Write the unit",
-            "ansible.builtin.copy": {"content": _unit(hosts), "dest": "/etc/systemd/system/plain.service"},
+            "ansible.builtin.copy": {"content": unit, "dest": "/etc/systemd/system/plain.service"},
         },
         {"name": "Start etcd", "ansible.builtin.systemd_service": start},
         _HEALTH,
     ]
+
+
+def playbooks(directory: Path, hosts: Sequence[str], archives: Mapping[str, Path]) -> dict[str, Path]:
+    """Writes the playbooks and returns their paths by operation. `archives` has the keys `deploy` and `upgrade`."""
     plays: dict[str, dict[str, Any]] = {
-        "deploy": {"tasks": deploy},
+        "deploy": {"tasks": deploy_tasks(archives["deploy"], unit_text(hosts))},
         "restart": {"serial": 1, "tasks": [_RESTART, _HEALTH]},
         "upgrade": {"serial": 1, "tasks": [_unpack(archives["upgrade"]), _RESTART, _HEALTH]},
     }
@@ -67,19 +71,20 @@ def _unpack(archive: Path) -> dict[str, Any]:
     }
 
 
-def _unit(hosts: Sequence[str]) -> str:
-    url = "http://{{ etcd_address }}"
-    cluster = ",".join(f"{host}=http://{{{{ hostvars['{host}'].etcd_address }}}}:{PEER_PORT}" for host in hosts)
+def unit_text(hosts: Sequence[str], scheme: str = "http", more: Mapping[str, str] | None = None) -> str:
+    url = f"{scheme}://{{{{ etcd_address }}}}"
+    cluster = ",".join(f"{host}={scheme}://{{{{ hostvars['{host}'].etcd_address }}}}:{PEER_PORT}" for host in hosts)
     flags = {
         "name": "{{ inventory_hostname }}",
         "data-dir": "/var/lib/plain/data",
         "unsafe-no-fsync": "true",
         "listen-peer-urls": f"{url}:{PEER_PORT}",
         "initial-advertise-peer-urls": f"{url}:{PEER_PORT}",
-        "listen-client-urls": f"{url}:{CLIENT_PORT},http://127.0.0.1:{CLIENT_PORT}",
+        "listen-client-urls": f"{url}:{CLIENT_PORT},{scheme}://127.0.0.1:{CLIENT_PORT}",
         "advertise-client-urls": f"{url}:{CLIENT_PORT}",
         "initial-cluster": cluster,
         "initial-cluster-token": "plain",
+        **(more or {}),
     }
     command = " ".join([f"{HOME}/etcd", *(f"--{flag}={value}" for flag, value in flags.items())])
     return f"[Service]\nType=notify\nExecStart={command}\n\n[Install]\nWantedBy=multi-user.target\n"

@@ -1,9 +1,9 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Times the role (deploy, no-op deploy, restart, upgrade, certificate rotation) against minimal playbooks.
+"""Times the role (deploy with and without TLS, no-op deploy, restart, upgrade, rotation) against minimal playbooks.
 
-The hosts are systemd containers. Each run is a separate process, timed from its first task. split.py defines the
+The hosts are systemd containers. Each run is a separate process, timed from the start of its play. split.py defines the
 columns.
 """
 
@@ -13,6 +13,7 @@ import statistics
 import time
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
+from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
@@ -25,42 +26,70 @@ from tests.ansible_playbook import ROOT, PlaybookRun, TaskEnded
 
 from .figures import Target, print_targets
 from .plain import playbooks
+from .plain_tls import tls_playbooks
 from .split import Split, TaskTime, split
 
-SIZES = (3, 5)
-GROWTH = (3, 5, 7, 9)
-CLUSTERS = 10
+SIZE = 3
+GROWTH = (3, 5, 9)
+UNRELATED_HOSTS = 1000
 OLD, NEW = "3.4", "3.5"
 PINGS = 10
+SLOWEST_TASKS = 8
 VARIABLES = ROOT / "molecule" / "shared" / "role_vars" / "all.yml"
-DEPLOY, AGAIN, RESTART, UPGRADE, ROTATE = "deploy", "deploy again", "restart", "upgrade", "rotate certificates"
-THREE_MEMBER_TARGET = {AGAIN: 4.0, RESTART: 7.5, UPGRADE: 18.0}
-"""The targets for three hosts. A restart may take 2.5 s per member."""
+DEPLOY, AGAIN, RESTART, UPGRADE = "deploy", "deploy again", "restart", "upgrade"
+TLS_DEPLOY, ROTATE = "deploy with TLS", "rotate certificates"
+RATIO_TARGETS = {DEPLOY: 1.0, AGAIN: 0.4, RESTART: 1.3, UPGRADE: 1.2, TLS_DEPLOY: 1.0, ROTATE: 1.0}
+"""The role's time divided by that of the plain playbook, on three hosts."""
+
+
+@dataclass(frozen=True)
+class Figure:
+    """The role's median run, and the median time of the plain playbook."""
+
+    parts: Split
+    tasks: Sequence[TaskTime]
+    plain: float
+
+    @property
+    def ratio(self) -> float:
+        return self.parts.seconds / self.plain
 
 
 def measure(rounds: int, growth: bool = False) -> list[Target]:
     """Prints the tables and returns the targets for three hosts."""
-    targets: list[Target] = []
-    for size in GROWTH if growth else SIZES:
-        figures = Hosts(size).figures(rounds)
-        _print_table(size, figures)
-        if size == min(SIZES):
-            targets = [
-                Target(f"{name}, {size} hosts", limit, figures[name][0].seconds, "s")
-                for name, limit in THREE_MEMBER_TARGET.items()
-            ]
+    figures = {**Hosts(SIZE).plaintext_figures(rounds), **Hosts(SIZE).tls_figures(rounds)}
+    _print_table(SIZE, figures)
+    targets = [
+        Target(name, limit, figures[name].ratio, "× the plain playbook") for name, limit in RATIO_TARGETS.items()
+    ]
+    for target, figure in zip(targets, map(figures.__getitem__, RATIO_TARGETS), strict=True):
+        if not target.is_met:
+            _print_profile(target.name, figure.tasks)
     if growth:
-        _print_inventory_scaling(rounds)
+        for size in GROWTH[1:]:
+            _print_table(size, Hosts(size).plaintext_figures(1))
+        alone, among_others = Hosts(SIZE).inventory_figures(rounds)
+        print(f"\n{AGAIN}: {alone:.1f} s, and {among_others:.1f} s with {UNRELATED_HOSTS} unrelated hosts")
     print_targets(targets)
     return targets
 
 
-def _print_table(size: int, figures: Mapping[str, tuple[Split, float | None]]) -> None:
+def _print_table(size: int, figures: Mapping[str, Figure]) -> None:
     print(f"\n{f'{size} hosts, seconds':22}{'all':>7}{'etcd':>7}{'rule':>7}{'conn':>7}{'ours':>7}{'plain':>8}{'x':>7}")
-    for name, (parts, plain) in figures.items():
-        columns = (parts.seconds, parts.etcd, parts.rule, parts.connection, parts.ours)
-        baseline = f"{plain:8.1f}{parts.seconds / plain:7.1f}" if plain else ""
-        print(f"{name:22}{''.join(f'{seconds:7.1f}' for seconds in columns)}{baseline}", flush=True)
+    for name, figure in figures.items():
+        parts = figure.parts
+        columns = "".join(
+            f"{one:7.1f}" for one in (parts.seconds, parts.etcd, parts.rule, parts.connection, parts.ours)
+        )
+        print(f"{name:22}{columns}{figure.plain:8.1f}{figure.ratio:7.2f}", flush=True)
+
+
+def _print_profile(name: str, tasks: Sequence[TaskTime]) -> None:
+    ordered = sorted(tasks, key=lambda task: -task.seconds)
+    print(f"\n{name}, slowest of {len(tasks)} tasks, seconds")
+    for task in ordered[:SLOWEST_TASKS]:
+        print(f"{task.seconds:7.1f}  {task.name.rpartition(' : ')[2]}")
+    print(f"{_seconds(ordered[SLOWEST_TASKS:]):7.1f}  all others", flush=True)
 
 
 class Hosts:
@@ -71,54 +100,47 @@ class Hosts:
         self.directory = current().new_directory()
         self.old, self.new = (releases.find(minor).version for minor in (OLD, NEW))
 
-    def figures(self, rounds: int) -> dict[str, tuple[Split, float | None]]:
-        """The role's time breakdown and the baseline playbook's time, by operation."""
-        packed = {name: archives.pack(self.directory, version) for name, version in self._releases.items()}
+    def plaintext_figures(self, rounds: int) -> dict[str, Figure]:
+        packed = {"deploy": archives.pack(self.directory, self.old), "upgrade": archives.pack(self.directory, self.new)}
+        plain = playbooks(self.directory, self.names, packed)
         with self._lab():
-            plain = playbooks(self.directory, self.names, packed)
-            ping = self._ping()
-            found: dict[str, tuple[Split, float | None]] = {}
-
-            def run(name: str, playbook: str, times: int, *arguments: str, baseline: str = "") -> None:
-                ours, theirs = [], []
-                for _ in range(times):
-                    ours.append(split(self._run(f"quorum.etcd.{playbook}", *arguments), ping))
-                    theirs += [_seconds(self._run(str(plain[baseline])))] if baseline else []
-                median = sorted(ours, key=lambda one: one.seconds)[len(ours) // 2]
-                found[name] = (median, statistics.median(theirs) if theirs else None)
-
-            run(DEPLOY, "deploy", 1, baseline="deploy")
-            run(AGAIN, "deploy", rounds, baseline="deploy")
-            run(RESTART, "restart", max(1, rounds // 2), baseline="restart")
+            found = {
+                DEPLOY: self._compare("deploy", plain["deploy"]),
+                AGAIN: self._compare("deploy", plain["deploy"], rounds),
+                RESTART: self._compare("restart", plain["restart"], rounds),
+            }
             # Without any write, the members would have to take a snapshot before upgrading from 3.4.
             self._run(str(self._write()))
-            run(
-                UPGRADE,
-                "upgrade",
-                1,
-                f"--extra-vars=etcd_cluster_upgrade_to={self.new}",
-                f"--extra-vars=archived={self.new}",
-                baseline="upgrade",
-            )
+            target = f"--extra-vars=etcd_cluster_upgrade_to={self.new} archived={self.new}"
+            return {**found, UPGRADE: self._compare("upgrade", plain["upgrade"], 1, target)}
+
+    def tls_figures(self, rounds: int) -> dict[str, Figure]:
+        plain = tls_playbooks(self.directory, self.names, archives.pack(self.directory, self.new))
         with self._lab(etcd_cluster_tls=True, etcd_cluster_ca_dir=str(self.directory / "ca"), archived=self.new):
-            self._run("quorum.etcd.deploy")
-            run(ROTATE, "rotate_certificates", 1)
-        return found
+            return {
+                TLS_DEPLOY: self._compare("deploy", plain["deploy"]),
+                ROTATE: self._compare("rotate_certificates", plain["rotate"], max(1, rounds // 2)),
+            }
 
-    def time_noop_deploy(self, clusters: int, rounds: int) -> tuple[float, int]:
-        """Times a no-op deploy of one cluster in an inventory of `clusters`. Also returns the number of hosts."""
+    def inventory_figures(self, rounds: int) -> tuple[float, float]:
+        """The time of a no-op deploy without and with unrelated hosts in the inventory."""
         archives.pack(self.directory, self.old)
+        # No play targets them.
+        hosts = {f"other{number}": {"ansible_connection": "local"} for number in range(UNRELATED_HOSTS)}
+        others = f"--inventory={self._inventory('others', {'others': {'hosts': hosts}})}"
         with self._lab():
-            for number in range(1, clusters):
-                self._add_other_cluster(number)
             self._run("quorum.etcd.deploy")
-            return statistics.median(_seconds(self._run("quorum.etcd.deploy")) for _ in range(rounds)), clusters * len(
-                self.names
-            )
+            runs = [[self._run("quorum.etcd.deploy", *extra) for extra in ((), (others,))] for _ in range(rounds)]
+        alone, among_others = (statistics.median(map(_seconds, column)) for column in zip(*runs, strict=True))
+        return alone, among_others
 
-    @property
-    def _releases(self) -> dict[str, str]:
-        return {"deploy": self.old, "upgrade": self.new}
+    def _compare(self, playbook: str, plain: Path, rounds: int = 1, *arguments: str) -> Figure:
+        """Alternates between the role and the plain playbook."""
+        runs = [(self._run(f"quorum.etcd.{playbook}", *arguments), self._run(str(plain))) for _ in range(rounds)]
+        median = sorted((ours for ours, _theirs in runs), key=_seconds)[rounds // 2]
+        return Figure(
+            split(median, self._ping_seconds), median, statistics.median(_seconds(one) for _ours, one in runs)
+        )
 
     @contextmanager
     def _lab(self, **variables: Any) -> Iterator[None]:
@@ -138,6 +160,7 @@ class Hosts:
             }
             self._inventory("group", {"etcd": {"hosts": dict.fromkeys(self.names), "vars": shared}})
             self._inventories = [scenario.inventory, self.directory / "group.yml"]
+            self._ping_seconds = self._ping()
             yield
         finally:
             lab.destroy(scenario)
@@ -146,12 +169,6 @@ class Hosts:
         file = self.directory / f"{name}.yml"
         file.write_text(yaml.safe_dump({"all": {"children": dict(children)}}))
         return file
-
-    def _add_other_cluster(self, number: int) -> None:
-        """Adds a cluster to the inventory that the play does not target."""
-        names = [f"other{number}-{name}" for name in self.names]
-        hosts = {name: {"ansible_host": f"192.0.2.{place}"} for place, name in enumerate(names, 1)}
-        self._inventories.append(self._inventory(f"other{number}", {f"other{number}": {"hosts": hosts}}))
 
     def _ping(self) -> float:
         """The median duration of a ping task, in seconds."""
@@ -183,7 +200,7 @@ def _task_times(run: PlaybookRun) -> Iterator[TaskTime]:
     broken: TaskEnded | None = None
     for event in run:
         now = time.monotonic()
-        began, latest = began or now, latest or now
+        began, latest = began or run.began, latest or now
         if not isinstance(event, TaskEnded):
             continue
         if ended and event.name != ended[0].name:
@@ -199,10 +216,3 @@ def _task_times(run: PlaybookRun) -> Iterator[TaskTime]:
 
 def _seconds(tasks: Sequence[TaskTime]) -> float:
     return sum(task.seconds for task in tasks)
-
-
-def _print_inventory_scaling(rounds: int) -> None:
-    print("\ndeploy again, 3 hosts, seconds, by clusters in the inventory\n")
-    for clusters in (1, CLUSTERS):
-        seconds, hosts = Hosts(min(SIZES)).time_noop_deploy(clusters, rounds)
-        print(f"{clusters:3} clusters, {hosts:3} hosts{seconds:9.1f}", flush=True)

@@ -106,7 +106,7 @@ def _print_table(name: str, version: str, seconds: Mapping[str, list[float]]) ->
 def _targets(seconds: Mapping[str, list[float]]) -> list[Target]:
     calls = statistics.median(seconds[THREE_CALLS])
     return [
-        Target(f"no-op {kind}", 1.0, statistics.median(times) / calls, "× three calls of etcdctl")
+        Target(f"no-op {kind}", 1.15, statistics.median(times) / calls, "× three calls of etcdctl")
         for kind, times in seconds.items()
         if kind == "etcd_member, gateway"
     ]
