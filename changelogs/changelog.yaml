@@ -21,8 +21,8 @@ releases:
         and roll back a member that fails.
       - Connections - the HTTP gateway or gRPC with only Python on the host, and the
         environment variables of etcdctl.
-      - Deployment - deploy etcd 3.4 to 3.7 under systemd, from packages, an archive
-        or existing binaries.
+      - Deployment - deploy etcd 3.4 to 3.7 under systemd, from a verified release
+        that one variable selects, packages, an archive or existing binaries.
       - Existing clusters - discover and operate the clusters of kubeadm, Kubespray,
         autobase, Pigsty, Debian and k3s, and adopt those that run under systemd.
       - Integrations - an inventory plugin, an Event-Driven Ansible source, AWX workflows
@@ -32,6 +32,8 @@ releases:
         checks, check mode and stable refusal codes.
       - Monitoring - status and health checks, Prometheus targets and alert rules,
         and a Grafana dashboard.
+      - Output - a summary of every change, also for ``set_stats``, short refusals,
+        and progress messages.
       - Recovery - restore a snapshot, or recover from quorum loss with a surviving
         member's database and WAL.
       - Security - private CAs or your own certificates, renewal without restarts,

@@ -4,7 +4,9 @@ release_summary: >-
 major_changes:
   - Membership - add, promote, update, remove and replace members, with quorum checks, check mode and stable
     refusal codes.
-  - Deployment - deploy etcd 3.4 to 3.7 under systemd, from packages, an archive or existing binaries.
+  - Deployment - deploy etcd 3.4 to 3.7 under systemd, from a verified release that one variable selects, packages, an
+    archive or existing binaries.
+  - Output - a summary of every change, also for ``set_stats``, short refusals, and progress messages.
   - Existing clusters - discover and operate the clusters of kubeadm, Kubespray, autobase, Pigsty, Debian and k3s,
     and adopt those that run under systemd.
   - Connections - the HTTP gateway or gRPC with only Python on the host, and the environment variables of etcdctl.

@@ -20,6 +20,11 @@ PAGE = subjects.ROOT / "docs/reference/compatibility.md"
 PARTS = {"integration": "integration tests", "molecule": "Molecule scenarios"}
 NOT_RUN = "–"
 ORIGINS = """
+## Distributions
+
+The role is tested on Debian 11, 12 and 13, on amd64. [Deployment](../guides/deploy.md#distributions) lists the
+untested ones.
+
 ## Clusters of other tools
 
 [Existing clusters](../guides/adopt.md#supported-playbooks) lists the tested playbooks for each tool. kubeadm is tested
