@@ -14,7 +14,7 @@ import pytest
 from tests.ansible_playbook import PlaybookBroken, PlaybookRun, TaskEnded
 from tests.integration.changes.deployment import NAMES, deployed
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
 DEFAULT_CALLBACK = {"ANSIBLE_STDOUT_CALLBACK": "default"}
 LEASE = "/run/quorum-etcd/etcd.lease"
@@ -43,7 +43,7 @@ def test_a_deploy_with_nothing_to_do_is_short_and_writes_nothing(site):
 
 
 @pytest.mark.parametrize(
-    "drift", ["chmod 644 /etc/etcd/etcd.env", "chown root /var/lib/etcd/data", "systemctl disable --quiet etcd"]
+    "drift", ["chmod 644 /etc/etcd/etcd.env", "chgrp root /var/lib/etcd/data", "systemctl disable --quiet etcd"]
 )
 def test_drift_that_the_plan_does_not_show_is_repaired(site, drift):
     before = site.files
