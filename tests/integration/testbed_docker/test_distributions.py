@@ -53,16 +53,16 @@ class Hosts:
         """The distinct outputs of the hosts."""
         return {printed_by(container, command).strip() for container in self.containers}
 
-    def run(self, playbook, **variables):
+    def run(self, playbook, *options, **variables):
         extra = json.dumps({f"etcd_cluster_{name}": value for name, value in variables.items()})
-        return run(["-i", str(self.folder / "hosts.yml"), f"quorum.etcd.{playbook}", "-e", extra], self.folder)
+        return run(["-i", str(self.folder / "hosts.yml"), f"quorum.etcd.{playbook}", "-e", extra, *options], self.folder)
 
     def failures(self, playbook, **variables):
         return [task.result for task in self.run(playbook, **variables) if task.outcome == "failed"]
 
-    def succeeds(self, playbook, **variables):
+    def succeeds(self, playbook, *options, **variables):
         """Returns the summary, and whether any task reported a change."""
-        ended = self.run(playbook, **variables)
+        ended = self.run(playbook, *options, **variables)
         assert [task.result for task in ended if task.outcome not in ("ok", "skipped")] == []
         return ended[-1].result["summary"], any(task.changed for task in ended)
 
@@ -168,5 +168,7 @@ def test_the_package_of_debian_13_is_installed_and_held(hosts_of):
         hosts.succeeds("deploy")
         assert [binary.startswith("/usr/bin/etcd 3.5.") for binary in hosts.running] == [True]
         hosts.shell("apt-mark unhold etcd-server")
+        _summary, changed = hosts.succeeds("deploy", "--check")
+        assert (changed, hosts.shell("apt-mark showhold")) == (True, {"etcd-client"})
         hosts.succeeds("deploy")
         assert hosts.shell("apt-mark showhold | xargs") == {"etcd-client etcd-server"}
