@@ -21,6 +21,8 @@ ARCHITECTURE = ARCHITECTURES[platform.machine()]
 class Mirror:
     def __init__(self, directory):
         self.directory, self.url, self.requests = directory, "", []
+        self.sends_archives = threading.Event()
+        self.sends_archives.set()
         directory.mkdir()
 
     def add(self, version, content=None, architecture=ARCHITECTURE):
@@ -47,6 +49,8 @@ def serving(directory):
 
         def send_head(self):
             mirror.requests.append(self.path)
+            if self.path.endswith(".tar.gz"):
+                mirror.sends_archives.wait()
             return super().send_head()
 
     handler = functools.partial(Handler, directory=str(directory))

@@ -1,0 +1,59 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Long steps report before they end. Each step here can end only after its report has been printed."""
+
+from __future__ import annotations
+
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+import yaml
+from ansible_collections.quorum.etcd.plugins.action.etcd_member import ROLE
+
+from etcd_testbed import waiting
+from tests.ansible_playbook import PlaybookRun, TaskEnded
+from tests.integration.modules.driver import ensure
+from tests.mirror import serving
+
+pytestmark = pytest.mark.expensive
+
+
+def run_until_reported(folder, task, word, unblock):
+    """Runs the task, calls `unblock` once a line of text has the word, and returns the task's result."""
+    (folder / "play.yml").write_text(yaml.safe_dump([{"hosts": "localhost", "gather_facts": False, "tasks": [task]}]))
+    playbook = PlaybookRun([str(folder / "play.yml")], folder)
+    with ThreadPoolExecutor(1) as pool:
+        events = pool.submit(list, playbook)
+        try:
+            waiting.until("a report", lambda: None if word in "".join(playbook.text) else repr(playbook.text), 120)
+        finally:
+            unblock()
+        (ended,) = (event for event in events.result() if isinstance(event, TaskEnded))
+    return ended
+
+
+def test_a_download_reports_its_file(tmp_path):
+    with serving(tmp_path / "mirror") as mirror:
+        archive = mirror.add("3.6.16", b"content", "amd64")
+        mirror.sends_archives.clear()
+        options = {"version": "3.6.16", "architecture": "amd64", "mirror": mirror.url, "dest": str(tmp_path / "cache")}
+        task = {"quorum.etcd.release_archive": options}
+        ended = run_until_reported(tmp_path, task, archive.name, mirror.sends_archives.set)
+    assert (ended.outcome, (tmp_path / "cache" / archive.name).read_bytes()) == ("ok", b"content")
+
+
+@pytest.mark.etcd(size=1, unstarted_learners=1)
+def test_a_promotion_in_the_role_reports_the_learner(etcd_cluster, tmp_path):
+    learner = etcd_cluster.members[-1]
+    environment = ensure(etcd_cluster, learner)["environment"]
+    options = {
+        "endpoints": [etcd_cluster.leader.client_url],
+        "name": learner.name,
+        "peer_urls": [learner.peer_url],
+        "state": "promoted",
+        "wait_timeout": 180,
+    }
+    task = {"quorum.etcd.etcd_member": options, "vars": {"ansible_role_name": ROLE}}
+    ended = run_until_reported(tmp_path, task, "learner", lambda: learner.start(environment=environment, wait=False))
+    assert (ended.outcome, ended.changed, ended.result["member"]["role"]) == ("ok", True, "voter")
