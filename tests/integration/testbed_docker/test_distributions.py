@@ -55,7 +55,9 @@ class Hosts:
 
     def run(self, playbook, *options, **variables):
         extra = json.dumps({f"etcd_cluster_{name}": value for name, value in variables.items()})
-        return run(["-i", str(self.folder / "hosts.yml"), f"quorum.etcd.{playbook}", "-e", extra, *options], self.folder)
+        return run(
+            ["-i", str(self.folder / "hosts.yml"), f"quorum.etcd.{playbook}", "-e", extra, *options], self.folder
+        )
 
     def failures(self, playbook, **variables):
         return [task.result for task in self.run(playbook, **variables) if task.outcome == "failed"]
