@@ -16,6 +16,7 @@ DEPLOY = "ansible-playbook -i hosts.yml quorum.etcd.deploy"
 ELSEWHERE = {
     "make demo": "`make bare`, which is a part of `make test-all`",
     "make test": "CI: .ci/run",
+    "ansible-playbook -i inventory quorum.etcd.status": "origins/test_kubespray.py",
     f"{DEPLOY} --check --diff": "testbed_docker/test_readme_deploy.py",
     DEPLOY: "testbed_docker/test_readme_deploy.py",
 }
