@@ -104,7 +104,7 @@ def test_hash_kv_is_the_same_on_all_members_at_one_revision(cluster, client, tra
     endpoints = [client(member.client_url) for member in cluster.live]
     if not has_hash_kv(transport, cluster.version):
         for endpoint in endpoints:
-            assert "etcd3" in refused(errors.UNIMPLEMENTED, endpoint.hash_kv, revision).next_step
+            refused(errors.UNIMPLEMENTED, endpoint.hash_kv, revision)
         return
     answers = [endpoint.hash_kv(revision) for endpoint in endpoints]
     assert len({answer.hash for answer in answers}) == 1

@@ -162,10 +162,9 @@ def test_bad_setting_is_refused_with_its_cause(host, changes, variable, cause):
 
 @expensive
 @on_all_releases
-def test_disabled_gateway_needs_grpc(host, monkeypatch):
-    assert_passed(host.check({"enable-grpc-gateway": False}))
+def test_a_disabled_gateway_needs_no_python_package(host, monkeypatch):
     monkeypatch.setitem(sys.modules, "grpc", None)
-    assert_refused(host.check({"enable-grpc-gateway": False}), "enable-grpc-gateway")
+    assert_passed(host.check({"enable-grpc-gateway": False}))
 
 
 @expensive
