@@ -30,6 +30,7 @@ if TYPE_CHECKING:
 ANSWER_SECONDS = 90.0
 """A restart waits until the member is ready, and several members may be named."""
 REQUEST_SECONDS = 5.0
+SIGNAL_CHECK_SECONDS = 0.5
 
 
 class Refused(Exception):
@@ -128,8 +129,13 @@ def listening(path: Path) -> Iterator[socket.socket]:
 
 def serve(listener: socket.socket, cluster: Cluster, changed: Callable[[], object]) -> NoReturn:
     """Does what is asked, one request after the other, until a signal ends it; ``changed`` is called after each."""
+    # A signal that arrives in another thread, or just before accept(), does not interrupt it.
+    listener.settimeout(SIGNAL_CHECK_SECONDS)
     while True:
-        connection, _ = listener.accept()
+        try:
+            connection, _ = listener.accept()
+        except TimeoutError:
+            continue
         # Who asks may be gone before the answer is there.
         with connection, suppress(OSError):
             connection.settimeout(REQUEST_SECONDS)
