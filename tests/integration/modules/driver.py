@@ -103,7 +103,10 @@ def run_main(module: str, arguments: dict[str, Any], check_mode: bool = False) -
     began = time.monotonic()
     with patch_module_args(given), warning, contextlib.redirect_stdout(printed), contextlib.suppress(SystemExit):
         main()
-    return Run(json.loads(printed.getvalue()), time.monotonic() - began, "\n".join(warned))
+    result = json.loads(printed.getvalue())
+    # Since 2.22, modules return the secrets to mask, and the controller removes them from the result.
+    result.pop("_ansible_new_secrets", None)
+    return Run(result, time.monotonic() - began, "\n".join(warned))
 
 
 def ensure(cluster: Cluster | None, host: Member | None = None, check_mode: bool = False, **options: Any) -> Run:

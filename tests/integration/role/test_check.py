@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import os
 import shutil
 from collections.abc import Callable
 from pathlib import Path
@@ -85,6 +86,7 @@ def test_a_healthy_cluster_is_well_until_its_certificates_expire_soon(etcd_clust
     assert sum(line.startswith("FAILURE: A CA in ") for line in lines) == 2
 
 
+@pytest.mark.skipif("CI" not in os.environ and not shutil.which("ssh"), reason="needs an SSH client")
 @pytest.mark.etcd(size=3, dead=1, tls=True)
 def test_all_that_is_wrong_is_listed_in_one_message(etcd_cluster: Cluster, check: Check):
     """A member is down, a host cannot be reached, and another one is not a member."""
