@@ -80,6 +80,7 @@ def test_a_directory_is_used_in_place(mirror, tmp_path, form):
         ({"pinned": checksum(b"other")}, checksum(ARCHIVE)),
         ({"pinned": checksum(ARCHIVE), "version": "3.6.99"}, "etcd-v3.6.99"),
     ],
+    ids=["version", "architecture", "checksum", "pinned-version"],
 )
 def test_a_failure_names_its_cause_and_no_password_and_keeps_no_file(mirror, tmp_path, is_local, options, word):
     source = mirror.directory if is_local else mirror.url.replace("://", "://user:sesame@")
