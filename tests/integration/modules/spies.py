@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from unittest import mock
 
@@ -38,6 +38,23 @@ def calls_of(method: str) -> Iterator[list[Call]]:
 
     with mock.patch.object(TransportEndpoint, method, record):
         yield calls
+
+
+@contextlib.contextmanager
+def after_first_call(method: str, url: str, action: Callable[[], object]) -> Iterator[None]:
+    """Runs `action` when an `Endpoint` method gets its first response from `url`, before it returns."""
+    original = getattr(TransportEndpoint, method)
+    pending = [action]
+
+    def intercept(endpoint, *arguments, **options):
+        response = original(endpoint, *arguments, **options)
+        if pending and endpoint.url == url:
+            pending.pop()()
+        return response
+
+    with mock.patch.object(TransportEndpoint, method, intercept):
+        yield
+    assert not pending, f"{method} got no response from {url}"
 
 
 def timeouts_at(url: str, calls: list[Call]) -> list[float | None]:

@@ -9,10 +9,11 @@ import time
 
 import pytest
 
-from etcd_testbed import Cluster
+from etcd_testbed import Cluster, Member
 
-from .driver import Run, arguments_of, ensure, listed, voters, writable
+from .driver import UNHURRIED, Run, arguments_of, ensure, listed, run_main, voters, writable
 from .module_process import ModuleProcess
+from .spies import after_first_call
 
 
 def at_once(*arguments: dict) -> list[Run]:
@@ -106,6 +107,39 @@ def test_two_removals_at_once_are_made_one_after_the_other_and_each_is_judged_an
     assert all(run.ok for run in runs), runs
     assert len(cluster.member_list()) == 1
     assert writable(cluster)
+
+
+def run_during_removal(cluster: Cluster, member: Member, after: str, module: str, **options) -> Run:
+    """Runs a module, and removes `member` after the module has read the member list or that member's status."""
+    leader, member_id = cluster.leader, member.member_id
+
+    def remove():
+        leader.gateway.call("/cluster/member/remove", {"ID": member_id})
+        member.wait_end()
+
+    with after_first_call(after, (member if after == "status" else leader).client_url, remove):
+        return run_main(module, {"endpoints": [leader.client_url], **UNHURRIED, **options})
+
+
+@pytest.mark.etcd(size=3, strict=False)
+@pytest.mark.parametrize("after", ["member_list", "status"])
+def test_a_member_removed_during_observation_does_not_block_another_removal(cluster: Cluster, after: str):
+    leader, (first, second) = cluster.leader, cluster.followers
+
+    run = run_during_removal(cluster, second, after, "etcd_member", name=first.name, state="absent")
+
+    assert run.done == ["remove"]
+    assert listed(cluster) == voters(leader)
+
+
+@pytest.mark.etcd(size=3, strict=False)
+@pytest.mark.parametrize("after", ["member_list", "status"])
+def test_a_member_removed_during_observation_is_not_reported_as_unhealthy(cluster: Cluster, after: str):
+    leader, (first, second) = cluster.leader, cluster.followers
+
+    run = run_during_removal(cluster, second, after, "etcd_cluster_info")
+
+    assert {member["name"]: member["healthy"] for member in run["members"]} == {leader.name: True, first.name: True}
 
 
 @pytest.mark.etcd(size=1, learners=1)

@@ -14,6 +14,7 @@ from ..._client import errors
 from ..._client.addresses import InvalidEndpoint, parse_endpoint
 from ..._client.errors import EtcdError
 from ..._core.state.model import Cluster, Member, MemberList, Status, StatusError
+from ..._core.state.quorum import is_healthy
 from .endpoint_pool import SHORT_TIMEOUT_SECONDS, EndpointPool, StatusQuery
 from .exceptions import Refused
 from .parallel import in_parallel
@@ -34,6 +35,9 @@ _ERROR_PRIORITY = (
 # Client-side problems, which do not indicate whether the cluster has quorum.
 _CLIENT_ERRORS = (errors.AUTH_FAILED, errors.AUTH_REQUIRED, errors.PERMISSION_DENIED, errors.TRANSPORT_UNAVAILABLE)
 
+# If the membership changes during this many consecutive observations, the last one is returned.
+MAX_OBSERVATIONS = 3
+
 
 def observe(pool: EndpointPool) -> Cluster:
     """Returns the current state of the cluster.
@@ -42,6 +46,32 @@ def observe(pool: EndpointPool) -> Cluster:
     no endpoint is usable. Raises Refused (no_quorum) if authentication is enabled and no responding member issues a
     token, which takes up to one more request timeout.
     """
+    for _attempt in range(MAX_OBSERVATIONS - 1):
+        cluster = _observe_once(pool)
+        if not _is_stale(pool, cluster):
+            return cluster
+    return _observe_once(pool)
+
+
+def _is_stale(pool: EndpointPool, cluster: Cluster) -> bool:
+    """Whether the observation shows a fault and the membership has changed since the list was read.
+
+    An observation is not atomic. A member that is removed during it looks unhealthy, and the member lists from before
+    and after a change look like a split brain.
+    """
+    healthy = [member for member in cluster.members if is_healthy(cluster, member)]
+    if not cluster.has_quorum or (len(healthy) == len(cluster.members) and not cluster.rival_leader_ids):
+        return False
+    for url in (pool.url_of[member.member_id] for member in healthy if member.is_voter):
+        try:
+            listed = pool.at(url).member_list(linearizable=True, timeout=SHORT_TIMEOUT_SECONDS)
+        except EtcdError:
+            continue
+        return set(listed.members) != set(cluster.members)
+    return False
+
+
+def _observe_once(pool: EndpointPool) -> Cluster:
     query = StatusQuery(pool)
     try:
         return _observe(pool, query)
@@ -288,21 +318,9 @@ def _rival_leaders(pool: EndpointPool, query: StatusQuery, cluster: Cluster) -> 
             other = pool.at(url).member_list(linearizable=True)
         except EtcdError:
             continue
-        if _ids(other.members) != _ids(cluster.members) and _ids(other.members) != _ids(
-            _reread_members(pool, query, cluster)
-        ):
+        if _ids(other.members) != _ids(cluster.members):
             rivals.add(status.leader_id)
     return (cluster.leader_id, *sorted(rivals)) if rivals else ()
-
-
-def _reread_members(pool: EndpointPool, query: StatusQuery, cluster: Cluster) -> tuple[Member, ...]:
-    for url, status in query.statuses.items():
-        if status.leader_id == cluster.leader_id and not status.is_learner:
-            try:
-                return pool.at(url).member_list(linearizable=True).members
-            except EtcdError:
-                continue
-    return cluster.members
 
 
 def _ids(members: tuple[Member, ...]) -> set[int]:
