@@ -9,7 +9,7 @@ import hashlib
 import io
 import json
 import tarfile
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 
 import yaml
 
@@ -17,7 +17,7 @@ from etcd_testbed import certificates, waiting
 from etcd_testbed.docker.engine import connect
 from etcd_testbed.remote import RemoteCluster
 from etcd_testbed.writer import Writer
-from tests.ansible_playbook import run
+from tests.ansible_playbook import PlaybookRun, TaskEnded, run
 from tests.integration.site import VARIABLES, hosts_with_systemd
 from tests.integration.testbed_docker.commands import printed_by
 
@@ -81,6 +81,15 @@ class Deployment:
         return [
             task.result for task in self.run(playbook, *options, **variables) if task.outcome not in ("ok", "skipped")
         ]
+
+    @contextmanager
+    def killed_after(self, arguments, module, results):
+        """Enters when the module has succeeded so many times, and kills the run on exit."""
+        with closing(iter(PlaybookRun(arguments, self.folder))) as events:
+            done = (event for event in events if isinstance(event, TaskEnded) and event.outcome == "ok")
+            for _ in range(results):
+                next(task for task in done if task.result["action"] == f"quorum.etcd.{module}")
+            yield
 
     @property
     def files(self):

@@ -5,12 +5,9 @@
 
 from __future__ import annotations
 
-from contextlib import closing, contextmanager
-
 import pytest
 
 from etcd_testbed import waiting
-from tests.ansible_playbook import PlaybookRun, TaskEnded
 from tests.integration.changes.deployment import BUSY_PORT, codes, deployed
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1200)]
@@ -35,16 +32,6 @@ def site(deployment):
     with deployment.survives():
         yield deployment
         assert deployment.files == files
-
-
-@contextmanager
-def killed_after(site, arguments, module, results):
-    """Enters when the module has succeeded so many times, and kills the run on exit."""
-    with closing(iter(PlaybookRun(arguments, site.folder))) as events:
-        done = (event for event in events if isinstance(event, TaskEnded) and event.outcome == "ok")
-        for _ in range(results):
-            next(task for task in done if task.result["action"] == f"quorum.etcd.{module}")
-        yield
 
 
 def test_a_run_without_a_change_runs_no_preflight(site):
@@ -84,7 +71,7 @@ def test_a_stopped_cluster_is_started_with_its_previous_files(site):
 
 def test_a_task_that_is_killed_before_its_rollback_is_finished_with_the_old_variables(site):
     arguments = site.arguments("deploy", unit_settings={"ExecStartPre": [WAITS, "/bin/false"]})
-    with killed_after(site, arguments, "member_change", 3):
+    with site.killed_after(arguments, "member_change", 3):
         waiting.until("the start", lambda: None if "start-pre" in site.shell(IS_WAITING).values() else "none", 120)
     site.shell("for pid in $(pgrep -x timeout); do kill -9 $(ps -o ppid= $pid); done; touch /run/continue")
     assert site.failures("deploy") == []
@@ -93,7 +80,7 @@ def test_a_task_that_is_killed_before_its_rollback_is_finished_with_the_old_vari
 @pytest.mark.parametrize(("module", "results"), [("member_change", 3), ("etcd_restart", 1)])
 def test_a_killed_run_is_undone_with_the_old_variables(site, module, results):
     files = site.files
-    with killed_after(site, site.arguments("deploy", unit_settings={"LimitNOFILE": 10000}), module, results):
+    with site.killed_after(site.arguments("deploy", unit_settings={"LimitNOFILE": 10000}), module, results):
         assert site.files != files
     assert site.failures("deploy") == []
     assert not any(" 10000 " in line for line in site.shell("grep 'open files' /proc/$(pgrep -x etcd)/limits").values())
