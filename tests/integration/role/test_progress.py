@@ -43,6 +43,24 @@ def test_a_download_reports_its_file(tmp_path):
     assert (ended.outcome, (tmp_path / "cache" / archive.name).read_bytes()) == ("ok", b"content")
 
 
+def test_an_upload_reports_its_file(tmp_path):
+    source, signal = tmp_path / "monday.db", tmp_path / "continue"
+    source.write_bytes(b"content")
+    waits = f"sh -c 'until test -e {signal}; do sleep 0.2; done' %s"
+    task = {"quorum.etcd.host_copy": {"src": str(source), "dest": str(tmp_path / "copy"), "validate": waits}}
+    ended = run_until_reported(tmp_path, task, source.name, signal.touch)
+    assert (ended.outcome, (tmp_path / "copy").read_bytes()) == ("ok", b"content")
+
+
+@pytest.mark.etcd(size=1)
+def test_a_backup_reports_the_snapshot(etcd_cluster, tmp_path):
+    member = etcd_cluster.leader
+    options = {"endpoints": [member.client_url], "dest": str(tmp_path / "backups"), "request_timeout": 180}
+    member.pause()
+    ended = run_until_reported(tmp_path, {"quorum.etcd.etcd_backup": options}, "snapshot", member.resume)
+    assert (ended.outcome, ended.changed) == ("ok", True)
+
+
 @pytest.mark.etcd(size=1, unstarted_learners=1)
 def test_a_promotion_in_the_role_reports_the_learner(etcd_cluster, tmp_path):
     learner = etcd_cluster.members[-1]
