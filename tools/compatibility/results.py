@@ -38,7 +38,8 @@ This generated page lists the tested versions of etcd, ansible-core and Python, 
 
 `make compatibility RELEASE=3.6.16` runs the integration tests and scenarios on that etcd version, adds the result to
 `tools/compatibility/results.json`, and regenerates this page. Tests that need other versions, such as an upgrade from
-3.4, are not counted.
+3.4, are not counted. "–" means that the run dated in the last two rows counted no test; `make test-all` tests every
+module and playbook.
 """
 
 

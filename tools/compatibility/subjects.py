@@ -18,6 +18,10 @@ DRIVER_FUNCTIONS = {"ensure": "etcd_member", "join": "etcd_member"}
 """Test driver functions, and the module that each runs."""
 RUN_BY_PLAYBOOKS = {"etcd_backup": {"backup", "recover"}}
 """Modules that the tests run only through these playbooks."""
+PLAYBOOK_CALL = re.compile(
+    r'(?:[\[(]"quorum\.etcd\.|"tasks_from": "|\b(?:run|plays?|failures?|refusals|succeeds)\((?:\w+, )?")([a-z_]+)"'
+)
+"""A playbook in a command, as an entry point, or as the argument of a test helper. A mere mention does not match."""
 
 
 @functools.cache
@@ -48,9 +52,8 @@ def of_file(path: str) -> frozenset[str]:
         for word, module in DRIVER_FUNCTIONS.items()
         if re.search(rf"\b{word}\(", text) and ".driver import" in text
     }
-    # Ignore playbooks that are only mentioned, for example in a message.
-    run = re.findall(r"(?:[\[(]\"quorum\.etcd\.|\"tasks_from\": \")([a-z_]+)\"", text)
-    called |= {module for module, callers in RUN_BY_PLAYBOOKS.items() if callers & set(run)}
+    run = set(PLAYBOOK_CALL.findall(text)) & set(playbooks())
+    called |= {module for module, callers in RUN_BY_PLAYBOOKS.items() if callers & run}
     return _modules_in(text) | frozenset(map(_module, called)) | frozenset(map(_playbook, run))
 
 

@@ -39,6 +39,13 @@ def test_subjects_of_a_test_file(file, about):
     assert subjects.of_file(file) == about
 
 
+def test_every_row_has_a_test():
+    files = (path.relative_to(subjects.ROOT) for path in subjects.ROOT.glob("tests/integration/**/test_*.py"))
+    scenarios = (path.parent.name for path in subjects.ROOT.glob("molecule/*/molecule.yml"))
+    tested = set().union(*(subjects.of_file(str(path)) for path in files), *map(subjects.of_scenario, scenarios))
+    assert tested == set(subjects.order())
+
+
 def test_scenario_subjects_include_shared_files():
     assert {"playbook `deploy`", "playbook `upgrade`"} <= subjects.of_scenario("role_upgrade")
     assert "module `etcd_member`" in subjects.of_scenario("default")
