@@ -87,7 +87,7 @@ TIERS = {
         _integration("modules", "IMAGES="),
         _integration("testbed"),
         _integration("docker", "ARGS=-n 3", optional=True),
-        _integration("changes", "ARGS=--dist loadfile", optional=True),
+        _integration("changes", "ARGS=-n 2 --dist loadfile", optional=True),
         _integration("origins", ONE_RELEASE, "ARGS=-n 2 --dist loadfile", optional=True),
         _integration("clients", "ARGS=-n 0", optional=True),
         _integration("robustness"),
