@@ -19,6 +19,8 @@ pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 DEFAULT_CALLBACK = {"ANSIBLE_STDOUT_CALLBACK": "default"}
 LEASE = "/run/quorum-etcd/etcd.lease"
 MOST_LINES = 46
+# These lines appear only on a slow machine.
+PROGRESS = re.compile(r": in progress on \S+ \(\d+ s\)$")
 
 
 @pytest.fixture(scope="module")
@@ -33,7 +35,7 @@ def lines_of(site, playbook, *options, stats=False, **variables):
     # Without the JSON callback, a failed run has no events.
     with contextlib.suppress(PlaybookBroken):
         list(run)
-    return "".join(run.text).splitlines()
+    return [line for line in "".join(run.text).splitlines() if not PROGRESS.search(line)]
 
 
 def test_a_deploy_with_nothing_to_do_is_short_and_writes_nothing(site):
