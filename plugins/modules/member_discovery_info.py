@@ -27,6 +27,19 @@ options:
     type: list
     elements: path
     default: []
+  service:
+    description:
+      - The name of a unit that is reported even if it does not run etcd, so that it is not replaced by mistake.
+    type: str
+  data_dir:
+    description:
+      - The data directory of O(service), if its settings cannot be read. The member's name and URLs are then read from
+        its database.
+    type: path
+  wal_dir:
+    description:
+      - The separate WAL directory that belongs to O(data_dir).
+    type: path
   pki_dir:
     description:
       - A directory whose C(ca.crt), C(client.crt) and C(client.key) are preferred if an instance accepts them.
@@ -65,7 +78,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 instances:
-  description: The instances. One that the role does not manage has further, private keys.
+  description: The instances whose settings are known. One that the role does not manage has further, private keys.
   type: list
   elements: dict
   returned: success
@@ -107,6 +120,25 @@ instances:
       type: str
       returned: always
       sample: /usr/bin/etcd
+unknown:
+  description: The units, pods and processes that may run a member, but whose settings cannot be determined. They have
+    the keys of RV(instances), and the cause in C(problem).
+  type: list
+  elements: dict
+  returned: success
+  sample: [{supervisor: {kind: systemd, name: etcd}, problem: its command computes a setting at startup}]
+timers:
+  description: The timers of other tools whose services mention etcd.
+  type: list
+  elements: str
+  returned: success
+  sample: [etcd-defrag.timer]
+backup_units:
+  description: The unit files of other tools that have the names of the role's scheduled backup.
+  type: list
+  elements: str
+  returned: success
+  sample: [/etc/systemd/system/etcd-backup.timer]
 system:
   description: The architecture, and the name, IDs and version of the distribution.
   type: dict
@@ -148,6 +180,9 @@ def main() -> None:
     module = _UnloggedModule(
         argument_spec={
             "data_dirs": {"type": "list", "elements": "path", "default": [], **VERBATIM},
+            "service": {"type": "str"},
+            "data_dir": {"type": "path"},
+            "wal_dir": {"type": "path"},
             "pki_dir": {"type": "path"},
             "settings_file": {"type": "path"},
             "urls": {"type": "dict"},

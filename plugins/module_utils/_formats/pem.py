@@ -119,6 +119,11 @@ def certificate_texts(text: str) -> list[tuple[str, str]]:
     return _CERTIFICATE_TEXT.findall(text)
 
 
+def certificates_only(text: str) -> str:
+    """The certificates in a file, without anything else in it, such as a key."""
+    return "".join(f"{certificate}\n" for certificate, _ending in certificate_texts(text))
+
+
 def encode(blocks: t.Iterable[Block]) -> str:
     """The strict form of RFC 7468."""
     lines = []

@@ -7,7 +7,10 @@
 
 from __future__ import annotations
 
+import os
 import typing as t
+
+from .._core.config.architecture import architecture_environment
 
 if t.TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
@@ -18,9 +21,11 @@ if t.TYPE_CHECKING:
 def runner_of(module: AnsibleModule) -> Runner:
     """Runs commands as the module does; a program that is not there has the exit code that a shell gives it."""
 
+    environment = architecture_environment(os.uname().machine)
+
     def run(command: list[str]) -> tuple[int, str, str]:
         try:
-            return module.run_command(command, handle_exceptions=False)  # type: ignore[no-any-return]
+            return module.run_command(command, environ_update=environment, handle_exceptions=False)  # type: ignore[no-any-return]
         except OSError as error:
             return 127, "", str(error)
 

@@ -7,17 +7,19 @@
 
 from __future__ import annotations
 
+import os
 import typing as t
 
 from .._core.config.member_address import kept_address
 from .._core.deploy.run_lease import Lease
-from .._core.discovery.instance import Instance, find_instances
-from .._core.discovery.origins import DISTRIBUTIONS
-from .._core.discovery.pods import etcd_pod, may_run_etcd
+from .._core.discovery.instance import SYSTEMD, Instance, find_instances
+from .._core.discovery.overrides import overrides_of
+from .._formats.pem import certificates_only
 from .._formats.x509 import NoCertificate, read_certificate
-from .._operations.discovery.configuration import etcd_units, manifests, read_text
-from .._operations.discovery.processes import etcd_processes, owner_of
-from .._operations.host.data_dir import has_stored_keys, is_in_use
+from .._operations.discovery.host_files import HostFiles, read_text
+from .._operations.discovery.observation import observe_host
+from .._operations.discovery.schedule import foreign_backup_units
+from .._operations.host.data_dir import has_stored_keys
 from .._operations.host.local_address import is_local
 from .._operations.host.service import Runner, read_environment_file
 from .._operations.host.system_facts import describe_system
@@ -28,31 +30,16 @@ Result = t.Dict[str, t.Any]
 
 def discover(params: t.Mapping[str, t.Any], run: Runner) -> Result:
     """Raises OSError and UnicodeError."""
-    unparsed: dict[str, str] = {}
-
-    def load(path: str) -> t.Any:
-        if path not in params["documents"]:
-            unparsed[path] = read_text(path)
-        return params["documents"].get(path)
-
-    processes = etcd_processes()
-    pods = {
-        path: (etcd_pod(load(file)), file == path)
-        for path, file in manifests().items()
-        if may_run_etcd(read_text(file))
-    }
-    instances = find_instances(
-        processes,
-        etcd_units(run, (process.service for process in processes)),
-        {path: (pod, is_enabled) for path, (pod, is_enabled) in pods.items() if pod},
-        {name: is_in_use(one.data_dir) for name, one in DISTRIBUTIONS.items() if read_text(one.config_file)},
-        load,
-        owner_of,
-    )
-    if unparsed:
-        return {"unparsed": unparsed}
+    files, service = HostFiles(params["documents"]), params["service"] or ""
+    host = observe_host(run, files, service)
+    instances = find_instances(host, files, service)
+    if files.unparsed:
+        return {"unparsed": files.unparsed}
     return {
-        "instances": [_instance(one, params["pki_dir"] or "", run) for one in instances],
+        "instances": [_instance(one, params, run, files) for one in instances if not one.problem],
+        "unknown": [_instance(_described(one, params), params, run, files) for one in instances if one.problem],
+        "timers": sorted(timer for unit in host.units if not unit.is_managed for timer in unit.timers),
+        "backup_units": foreign_backup_units({service, *(one.name for one in instances if one.unit)} - {""}),
         "data_dirs": [path for path in params["data_dirs"] if has_stored_keys(path)],
         "address": find_address(params) if params["urls"] else None,
         "system": describe_system(),
@@ -71,23 +58,40 @@ def _lease(name: str) -> Result:
     return {"run_id": "", "held": found is not None}
 
 
-def _instance(instance: Instance, pki_dir: str, run: Runner) -> Result:
+def _described(instance: Instance, params: t.Mapping[str, t.Any]) -> Instance:
+    """The user can name the directories of a unit that is not understood."""
+    if not params["data_dir"] or (instance.kind, instance.name) != (SYSTEMD, params["service"]):
+        return instance
+    wal_dir = {"wal-dir": os.path.normpath(params["wal_dir"])} if params["wal_dir"] else {}
+    return instance._replace(settings={"data-dir": os.path.normpath(params["data_dir"]), **wal_dir})
+
+
+def _instance(instance: Instance, params: t.Mapping[str, t.Any], run: Runner, files: HostFiles) -> Result:
+    unit = instance.unit
+    bundles = {"ca": "trusted-ca-file", "peer-ca": "peer-trusted-ca-file"}
     found = {
         "supervisor": {"kind": instance.kind, "name": instance.name},
         "distribution": instance.distribution,
-        "managed": bool(instance.unit and instance.unit.is_managed),
+        "managed": bool(unit and unit.is_managed),
         "running": instance.is_running,
         "enabled": instance.is_enabled,
         "settings": instance.settings,
+        "problem": instance.problem,
         "image": instance.image,
-        "unit_binary": instance.unit.binary if instance.unit else "",
+        "unit_binary": instance.start.binary if instance.start else unit.program if unit and unit.is_managed else "",
+        "overrides": list(map(list, overrides_of(unit, files))) if unit else [],
+        "trusted": {
+            name: {"path": path, "text": certificates_only(read_text(path))}
+            for name, flag in bundles.items()
+            for path in filter(None, [instance.settings.get(flag)])
+        },
     }
-    if found["managed"]:
+    if found["managed"] or not instance.settings:
         return found
     # The role's own members do not need the database and certificate parsers.
     from .._operations.discovery.details import describe  # pylint: disable=import-outside-toplevel
 
-    return {**found, **describe(instance, pki_dir, run)}
+    return {**found, **describe(instance, params["pki_dir"] or "", run, files)}
 
 
 def find_address(params: t.Mapping[str, t.Any]) -> str | None:

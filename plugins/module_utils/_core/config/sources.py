@@ -16,9 +16,21 @@ from .environment import text_of
 Settings = t.Dict[str, str]
 
 CONFIG_FILE = "config-file"
-_TLS_SECTIONS = {"client-transport-security": "", "peer-transport-security": "peer-"}
-_TLS_KEYS = {"allowed-cn": "cert-allowed-cn", "allowed-hostname": "cert-allowed-hostname"}
-_CLIENT_TLS_FLAGS = {"cert-allowed-hostname": "client-cert-allowed-hostname"}
+_TLS_KEYS = ("auto-tls", "cert-file", "client-cert-auth", "client-cert-file", "client-key-file", "key-file")
+# The keys of a configuration file that differ from their flags (server/embed/config.go configYAML).
+_FLAG_OF_KEY = {
+    **{f"client-transport-security.{key}": key for key in (*_TLS_KEYS, "trusted-ca-file")},
+    **{f"peer-transport-security.{key}": f"peer-{key}" for key in (*_TLS_KEYS, "trusted-ca-file")},
+    "client-transport-security.allowed-hostname": "client-cert-allowed-hostname",
+    "peer-transport-security.allowed-cn": "peer-cert-allowed-cn",
+    "peer-transport-security.allowed-hostname": "peer-cert-allowed-hostname",
+    "peer-transport-security.skip-client-san-verification": "peer-skip-client-san-verification",
+    "socket-options.reuse-address": "socket-reuse-address",
+    "socket-options.reuse-port": "socket-reuse-port",
+    "experimental-snapshot-catch-up-entries": "experimental-snapshot-catchup-entries",
+}
+# The flags that have no effect as keys of a configuration file.
+_NOT_KEYS = {*_FLAG_OF_KEY.values(), "client-crl-file", "peer-crl-file", "raft-read-timeout", "raft-write-timeout"}
 _QUOTED = r"""[ \t]*(?:'([^']*)'|"((?:[^"\\]|\\.)*)")"""
 _ASSIGNMENT = re.compile(
     rf"^[ \t]*(?P<name>\w+)[ \t]*=(?P<quoted>(?:{_QUOTED})*)(?P<plain>(?:[^\n\\]|\\.)*)", re.MULTILINE | re.DOTALL
@@ -40,17 +52,23 @@ def _flags(arguments: t.Sequence[str]) -> t.Iterator[tuple[str, str]]:
         yield name, value if equals else "true" if is_switch else words.pop(0)
 
 
-def file_settings(document: t.Any) -> Settings:
-    """The flags that are equivalent to a parsed configuration file."""
-    found: dict[str, t.Any] = {}
-    for key, value in document.items() if isinstance(document, t.Mapping) else ():
-        if key in _TLS_SECTIONS and isinstance(value, t.Mapping):
-            names = {name: _TLS_SECTIONS[key] + _TLS_KEYS.get(name, str(name)) for name in value}
-            found.update({_CLIENT_TLS_FLAGS.get(flag, flag): value[name] for name, flag in names.items()})
-        else:
-            # A duration is a number of nanoseconds there.
-            found[str(key)] = f"{value}ns" if key in flags.DURATION and isinstance(value, int) else value
-    return {name: text_of(value) for name, value in found.items() if value not in (None, "", [])}
+def file_settings(document: t.Mapping[t.Any, t.Any]) -> Settings:
+    """The flags that are equivalent to a parsed configuration file. A key without one has a name that is no flag."""
+    found = {}
+    for key, value in _leaves(document, ""):
+        name = _FLAG_OF_KEY.get(key, f"{key} (at the top level)" if key in _NOT_KEYS else key)
+        # A duration is a number of nanoseconds there.
+        found[name] = f"{value}ns" if name in flags.DURATION and isinstance(value, int) else text_of(value)
+    return found
+
+
+def _leaves(document: t.Mapping[t.Any, t.Any], prefix: str) -> t.Iterator[tuple[str, t.Any]]:
+    """etcd matches keys in any letter case."""
+    for key, value in document.items():
+        if isinstance(value, t.Mapping):
+            yield from _leaves(value, f"{prefix}{str(key).lower()}.")
+        elif value not in (None, "", []):
+            yield prefix + str(key).lower(), value
 
 
 def parse_environment_file(text: str) -> dict[str, str]:
@@ -63,7 +81,18 @@ def parse_environment_file(text: str) -> dict[str, str]:
     return variables
 
 
+def settings_not_in_effect(
+    wanted: t.Mapping[str, str], arguments: t.Sequence[str], environment: t.Mapping[str, str]
+) -> list[str]:
+    """The flags among the `wanted` variables with which a process does not run. Its first start may differ."""
+    running = process_settings(arguments, environment)
+    if CONFIG_FILE in running:
+        return [CONFIG_FILE]
+    desired = process_settings((), wanted)
+    return [name for name in changed_settings(desired, running) if name in desired and name in flags.FLAGS]
+
+
 def changed_settings(old: t.Mapping[str, str], new: t.Mapping[str, str]) -> dict[str, list[str | None]]:
     """The old and the new value of each flag that differs, except those that only apply to a first start."""
-    names = sorted(name for name in {*old, *new} if not re.match("initial-cluster|discovery", name))
+    names = sorted(name for name in {*old, *new} if not re.match("initial-cluster|discovery|unsupported-arch", name))
     return {name: [old.get(name), new.get(name)] for name in names if old.get(name) != new.get(name)}

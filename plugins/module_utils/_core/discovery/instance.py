@@ -7,15 +7,17 @@
 
 from __future__ import annotations
 
-import re
 import typing as t
 
-from ..config.sources import Settings
+from ..config.sources import Settings, process_settings
 from ..state.peer_urls import WILDCARD_ADDRESSES
-from .launch import Launch, Loader, effective_settings, is_etcd
+from .evidence import Neighbor, Process, companions, may_start_member, runs
+from .files import Files, NotUnderstood, WouldNotStart
+from .launch import Launch, effective_settings, is_within
 from .origins import DISTRIBUTIONS
-from .pods import Pod
-from .units import Unit
+from .pods import etcd_pod
+from .start import NotAMember, Start, start_of
+from .units import Unit, readable_variables
 
 # Kinds of supervisors. An instance without one is a plain process, or part of a Kubernetes distribution.
 SYSTEMD = "systemd"
@@ -25,19 +27,27 @@ NONE = "none"
 _DEFAULT_URLS = {"peer": "http://localhost:2380", "client": "http://localhost:2379"}
 
 
-class Process(t.NamedTuple):
-    """`service` is the unit of its control group, which may only be that of a login shell or of cron."""
+class Host(t.NamedTuple):
+    """What discovery has observed.
 
-    pid: int
-    parent: int
-    uid: int
-    service: str
-    binary: str
-    launch: Launch
+    `manifests` has the file that holds each manifest now, by the path that it has while its pod runs. `embedded` has,
+    for each installed distribution, whether its database is open.
+    """
+
+    processes: t.Sequence[Process] = ()
+    units: t.Sequence[Unit] = ()
+    manifests: t.Mapping[str, str] = {}
+    embedded: t.Mapping[str, bool] = {}
+    neighbors: t.Sequence[Neighbor] = ()
+    own_group: str = ""
 
 
 class Instance(t.NamedTuple):
-    """`name` is a unit name or the path of a manifest. `next_settings` apply after a restart; empty if unknown."""
+    """`name` is a unit name or the path of a manifest. `next_settings` apply after a restart; empty if unknown.
+
+    An instance is not understood if it has a `problem`, and then has no settings. `start_problem` is why the next start
+    is known to fail. `start` is None unless the command of a unit is understood.
+    """
 
     settings: Settings
     kind: str = NONE
@@ -51,92 +61,149 @@ class Instance(t.NamedTuple):
     unit: Unit | None = None
     distribution: str = ""
     uid: int = 0
+    problem: str = ""
+    start_problem: str = ""
+    start: Start | None = None
+    companions: tuple[str, ...] = ()
 
     @property
     def data_dir(self) -> str:
         return self.settings["data-dir"]
 
 
-def find_instances(
-    processes: t.Sequence[Process],
-    units: t.Sequence[Unit],
-    pods: t.Mapping[str, tuple[Pod, bool]],
-    embedded: t.Mapping[str, bool],
-    load: Loader,
-    owner_of: t.Callable[[str], int],
-) -> list[Instance]:
-    """Joins running processes with their configuration.
-
-    `pods` has each manifest's pod and whether it is in place. `embedded` has, for each installed distribution, whether
-    its database is open. `owner_of` returns the user ID of a directory.
-    """
-    running = {process.pid: effective_settings(process.launch, load) for process in processes}
-    configured = [
-        *(_of_unit(unit, load) for unit in units),
-        *(_of_pod(path, pod, is_enabled, load) for path, (pod, is_enabled) in pods.items()),
-        *(_of_distribution(name, is_running, load) for name, is_running in embedded.items()),
+def find_instances(host: Host, files: Files, service: str = "") -> list[Instance]:
+    """Joins running processes with their configuration. A unit named `service` is reported whatever it runs."""
+    found = [
+        *(_of_unit(unit, files) for unit in host.units),
+        *(one for path, file in host.manifests.items() for one in _of_manifest(path, file, files)),
+        *(_of_distribution(name, is_running, files) for name, is_running in host.embedded.items()),
     ]
-    plain = []
-    for process in processes:
-        settings = running[process.pid]
-        # Any user can start a process that names the data directory of another.
-        data_dir = settings["data-dir"] if process.uid in (0, owner_of(settings["data-dir"])) else ""
-        index = _supervisor_of(process, data_dir, configured)
-        if index is None:
-            plain.append(Instance(settings, is_running=True, launch=process.launch, uid=process.uid))
-        else:
-            one = configured[index]
-            # A binary is later run as root, so it is never taken from a process that any user could have started.
-            binary = process.binary if _is_main_process(process, one.unit) else one.binary
-            configured[index] = one._replace(settings=settings, is_running=True, launch=process.launch, binary=binary)
-    return [one for one in configured + plain if one.settings and one.settings.get("proxy", "off") == "off"]
+    configured, linked = len(found), set()
+    for process in host.processes:
+        running = _of_process(process, files)
+        index = _supervisor_of(process, running, found[:configured], host, files)
+        if index is not None:
+            linked.add(index)
+            found[index] = _joined(found[index], running, process, host, files)
+        elif process.shares_network and not process.problem:
+            linked.add(len(found))
+            found.append(running)
+    known = {one.data_dir for one in found if one.settings}
+
+    def is_member(index: int, one: Instance) -> bool:
+        if one.settings:
+            return one.settings.get("proxy", "off") == "off" and not (
+                one.unit and one.unit.is_job and not one.is_running
+            )
+        return index in linked or one.unit is None or (not one.start and may_start_member(one.unit, files, known))
+
+    return [
+        one if is_member(index, one) else one._replace(settings={}, problem="it does not start a member")
+        for index, one in enumerate(found)
+        if is_member(index, one) or (one.kind, one.name) == (SYSTEMD, service)
+    ]
 
 
-def _of_unit(unit: Unit, load: Loader) -> Instance:
-    """A unit that runs a script is known only through its variables, or through its process."""
-    has_settings = unit.binary or "ETCD_DATA_DIR" in unit.launch.environment
-    settings = effective_settings(unit.launch, load) if has_settings else {}
-    return Instance(
-        settings,
-        SYSTEMD,
-        unit.name,
-        is_running=bool(unit.pid),
-        is_enabled=unit.is_enabled,
-        next_settings=settings if unit.binary else {},
-        launch=unit.launch,
-        binary=unit.binary if unit.binary.startswith("/") else "",
-        unit=unit,
+def _with_settings(instance: Instance, files: Files) -> Instance:
+    try:
+        settings = effective_settings(instance.launch, files.load)
+    except NotUnderstood as error:
+        return instance._replace(problem=str(error), start_problem=str(error))
+    return instance._replace(settings=settings, next_settings=settings)
+
+
+def _of_unit(unit: Unit, files: Files) -> Instance:
+    instance = Instance({}, SYSTEMD, unit.name, bool(unit.pid), unit.is_enabled, unit=unit)
+    try:
+        start = start_of(unit, files)
+    except NotAMember as error:
+        return instance._replace(problem=str(error), start=Start("", Launch()))
+    except NotUnderstood as error:
+        return instance._replace(
+            problem=str(error), start_problem=str(error) if isinstance(error, WouldNotStart) else ""
+        )
+    binary = start.binary if start.binary.startswith("/") else ""
+    found = _with_settings(instance._replace(launch=start.launch, binary=binary, image=start.image), files)
+    if (
+        start.image
+        and found.settings
+        and not any(is_within(found.data_dir, one) for one in start.launch.mounts.values())
+    ):
+        return instance._replace(problem="its data is in a volume or in the container")
+    return found._replace(start=start) if found.settings else found
+
+
+def _of_manifest(path: str, file: str, files: Files) -> t.Iterator[Instance]:
+    instance = Instance({}, STATIC_POD, path, is_enabled=file == path)
+    try:
+        pod = etcd_pod(files.load(file))
+    except NotUnderstood as error:
+        yield instance._replace(problem=str(error))
+    else:
+        if pod:
+            yield _with_settings(instance._replace(launch=pod.launch, binary=pod.binary, image=pod.image), files)
+
+
+def _of_distribution(name: str, is_running: bool, files: Files) -> Instance:
+    launch = Launch((f"--config-file={DISTRIBUTIONS[name].config_file}",))
+    found = _with_settings(
+        Instance({}, is_running=is_running, is_enabled=True, launch=launch, distribution=name), files
+    )
+    settings = found.settings and {**found.settings, "data-dir": DISTRIBUTIONS[name].data_dir}
+    return found._replace(settings=settings, next_settings={})
+
+
+def _of_process(process: Process, files: Files) -> Instance:
+    instance = Instance({}, is_running=True, launch=process.launch, uid=process.uid, problem=process.problem)
+    found = instance if process.problem else _with_settings(instance, files)._replace(next_settings={})
+    # Unlike the arguments and the environment, the configuration file may have been edited since the start.
+    if "config-file" in found.settings and process.data_dir not in ("", files.real_path(found.data_dir)):
+        return found._replace(
+            settings={}, problem=f"{found.settings['config-file']} no longer names its data directory"
+        )
+    return found
+
+
+def _supervisor_of(
+    process: Process, running: Instance, configured: t.Sequence[Instance], host: Host, files: Files
+) -> int | None:
+    """A pod is not a child of what started it, and is recognized by its data directory."""
+    owners = [
+        index
+        for index, one in enumerate(configured)
+        if one.unit and runs(one.unit, process, host.neighbors, host.own_group)
+    ]
+    # Any user can start a process that names the data directory of another.
+    if running.settings and process.shares_network and process.uid in (0, files.owner_of(running.data_dir)):
+        owners += [
+            index
+            for index, one in enumerate(configured)
+            if one.settings.get("data-dir") == running.data_dir and (one.kind != SYSTEMD or one.is_running)
+        ]
+    return next(iter(owners), None)
+
+
+def _joined(configured: Instance, running: Instance, process: Process, host: Host, files: Files) -> Instance:
+    unit = configured.unit
+    joined = configured._replace(
+        settings=running.settings, is_running=True, launch=running.launch, uid=running.uid, problem=running.problem
+    )
+    if not (unit and runs(unit, process, host.neighbors, host.own_group)):
+        # A binary is later run as root, so it is never taken from a process that any user could have started.
+        return joined
+    image = process.container.image or configured.image
+    return joined._replace(
+        binary="" if image else process.binary,
+        image=image,
+        next_settings=configured.next_settings or _forced(unit, running.settings, files),
+        companions=tuple(companions(unit, host.neighbors)),
     )
 
 
-def _of_pod(path: str, pod: Pod, is_enabled: bool, load: Loader) -> Instance:
-    settings = effective_settings(pod.launch, load)
-    return Instance(settings, STATIC_POD, path, False, is_enabled, settings, pod.launch, pod.binary, pod.image)
-
-
-def _of_distribution(name: str, is_running: bool, load: Loader) -> Instance:
-    launch = Launch((f"--config-file={DISTRIBUTIONS[name].config_file}",))
-    settings = {**effective_settings(launch, load), "data-dir": DISTRIBUTIONS[name].data_dir}
-    return Instance(settings, is_running=is_running, is_enabled=True, launch=launch, distribution=name)
-
-
-def _is_main_process(process: Process, unit: Unit | None) -> bool:
-    """The child of a main process counts only if that is a wrapper for etcd, unlike a general process supervisor."""
-    if unit is None or not unit.pid:
-        return False
-    is_wrapper = is_etcd(unit.binary) or bool(re.search(r"(?m)^\s*ExecStart\s*=.*etcd", unit.text))
-    return unit.pid == process.pid or (unit.pid == process.parent and is_wrapper)
-
-
-def _supervisor_of(process: Process, data_dir: str, configured: t.Sequence[Instance]) -> int | None:
-    """A container is not a child of what started it, and is recognized by its data directory."""
-    owners = [index for index, one in enumerate(configured) if _is_main_process(process, one.unit)]
-    owners += [
-        index
-        for index, one in enumerate(configured)
-        if one.settings.get("data-dir") == data_dir and (one.kind != SYSTEMD or one.is_running)
-    ]
-    return next(iter(owners), None)
+def _forced(unit: Unit, settings: Settings, files: Files) -> Settings:
+    """The next settings of a script are unknown, but it would pass on force-new-cluster from its environment."""
+    value = process_settings((), readable_variables(unit, files)).get("force-new-cluster")
+    return {**settings, "force-new-cluster": value} if value else {}
 
 
 def urls_of(settings: t.Mapping[str, str]) -> dict[str, list[str]]:

@@ -12,11 +12,12 @@ import typing as t
 
 from ..config import flags
 from ..config.sources import CONFIG_FILE, Settings, file_settings, process_settings
+from .files import NotUnderstood
 
 # Returns the parsed YAML file at a path on the host, or None.
 Loader = t.Callable[[str], t.Any]
 
-_BINARY = re.compile(r"(.*/)?etcd([-_.]?v?[0-9][\w.-]*)?")
+_BINARY = re.compile(r"(.*/)?etcd([-_.]v?[0-9][\w.-]*|[0-9][\w.-]*)?")
 _PATH_FLAG = re.compile(r".*-(file|dir)")
 
 
@@ -50,16 +51,26 @@ def server_command(words: t.Sequence[str]) -> tuple[str, ...]:
 
 
 def effective_settings(launch: Launch, load: Loader) -> Settings:
-    """The flags that take effect, with paths on the host. `data-dir` is always set."""
-    found = process_settings(launch.arguments, launch.environment)
-    if CONFIG_FILE in found:
-        found = {**file_settings(load(launch.host_path(found[CONFIG_FILE]))), CONFIG_FILE: found[CONFIG_FILE]}
+    """The flags that take effect, with paths on the host. `data-dir` is always set. Raises NotUnderstood."""
+    found = given_settings(launch, load)
     found.setdefault("data-dir", f"{found.get('name', 'default')}.etcd")
     return {
         name: launch.host_path(value) if _PATH_FLAG.fullmatch(name) else value
         for name, value in found.items()
         if name in flags.FLAGS and name != "discovery-password"
     }
+
+
+def given_settings(launch: Launch, load: Loader) -> Settings:
+    """Everything that etcd is given, including names that are not flags. Raises NotUnderstood."""
+    found = process_settings(launch.arguments, launch.environment)
+    if CONFIG_FILE not in found:
+        return found
+    path = launch.host_path(found[CONFIG_FILE])
+    document = load(path)
+    if not isinstance(document, t.Mapping):
+        raise NotUnderstood(f"its configuration file {path} is missing, unreadable or invalid")
+    return {**file_settings(document), CONFIG_FILE: found[CONFIG_FILE]}
 
 
 def is_within(path: str, directory: str) -> bool:

@@ -10,6 +10,7 @@ from __future__ import annotations
 import re
 import typing as t
 
+from .files import NotUnderstood
 from .launch import Launch, normal_path, server_command
 
 
@@ -25,13 +26,13 @@ def may_run_etcd(manifest: str) -> bool:
 
 
 def etcd_pod(document: t.Any) -> Pod | None:
-    """The etcd container of a parsed manifest. None if it has none, or is so malformed that the kubelet ignores it."""
+    """The etcd container of a parsed manifest; None if it has none. Raises NotUnderstood."""
     try:
         spec = document["spec"]
         volumes = {one["name"]: one["hostPath"]["path"] for one in spec.get("volumes", ()) if "hostPath" in one}
         return next(filter(None, (_pod(container, volumes) for container in spec["containers"])), None)
     except (AttributeError, KeyError, TypeError):
-        return None
+        raise NotUnderstood("its manifest is malformed") from None
 
 
 def _pod(container: t.Mapping[str, t.Any], volumes: t.Mapping[str, str]) -> Pod | None:

@@ -3,45 +3,70 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Interprets what systemd reports about a unit that may run etcd."""
+"""Interprets unit files, and what systemd reports about a unit."""
 
 from __future__ import annotations
 
+import contextlib
 import re
 import typing as t
 
 from ..config.sources import parse_environment_file
-from .launch import Launch, server_command
+from .files import Files, NotUnderstood, required_text
 
 PROPERTIES = (
-    "Id,LoadState,UnitFileState,MainPID,ExecStart,Environment,EnvironmentFiles,WorkingDirectory,FragmentPath,"
-    "DropInPaths,User,Group"
+    "Id,LoadState,ActiveState,UnitFileState,NeedDaemonReload,MainPID,ControlGroup,KillMode,Type,RemainAfterExit,"
+    "ExecStart,ExecStop,Environment,EnvironmentFiles,UnsetEnvironment,WorkingDirectory,RootDirectory,RootImage,"
+    "BindPaths,BindReadOnlyPaths,FragmentPath,DropInPaths,User,Group,TriggeredBy"
 )
 ROLE_HEADER = "# Made by the role quorum.etcd.etcd_cluster"
-# Resource limits, priorities and logging.
-_PORTABLE = re.compile(r"(Limit|Memory|CPU|IO|Tasks|Allowed|Standard|Syslog).*|Nice|OOM.*|Slice|SupplementaryGroups")
-_DEPENDENCIES = ("After", "Requires", "RequiresMountsFor", "Wants")
-_GO_VARIABLES = ("GODEBUG", "GOGC", "GOMAXPROCS", "GOMEMLIMIT")
-_HOOKS = ("ExecCondition", "ExecStartPre", "ExecStartPost", "ExecStop", "ExecStopPost")
+_ESCAPES = {"n": "\n", "t": "\t", "s": " "}
+
+
+class Directive(t.NamedTuple):
+    section: str
+    key: str
+    value: str
 
 
 class Unit(t.NamedTuple):
-    """`launch` and `binary` are empty if etcd is started by a script. `text` is the unit file without drop-ins."""
+    """A systemd service. `text` is its file without the drop-ins.
+
+    `command` is ExecStart without its quotes. `environment` has only the variables of Environment. A pattern in
+    `environment_files` starts with `-` if it is optional. `is_job` means that the unit is inactive once its command has
+    exited. `kills_all` means that stopping it ends every process in its control group.
+    """
 
     name: str
     pid: int = 0
+    is_active: bool = False
     is_enabled: bool = False
+    is_job: bool = False
+    needs_reload: bool = False
+    control_group: str = ""
+    kills_all: bool = True
     user: str = ""
     group: str = ""
-    binary: str = ""
-    launch: Launch = Launch()
-    files: tuple[str, ...] = ()
+    command: str = ""
+    stop_command: str = ""
+    environment: t.Mapping[str, str] = {}
+    environment_files: tuple[str, ...] = ()
+    unset: tuple[str, ...] = ()
+    directory: str = "/"
+    root: str = ""
+    mounts: t.Mapping[str, str] = {}
+    timers: tuple[str, ...] = ()
+    path: str = ""
     text: str = ""
     drop_ins: t.Mapping[str, str] = {}
 
     @property
     def is_managed(self) -> bool:
         return self.text.startswith(ROLE_HEADER)
+
+    @property
+    def program(self) -> str:
+        return self.command.partition(" ")[0]
 
 
 def parse_units(output: str, read: t.Callable[[str], str]) -> list[Unit]:
@@ -50,68 +75,97 @@ def parse_units(output: str, read: t.Callable[[str], str]) -> list[Unit]:
     for block in output.split("\n\n"):
         pairs = [line.partition("=")[::2] for line in block.splitlines()]
         if dict(pairs).get("LoadState") == "loaded":
-            files = [value.rpartition(" (")[0] for name, value in pairs if name == "EnvironmentFiles" and value]
-            unit = _unit(dict(pairs), files, read)
+            files = [value.rpartition(" (") for name, value in pairs if name == "EnvironmentFiles" and value]
+            unit = _unit(dict(pairs), [("-" if "=yes" in flag else "") + path for path, _space, flag in files], read)
             units[unit.name] = unit
     return list(units.values())
 
 
-def _unit(shown: t.Mapping[str, str], files: t.Sequence[str], read: t.Callable[[str], str]) -> Unit:
-    environment = dict(word.partition("=")[::2] for word in _words(shown.get("Environment", "")))
-    for path in files:
-        environment.update(parse_environment_file(read(path)))
-    line = "".join(re.findall(r"argv\[\]=(.*?) ; ignore_errors=", shown.get("ExecStart", "")))
-    expanded = re.sub(r"\$(?:(\w+)|\{(\w+)\})", lambda name: environment.get(name[1] or name[2], ""), line)
-    # The paths of a container are known only from its process.
-    command = (
-        () if re.search(r"\b(docker|podman|nerdctl)\b", line.partition(" ")[0]) else server_command(_words(expanded))
-    )
-    directory = shown.get("WorkingDirectory", "").lstrip("!-") or "/"
-    fragment = shown.get("FragmentPath", "")
+def _unit(properties: t.Mapping[str, str], environment_files: t.Sequence[str], read: t.Callable[[str], str]) -> Unit:
+    def shown(name: str) -> str:
+        return properties.get(name, "")
+
+    binds = (bind.lstrip("-").split(":") for bind in f"{shown('BindPaths')} {shown('BindReadOnlyPaths')}".split())
     return Unit(
-        name=shown["Id"].rpartition(".")[0],
-        pid=int(shown.get("MainPID") or 0),
-        is_enabled=shown.get("UnitFileState", "").startswith("enabled"),
-        user=shown.get("User", ""),
-        group=shown.get("Group", ""),
-        binary=command[0] if command else "",
-        launch=Launch(command[1:], environment, directory),
-        files=(fragment, *files),
-        text=read(fragment),
-        drop_ins={path: read(path) for path in shown.get("DropInPaths", "").split()},
+        name=shown("Id").rpartition(".")[0],
+        pid=int(shown("MainPID") or 0),
+        is_active=shown("ActiveState") == "active",
+        is_enabled=shown("UnitFileState").startswith("enabled"),
+        is_job=shown("Type") == "oneshot" and shown("RemainAfterExit") != "yes",
+        needs_reload=shown("NeedDaemonReload") == "yes",
+        control_group=shown("ControlGroup"),
+        kills_all=shown("KillMode") not in ("process", "none"),
+        user=shown("User"),
+        group=shown("Group"),
+        command=_command(shown("ExecStart")),
+        stop_command=_command(shown("ExecStop")),
+        environment=assignments_of(shown("Environment")),
+        environment_files=tuple(environment_files),
+        unset=tuple(word.partition("=")[0] for word in words_of(shown("UnsetEnvironment"))),
+        directory=shown("WorkingDirectory").lstrip("!-") or "/",
+        root=shown("RootDirectory") or shown("RootImage"),
+        mounts={paths[1]: paths[0] for paths in binds if len(paths) > 1},
+        timers=tuple(name for name in shown("TriggeredBy").split() if name.endswith(".timer")),
+        path=shown("FragmentPath"),
+        text=read(shown("FragmentPath")),
+        drop_ins={path: read(path) for path in shown("DropInPaths").split()},
     )
 
 
-def _words(text: str) -> list[str]:
-    words = re.findall(r"""(?:"[^"]*"|'[^']*'|\S)+""", text)
-    return [re.sub(r""""([^"]*)"|'([^']*)'""", r"\1\2", word) for word in words]
+def _command(shown: str) -> str:
+    """The first argument may be another name than that of the program."""
+    return "".join(map("".join, re.findall(r"path=(\S*) ; argv\[\]=\S*(.*?) ; ignore_errors=", shown)))
 
 
-def _assignments(text: str) -> list[tuple[str, str]]:
-    return re.findall(r"(?m)^[ \t]*(\w+)[ \t]*=[ \t]*(.*?)[ \t\r]*$", text.replace("\\\n", " "))
+def words_of(text: str) -> list[str]:
+    """Splits a value as systemd does (systemd.syntax(7), Quoting)."""
+
+    def unquote(found: t.Match[str]) -> str:
+        return re.sub(
+            r"\\(.)", lambda escape: _ESCAPES.get(escape[1], escape[1]), found[1] or found[2] or found[3] or ""
+        )
+
+    part = r""""((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|((?:[^\s"'\\]|\\.)+)"""
+    return [re.sub(part, unquote, word[0]) for word in re.finditer(f"(?:{part})+", text)]
 
 
-def portable_settings(unit: Unit) -> dict[str, t.Any]:
-    """The value of etcd_cluster_unit_settings that keeps the unit's limits and dependencies. Drop-ins stay anyway."""
-    lines = _assignments(unit.text)
-    found: dict[str, t.Any] = {key: value for key, value in lines if _PORTABLE.fullmatch(key)}
-    environment = unit.launch.environment
-    found["Environment"] = [f"{name}={environment[name]}" for name in _GO_VARIABLES if name in environment]
-    needed = [(key, word) for key, value in lines if key in _DEPENDENCIES for word in value.split()]
-    needed = [(key, word) for key, word in needed if not re.fullmatch("network(-online)?[.]target", word)]
-    found["Unit"] = {key: [word for other, word in needed if other == key] for key, _word in needed}
-    return {key: value for key, value in found.items() if value}
+def assignments_of(text: str) -> dict[str, str]:
+    """The variables in a value of Environment."""
+    return dict(word.partition("=")[::2] for word in words_of(text) if "=" in word)
 
 
-def hooks(unit: Unit) -> list[str]:
-    """The kinds of additional commands in the unit file. They are lost when the role replaces it."""
-    return sorted({key for key, value in _assignments(unit.text) if key in _HOOKS and value})
+def environment_files(patterns: t.Iterable[str], files: Files) -> dict[str, dict[str, str]]:
+    """The variables of each file, in the order in which systemd reads them. Raises NotUnderstood."""
+    return {
+        path: parse_environment_file(required_text(files, path))
+        for pattern in patterns
+        for path in files.glob(pattern.lstrip("-")) or ([] if pattern.startswith("-") else [pattern])
+    }
 
 
-def overriding_drop_ins(unit: Unit) -> list[str]:
-    """The drop-ins that would override the command or the settings of the role's unit."""
-    return [
-        path
-        for path, text in unit.drop_ins.items()
-        if any(key in ("ExecStart", "EnvironmentFile", "Type") for key, _value in _assignments(text))
-    ]
+def readable_files(patterns: t.Iterable[str], files: Files) -> dict[str, dict[str, str]]:
+    """Like `environment_files`, for a unit that is already known not to start if one of them fails."""
+    found: dict[str, dict[str, str]] = {}
+    for pattern in patterns:
+        with contextlib.suppress(NotUnderstood):
+            found.update(environment_files([pattern], files))
+    return found
+
+
+def readable_variables(unit: Unit, files: Files) -> dict[str, str]:
+    sources = (unit.environment, *readable_files(unit.environment_files, files).values())
+    return {name: value for variables in sources for name, value in variables.items()}
+
+
+def directives_of(text: str) -> list[Directive]:
+    """The assignments in a unit file, in order."""
+    lines = (line.strip() for line in text.splitlines())
+    joined = "\n".join(line for line in lines if not line.startswith(("#", ";"))) + "\n"
+    found, section = [], ""
+    for line in re.sub(r"\\\\|[ \t]*(\\\n)", lambda one: " " if one[1] else one[0], joined).splitlines():
+        key, equals, value = (part.strip() for part in line.partition("="))
+        if key.startswith("["):
+            section = key.strip("[]")
+        elif equals:
+            found.append(Directive(section, key, value))
+    return found

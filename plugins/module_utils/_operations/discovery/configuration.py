@@ -13,34 +13,45 @@ import os
 import re
 import typing as t
 
+from ..._core.discovery.evidence import scripts_of
+from ..._core.discovery.files import Files
 from ..._core.discovery.origins import KUBELET_CONFIG, MANIFEST_DIRS
 from ..._core.discovery.pods import live_name
 from ..._core.discovery.units import PROPERTIES, Unit, parse_units
 from ..host.service import Runner
+from .host_files import read_text
 
 _UNIT_DIRS = ("/etc/systemd/system", "/run/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system")
-_MAX_BYTES = 1024 * 1024
+# It exists if systemd is the init system (sd_booted(3)).
+_BOOTED = "/run/systemd/system"
+_STARTUP = re.compile(r"(?m)^[ \t]*(?:ExecStart|Environment|EnvironmentFile)[ \t]*=((?:.*\\\r?\n)*.*)")
+_ABOUT_ETCD = re.compile(r"(?i)etcd|listen-(peer|client)-urls")
 
 
-def read_text(path: str) -> str:
-    """The text of a regular file; empty if there is none or it is unreadable."""
-    with contextlib.suppress(OSError):
-        if os.path.isfile(path):
-            with open(path, "rb") as file:
-                return file.read(_MAX_BYTES).decode("utf-8-sig", "replace")
-    return ""
-
-
-def etcd_units(run: Runner, running: t.Iterable[str]) -> list[Unit]:
-    """The units named in `running`, and those whose command mentions etcd. Empty without systemd."""
-    names = set(filter(None, running))
+def etcd_units(run: Runner, services: t.Iterable[str], files: Files) -> list[Unit]:
+    """The named services, and those that mention etcd in their commands, scripts or environment. Raises OSError."""
+    if not os.path.isdir(_BOOTED):
+        return []
+    names = set(filter(None, services))
     for directory in {os.path.realpath(one) for one in _UNIT_DIRS}:
         for path in (*glob.glob(f"{directory}/*.service"), *glob.glob(f"{directory}/*.service.d/*.conf")):
-            if re.search(r"(?m)^\s*ExecStart\s*=(.*\\\n)*.*etcd", read_text(path)):
-                names.update(_unit_names(re.sub(r"[.]d/.*", "", path[len(directory) + 1 :])))
+            name = re.sub(r"[.]d/.*", "", path[len(directory) + 1 :])
+            if _mentions_etcd(" ".join([name, *_STARTUP.findall(read_text(path))]), files):
+                names.update(_unit_names(name))
     if not names:
         return []
-    return parse_units(run(["systemctl", "show", f"--property={PROPERTIES}", "--", *sorted(names)])[1], read_text)
+    code, output, errors = run(["systemctl", "show", f"--property={PROPERTIES}", "--", *sorted(names)])
+    if code:
+        raise OSError(f"systemctl show: {errors.strip()}")
+    return parse_units(output, read_text)
+
+
+def _mentions_etcd(startup: str, files: Files) -> bool:
+    """The script or the environment file of a unit may have any name."""
+    if _ABOUT_ETCD.search(startup):
+        return True
+    named = (path for pattern in re.findall(r"(?<![\w/])/(?:etc|opt|srv)/\S+", startup) for path in files.glob(pattern))
+    return any(map(_ABOUT_ETCD.search, scripts_of(startup, files))) or any("ETCD_" in read_text(one) for one in named)
 
 
 def _unit_names(name: str) -> list[str]:

@@ -15,10 +15,11 @@ import typing as t
 from ..._core.discovery.instance import Instance
 from ..._core.discovery.origins import CLIENT_CERTIFICATES, key_paths
 from ..._core.tls.certificate_problems import ANY_USAGE, CLIENT_AUTH
+from ..._core.tls.renewal import SECONDS_PER_DAY
 from ..._core.tls.trust import is_trusted
 from ..._formats.x509 import Certificate, NoCertificate, read_certificates
 from ..host.file_facts import is_usable, signed
-from .configuration import read_text
+from .host_files import read_text
 
 Pair = t.Tuple[str, str]
 
@@ -67,9 +68,16 @@ def describe_ca(settings: t.Mapping[str, str], prefix: str) -> dict[str, t.Any]:
         "path": path,
         "text": read_text(path) if _certificates(path) and "PRIVATE KEY" not in read_text(path) else "",
         "key": next(keys, ""),
+        "days": _lifetime(path),
+        "certificate_days": _lifetime(served),
         "signs": _is_signed(served, path, first_only=True),
         "names": sorted(name for certificate in _certificates(served)[:1] for name in certificate.names),
     }
+
+
+def _lifetime(path: str) -> int:
+    """The validity period of the first certificate in a file, in days; 0 if there is none."""
+    return sum(max(round((one.not_after - one.not_before) / SECONDS_PER_DAY), 1) for one in _certificates(path)[:1])
 
 
 def _beside(path: str, pattern: str) -> list[str]:

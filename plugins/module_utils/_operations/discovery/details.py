@@ -16,36 +16,47 @@ import typing as t
 
 from ..._core.config.flags import known_to, supported_version
 from ..._core.config.sources import CONFIG_FILE
-from ..._core.discovery import units
+from ..._core.discovery.contents import Contents, contents_of, drop_in_directives
+from ..._core.discovery.files import Files
 from ..._core.discovery.instance import STATIC_POD, Instance, host_of, urls_of
 from ..._core.discovery.origins import PASSWORD_FILE
+from ..._core.discovery.overrides import overriding_drop_ins
 from ..._core.discovery.pods import is_api_server_of
+from ..._core.discovery.units import Unit
 from ..host.data_dir import has_stored_keys, inspect_data_dir
 from ..host.local_address import is_local
 from ..host.offline import read_database
 from ..host.service import Runner, binary_version
 from ..service.static_pod import kubelet_runs
-from .configuration import manifests, read_text
+from .configuration import manifests
 from .credentials import client_files, describe_ca
+from .host_files import read_text
+from .schedule import backup_schedule
 
 Data = t.Dict[str, t.Any]
 
 
-def describe(instance: Instance, preferred_dir: str, run: Runner) -> Data:
-    """See the return values of member_discovery_info."""
-    settings, urls = instance.settings, urls_of(instance.settings)
+def describe(instance: Instance, preferred_dir: str, run: Runner, files: Files) -> Data:
+    """See the return values of member_discovery_info. An instance with a problem has only its directories."""
     database = read_database(instance.data_dir)
-    member_id = inspect_data_dir(instance.data_dir, settings.get("wal-dir", "")).member_id
-    stored = [one.peer_urls for one in (database.members if database else None) or () if one.member_id == member_id]
+    member_id = inspect_data_dir(instance.data_dir, instance.settings.get("wal-dir", "")).member_id
+    stored = [one for one in (database.members if database else None) or () if one.member_id == member_id]
+    for member in stored if instance.problem else ():
+        recorded = {"name": member.name, "initial-advertise-peer-urls": ",".join(member.peer_urls)}
+        recorded["advertise-client-urls"] = ",".join(member.client_urls)
+        instance.settings.update({name: value for name, value in recorded.items() if value})
+    settings, urls = instance.settings, urls_of(instance.settings)
     password_file = os.path.join(os.path.dirname(settings.get(CONFIG_FILE, "")), PASSWORD_FILE)
     # A wrapper script might start the member when it is asked for its version.
-    binary = instance.binary if instance.unit and read_text(instance.binary).startswith("\x7fELF") else ""
+    binary = instance.binary if instance.unit and read_text(instance.binary, 4) == "\x7fELF" else ""
     version = supported_version(binary_version(run, binary)) if binary else None
-    known = known_to(version)
+    known, unit = known_to(version), instance.unit or Unit("")
+    has_contents = instance.unit and not instance.problem
+    contents = contents_of(instance, unit, files, known if version else None) if has_contents else Contents()
     return {
         # etcd ignores the variables and keys of flags that its version lacks.
         "settings": {name: value for name, value in settings.items() if name in known},
-        "peer_urls": _peer_urls(instance, list(stored[0]) if stored else []),
+        "peer_urls": _peer_urls(instance, list(stored[0].peer_urls) if stored else []),
         "binary": binary,
         "uid": instance.uid,
         "has_keys": has_stored_keys(instance.data_dir),
@@ -54,12 +65,25 @@ def describe(instance: Instance, preferred_dir: str, run: Runner) -> Data:
         "client": client_files(instance, preferred_dir),
         "cas": {"ca": describe_ca(settings, ""), "peer-ca": describe_ca(settings, "peer-")},
         "next_settings": {name: value for name, value in instance.next_settings.items() if name in known},
+        "start_problem": instance.start_problem,
+        "companions": list(instance.companions),
         "shares_wal_parent": _has_neighbors(settings.get("wal-dir", "")),
         "lacks_kubelet": instance.kind == STATIC_POD and not kubelet_runs(),
         "api_servers": [
             path for path, file in manifests().items() if is_api_server_of(read_text(file), urls["listen_client_urls"])
         ],
-        **_unit(instance.unit or units.Unit("")),
+        "files": [unit.path, *(path for one in unit.environment_files for path in files.glob(one.lstrip("-")))]
+        if unit.path
+        else [],
+        "directives": list(map(list, contents.directives)),
+        "variables": dict(contents.variables),
+        "losses": list(map(list, contents.losses)),
+        "unused": list(contents.unused),
+        "drop_ins": list(unit.drop_ins),
+        "drop_in_keys": sorted({one.key for one in drop_in_directives(unit)}),
+        "overriding_drop_ins": overriding_drop_ins(unit),
+        "schedule": backup_schedule(unit.name),
+        **_account(instance, unit),
     }
 
 
@@ -83,15 +107,12 @@ def _has_neighbors(wal_dir: str) -> bool:
     return os.path.isdir(parent) and not all(map(own.fullmatch, os.listdir(parent)))
 
 
-def _unit(unit: units.Unit) -> Data:
-    user, group = unit.user or "root", unit.group
+def _account(instance: Instance, unit: Unit) -> Data:
+    """A launcher may have changed the user. A container may have users that the host lacks."""
+    is_switched = instance.unit and instance.uid and not instance.image
+    user, group = str(instance.uid) if is_switched else unit.user or "root", unit.group
     with contextlib.suppress(KeyError):
-        group = group or grp.getgrgid(pwd.getpwnam(user).pw_gid).gr_name
-    return {
-        "user": user,
-        "group": group or user,
-        "files": list(unit.files),
-        "unit_settings": units.portable_settings(unit),
-        "hooks": units.hooks(unit),
-        "overriding_drop_ins": units.overriding_drop_ins(unit),
-    }
+        account = pwd.getpwuid(int(user)) if user.isdecimal() else pwd.getpwnam(user)
+        user, group = account.pw_name, group or str(account.pw_gid)
+        group = grp.getgrgid(int(group)).gr_name if group.isdecimal() else group
+    return {"user": user, "group": group or user}

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Finds the etcd processes in the host's network."""
+"""Finds the etcd processes on the host, and their containers."""
 
 from __future__ import annotations
 
@@ -12,11 +12,15 @@ import os
 import re
 import typing as t
 
-from ..._core.discovery.instance import Process
+from ..._core.config.sources import process_settings
+from ..._core.discovery.containers import ENGINES, Container, is_engine
+from ..._core.discovery.evidence import Neighbor, Process
 from ..._core.discovery.launch import Launch, is_server
 from ..._core.discovery.mounts import host_directories
-from ..host.service import command_line, environment, read_proc
+from ..host.service import Runner, command_line, environment, read_proc
 from ..host.throwaway import UNREACHABLE_URL
+
+_ENGINE_SECONDS = "10"
 
 
 def pids_of(accepts: t.Callable[[t.Sequence[str]], bool]) -> list[int]:
@@ -29,21 +33,45 @@ def pids_of(accepts: t.Callable[[t.Sequence[str]], bool]) -> list[int]:
     return found
 
 
-def etcd_processes() -> list[Process]:
-    """Omits processes that exit meanwhile or cannot be inspected, and the collection's own temporary ones."""
+def all_processes() -> list[Neighbor]:
+    """Omits kernel threads, and processes that exit meanwhile."""
     found = []
-    for pid in pids_of(is_server):
+    for pid in map(int, filter(str.isdecimal, os.listdir("/proc"))):
         with contextlib.suppress(OSError):
-            if _link(pid, "ns/net") == os.readlink("/proc/self/ns/net"):
-                found.append(_process(pid))
+            command = tuple(command_line(pid))
+            found += [Neighbor(pid, control_group(pid), command)] if command else []
+    return found
+
+
+def control_group(pid: int) -> str:
+    """The path in the hierarchy that systemd uses. Raises OSError."""
+    groups = dict(re.findall(r"(?m)^\d+:([^:]*):(.*)$", _text(pid, "cgroup")))
+    return str(groups.get("name=systemd", groups.get("", "")))
+
+
+def etcd_processes(processes: t.Iterable[Neighbor]) -> list[Process]:
+    """Omits processes that exit meanwhile, and the collection's own temporary ones."""
+    found = []
+    for one in (one for one in processes if is_server(one.command)):
+        try:
+            found.append(_process(one))
+        except (FileNotFoundError, ProcessLookupError):
+            continue
+        except OSError as error:
+            found.append(Process(one.pid, group=one.group, problem=f"its process cannot be read: {error.strerror}"))
     return [one for one in found if one.launch.environment.get("HTTP_PROXY") != UNREACHABLE_URL]
 
 
-def owner_of(path: str) -> int:
-    """The user ID of a file; that of root if it cannot be found."""
-    with contextlib.suppress(OSError):
-        return os.stat(path).st_uid
-    return 0
+def with_container(process: Process, programs: t.Iterable[str], run: Runner) -> Process:
+    """Asks the engines among `programs`, which the host's units run, for the name and the image of the container."""
+    engines = {program.rpartition("/")[2] for program in programs if is_engine(program)}
+    for container_id in re.findall("[0-9a-f]{64}", process.group)[-1:]:
+        for engine in (one for one in ENGINES if one in engines):
+            inspect = ["container", "inspect", "--format={{.Name}} {{.Config.Image}}", container_id]
+            code, output, _errors = run(["timeout", _ENGINE_SECONDS, engine, *inspect])
+            if code == 0 and len(output.split()) == 2:
+                return process._replace(container=Container(container_id, *output.lstrip("/").split()))
+    return process
 
 
 def database_holder(data_dir: str) -> int:
@@ -66,17 +94,30 @@ def _has_open(pid: int, file: os.stat_result) -> bool:
     return read_proc(pid, search)
 
 
-def _process(pid: int) -> Process:
+def _process(found: Neighbor) -> Process:
+    pid = found.pid
     mounts = host_directories(_text(pid, "mountinfo"), _text(os.getpid(), "mountinfo"))
-    launch = Launch(tuple(command_line(pid)[1:]), environment(pid), _link(pid, "cwd"), mounts)
+    launch = Launch(found.command[1:], environment(pid), _link(pid, "cwd"), mounts)
+    database = _open_data_dir(pid) if "config-file" in process_settings(launch.arguments, launch.environment) else ""
     return Process(
         pid,
-        parent=int(_text(pid, "stat").rpartition(")")[2].split()[1]),
         uid=int(re.findall(r"(?m)^Uid:\s*(\d+)", _text(pid, "status"))[0]),
-        service="".join(re.findall(r"(?m)([^/]+[.]service)$", _text(pid, "cgroup"))[:1]),
+        group=found.group,
         binary=launch.host_path(re.sub(r" \(deleted\)$", "", _link(pid, "exe"))),
         launch=launch,
+        data_dir=database and launch.host_path(database),
+        shares_network=_link(pid, "ns/net") == os.readlink("/proc/self/ns/net"),
     )
+
+
+def _open_data_dir(pid: int) -> str:
+    """The data directory whose database the process has open; empty if there is none yet."""
+    for descriptor in read_proc(pid, lambda: os.listdir(f"/proc/{pid}/fd")):
+        with contextlib.suppress(FileNotFoundError):
+            found = re.fullmatch(r"(.*)/member/snap/db( [(]deleted[)])?", _link(pid, f"fd/{descriptor}"))
+            if found:
+                return found[1]
+    return ""
 
 
 def _link(pid: int, name: str) -> str:

@@ -13,15 +13,17 @@ import shutil
 import typing as t
 
 from ..._client.errors import PREFLIGHT_FAILED, EtcdError
+from ..._core.discovery.containers import ENGINES
 from ..discovery.processes import database_holder
 from .service import Runner, open_binary
 
 _SEARCH_PATH = ("usr/local/bin", "usr/bin", "bin")
+_CONTAINER = "quorum-etcd-binary"
 _CTR = ("ctr", "--namespace", "k8s.io", "images")
 
 
 def copy_binary(run: Runner, image: str, data_dir: str, dest: str) -> None:
-    """Reads it from the running member, or else from containerd's image store. Raises EtcdError."""
+    """Reads it from the running member, or else from a local image store. Raises EtcdError."""
     try:
         _copy(run, image, data_dir, dest)
     except OSError as error:
@@ -36,13 +38,44 @@ def _copy(run: Runner, image: str, data_dir: str, dest: str) -> None:
         try:
             source = stack.enter_context(open_binary(database_holder(data_dir)))
         except FileNotFoundError:
-            source = stack.enter_context(_in_image(run, image, os.path.join(directory, "image")))
+            engine = next((one for one in ENGINES if run([one, "image", "inspect", "--", image])[0] == 0), "")
+            path = os.path.join(directory, "image")
+            source = stack.enter_context(
+                _in_engine(run, engine, image, path) if engine else _in_image(run, image, path)
+            )
         with open(f"{dest}.new", "wb") as copy:
             shutil.copyfileobj(source, copy)
             os.fchmod(copy.fileno(), 0o755)
             copy.flush()
             os.fsync(copy.fileno())
     os.rename(f"{dest}.new", dest)
+
+
+@contextlib.contextmanager
+def _in_engine(run: Runner, engine: str, image: str, path: str) -> t.Iterator[t.BinaryIO]:
+    """Copies it from a container that is never started."""
+    remove = [engine, "rm", "--volumes", _CONTAINER]
+    # A killed run may have left it.
+    run(remove)
+    try:
+        errors = run([engine, "create", f"--name={_CONTAINER}", "--", image, "etcd"])[2]
+        if all(run([engine, "cp", f"{_CONTAINER}:/{one}/etcd", path])[0] for one in _SEARCH_PATH):
+            raise _unreadable(image, errors)
+        with open(path, "rb") as file:
+            yield file
+    finally:
+        run(remove)
+        with contextlib.suppress(FileNotFoundError):
+            os.unlink(path)
+
+
+def _unreadable(image: str, errors: str) -> EtcdError:
+    return EtcdError(
+        PREFLIGHT_FAILED,
+        f"etcd is not running, and its binary cannot be read from the image {image}: "
+        f"{errors.strip() or 'the image has none'}",
+        next_step="Install the same etcd version on the host, and set etcd_cluster_program_dir.",
+    )
 
 
 @contextlib.contextmanager
@@ -59,12 +92,7 @@ def _in_image(run: Runner, image: str, mount: str) -> t.Iterator[t.BinaryIO]:
         code, _output, errors = run([*_CTR, "mount", image, mount])
         paths = [path for path in (os.path.join(mount, one, "etcd") for one in _SEARCH_PATH) if os.path.isfile(path)]
         if code or not paths:
-            raise EtcdError(
-                PREFLIGHT_FAILED,
-                f"etcd is not running, and its binary cannot be read from the image {image}: "
-                f"{errors.strip() or 'the image has none'}",
-                next_step="Install the same etcd version on the host, and set etcd_cluster_program_dir.",
-            )
+            raise _unreadable(image, errors)
         with open(paths[0], "rb") as file:
             yield file
     finally:

@@ -12,6 +12,7 @@ import os
 import typing as t
 from dataclasses import dataclass
 
+from ..._core.config.architecture import UNSUPPORTED_ARCH
 from ..._core.config.environment import environment_of
 from ..._core.config.sources import parse_environment_file, process_settings
 from .data_dir import wal_directory
@@ -88,7 +89,11 @@ def outdated(pid: int, wanted: t.Mapping[str, str]) -> list[str]:
     except FileNotFoundError:
         return []  # the process has exited, and will start with the current settings
     current = {name: value for name, value in entries.items() if name.startswith(_PREFIXES)}
-    names = {name for name in {*current, *wanted} - _FIRST_START_ONLY if current.get(name) != wanted.get(name)}
+    names = {
+        name
+        for name in {*current, *wanted} - _FIRST_START_ONLY - {UNSUPPORTED_ARCH}
+        if current.get(name) != wanted.get(name)
+    }
     return sorted(names) + (["etcd"] if replaced_binary(pid) else [])
 
 

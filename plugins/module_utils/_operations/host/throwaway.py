@@ -15,6 +15,8 @@ import subprocess
 import time
 import typing as t
 
+from ..._core.config.architecture import architecture_environment
+
 # Nothing listens here. As the proxy, it keeps etcd from contacting the members that its data directory lists.
 UNREACHABLE_URL = "http://127.0.0.1:1"
 _PR_SET_PDEATHSIG = 1
@@ -80,6 +82,7 @@ def running(
                 cwd=directory,
                 env={
                     "PATH": os.environ.get("PATH", ""),
+                    **architecture_environment(os.uname().machine),
                     **environment,
                     "HTTP_PROXY": UNREACHABLE_URL,
                     "HTTPS_PROXY": UNREACHABLE_URL,

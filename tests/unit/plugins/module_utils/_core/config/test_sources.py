@@ -6,11 +6,13 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.config.flags import FLAGS
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.sources import (
     changed_settings,
     file_settings,
     parse_environment_file,
     process_settings,
+    settings_not_in_effect,
 )
 
 
@@ -55,7 +57,26 @@ def test_a_configuration_file_is_converted_to_flags():
         "peer-key-file": "/k",
         "peer-cert-allowed-cn": "a,b",
     }
-    assert file_settings("text") == file_settings(None) == {}
+
+
+def test_a_key_that_is_not_a_flag_in_a_file_keeps_a_name_of_its_own():
+    document = {"Client-Transport-Security": {"allowed-cn": ["app"], "Key-File": "/k"}, "cert-file": "/ignored"}
+    assert set(file_settings(document)) & set(FLAGS) == {"key-file"}
+    assert len(file_settings(document)) == 3
+
+
+@pytest.mark.parametrize(
+    ("arguments", "environment", "expected"),
+    [
+        ([], {"ETCD_LOG_LEVEL": "debug", "ETCD_INITIAL_CLUSTER_STATE": "new"}, []),
+        ([], {"ETCD_MAX_WALS": "9"}, ["max-wals"]),
+        (["--max-wals=9"], {}, ["max-wals"]),
+        ([], {"ETCD_CONFIG_FILE": "/c"}, ["config-file"]),
+    ],
+)
+def test_a_process_may_not_run_with_its_settings_file(arguments, environment, expected):
+    wanted = {"ETCD_MAX_WALS": "3", "ETCD_INITIAL_CLUSTER_STATE": "existing", "QUORUM_ETCD_TRUST": "1"}
+    assert settings_not_in_effect(wanted, arguments, {**wanted, **environment}) == expected
 
 
 @pytest.mark.parametrize(

@@ -6,9 +6,11 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery import pods, units
+from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery import pods
+from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.containers import Container
+from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.evidence import Neighbor, Process
 from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.instance import (
-    Process,
+    Host,
     find_instances,
     reachable_urls,
     urls_of,
@@ -21,24 +23,24 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.launch
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.mounts import host_directories
 from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.origins import DISTRIBUTIONS, key_paths
+from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.units import Unit, directives_of, parse_units
 
-FILES = {
-    "/lib/etcd.service": "[Unit]\nAfter=network.target data.mount\n[Service]\nLimitNOFILE=9\nExecStartPre=/bin/true\n",
-    "/etc/default/etcd": 'ETCD_NAME=from-file\nARGS="--snapshot-count 5"\nGOMAXPROCS=2\n',
-    "/etc/limits.conf": "[Service]\nMemoryMax=1G\n",
-    "/etc/override.conf": "[Service]\nExecStart=\nExecStart=/usr/bin/etcd\n",
-}
+from tests.unit.plugins.module_utils._core.discovery.files import FakeFiles
+
+GROUP = "/system.slice/etcd.service"
+OPAQUE = {"/run.sh": "#!/bin/sh\nif true; then /usr/bin/etcd --data-dir $(pwd); fi"}
 SHOWN = """\
 Id=etcd.service
 LoadState=loaded
 UnitFileState=enabled
 MainPID=0
-ExecStart={ path=/usr/bin/etcd ; argv[]=COMMAND ; ignore_errors=no ; pid=0 }
-Environment=ETCD_NAME=from-unit "ETCD_DATA_DIR=my data"
-EnvironmentFiles=/etc/default/etcd (ignore_errors=yes)
+ExecStart={ path=/usr/bin/etcd ; argv[]=kv $ARGS ; ignore_errors=no ; pid=0 }
+Environment=ETCD_NAME=from-unit "ETCD_DATA_DIR=my \\"data\\""
+EnvironmentFiles=/etc/default/etcd (ignore_errors=no)
+EnvironmentFiles=/etc/absent (ignore_errors=yes)
+BindPaths=/disk:/srv:rbind /same
 WorkingDirectory=/srv
 FragmentPath=/lib/etcd.service
-DropInPaths=/etc/limits.conf /etc/override.conf
 User=etcd
 """
 MANIFEST = {
@@ -64,22 +66,19 @@ MANIFEST = {
         ],
     }
 }
-POD = {"/manifests/etcd.yaml": (pods.etcd_pod(MANIFEST), True)}
+POD = {"manifests": {"/m/etcd.yaml": "/m/etcd.yaml"}, "files": {"/m/etcd.yaml": MANIFEST}}
 
 
-def unit(command="/usr/bin/etcd $ARGS", **fields):
-    (found,) = units.parse_units(SHOWN.replace("COMMAND", command), lambda path: FILES.get(path, ""))
-    return found._replace(**fields)
+def unit(command="/usr/bin/etcd --data-dir=/next", **fields):
+    return Unit(**{"name": "etcd", "command": command, "control_group": GROUP, **fields})
 
 
-def process(*arguments, pid=7, parent=1, uid=0):
-    return Process(pid, parent, uid, "", "/opt/etcd", Launch(arguments))
+def process(*arguments, **fields):
+    return Process(**{"pid": 7, "binary": "/opt/etcd", "launch": Launch(arguments), **fields})
 
 
-def instances(processes=(), known=(), manifests=None, embedded=None):
-    return find_instances(
-        processes, known, manifests or {}, embedded or {}, lambda _path: {"name": "from-yaml"}, lambda _path: 99
-    )
+def instances(processes=(), units=(), files=None, service="", **host):
+    return find_instances(Host(processes, units, **host), FakeFiles(files or {}), service)
 
 
 @pytest.mark.parametrize(
@@ -121,53 +120,139 @@ def test_container_paths_are_resolved_through_the_mount_tables():
     assert launch.host_path("/var/lib/etcd-events") == "/var/lib/etcd-events"
 
 
-@pytest.mark.parametrize("command", ["/usr/bin/etcd $ARGS", "/bin/bash -c GOMAXPROCS=$(nproc) /usr/bin/etcd ${ARGS}"])
-def test_a_stopped_unit_gives_the_settings_of_its_next_start(command):
-    (found,) = instances(known=[unit(command)])
-    assert found.settings == {"name": "from-file", "data-dir": "/srv/my data", "snapshot-count": "5"}
+def test_a_stopped_unit_gives_the_settings_of_its_next_start():
+    files = {"/etc/default/etcd": 'ETCD_NAME=from-file\nARGS="--snapshot-count 5"\n'}
+    (found,) = instances(units=parse_units(SHOWN, lambda _path: ""), files=files)
+    assert found.settings == {"name": "from-file", "data-dir": '/disk/my "data"', "snapshot-count": "5"}
     assert (found.kind, found.name, found.binary, found.is_running) == ("systemd", "etcd", "/usr/bin/etcd", False)
-    assert not found.unit.is_managed
 
 
 def test_an_alias_or_a_masked_unit_is_no_further_instance():
-    assert len(units.parse_units(f"{SHOWN}\n{SHOWN}\nId=other.service\nLoadState=masked\n", lambda _path: "")) == 1
+    assert len(parse_units(f"{SHOWN}\n{SHOWN}\nId=other.service\nLoadState=masked\n", lambda _path: "")) == 1
 
 
-def test_limits_and_dependencies_of_a_unit_are_portable():
-    assert units.portable_settings(unit()) == {
-        "LimitNOFILE": "9",
-        "Environment": ["GOMAXPROCS=2"],
-        "Unit": {"After": ["data.mount"]},
-    }
-    assert (units.hooks(unit()), units.overriding_drop_ins(unit())) == (["ExecStartPre"], ["/etc/override.conf"])
+def test_a_unit_file_is_read_with_continuations_and_comments():
+    text = "[Unit]\r\n # A=1\nB = x \\\n; comment\n  y\nnonsense\n[Service]\nC=\\\\\nD=\n"
+    assert directives_of(text) == [("Unit", "B", "x y"), ("Service", "C", "\\\\"), ("Service", "D", "")]
 
 
-@pytest.mark.parametrize("running", [process("--data-dir=/old"), process("--data-dir=/old", pid=8, parent=7)])
+@pytest.mark.parametrize(
+    ("found", "would_not_start"),
+    [
+        (unit(environment_files=("/etc/missing",)), True),
+        (unit(environment_files=("-/etc/unreadable",)), False),
+        (unit(needs_reload=True), True),
+        (unit("/usr/bin/etcd --config-file /missing.yml"), True),
+        (unit("/run.sh"), False),
+        (unit("/usr/bin/envdir /env /usr/bin/etcd"), False),
+        (unit("/opt/kvd --listen-peer-urls http://a:1"), False),
+        (unit("/opt/kvd", environment={"ETCD_DATA_DIR": "/d"}), False),
+        (unit("/usr/bin/docker start -a etcd"), False),
+        (unit("/usr/bin/podman run --rm example.org/etcd:3"), False),
+        (unit("/bin/sh -c while true; do $$BIN/etcd; done"), False),
+        (unit("/usr/bin/docker run -v volume:/d example.org/etcd:3 etcd --data-dir /d"), False),
+    ],
+)
+def test_a_failed_read_never_gives_the_defaults_of_etcd(found, would_not_start):
+    (one,) = instances(units=[found], files={**OPAQUE, "/etc/unreadable": PermissionError})
+    assert (one.settings, bool(one.problem), bool(one.start_problem)) == ({}, True, would_not_start)
+
+
+@pytest.mark.parametrize(
+    "other",
+    [
+        unit("/usr/bin/confd -backend etcdv3 -node http://a:2379"),
+        unit("/usr/bin/confd -backend etcd -node http://a:2379"),
+        unit("/usr/bin/vault server --data-dir /var/lib/etcd"),
+        unit("/usr/bin/journalctl -u etcd -f"),
+        unit("/usr/bin/docker exec etcd etcdctl watch /"),
+        unit("/usr/bin/docker run -v /etc/ssl/etcd:/ssl --link etcd confd -backend etcd -node etcd://a:2379"),
+        unit("/usr/bin/tar -c /var/lib/etcd"),
+        unit("/run.sh", timers=("restore.timer",)),
+        unit("/usr/bin/etcd grpc-proxy start"),
+        unit("/usr/bin/etcd --proxy=on"),
+        unit("/usr/bin/etcd --version", is_job=True),
+        unit("/run.sh", is_job=True),
+        unit("/opt/exporter", environment={"ETCD_DATA_DIR": "/next"}),
+    ],
+)
+def test_a_client_of_etcd_is_no_instance_unless_the_role_would_replace_its_unit(other):
+    units = [unit(name="kv"), other]
+    assert [one.name for one in instances(units=units, files=OPAQUE)] == ["kv"]
+    assert [bool(one.problem) for one in instances(units=units, files=OPAQUE, service="etcd")] == [False, True]
+
+
+@pytest.mark.parametrize("running", [process("--data-dir=/old"), process("--data-dir=/old", pid=8, group=GROUP)])
 def test_a_process_overrides_the_configuration_of_its_unit(running):
     (found,) = instances([running], [unit(pid=7)])
-    assert (found.data_dir, found.next_settings["data-dir"], found.binary) == ("/old", "/srv/my data", "/opt/etcd")
+    assert (found.data_dir, found.next_settings["data-dir"], found.binary) == ("/old", "/next", "/opt/etcd")
 
 
-def test_the_child_of_a_general_supervisor_has_no_unit():
-    cron = units.Unit("cron", pid=7, text="ExecStart=/usr/sbin/cron")
-    (found,) = instances([process("--data-dir=/d", pid=8, parent=7)], [cron])
+@pytest.mark.parametrize("forces", [False, True])
+def test_a_running_process_explains_a_script(forces):
+    commands = {3: "bash", 7: "etcd", 9: "tee"}
+    neighbors = [Neighbor(pid, GROUP, (program,)) for pid, program in commands.items()]
+    script = unit("/run.sh", pid=3, environment={"ETCD_FORCE_NEW_CLUSTER": "true"} if forces else {})
+    (found,) = instances([process("--data-dir=/d", group=GROUP)], [script], OPAQUE, neighbors=neighbors)
+    assert (found.name, found.data_dir, found.problem, found.companions) == ("etcd", "/d", "", ("tee",))
+    assert ("force-new-cluster" in found.next_settings) is forces
+
+
+@pytest.mark.parametrize(
+    ("fields", "group", "host"),
+    [
+        ({"kills_all": False}, GROUP, {}),
+        ({}, GROUP, {"own_group": GROUP}),
+        ({}, GROUP, {"neighbors": [Neighbor(pid, GROUP, ("etcd",)) for pid in (7, 8)]}),
+        ({}, f"{GROUP}/app.slice/inner.service", {}),
+        ({}, f"/docker/1{GROUP}", {}),
+    ],
+)
+def test_the_child_of_a_general_supervisor_has_no_unit(fields, group, host):
+    (found,) = instances([process("--data-dir=/d", group=group)], [unit("/usr/sbin/cron", pid=3, **fields)], **host)
     assert (found.kind, found.binary, found.is_running) == ("none", "", True)
 
 
-def test_a_container_belongs_to_the_running_unit_with_its_data_directory():
-    container = process("--data-dir=/srv/my data")
-    (found,) = instances([container], [unit("/usr/bin/run-container", pid=3)])
-    assert (found.kind, found.binary, found.next_settings) == ("systemd", "", {})
-    assert [one.kind for one in instances([container], [unit()])] == ["systemd", "none"]
+@pytest.mark.parametrize(
+    ("client", "stop_command", "is_linked"),
+    [
+        ("docker run --name=etcd1 image", "", True),
+        ("/usr/bin/podman start -a abcdefabcdef", "", True),
+        ("sleep 1", "/usr/bin/docker stop etcd1", True),
+        ("docker run --name other --link etcd1 image", "", False),
+        ("docker exec etcd1 run", "", False),
+    ],
+)
+def test_a_container_belongs_to_the_unit_that_controls_it(client, stop_command, is_linked):
+    inside = process(container=Container("abcdefabcdef01", "etcd1", "etcd:3"), shares_network=False)
+    owner = unit("/opt/run", pid=3, is_active=True, stop_command=stop_command)
+    found = instances([inside], [owner], neighbors=[Neighbor(3, GROUP, tuple(client.split()))])
+    assert [(one.name, one.image, one.binary) for one in found] == ([("etcd", "etcd:3", "")] if is_linked else [])
+
+
+def test_a_process_belongs_to_the_running_unit_with_its_data_directory():
+    running = process("--data-dir=/next")
+    assert [(one.kind, one.binary) for one in instances([running], [unit(pid=3)])] == [("systemd", "/usr/bin/etcd")]
+    assert [one.kind for one in instances([running], [unit()])] == ["systemd", "none"]
+
+
+@pytest.mark.parametrize(
+    ("running", "is_understood"),
+    [
+        (process("--config-file=/c.yml", data_dir="/d"), True),
+        (process("--config-file=/c.yml", data_dir="/before"), False),
+        (process("--config-file=/deleted.yml"), False),
+        (process(problem="its process cannot be read"), False),
+    ],
+)
+def test_a_running_process_is_not_understood_without_its_configuration(running, is_understood):
+    (found,) = instances([running], [unit(pid=7)], {"/c.yml": {"data-dir": "/d"}})
+    assert (bool(found.settings), not found.problem, found.is_running) == (is_understood, is_understood, True)
 
 
 def test_a_process_of_another_user_cannot_pose_as_a_pod():
     for uid, kinds in ((99, ["static_pod"]), (1000, ["static_pod", "none"])):
-        assert [one.kind for one in instances([process("--data-dir=/data", uid=uid)], manifests=POD)] == kinds
-
-
-def test_the_command_of_a_container_is_not_taken_for_one_on_the_host():
-    assert unit("/usr/bin/docker run --name etcd -v /a:/b image /usr/local/bin/etcd --data-dir=/b").binary == ""
+        assert [one.kind for one in instances([process("--data-dir=/data", uid=uid)], **POD)] == kinds
 
 
 def test_a_proxy_is_no_instance():
@@ -175,20 +260,19 @@ def test_a_proxy_is_no_instance():
 
 
 def test_a_static_pod_has_paths_on_the_host():
-    (stopped,) = instances(manifests=POD)
+    (stopped,) = instances(**POD)
     assert stopped.settings == {"name": "cp1", "data-dir": "/data", "cert-file": "/etc/pki/etcd/server.crt"}
-    (running,) = instances([process("--data-dir=/data")], manifests=POD)
-    assert (running.kind, running.image, running.is_running, stopped.is_running) == (
-        "static_pod",
-        "etcd:3",
-        True,
-        False,
-    )
+    (running,) = instances([process("--data-dir=/data")], **POD)
+    assert (running.kind, running.image) == ("static_pod", "etcd:3")
+    assert (running.is_running, stopped.is_running) == (True, False)
 
 
-@pytest.mark.parametrize("document", [None, "text", {"spec": {"containers": [{"image": "x"}]}}, {"spec": {}}])
-def test_another_or_a_malformed_manifest_has_no_etcd(document):
-    assert pods.etcd_pod(document) is None
+@pytest.mark.parametrize(
+    ("document", "count"), [(None, 1), ("text", 1), ({"spec": {}}, 1), ({"spec": {"containers": [{"image": "x"}]}}, 0)]
+)
+def test_a_malformed_manifest_is_not_understood_and_another_has_no_etcd(document, count):
+    found = instances(manifests=POD["manifests"], files={"/m/etcd.yaml": document})
+    assert [bool(one.problem) for one in found] == [True] * count
 
 
 def test_an_api_server_belongs_to_the_instance_at_its_port():
@@ -209,9 +293,11 @@ def test_a_parked_manifest_keeps_its_name():
 
 
 def test_the_process_of_rke2_belongs_to_its_distribution():
-    (found,) = instances([process(f"--data-dir={DISTRIBUTIONS['RKE2'].data_dir}")], embedded={"RKE2": True})
+    files = {one.config_file: {"name": "from-yaml"} for one in DISTRIBUTIONS.values()}
+    running = process(f"--data-dir={DISTRIBUTIONS['RKE2'].data_dir}")
+    (found,) = instances([running], files=files, embedded={"RKE2": True})
     assert (found.distribution, found.kind) == ("RKE2", "none")
-    assert instances(embedded={"k3s": False})[0].settings["name"] == "from-yaml"
+    assert instances(files=files, embedded={"k3s": False})[0].settings["name"] == "from-yaml"
 
 
 def test_urls_have_etcds_defaults_and_no_sockets_or_wildcards():

@@ -1,0 +1,48 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The access to a host's files that discovery needs, and the errors of a configuration that it cannot read."""
+
+from __future__ import annotations
+
+import typing as t
+
+
+class NotUnderstood(Exception):
+    """The settings of an etcd cannot be determined. The message is the cause."""
+
+
+class WouldNotStart(NotUnderstood):
+    """The next start would fail, or would use a configuration that systemd has not loaded yet."""
+
+
+class Files(t.Protocol):
+    def read(self, path: str) -> str | None:
+        """None if there is no such file. Raises NotUnderstood if it is unreadable."""
+
+    def script(self, path: str) -> str:
+        """The text of a file that starts with `#!`; otherwise empty."""
+
+    def load(self, path: str) -> t.Any:
+        """The parsed YAML file; None if it is missing, unreadable or invalid."""
+
+    def glob(self, pattern: str) -> list[str]: ...
+
+    def is_executable(self, path: str) -> bool: ...
+
+    def is_public(self, path: str) -> bool:
+        """Whether every user may read the file."""
+
+    def owner_of(self, path: str) -> int: ...
+
+    def real_path(self, path: str) -> str: ...
+
+
+def required_text(files: Files, path: str) -> str:
+    """Raises NotUnderstood."""
+    text = files.read(path)
+    if text is None:
+        raise WouldNotStart(f"{path} does not exist")
+    return text

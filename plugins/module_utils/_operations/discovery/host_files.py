@@ -1,0 +1,77 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Reads the host's files for the rules in `_core/discovery`."""
+
+from __future__ import annotations
+
+import contextlib
+import glob
+import os
+import stat
+import typing as t
+
+from ..._core.discovery.files import NotUnderstood
+
+_MAX_BYTES = 1024 * 1024
+
+
+def _read(path: str, size: int = _MAX_BYTES) -> str | None:
+    """None unless it is a regular file. Raises OSError."""
+    try:
+        if not stat.S_ISREG(os.stat(path).st_mode):
+            return None
+    except (FileNotFoundError, NotADirectoryError, ValueError):
+        return None
+    with open(path, "rb") as file:
+        return file.read(size).decode("utf-8-sig", "replace")
+
+
+def read_text(path: str, size: int = _MAX_BYTES) -> str:
+    """The text of a regular file; empty if there is none or it is unreadable."""
+    with contextlib.suppress(OSError):
+        return _read(path, size) or ""
+    return ""
+
+
+class HostFiles:
+    """The controller parses YAML. `unparsed` collects the texts that are not among its `documents` yet."""
+
+    def __init__(self, documents: t.Mapping[str, t.Any]) -> None:
+        self._documents = documents
+        self.unparsed: dict[str, str] = {}
+
+    def read(self, path: str) -> str | None:
+        try:
+            return _read(path)
+        except OSError as error:
+            raise NotUnderstood(f"{path} cannot be read: {error.strerror}") from error
+
+    def script(self, path: str) -> str:
+        is_script = read_text(path, 2) == "#!" if not path.startswith(("/proc/", "/sys/")) else False
+        return read_text(path) if is_script else ""
+
+    def load(self, path: str) -> t.Any:
+        if path not in self._documents:
+            self.unparsed[path] = read_text(path)
+        return self._documents.get(path)
+
+    def glob(self, pattern: str) -> list[str]:
+        return sorted(filter(os.path.isfile, glob.glob(pattern)))
+
+    def is_executable(self, path: str) -> bool:
+        return os.path.isfile(path) and os.access(path, os.X_OK)
+
+    def is_public(self, path: str) -> bool:
+        return os.path.isfile(path) and bool(os.stat(path).st_mode & stat.S_IROTH)
+
+    def owner_of(self, path: str) -> int:
+        """That of root if the file cannot be found."""
+        with contextlib.suppress(OSError):
+            return os.stat(path).st_uid
+        return 0
+
+    def real_path(self, path: str) -> str:
+        return os.path.realpath(path)
