@@ -125,6 +125,13 @@ options:
         type: dict
         default: {}
         version_added: 0.2.0
+      notes:
+        description:
+          - What else changes on the host when its member is stopped or started. The plan lists these lines.
+        type: list
+        elements: str
+        default: []
+        version_added: 0.2.0
       first_start:
         description:
           - The member's bootstrap settings. Only present until the member first becomes ready.

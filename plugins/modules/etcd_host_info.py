@@ -193,6 +193,14 @@ options:
           - The SHA-256 checksum of the private key for O(certificates[].given). Renewal is due if the installed key
             differs.
         type: str
+  trust_files:
+    description:
+      - The CA bundles for clients and for peers, if something else maintains them. A process that was started with
+        other CAs counts as outdated.
+    type: list
+    elements: path
+    default: []
+    version_added: 0.2.0
   raft_files:
     description:
       - Whether to read the Raft snapshots and the WAL for RV(host.raft_files). The run time grows with the number of
@@ -536,6 +544,19 @@ service:
       type: bool
       returned: always
       sample: false
+    dependents:
+      description: The active units that systemd stops together with the service, and those that a run has stopped so.
+      type: list
+      elements: str
+      returned: always
+      sample: [patroni.service]
+      version_added: 0.2.0
+    dependents_recorded:
+      description: Whether a run has stopped the service and has not started its dependents again.
+      type: bool
+      returned: always
+      sample: false
+      version_added: 0.2.0
     sandboxing:
       description: Whether systemd can filter a service's system calls. This is not possible in unprivileged containers.
       type: bool
@@ -547,6 +568,12 @@ service:
       type: dict
       returned: always
       sample: {}
+trust:
+  description: The certificates in each of O(trust_files), and their digest. V(null) without that option.
+  type: dict
+  returned: success
+  sample: {bundles: [], mark: 5d1c8b7f3a20e946}
+  version_added: 0.2.0
 system:
   description: Accounts and packages of the host.
   type: dict
@@ -755,6 +782,7 @@ def main() -> None:
                 "options": CERTIFICATES,
                 "mutually_exclusive": [("ca", "authority")],
             },
+            "trust_files": {"type": "list", "elements": "path", "default": [], **VERBATIM},
             "raft_files": {"type": "bool", "default": False},
             "expiry_files": {"type": "list", "elements": "path", "default": [], **VERBATIM},
             "expires_within_days": {"type": "float", "default": 30.0},

@@ -55,6 +55,13 @@ options:
     description:
       - The key of O(client_cert).
     type: path
+  copy_tls_files:
+    description:
+      - Whether the temporary etcd gets copies of the certificates and keys. With V(false), O(user) must be able to read
+        the files themselves.
+    type: bool
+    default: true
+    version_added: 0.2.0
   staged:
     description:
       - Maps live paths to the staged files that will replace them. The other options and the settings name live paths.

@@ -31,9 +31,11 @@ options:
     description:
       - V(disabled) also keeps a unit from starting at boot. A stopped pod never does.
       - A unit or manifest that does not exist counts as stopped.
+      - Stopping a unit records the active units that systemd stops with it. V(dependents_recorded) only records them,
+        for example before a reboot. V(dependents_started) starts them again if the unit is active.
     type: str
     required: true
-    choices: [started, stopped, disabled]
+    choices: [started, stopped, disabled, dependents_recorded, dependents_started]
   service:
     description:
       - The name of the systemd unit.
@@ -46,6 +48,7 @@ options:
   data_dir:
     description:
       - The data directory that identifies the pod's etcd process. Without it, the pod is an API server.
+      - For a unit, a stop waits until no process uses this directory.
     type: path
   wait_timeout:
     description:
@@ -72,14 +75,14 @@ diff:
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module.commands import runner_of
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
-from ansible_collections.quorum.etcd.plugins.module_utils._module.member_service import control_service
+from ansible_collections.quorum.etcd.plugins.module_utils._module.member_service import STATES, control_service
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
 
 
 def main() -> None:
     module = EtcdModule(
         argument_spec={
-            "state": {"type": "str", "required": True, "choices": ["started", "stopped", "disabled"]},
+            "state": {"type": "str", "required": True, "choices": STATES},
             "service": {"type": "str", "default": "etcd"},
             "manifest": {"type": "path"},
             "data_dir": {"type": "path"},

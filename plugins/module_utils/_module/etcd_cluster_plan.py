@@ -52,6 +52,7 @@ HOSTS: dict[str, dict[str, t.Any]] = {
     "running": {"type": "bool", "required": True},
     "outdated": {"type": "list", "elements": "str", "default": []},
     "changes": {"type": "dict", "default": {}},
+    "notes": {"type": "list", "elements": "str", "default": [], **VERBATIM},
     "past": {
         "type": "dict",
         "options": {
@@ -185,6 +186,7 @@ def host_of(found: t.Mapping[str, t.Any]) -> Host:
         raft_files=_raft_files(found["raft_files"]) if found["raft_files"] else None,
         release=found["release"] or "",
         changes=tuple(SettingChange(flag, *values) for flag, values in (found.get("changes") or {}).items()),
+        notes=tuple(found.get("notes") or ()),
     )
 
 

@@ -18,6 +18,11 @@ from .._core.config.sources import changed_settings, process_settings
 from .._core.discovery.instance import NONE, STATIC_POD, SYSTEMD
 from .._core.state.hosts import DATA
 from .._core.state.model import hex_id
+from .._core.tls.trust import TRUST_MARK, bundle_digest
+from .._formats.pem import certificates_only
+from .._operations.cluster.exceptions import Refused
+from .._operations.discovery.host_files import read_text
+from .._operations.discovery.schedule import is_role_file
 from .._operations.host.data_dir import has_wal, inspect_data_dir, is_in_use, wal_directory
 from .._operations.host.file_facts import CertificateSpec, certificate_due, checksum, expiring, is_usable, text_of
 from .._operations.host.host_files import access_of
@@ -36,6 +41,7 @@ from .._operations.host.service import (
     read_environment_file,
 )
 from .._operations.host.system_facts import has_group, has_user, packages_not_held
+from .._operations.service.dependents import active_dependents, record_path, recorded_dependents
 from .._operations.service.supervisor import supervisor_of
 from .arguments import VERBATIM
 from .deprecation import DEPRECATED
@@ -69,11 +75,14 @@ def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
     service = _service(params, run)
     # The environment of another tool's process says nothing about the role's settings.
     pid = 0 if params["supervisor"] else service.pid
-    is_running = service.state == _RUNNING or bool(service.pid)
+    # A unit that has started a container may have no process of its own.
+    is_running = bool(service.pid) or (bool(params["supervisor"]) and is_in_use(params["data_dir"]))
     told = read_environment_file(params["first_start_file"]) if params["first_start_file"] else {}
     # The program of this release is what a restart starts, whatever runs now.
     release = binary_version(run, params["program"])
-    wanted = {**environment_of(params["settings"], release), **params["environment"]}
+    bundles = [certificates_only(read_text(path)) for path in params["trust_files"]]
+    marks = {TRUST_MARK: bundle_digest(bundles)} if bundles else {}
+    wanted = {**environment_of(params["settings"], release), **params["environment"], **marks}
     return {
         "changed": False,
         "host": {
@@ -96,7 +105,9 @@ def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
             "need_daemon_reload": service.needs_reload,
             "sandboxing": can_sandbox(),
             "marks": marker_variables(pid) if pid else {},
+            **_dependents(params, run),
         },
+        "trust": {"bundles": bundles, "mark": marks[TRUST_MARK]} if bundles else None,
         "system": {
             "user": bool(params["system_user"]) and has_user(params["system_user"]),
             "group": bool(params["system_group"]) and has_group(params["system_group"]),
@@ -122,6 +133,17 @@ def _service(params: t.Mapping[str, t.Any], run: Runner) -> Service:
         return Service(state=_RUNNING if is_in_use(params["data_dir"]) else "inactive")
     manifest = None if supervisor["kind"] == SYSTEMD else supervisor["name"]
     return supervisor_of(run, supervisor["name"], manifest, params["data_dir"]).find()
+
+
+def _dependents(params: t.Mapping[str, t.Any], run: Runner) -> Result:
+    supervisor = params["supervisor"] or {"kind": SYSTEMD, "name": params["service"]}
+    if supervisor["kind"] != SYSTEMD:
+        return {"dependents": [], "dependents_recorded": False}
+    units = set(active_dependents(run, supervisor["name"]))
+    # The task that starts them reports a damaged record.
+    with contextlib.suppress(Refused):
+        units.update(recorded_dependents(supervisor["name"]))
+    return {"dependents": sorted(units), "dependents_recorded": os.path.exists(record_path(supervisor["name"]))}
 
 
 def _changes(params: t.Mapping[str, t.Any], pid: int, release: str) -> Result:
@@ -160,7 +182,7 @@ def _expiring(params: t.Mapping[str, t.Any], path: str) -> list[Result]:
 
 
 def _backups(params: t.Mapping[str, t.Any], run: Runner) -> Result | None:
-    if not os.path.exists(params["backup_timer"]):
+    if not is_role_file(params["backup_timer"]):
         return None
     # Only here: few hosts take backups by themselves.
     from .._operations.backup.scheduled_backups import find_schedule  # pylint: disable=import-outside-toplevel

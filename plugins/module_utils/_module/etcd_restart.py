@@ -10,6 +10,7 @@ from __future__ import annotations
 import contextlib
 import typing as t
 
+from .._client.errors import EtcdError
 from .._core.member.identity import Identity
 from .._core.member.plan import STOPPABLE, Goal
 from .._operations.cluster.endpoint_pool import EndpointPool
@@ -17,6 +18,7 @@ from .._operations.cluster.exceptions import ApplyFailed
 from .._operations.host.data_dir import inspect_data_dir
 from .._operations.member.restart import Timeouts, restart, roll_back, running_member
 from .._operations.service.activation import Activation
+from .._operations.service.dependents import start_dependents
 from .._operations.service.staged_files import STAGED, Change
 from .._operations.service.supervisor import supervisor_of
 from .arguments import connection_of
@@ -38,11 +40,12 @@ def restart_member(module: AnsibleModule) -> Result:
 
     data_dir = params["data_dir"]
     awaits_return, check_mode = params["wait_for_return"], module.check_mode
+    member_id = inspect_data_dir(data_dir).member_id if data_dir else 0
     goal = Goal(
         STOPPABLE,
         Identity(params["name"]),
         accept=frozenset(params["accept"]),
-        local_member_id=inspect_data_dir(data_dir).member_id if data_dir else running_member(run, unit),
+        local_member_id=member_id or (0 if params["manifest"] else running_member(run, unit)),
     )
     with EndpointPool(connection_of(params)) as pool, contextlib.ExitStack() as stack:
         change = Change("", unit)
@@ -58,16 +61,21 @@ def restart_member(module: AnsibleModule) -> Result:
                 change = stack.enter_context(opened(module, params["change_record"]))
             activation().activate(member.peer_urls)
             supervisor_of(run, unit, params["manifest"], data_dir).restart(patience.wait_timeout)
-            activation().verify_listeners()
+            activation().verify_start()
 
         try:
             outcome, seconds = restart(pool, goal, restart_own_unit, awaits_return, patience, check_mode)
         except ApplyFailed as stop:
             if change.phase != STAGED:
                 stop.cause = roll_back(pool, goal, stop, activation(), patience)
+                with contextlib.suppress(EtcdError):
+                    start_dependents(run, unit, patience.wait_timeout)
             raise
         if awaits_return:
             change.commit()
+    # Before the next member stops, so that its dependents are not down on two hosts at once.
+    if awaits_return and not check_mode and not params["manifest"]:
+        start_dependents(run, unit, patience.wait_timeout)
     member = outcome.target
     status = outcome.after.status_of(member.member_id) if member and awaits_return and not check_mode else None
     return {**outcome_data(outcome, check_mode), "version": status.version if status else None, "seconds": seconds}

@@ -29,6 +29,7 @@ OPTIONS: dict[str, t.Any] = {
     "settings_file": {"type": "path"},
     "client_cert": {"type": "path"},
     "client_key": {"type": "path", "no_log": False},
+    "copy_tls_files": {"type": "bool", "default": True},
     "staged": {"type": "dict", "default": {}},
     "service": {"type": "str"},
     "unit": {"type": "str"},
@@ -70,7 +71,9 @@ def _run_checks(params: t.Mapping[str, t.Any], run: Runner) -> list[str]:
         check_changed_quota(settings, service_pid(), [path.lstrip("-") for path in files])
         check_ports(settings, service_pid)
     if params["program"]:
-        options = {name: params[name] for name in ("program", "user", "group", "client_cert", "client_key")}
+        options = {
+            name: params[name] for name in ("program", "user", "group", "client_cert", "client_key", "copy_tls_files")
+        }
         # The live text contributes the drop-ins.
         candidate = Candidate(settings=settings, staged=staged, unit=f"{live}\n{unit}", **options)
         warnings += run_trial(candidate, params["wait_timeout"])

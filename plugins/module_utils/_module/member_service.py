@@ -11,13 +11,19 @@ import typing as t
 
 from .._client.errors import RESTART_FAILED, EtcdError
 from .._operations.host.service import Runner
+from .._operations.service.dependents import record_dependents, start_dependents, stopped_dependents
 from .._operations.service.supervisor import supervisor_of
 from .results import Result
+
+_RECORDED, _RESUMED = "dependents_recorded", "dependents_started"
+STATES = ["started", "stopped", "disabled", _RECORDED, _RESUMED]
 
 
 def control_service(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Result:
     """Raises EtcdError."""
     name, state, seconds = params["manifest"] or params["service"], params["state"], params["wait_timeout"]
+    if state in (_RECORDED, _RESUMED):
+        return _dependents(params, run, check_mode)
     supervisor = supervisor_of(run, params["service"], params["manifest"], params["data_dir"])
     found = supervisor.find()
     # A unit between two attempts has no process, and neither has a pod.
@@ -35,3 +41,12 @@ def control_service(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool
         raise EtcdError(RESTART_FAILED, message, next_step="Check the path, and run the task with become.") from error
     before = state if not changed else "started" if is_active else "stopped"
     return {"changed": changed, "diff": {"before": f"{name}: {before}\n", "after": f"{name}: {state}\n"}}
+
+
+def _dependents(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Result:
+    service = params["service"]
+    if params["state"] == _RECORDED:
+        return {"changed": not check_mode and bool(record_dependents(run, service))}
+    units = stopped_dependents(run, service) if check_mode else start_dependents(run, service, params["wait_timeout"])
+    before, after = ("".join(f"{unit}: {state}\n" for unit in units) for state in ("stopped", "started"))
+    return {"changed": bool(units), "diff": {"before": before, "after": after}}

@@ -13,7 +13,7 @@ from ..deploy.deployment import BOOTSTRAP, TAKE_SNAPSHOT, WIPE, Deployment
 from ..deploy.move import DOWNGRADE, RESTART, RESTORE, START, Move
 from ..refusals.check_table import checks_text
 from ..rollout.upgrade import UPGRADE
-from ..state.hosts import Host, SettingChange
+from ..state.hosts import Host
 from ..state.model import Cluster, hex_id
 from ..state.quorum import Quorum
 from ..state.steps import ADD_LEARNER, ADD_VOTER, ENABLE_DOWNGRADE, MOVE_LEADER, PROMOTE, REMOVE, UPDATE_PEER_URLS
@@ -102,18 +102,24 @@ def _moves(cluster: Cluster | None, deployment: Deployment, hosts: t.Sequence[Ho
 
 
 def _settings(deployment: Deployment, hosts: t.Sequence[Host]) -> list[str]:
-    """Every setting that changes when a member starts. Hosts with the same change share a line."""
+    """Everything that changes when a member starts. Hosts with the same change share a line."""
     started = {move.name for move in deployment.moves if move.action in (START, RESTART, RESTORE, UPGRADE, DOWNGRADE)}
-    names: dict[SettingChange, list[str]] = {}
-    for host in hosts:
-        for change in host.changes if host.name in started else ():
-            names.setdefault(change, []).append(host.name)
-    lines = [
-        f"    ~ {one.flag}: {one.old or _UNSET} -> {one.new or _UNSET}"
-        + ("" if len(names[one]) == len(hosts) else f"  ({', '.join(names[one])})")
-        for one in sorted(names, key=lambda one: one.flag)
+    affected = [host for host in hosts if host.name in started]
+    changes = sorted(((one, host.name) for host in affected for one in host.changes), key=lambda pair: pair[0].flag)
+    settings = ((f"~ {one.flag}: {one.old or _UNSET} -> {one.new or _UNSET}", name) for one, name in changes)
+    notes = ((note, host.name) for host in affected for note in host.notes)
+    return [*_section("Settings that change:", settings, hosts), *_section("On the hosts:", notes, hosts)]
+
+
+def _section(title: str, lines: t.Iterable[tuple[str, str]], hosts: t.Sequence[Host]) -> list[str]:
+    """`lines` are pairs of a text and the name of a host."""
+    names: dict[str, list[str]] = {}
+    for text, name in lines:
+        names.setdefault(text, []).append(name)
+    shown = [
+        f"    {text}" + ("" if len(some) >= len(hosts) else f"  ({', '.join(some)})") for text, some in names.items()
     ]
-    return ["", "Settings that change:", *lines] if lines else []
+    return ["", title, *shown] if shown else []
 
 
 def _certificates(due: t.Sequence[DueCertificate]) -> list[str]:

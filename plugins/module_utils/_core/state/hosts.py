@@ -119,6 +119,7 @@ class Host:
     is_running: whether the service has a process.
     outdated: the settings that need a restart to take effect.
     changes: the settings that the next start changes.
+    notes: what else changes on the host when its member is stopped or started.
     raft_files: None if they were not read.
     release: the version of the installed binary, which may differ from the running one; empty if none is installed.
     """
@@ -133,6 +134,7 @@ class Host:
     raft_files: RaftFiles | None = None
     release: str = ""
     changes: tuple[SettingChange, ...] = ()
+    notes: tuple[str, ...] = ()
 
     @property
     def awaits_first_start(self) -> bool:

@@ -12,7 +12,6 @@ level while they replace the old ones.
 
 from __future__ import annotations
 
-import hashlib
 import typing as t
 from dataclasses import dataclass, field, replace
 
@@ -22,7 +21,7 @@ from ..state.quorum import Quorum
 from .ca_expiry import CaExpiry, ca_expiry_of, has_expired
 from .expiry import Expiring, expiry_lines
 from .renewal import CA_REPLACED
-from .trust import Chain, Signed, TlsFiles, check_mutual_trust
+from .trust import TRUST_MARK, Chain, Signed, TlsFiles, bundle_digest, check_mutual_trust
 
 CA = "ca"
 PEER_CA = "peer-ca"
@@ -45,10 +44,6 @@ TAKING_OVER = "new_ca_takes_over"
 DUE = "due"
 ALL = "all"
 ROTATE_CA = "ca"
-
-# The environment variable that identifies the CA bundles that a running member was started with.
-TRUST_MARK = "QUORUM_ETCD_TRUST"
-_MARK_LENGTH = 16
 
 
 @dataclass(frozen=True)
@@ -79,11 +74,6 @@ class CaState:
     def trust_mark(self) -> str:
         """A digest that changes when members need a restart to load new bundles; empty without CAs."""
         return bundle_digest(self.bundle(name) for name in CAS) if self.exists else ""
-
-
-def bundle_digest(bundles: t.Iterable[str]) -> str:
-    """The digest of the bundles, which must be in the order of CAS."""
-    return hashlib.sha256("".join(bundles).encode()).hexdigest()[:_MARK_LENGTH]
 
 
 def private_cas(found: t.Mapping[str, str], elsewhere: t.Mapping[str, str] | None = None) -> CaState:

@@ -12,6 +12,7 @@ trusts, and a new bundle must contain the CAs of all certificates in use.
 
 from __future__ import annotations
 
+import hashlib
 import math
 import typing as t
 from dataclasses import dataclass, field
@@ -63,6 +64,10 @@ Chain = t.Tuple[Signed, ...]
 
 # The CA bundle that verifies each of a host's certificates.
 BUNDLE_OF: t.Mapping[str, str] = {"server.crt": "ca.crt", "client.crt": "ca.crt", "peer.crt": "peer-ca.crt"}
+
+# The environment variable that identifies the CA bundles that a running member was started with.
+TRUST_MARK = "QUORUM_ETCD_TRUST"
+_MARK_LENGTH = 16
 
 
 @dataclass(frozen=True)
@@ -157,3 +162,8 @@ def _refuse_bundles(wanted: TlsFiles, installed: TlsFiles, hosts: t.Sequence[Tls
 
 def _untrusted(message: str, next_step: str) -> Refusal:
     return Refusal(codes.UNTRUSTED_CERTIFICATE, message, next_step)
+
+
+def bundle_digest(bundles: t.Iterable[str]) -> str:
+    """The digest of the bundle for clients and that for peers, in this order."""
+    return hashlib.sha256("".join(bundles).encode()).hexdigest()[:_MARK_LENGTH]

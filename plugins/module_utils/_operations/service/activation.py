@@ -15,10 +15,21 @@ import typing as t
 from ..._client.addresses import parse_endpoint
 from ..._client.errors import RESTART_FAILED, ROLLBACK_FAILED, ROLLBACK_UNSAFE, ROLLED_BACK, EtcdError
 from ..._client.tcp import open_tcp
+from ..._core.config.sources import settings_not_in_effect
 from ..._core.rollout import rollback
 from ..._core.service.etcd_log import failure_cause
 from ..host.offline import read_database
-from ..host.service import Runner, binary_version, find_service, open_binary, read_environment_file, replaced_binary
+from ..host.service import (
+    Runner,
+    binary_version,
+    command_line,
+    environment,
+    find_service,
+    open_binary,
+    read_environment_file,
+    replaced_binary,
+)
+from .dependents import record_dependents
 from .staged_files import ACTIVATED, ROLLING_BACK, STAGED, STARTING, Change, previous_path, rejected_path
 from .unit_control import NotReady, log_since, restart_unit, run_job, systemctl
 
@@ -80,11 +91,13 @@ class Activation:
             self._change.discard()
             return False
         verb = "restart" if self.activate(peer_urls) or restart == ALWAYS else "start"
+        record_dependents(self._run, self._unit)
         try:
             if not service.is_enabled:
                 systemctl(self._run, "enable", "--no-reload", self._unit)
             systemctl(self._run, "daemon-reload")
             self._run_until_listening(verb, listen_urls)
+            self._verify_settings()
         except EtcdError as error:
             raise self.handle_failure(error) from error
         return verb == "restart" or not service.pid or not service.is_enabled
@@ -120,10 +133,11 @@ class Activation:
             systemctl(self._run, "daemon-reload")
             self._finish_start()
 
-    def verify_listeners(self) -> None:
-        """Verifies that changed URLs lead to a listener."""
+    def verify_start(self) -> None:
+        """Verifies that the process has the new settings, and that changed URLs lead to a listener."""
         if self._change.phase != STARTING:
             return
+        self._verify_settings()
         for urls in rollback.urls_to_verify(self._change.previous.settings, self._settings()):
             if not any(map(_listens, urls)):
                 raise EtcdError(RESTART_FAILED, f"etcd advertises {', '.join(urls)}, but nothing listens there")
@@ -180,10 +194,25 @@ class Activation:
         change.commit()
         return outcome
 
+    def _verify_settings(self) -> None:
+        """A drop-in can override the settings file, and a configuration file makes etcd ignore it."""
+        pid = find_service(self._run, self._unit).pid
+        wanted = read_environment_file(self._change.settings_file) if self._change.settings_file else {}
+        try:
+            names = settings_not_in_effect(wanted, command_line(pid)[1:], environment(pid)) if wanted and pid else []
+        except FileNotFoundError:
+            return  # it has exited, which the health check reports
+        if names:
+            raise EtcdError(
+                RESTART_FAILED,
+                f"etcd has started with other values than those in {self._change.settings_file}: {', '.join(names)}",
+                next_step=f"Remove what overrides them (systemctl cat {self._unit}), then run this again.",
+            )
+
     def _finish_start(self) -> None:
         try:
             run_job(self._run, "start", self._unit, self._seconds, self._change.previous.time)
-            self.verify_listeners()
+            self.verify_start()
         except EtcdError as error:
             raise self.handle_failure(error) from error
         self._change.commit()

@@ -14,12 +14,14 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import fcntl
+import itertools
 import os
 import shutil
 import stat
 import time
 import typing as t
 
+from ..discovery.schedule import is_role_file
 from ..host.host_files import Access, Directory, File, HostFileProblem, Rename, ensure_files, sync_directory
 from ..host.selinux import restore_contexts
 from ..host.stored_format import StoredFormat
@@ -153,6 +155,8 @@ class Change:
         """Keeps the live files and deletes the previous ones."""
         if not os.path.exists(self.record):
             return
+        for path in self.previous.replaced:
+            _keep_foreign_unit(path)
         self.previous = Previous()
         self.enter(STAGED)
         for path in self.paths:
@@ -206,6 +210,17 @@ def previous_path(path: str) -> str:
 
 def rejected_path(path: str) -> str:
     return f"{path}.rejected"
+
+
+def _keep_foreign_unit(path: str) -> None:
+    """Keeps the previous file if it is a unit that the role did not write. systemd ignores the new name."""
+    previous = previous_path(path)
+    if not (path.endswith(".service") and os.path.lexists(previous)) or is_role_file(previous):
+        return
+    # After an interrupted activation, both names are links to the same file.
+    if not os.path.samestat(os.lstat(previous), os.lstat(path)):
+        names = (f"{path}.replaced{f'.{number}' if number else ''}" for number in itertools.count())
+        os.rename(previous, next(name for name in names if not os.path.lexists(name)))
 
 
 def _known_fields(kind: type, fields: t.Mapping[str, t.Any]) -> dict[str, t.Any]:

@@ -7,10 +7,17 @@
 
 from __future__ import annotations
 
+import time
 import typing as t
 
+from ..._client.errors import RESTART_FAILED, EtcdError
+from ..discovery.processes import database_holder
+from ..host.data_dir import is_in_use
 from ..host.service import Runner, Service, find_service
+from .dependents import record_dependents
 from .unit_control import restart_unit, systemctl
+
+_POLL_SECONDS = 0.1
 
 
 class Supervisor(t.Protocol):
@@ -27,8 +34,10 @@ class Supervisor(t.Protocol):
 
 
 class SystemdUnit:
-    def __init__(self, run: Runner, name: str) -> None:
-        self._run, self._name = run, name
+    """With `data_dir`, it verifies that the process ends, which need not be a child of the unit."""
+
+    def __init__(self, run: Runner, name: str, data_dir: str = "") -> None:
+        self._run, self._name, self._data_dir = run, name, data_dir
 
     def find(self) -> Service:
         return find_service(self._run, self._name)
@@ -39,17 +48,34 @@ class SystemdUnit:
         systemctl(self._run, "start", "--no-block", self._name)
 
     def stop(self, seconds: float, disable: bool = False) -> None:
+        record_dependents(self._run, self._name)
         if disable:
             systemctl(self._run, "disable", self._name)
         systemctl(lambda command: self._run(["timeout", f"{max(seconds, 0.1):g}", *command]), "stop", self._name)
+        deadline = time.monotonic() + seconds
+        while self._data_dir and is_in_use(self._data_dir):
+            if time.monotonic() >= deadline:
+                raise self._survived(f"{seconds:.0f} s after the unit was stopped")
+            time.sleep(_POLL_SECONDS)
 
     def restart(self, seconds: float) -> None:
+        before = database_holder(self._data_dir) if self._data_dir else 0
+        record_dependents(self._run, self._name)
         restart_unit(self._run, self._name, seconds)
+        if before and before == database_holder(self._data_dir):
+            raise self._survived("after the unit was restarted")
+
+    def _survived(self, when: str) -> EtcdError:
+        return EtcdError(
+            RESTART_FAILED,
+            f"the same etcd process still uses {self._data_dir} {when}",
+            next_step=f"Correct ExecStop or KillMode of the unit {self._name}, so that it ends the process.",
+        )
 
 
 def supervisor_of(run: Runner, service: str, manifest: str | None, data_dir: str | None) -> Supervisor:
     if not manifest:
-        return SystemdUnit(run, service)
+        return SystemdUnit(run, service, data_dir or "")
     from .static_pod import StaticPod  # pylint: disable=import-outside-toplevel  # the role's members do not need it
 
     return StaticPod(manifest, data_dir or "")

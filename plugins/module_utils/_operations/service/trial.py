@@ -49,6 +49,7 @@ class Candidate:
     group: str | None = None
     client_cert: str | None = None
     client_key: str | None = None
+    copy_tls_files: bool = True
 
     def file(self, path: str | None) -> str:
         return self.staged.get(path, path) if path else ""
@@ -135,11 +136,12 @@ class _Trial:
         return None
 
     def _copy_tls_files(self, trial: TrialSettings) -> None:
-        """The live keys may still belong to a former service user."""
+        """The live keys may still belong to a former service user. Files that the role does not own are linked."""
+        place = shutil.copyfile if self._candidate.copy_tls_files else os.symlink
         for name in filter(trial.environment.get, TLS_FILES):
             source = self._candidate.file(self._candidate.settings[name])
             try:
-                shutil.copyfile(source, trial.environment[name])
+                place(source, trial.environment[name])
             except OSError as error:
                 raise PreflightFailed(f"cannot read {source}: {error.strerror}", correction([name])) from error
 

@@ -26,6 +26,7 @@ OLD = {"etcd.env": "old", "etcd.service": "old"}
 GOOD = {"etcd.env": "new", "etcd.service": "new", "ca.crt": "new"}
 BAD = {**GOOD, "etcd.service": "bad"}
 SLOW = {**GOOD, "etcd.service": "slow"}
+COPY = "etcd.service.replaced"
 OWNER = (str(os.getuid()), str(os.getgid()))
 
 
@@ -48,7 +49,9 @@ class Host:
 
     @property
     def files(self):
-        return {path.name: path.read_text() for path in self.config.iterdir() if path.name != "change.json.new"}
+        return {
+            path.name: path.read_text() for path in self.config.iterdir() if path.name not in ("change.json.new", COPY)
+        }
 
     def run(self, command):
         if "restart" in command or ("start" in command and self.state == "failed"):
@@ -116,6 +119,7 @@ def test_a_kill_at_any_step_is_resolved(tmp_path, monkeypatch, files, code, end)
             break
         host.resolve()
         assert host.files in (OLD, end), step
+        assert [path.read_text() for path in host.config.glob(COPY)] == ([] if host.files == OLD else ["old"]), step
         assert (host.state, host.runs) == ("active", host.files), step
         assert host.data.stat().st_mode & 0o777 == (0o750 if host.files == OLD else 0o700), step
     assert step > 20

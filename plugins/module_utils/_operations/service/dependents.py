@@ -1,0 +1,111 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The units that systemd stops together with etcd, and does not start with it.
+
+They are recorded on disk before etcd is stopped, so that the next run starts them if this one is killed.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import typing as t
+
+from ..._client.errors import RESTART_FAILED, EtcdError
+from ..discovery.schedule import is_role_file
+from ..host.service import Runner, find_service
+from ..host.stored_format import StoredFormat, field
+
+DIRECTORY = "/var/lib/quorum-etcd"
+# The reverse dependencies along which a stop propagates.
+_DEPENDENCIES = ("RequiredBy", "RequisiteOf", "BoundBy", "ConsistsOf", "PropagatesStopTo")
+_ACTIVE = ("active", "reloading")
+_FORMAT = StoredFormat(
+    "record of dependent units",
+    version=1,
+    if_newer="Finish the run with the collection version that started it.",
+    if_unreadable="Start the units that depend on etcd, then delete the file.",
+)
+
+
+def record_path(service: str) -> str:
+    return f"{DIRECTORY}/{service}.dependents.json"
+
+
+def active_dependents(run: Runner, service: str) -> list[str]:
+    """Also those that depend on it through another unit."""
+    found: dict[str, dict[str, str]] = {}
+    pending = [f"{service}.service"]
+    while pending:
+        found.update(_show(run, pending))
+        named = {name for one in found.values() for key in _DEPENDENCIES for name in one.get(key, "").split()}
+        pending = sorted(named - set(found))
+    return [
+        name
+        for name, one in sorted(found.items())
+        if one.get("ActiveState") in _ACTIVE and name != f"{service}.service"
+        # The role's backup timer starts with its member.
+        if not (name.endswith(".timer") and is_role_file(one["FragmentPath"]))
+    ]
+
+
+def recorded_dependents(service: str) -> list[str]:
+    """Raises Refused."""
+    return _FORMAT.read(record_path(service), lambda fields: list(map(str, field(fields, "units", list)))) or []
+
+
+def record_dependents(run: Runner, service: str) -> list[str]:
+    """Adds the active ones to the record, and returns all that it has. Raises EtcdError, Refused."""
+    units = sorted({*recorded_dependents(service), *active_dependents(run, service)})
+    if units:
+        try:
+            os.makedirs(DIRECTORY, 0o755, exist_ok=True)
+            _FORMAT.write(record_path(service), {"units": units}, 0o644)
+        except OSError as error:
+            message = f"cannot record the units that depend on {service} in {DIRECTORY}: {error.strerror}"
+            raise EtcdError(RESTART_FAILED, message, next_step="Correct that, then run this again.") from error
+    return units
+
+
+def stopped_dependents(run: Runner, service: str) -> list[str]:
+    """The recorded units that are not active. One that was removed or masked since does not count. Raises Refused."""
+    found = _show(run, recorded_dependents(service)).items()
+    return [name for name, one in found if one.get("LoadState") == "loaded" and one["ActiveState"] not in _ACTIVE]
+
+
+def start_dependents(run: Runner, service: str, seconds: float) -> list[str]:
+    """Starts the recorded units, and returns those that were stopped. Raises EtcdError, Refused.
+
+    While etcd is not active they stay as they are, because starting them would start it.
+    """
+    units = recorded_dependents(service)
+    if not os.path.exists(record_path(service)) or find_service(run, service).state not in _ACTIVE:
+        return []
+    stopped = stopped_dependents(run, service)
+    # This also waits for the restarts that systemd has queued.
+    loaded = [name for name, one in _show(run, units).items() if one.get("LoadState") == "loaded"]
+    if loaded:
+        run(["systemctl", "reset-failed", "--", *loaded])
+        run(["timeout", f"{max(seconds, 0.1):g}", "systemctl", "start", "--", *loaded])
+    failed = stopped_dependents(run, service)
+    if failed:
+        raise EtcdError(
+            RESTART_FAILED,
+            f"{', '.join(failed)} stopped together with {service}, and did not become active within {seconds:.0f} s",
+            next_step=f"Check journalctl --unit {failed[0]}, then run this again. To leave it stopped, delete "
+            f"{record_path(service)}.",
+        )
+    with contextlib.suppress(OSError):
+        os.unlink(record_path(service))
+    return stopped
+
+
+def _show(run: Runner, units: t.Sequence[str]) -> dict[str, dict[str, str]]:
+    """The properties of each unit; none without systemd."""
+    properties = ",".join(("LoadState", "ActiveState", "FragmentPath", *_DEPENDENCIES))
+    blocks = run(["systemctl", "show", f"--property={properties}", "--", *units])[1].split("\n\n") if units else []
+    found = [dict(line.partition("=")[::2] for line in block.splitlines()) for block in blocks]
+    return {**{name: {} for name in units}, **dict(zip(units, found))}
