@@ -16,6 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.options import c
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import deprecated_names, entry_points, parser
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.report import refusal_result
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.adopted_variables import adopted_variables
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.certificates import given_certificate_checks
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.context import OPTIONS, PREFIX, Context
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.desired import desired_state, discovery_query
@@ -24,11 +25,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.ownership i
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.selection import (
     ADOPT,
     OPERATIONS,
-    adopted_variables,
     discovered_variables,
     host_facts,
     select_instance,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.takeover import replaces_unit, takeover_notes
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
 from ansible_collections.quorum.etcd.plugins.plugin_utils._action import IN_PLAYBOOK, Action, Result
 from ansible_collections.quorum.etcd.plugins.plugin_utils._discovery import discover
@@ -36,6 +37,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._given_certificates im
 from ansible_collections.quorum.etcd.plugins.plugin_utils._role_variables import DEFAULT_ADDRESS, RoleVariables
 from ansible_collections.quorum.etcd.plugins.plugin_utils._templating import as_data
 
+_UNIT = f"{PREFIX}unmarked_unit"
 ARGUMENTS = {
     "entry_point": {"type": "str", "required": True},
     "overrides": {"type": "dict", "default": {}},
@@ -83,15 +85,19 @@ class ActionModule(Action):
         parsed = self._variables.parse(PLACEHOLDER)
         scope = entry_points.scope_of(entry_point, parsed.values)
         needs_address = parsed.values.get("etcd_cluster_address") == PLACEHOLDER
-        found = self._discover(discovery_query(_options(parsed), needs_address, entry_point), scope, entry_point)
-        instances, explicit = found.get("instances", []), self._variables.explicit(self._task)
-        instance = select_instance(instances, _options(parsed), explicit, entry_point)
+        explicit = self._variables.explicit(self._task)
+        query = discovery_query(_options(parsed), needs_address, entry_point, explicit)
+        found = self._discover(query, scope, entry_point)
+        instances = found.get("instances", [])
+        instance = select_instance(instances, _options(parsed), explicit, entry_point, found.get("unknown", []))
         if isinstance(instance, Refusal):
             raise Refused(instance)
         host = host_facts(found, _options(parsed).get("service", ""))
+        adoptable = adopted_variables(instance, _options(parsed)) if instance and entry_point == ADOPT else {}
         discovered = {
             **host_defaults({**_options(parsed), **host}, entry_point),
             **discovered_variables(instance, entry_point),
+            **adoptable,
         }
         self._variables.discovered = {
             parser.PREFIX + name: value for name, value in discovered.items() if name not in explicit
@@ -101,17 +107,16 @@ class ActionModule(Action):
         address = (discovered.get("address") or self._default_address(found)) if needs_address else ""
         if needs_address or self._variables.discovered:
             parsed = self._variables.parse(address)
-        adoptable = adopted_variables(instance) if instance and entry_point == ADOPT else {}
         try:
             facts = {
                 **host,
                 "instance": instance,
                 "explicit": explicit,
                 "other_data": unclaimed_data(_options(parsed), instances, found.get("data_dirs", ())),
-                "adopted": self._variables.unsaved(adoptable, parsed),
+                "adopted": self._variables.unsaved(adoptable, parsed, arguments["overrides"]),
                 "default_address": address,
             }
-            return self._check(parsed, scope, arguments, facts, instances)
+            return self._check(parsed, scope, arguments, facts, found)
         except parser.EvaluationError as error:
             raise AnsibleActionFail("\n".join(parsed.errors.values()) or str(error)) from None
 
@@ -121,7 +126,7 @@ class ActionModule(Action):
         scope: entry_points.Scope,
         arguments: dict[str, t.Any],
         facts: dict[str, t.Any],
-        instances: list[dict[str, t.Any]],
+        found: dict[str, t.Any],
     ) -> dict[str, t.Any]:
         controller = self._controller(parsed, arguments["unreachable"])
         parsed.values.update(role_controller.absolute_paths(parsed.values, controller))
@@ -139,7 +144,9 @@ class ActionModule(Action):
         is_parsed = parsed.errors.keys().isdisjoint(scope.read + scope.checked)
         has_password = bool(secrets["etcd_cluster_root_password"])
         is_checked = not problems or (is_parsed and facts["adopted"])
-        verdict = check_ownership(options, instances, has_password) if is_checked else ()
+        is_takeover = is_checked and replaces_unit(options)
+        unit = self._variables.evaluate(_UNIT, {**parsed.values, OPTIONS: options}) if is_takeover else ""
+        verdict = check_ownership(options, found, has_password, unit) if is_checked else ()
         if isinstance(verdict, Refusal):
             raise Refused(verdict)
         if problems:
@@ -150,6 +157,7 @@ class ActionModule(Action):
             self._check_given_certificates(options)
         return {
             **options,
+            "takeover": takeover_notes(options, unit) if unit else [],
             "evaluated": {
                 name: self._variables.evaluate(name, {**parsed.values, OPTIONS: options})
                 for name in arguments["evaluate"]

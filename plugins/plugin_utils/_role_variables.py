@@ -61,9 +61,11 @@ class RoleVariables:
         found = (name for name in parser.TYPES if name in named or self._raw.get(name) != defaults.get(name))
         return [name[len(parser.PREFIX) :] for name in found]
 
-    def unsaved(self, short_names: t.Iterable[str], parsed: parser.Parsed) -> dict[str, t.Any]:
+    def unsaved(
+        self, short_names: t.Iterable[str], parsed: parser.Parsed, overrides: t.Iterable[str]
+    ) -> dict[str, t.Any]:
         """Those of the variables that the inventory lacks, each with its value and whether that is the default."""
-        extra = load_extra_vars(self._loader)
+        extra = {*load_extra_vars(self._loader), *(parser.PREFIX + name for name in overrides)}
         values = {**parsed.values, DEFAULT_ADDRESS: ""}
         found = {}
         for short_name in short_names:

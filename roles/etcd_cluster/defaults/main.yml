@@ -86,6 +86,7 @@ etcd_cluster_wal_dir: ""
 etcd_cluster_preset: default
 etcd_cluster_settings: {}
 etcd_cluster_unit_settings: {}
+etcd_cluster_sandbox: true
 etcd_cluster_manage_firewall: false
 
 # TLS

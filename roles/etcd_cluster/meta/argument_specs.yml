@@ -227,10 +227,18 @@ argument_specs:
         default: {}
       etcd_cluster_unit_settings:
         description:
-          - Additional C([Service]) settings, such as V(MemoryMax). Put C([Unit]) settings under the key V(Unit).
+          - Additional C([Service]) settings, such as V(MemoryMax). Put those of other sections under the keys V(Unit)
+            and V(Install).
           - A list becomes one line per item.
         type: dict
         default: {}
+      etcd_cluster_sandbox:
+        description:
+          - Whether the unit restricts the file system, capabilities and system calls of etcd.
+          - The playbook C(adopt) sets it to V(false), so that the unit keeps exactly its own restrictions.
+        type: bool
+        default: true
+        version_added: 0.2.0
       etcd_cluster_manage_firewall:
         description:
           - Whether to open the listen ports for all sources in an active firewalld or ufw.
@@ -250,11 +258,13 @@ argument_specs:
         default: false
       etcd_cluster_certificates:
         description:
-          - Source of the certificates, V(private_ca) or V(given).
+          - Source of the certificates, V(private_ca), V(given) or V(host).
           - V(private_ca) creates one CA for clients and one for peers. Signing requires community.crypto on the
             controller and the cryptography package on O(etcd_cluster_ca_host). If either is missing, the run stops
             before any change.
-          - V(given) uses certificates that you provide.
+          - V(given) installs certificates that you provide as files on the controller.
+          - V(host) uses files on each host that something else maintains. The role verifies them and reports their
+            expiry, but never writes them.
         type: str
         default: private_ca
       etcd_cluster_ca_host:
@@ -302,6 +312,8 @@ argument_specs:
       etcd_cluster_ca_cert:
         description:
           - With O(etcd_cluster_certificates=given), the CA bundle for client traffic, as a file on the controller.
+          - With O(etcd_cluster_certificates=host), this and the other certificates and keys are absolute paths on the
+            host.
         type: str
         default: ""
       etcd_cluster_server_cert:

@@ -5,6 +5,17 @@
   vars:
     etcd_cluster__entry_point: adopt
 
+- name: Look for the CA keys
+  ansible.builtin.import_tasks: ca/read.yml
+  any_errors_fatal: true
+
+- name: Keep the certificates, because the role cannot issue them
+  ansible.builtin.include_tasks: phases/options.yml
+  vars:
+    etcd_cluster__entry_point: adopt
+    etcd_cluster__overrides: {certificates: host}
+  when: lookup('quorum.etcd.role_value', 'keeps_certificates')
+
 - name: Adopt the cluster
   any_errors_fatal: true
   module_defaults:

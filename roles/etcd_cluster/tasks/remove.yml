@@ -24,6 +24,15 @@
       run_once: true
       delegate_to: "{{ etcd_cluster__query_host }}"
 
+    - name: Report the units that stop with the member
+      quorum.etcd.show:
+        text: >-
+          These units on {{ inventory_hostname }} depend on etcd, and stay stopped once the member is removed:
+          {{ etcd_cluster__observed.service.dependents | join(', ') }}
+      when:
+        - etcd_cluster__options.member_name == etcd_cluster__options.member
+        - etcd_cluster__observed.service.dependents | default([]) | length > 0
+
     - name: Drain the member
       ansible.builtin.include_tasks: removal/drain.yml
       when: not ansible_check_mode and lookup('quorum.etcd.role_value', 'leaving_member').is_healthy

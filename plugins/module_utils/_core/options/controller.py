@@ -56,6 +56,8 @@ def problems(values: t.Mapping[str, t.Any], controller: Controller) -> list[str]
         found += _group_problems(values["etcd_cluster_group"], controller)
     if uses_certificates(values, "private_ca"):
         found += _ca_problems(values, controller)
+    if uses_certificates(values, "host"):
+        found += _host_file_problems(values)
     return found
 
 
@@ -100,6 +102,15 @@ def _missing_files(values: t.Mapping[str, t.Any], controller: Controller) -> t.I
             f"{_ARCHIVE} is {values[_ARCHIVE]}, and there is no such file on the controller. Set it to the path of a "
             "release archive, or to its URL."
         )
+
+
+def _host_file_problems(values: t.Mapping[str, t.Any]) -> t.Iterator[str]:
+    """Without a client certificate, the role connects with the server certificate."""
+    client = variables("client_cert client_key")
+    names = [name for name in CERTIFICATE_FILES if name not in client or any(map(values.get, client))]
+    wrong = [name for name in names if name in values and not re.fullmatch("/.*[^/]", values[name])]
+    if wrong:
+        yield f"With etcd_cluster_certificates set to host, set {', '.join(wrong)} to absolute paths on the host."
 
 
 def _ca_problems(values: t.Mapping[str, t.Any], controller: Controller) -> t.Iterator[str]:

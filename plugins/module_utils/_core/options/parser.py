@@ -27,7 +27,7 @@ SECRETS = variables("root_password ca_passphrase")
 _BOOLEANS = """
     tls allow_plaintext remove_unlisted wipe_stale_data compact downgrade_cancel rotate_authorities rotate_ca
     keep_old_authorities keep_old_ca upgrade_take_snapshots hold_packages manage_firewall backup_before_change
-    restore_skip_hash_check recover_database_only backup_rehearse pause_rotation
+    restore_skip_hash_check recover_database_only backup_rehearse pause_rotation sandbox
 """
 _INTEGERS = """
     peer_port client_port defrag_threshold ca_days certificate_days renew_before_days backup_keep backup_keep_days
@@ -42,7 +42,7 @@ _TABLE: tuple[tuple[tuple[str, ...], types.Converter], ...] = (
     (variables("version upgrade_to downgrade_to"), types.version),
     (variables("install_from"), types.choice("package", "archive", "present")),
     (variables("preset"), types.choice("default", "ssd", "wan", "small")),
-    (variables("certificates"), types.choice("private_ca", "given")),
+    (variables("certificates"), types.choice("private_ca", "given", "host")),
     (variables("group name service system_user system_group ca_host"), types.text),
     (variables("member_name member"), types.member_name),
     (variables("members"), types.list_of(types.member_name)),

@@ -18,8 +18,6 @@ UNIT_SETTINGS = "etcd_cluster_unit_settings"
 # [Service] settings that control the command, its user or its configuration, each with a hint for the error.
 RESERVED_SETTINGS: t.Mapping[str, str] = {
     "ExecStart": "The unit starts etcd in etcd_cluster_program_dir. Use that variable instead.",
-    "ExecStartPost": "The unit uses it to delete the bootstrap settings. Use ExecStartPre or another unit.",
-    "EnvironmentFile": "The role manages etcd's environment files. Use etcd_cluster_settings instead.",
     "Type": "The role relies on etcd's readiness notification to systemd. Remove it.",
     "NotifyAccess": "The role relies on etcd's readiness notification to systemd. Remove it.",
     "User": "Use etcd_cluster_system_user instead.",
@@ -30,7 +28,9 @@ RESERVED_SETTINGS: t.Mapping[str, str] = {
 }
 _ENVIRONMENT = "Environment"
 _SETTING_NAME = re.compile(r"[A-Za-z][A-Za-z0-9]*")
-_SECTIONS = ("Unit", "Service")
+_SECTIONS = ("Unit", "Service", "Install")
+# An empty value would discard the role's own.
+_ONLY_ADDED = (_ENVIRONMENT, "EnvironmentFile", "ExecStartPost")
 # Limits that stop a healthy etcd after its start was verified, and the values that turn them off. etcd sends no
 # watchdog notifications.
 _TIME_LIMITS = {
@@ -56,7 +56,7 @@ def _setting_problem(name: str, value: t.Any) -> str:
     if name in _SECTIONS or isinstance(value, t.Mapping):
         return (
             f"{UNIT_SETTINGS} sets {name} to {value!r}. Put [Service] settings at the top level, or nest a dictionary "
-            "of settings under Unit or Service."
+            "of settings under Unit, Service or Install."
         )
     if not _SETTING_NAME.fullmatch(name):
         return f"{UNIT_SETTINGS} sets {name!r}. Use the name of a systemd setting, for example MemoryMax."
@@ -77,6 +77,8 @@ def _value_problem(name: str, value: t.Any) -> str:
             f"{UNIT_SETTINGS} sets {name} to {value!r}, which would stop every healthy member after that time. Remove "
             "it, or set it to infinity."
         )
-    if name == _ENVIRONMENT and any(re.search(r"\bETCD_", str(item)) for item in items):
+    if name in _ONLY_ADDED and not all(str(item).strip() for item in items):
+        return f"{UNIT_SETTINGS} resets {name}, which would override the role. Remove the empty value."
+    if name == _ENVIRONMENT and any(re.search(r"\bETCD_(?!UNSUPPORTED_ARCH=)", str(item)) for item in items):
         return f"{UNIT_SETTINGS} sets {name} to {value!r}. Put etcd settings in {SETTINGS}."
     return ""

@@ -30,7 +30,7 @@ _MAX_PORT = 65535
 # A common name is limited to 64 characters, and a CA's name is the cluster name plus a suffix.
 _MAX_NAME_LENGTH = 56
 # Certificate timestamps have a four-digit year.
-_MAX_DAYS = 36500
+MAX_DAYS = 36500
 _DIGEST_LENGTHS = {"md5": 32, "sha1": 40, "sha224": 56, "sha256": 64, "sha384": 96, "sha512": 128}
 _REBOOT_SECONDS = names("connect_timeout post_reboot_delay pre_reboot_delay reboot_timeout")
 _REBOOT_OPTIONS = names("boot_time_command msg reboot_command search_paths test_command")
@@ -186,7 +186,7 @@ _account = matching(
 )
 _port = between(1, _MAX_PORT, f"It must be a port, from 1 to {_MAX_PORT}.")
 _seconds = between(1, 10**6, "It must be a whole number of seconds, 1 or more.")
-_days = between(1, _MAX_DAYS, f"It must be a whole number of days, from 1 to {_MAX_DAYS}.")
+_days = between(1, MAX_DAYS, f"It must be a whole number of days, from 1 to {MAX_DAYS}.")
 
 CHECKS: t.Mapping[str, Check] = {
     "etcd_cluster_name": matching(

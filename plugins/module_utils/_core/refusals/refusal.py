@@ -86,6 +86,8 @@ MANAGED_ELSEWHERE = "managed_elsewhere"
 UNCLAIMED_DATA = "unclaimed_data"
 WOULD_DROP_SETTINGS = "would_drop_settings"
 NOT_ADOPTABLE = "not_adoptable"
+NOT_UNDERSTOOD = "not_understood"
+SETTINGS_OVERRIDDEN = "settings_overridden"
 
 # Wait policies: how long to retry after a refusal.
 FINAL = "final"  # waiting does not help
@@ -176,6 +178,8 @@ CODES: t.Mapping[str, CodeRule] = {
     UNCLAIMED_DATA: CodeRule(acceptable=True),
     WOULD_DROP_SETTINGS: CodeRule(acceptable=True),
     NOT_ADOPTABLE: CodeRule(acceptable=False),
+    NOT_UNDERSTOOD: CodeRule(acceptable=False),
+    SETTINGS_OVERRIDDEN: CodeRule(acceptable=False),
 }
 
 ACCEPTABLE: tuple[str, ...] = tuple(sorted(code for code, rule in CODES.items() if rule.acceptable))

@@ -11,28 +11,37 @@ import re
 import typing as t
 
 from ..discovery.instance import SYSTEMD
+from ..options.unit_settings import unit_problems
 from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal
 from ..tls.certificates import CAS
 from .context import Context, Data
+from .host_certificates import HOST, ca_bundle
+from .unit_contents import unit_settings_of
 
-_GIVEN = "Set etcd_cluster_certificates to given, and provide the members' certificates (docs/guides/tls.md)."
+_KEEP = "Set etcd_cluster_certificates to host, which keeps the existing certificates."
 _NAME_CHECKS = ("client-cert-allowed-hostname", "peer-cert-allowed-cn", "peer-cert-allowed-hostname")
 _IDENTITY = re.compile("member_name|address|certificate_names|.*_urls")
+# Something renews a certificate that is valid for at most this many days, and `deploy` may not run often enough.
+_SHORT_LIVED_DAYS = 90
 
 
 def adoption_obstacles(options: Data, has_password: bool) -> t.Iterator[tuple[str, str]]:
     """The cause and the next step for everything that the role could not reproduce."""
     instance, settings = options["instance"], options["instance"]["settings"]
-    if instance["supervisor"]["kind"] != SYSTEMD:
-        yield "it is not run by systemd", "docs/guides/adopt.md lists the playbooks that work without adoption."
+    if instance["supervisor"]["kind"] != SYSTEMD or instance["image"]:
+        yield (
+            "it is not run by systemd, or runs in a container",
+            "docs/guides/adopt.md lists the playbooks that work without adoption.",
+        )
     if instance["binary"] != options["desired"]["binary"] and options["install_from"] == "present":
         yield (
             f"it does not run {options['desired']['binary']}",
             "Install the same etcd version under the name etcd, and start the unit with that binary.",
         )
-    for path in instance["overriding_drop_ins"]:
-        yield f"{path} would override the role's unit", "Merge it into the unit file (systemctl edit --full)."
+    for key, value in unit_settings_of(instance).items() if "unit_settings" not in options["explicit"] else ():
+        if unit_problems({key: value}):
+            yield f"the role's unit cannot have {key}={value}", "Remove that from the unit, and restart it."
     if "wal-dir" in settings and (instance["shares_wal_parent"] or not settings["wal-dir"].endswith("/wal")):
         yield (
             f"the role cannot keep the WAL in {settings['wal-dir']}",
@@ -44,10 +53,11 @@ def adoption_obstacles(options: Data, has_password: bool) -> t.Iterator[tuple[st
     if instance["authentication"] and not has_password:
         yield "authentication is enabled", "Set etcd_cluster_root_password, preferably in a vault."
     if options["tls"]:
-        yield from _tls_obstacles(instance, options["desired"]["private_ca"])
+        yield from _tls_obstacles(options)
 
 
-def _tls_obstacles(instance: Data, issues_certificates: bool) -> t.Iterator[tuple[str, str]]:
+def _tls_obstacles(options: Data) -> t.Iterator[tuple[str, str]]:
+    instance = options["instance"]
     for name, ca in instance["cas"].items():
         traffic, flag = ("client", "trusted-ca-file") if name == "ca" else ("peer", "peer-trusted-ca-file")
         if not ca["text"]:
@@ -55,11 +65,30 @@ def _tls_obstacles(instance: Data, issues_certificates: bool) -> t.Iterator[tupl
                 f"the role would require certificates for {traffic} connections, which it does not",
                 f"Give every {traffic} a certificate and set {flag} first.",
             )
-        if issues_certificates and not ca["signs"]:
-            yield f"its certificate was not signed by the first CA in {ca['path']}", _GIVEN
-    for name in _NAME_CHECKS:
-        if issues_certificates and name in instance["settings"]:
-            yield f"the role's certificates would not pass {name}", _GIVEN
+    if options["desired"]["private_ca"] and "certificates" in options["explicit"]:
+        yield from ((cause, _KEEP) for cause in _issuing_obstacles(instance))
+
+
+def _issuing_obstacles(instance: Data) -> t.Iterator[str]:
+    for ca in (ca for ca in instance["cas"].values() if not ca["signs"]):
+        yield f"its certificate was not signed by the first CA in {ca['path']}"
+    for name in (name for name in _NAME_CHECKS if name in instance["settings"]):
+        yield f"the role's certificates would not pass {name}"
+
+
+def keeps_certificates(context: Context) -> bool:
+    """Whether the group is adopted with the certificates on its hosts, because the role cannot issue them."""
+    instances = _instances(context).values()
+    if not context.desired["private_ca"] or any(
+        "certificates" in one["explicit"] for one in context.results("options").values()
+    ):
+        return False
+    is_short_lived = any(ca["certificate_days"] <= _SHORT_LIVED_DAYS for one in instances for ca in one["cas"].values())
+    return is_short_lived or any(map(any, map(_issuing_obstacles, instances))) or bool(_missing_keys(context))
+
+
+def _missing_keys(context: Context) -> list[Data]:
+    return [one for one in ca_imports(context) if not one["key"] and one["name"] not in context["ca"]["keys"]]
 
 
 def _instances(context: Context) -> dict[str, Data]:
@@ -91,36 +120,43 @@ def adoptable_group(context: Context) -> t.Iterator[Refusal]:
                 f"no etcd instance that matches the inventory was found on {host}",
                 "Check the variables that select one, or add the host to the group after the adoption.",
             )
-    missing = [one for one in ca_imports(context) if not one["key"] and one["name"] not in context["ca"]["keys"]]
+    missing = _missing_keys(context)
     if missing:
         copies = (f"that of {one['path']} to {context.options['ca_dir']}/{one['name']}.key" for one in missing)
         yield Refusal(
             codes.NOT_ADOPTABLE,
             "no host has the private key of the cluster's CA, which the role needs to issue certificates",
             f"Copy the keys on {context.desired['ca_host']}: {', and '.join(copies)}. Or set etcd_cluster_certificates "
-            "to given, and provide the members' certificates.",
+            f"to {HOST}, which keeps the existing certificates.",
         )
 
 
 def check_trusted_cas(context: Context) -> t.Iterator[Refusal]:
-    """A member that is taken over must keep trusting its CAs."""
-    instance, ca = context.options["instance"], context["ca"]
-    is_imported = context.entry_point == "adopt" and not ca.get("exists")
-    if not (instance and context.options["tls"] and context.desired["manages_certificates"]) or is_imported:
+    """A member that gets its CAs from other files, as in a takeover, must keep trusting them."""
+    options, desired, instance = context.options, context.desired, context.options["instance"]
+    is_imported = context.entry_point == "adopt" and desired["private_ca"] and not context["ca"]["exists"]
+    has_member = (instance["running"] or instance["has_keys"]) if instance else options["is_deployed"]
+    if not (has_member and options["tls"] and desired["manages_certificates"]) or is_imported:
         return
-    for name, old in instance["cas"].items() if instance["running"] or instance["has_keys"] else ():
-        before, after = _certificates(old["text"]), _certificates(ca["bundles"][name])
+    for name, old in (instance or options["own"])["trusted"].items():
+        path = desired["tls_settings"]["trusted-ca-file" if name == "ca" else "peer-trusted-ca-file"]
+        if old["path"] == path and (desired["host_certificates"] or not instance):
+            continue
+        before, after = _certificates(old["text"]), _certificates(ca_bundle(context, name))
         if before and before.isdisjoint(after):
             yield Refusal(
                 codes.CA_LOST,
                 f"the member on {context.host} trusts {old['path']}, which is not among the role's CAs",
                 "Run quorum.etcd.adopt, which keeps the CA. If etcd_cluster_ca_dir has the CAs of another cluster, "
-                "give this one a unique etcd_cluster_name.",
+                "give this one a unique etcd_cluster_name."
+                if instance
+                else "Revert etcd_cluster_certificates and the paths, or add that CA to the new bundle. "
+                "docs/guides/tls.md has the steps to move to another CA.",
             )
-        elif before - after and codes.WOULD_DROP_SETTINGS not in context.options["accept"]:
+        elif before - after and codes.WOULD_DROP_SETTINGS not in options["accept"]:
             yield Refusal(
                 codes.WOULD_DROP_SETTINGS,
-                f"{old['path']} on {context.host} has CAs that the role's {name}.crt lacks",
+                f"{old['path']} on {context.host} has CAs that the new bundle {path} would lack",
                 "Add them to that bundle.",
             )
 

@@ -126,6 +126,21 @@ def _https(urls: t.Iterable[str]) -> list[str]:
     return [url for url in urls if url.startswith("https:")]
 
 
+def host_file_checks(context: Context) -> Data:
+    """The options of the modules that verify the certificates on a host before its member starts with them."""
+    options, files = context.options, context.desired["tls_files"]
+    server = {**files["client"], "certificate": options["server_cert"], "key": options["server_key"]}
+    connected = [member for member in context.plan["members"] if member["name"] in context.plan["connected"]]
+    return {
+        "certificates": [
+            {**server, "usages": ["serverAuth"], **_usage(context, "server")},
+            {**files["peer"], **_usage(context, "peer")},
+            {**files["client"], "ca_cert": options["ca_cert"], "usages": ["clientAuth"]},
+        ],
+        "handshakes": [{**files["peer"], "accepted_by": _https(url for one in connected for url in one["peer_urls"])}],
+    }
+
+
 def renewal_handshakes(context: Context) -> Data:
     """The options of etcd_served_certificate before and after a running member's certificates are replaced."""
     connected = [member for member in context.plan["members"] if member["name"] in context.plan["connected"]]

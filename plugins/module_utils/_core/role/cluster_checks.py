@@ -27,6 +27,11 @@ def tls_options(context: Context) -> t.Iterator[str]:
             if rotates
             else "etcd_cluster_tls is false. Set it to true in the inventory, and run the playbook again."
         )
+    elif rotates and context.desired["host_certificates"]:
+        yield (
+            "etcd_cluster_certificates is host, so the role writes no certificates. Renew them with the tool that "
+            "maintains them. If a CA bundle has changed, run quorum.etcd.deploy."
+        )
     elif rotates and context.desired["given_certificates"] and context.options["rotate_ca"]:
         yield (
             "The role can replace only private CAs, and etcd_cluster_certificates is given. Replace the CAs in three "
@@ -151,7 +156,13 @@ def _unclaimed_data(context: Context) -> t.Iterator[Refusal]:
 def _only_existing_members(context: Context) -> t.Iterator[str]:
     """Members with data may be restarted, or started if they are stopped."""
     plan = context.plan
-    other = [move for move in plan["sequence"] if move["action"] != "restart"]
+    # etcd ignores a changed peer URL in its configuration, which only a single member survives.
+    updates = context.entry_point == "adopt" and (
+        len(plan["members"]) == 1 or "peer_urls" in context.options["explicit"]
+    )
+    other = [
+        move for move in plan["sequence"] if move["action"] not in ("restart", "update_peer_urls" if updates else "")
+    ]
     if other or plan["bootstrap"]:
         names = sorted({move["member"]["name"] or move["member"]["id"] for move in other} | {*plan["bootstrap"]})
         yield (

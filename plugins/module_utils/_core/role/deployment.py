@@ -31,7 +31,9 @@ def host_work(context: Context) -> Data:
     is_behind = phases(context)["install"] or pending(context)["enable_unit"] or backup_schedule(context)
     return {
         "prepare": any(preparation(context).values()) or context.options["manage_firewall"],
-        "change": bool(is_behind) or not files_are_current(context),
+        "change": bool(is_behind)
+        or context.observed["service"]["dependents_recorded"]
+        or not files_are_current(context),
     }
 
 

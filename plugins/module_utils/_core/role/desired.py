@@ -16,6 +16,7 @@ from ..discovery.launch import normal_path
 from ..discovery.origins import DATA_DIRS
 from .context import Data, unique
 from .foreign import foreign_state
+from .host_certificates import HOST, host_tls_state
 from .installation import installation_state
 from .selection import ADOPT, OPERATIONS
 
@@ -36,14 +37,15 @@ def desired_state(parsed: t.Mapping[str, t.Any], entry_point: str, check_mode: b
     options: Data = defaultdict(str, parsed)
     paths = _paths(options)
     mode = _mode(options, "plan" if entry_point == "preview" else entry_point, check_mode)
+    tls = _tls(options, paths["pki"])
     desired = {
         **mode,
         **paths,
-        **_storage(options, paths),
-        **_tls(options, paths["pki"]),
+        **_storage(options, paths, tls["manages_tls"]),
+        **tls,
         **_network(options),
         **installation_state(options, mode["version"], paths["binary"]),
-        "settings": _settings(options, paths),
+        "settings": _settings(options, paths, tls["tls_settings"]),
         # A move waits up to three times, and the lease must outlast it.
         "lease_ttl": 3 * (options["wait_timeout"] or 0) + 60 + _reboot_seconds(options, entry_point),
         "is_foreign": False,
@@ -111,7 +113,7 @@ def _paths(options: Data) -> dict[str, str]:
     }
 
 
-def _storage(options: Data, paths: dict[str, str]) -> Data:
+def _storage(options: Data, paths: dict[str, str], manages_tls: bool) -> Data:
     disks = list(dict.fromkeys(filter(None, (options["data_dir"], options["wal_dir"]))))
     custom_wal_dir = paths["wal_dir"] if options["wal_dir"] else ""
     data = list(filter(None, (f"{options['data_dir']}/member", custom_wal_dir)))
@@ -122,7 +124,7 @@ def _storage(options: Data, paths: dict[str, str]) -> Data:
     if options["install_from"] == "package" and any(disk.startswith("/var/lib/etcd/") for disk in disks):
         directories.insert(0, {"path": "/var/lib/etcd", **private})
     keys = []
-    if options["tls"]:
+    if manages_tls:
         directories.append({"path": paths["pki"], **shared})
         keys = [f"{paths['pki']}/server.key", f"{paths['pki']}/peer.key"]
     return {
@@ -142,11 +144,24 @@ def _storage(options: Data, paths: dict[str, str]) -> Data:
 
 def _tls(options: Data, pki: str) -> Data:
     source = options["certificates"] if options["tls"] else ""
+    if source == HOST:
+        return {**_tls(defaultdict(str), pki), **host_tls_state(options)}
     bundles = [f"{pki}/{name}" for name in ("ca.crt", "peer-ca.crt") if options["tls"]]
     leaves = [f"{pki}/{name}" for name in LEAF_FILES if options["tls"]]
     own = {"ca_cert": "ca.crt", "client_cert": "client.crt", "client_key": "client.key"} if options["tls"] else {}
     return {
         "manages_tls": bool(options["tls"]),
+        "host_certificates": False,
+        "trust_files": [],
+        "tls_settings": {
+            prefix + flag: f"{pki}/{file}"
+            for prefix, kind in ((("", "server"), ("peer-", "peer")) if options["tls"] else ())
+            for flag, file in (
+                ("cert-file", f"{kind}.crt"),
+                ("key-file", f"{kind}.key"),
+                ("trusted-ca-file", f"{prefix}ca.crt"),
+            )
+        },
         "credentials": {name: options[f"host_{name}"] or f"{pki}/{file}" for name, file in own.items()},
         "lacks_client_certificate": False,
         "tls_files": {
@@ -179,7 +194,7 @@ def _network(options: Data) -> Data:
     }
 
 
-def _settings(options: Data, paths: dict[str, str]) -> Data:
+def _settings(options: Data, paths: dict[str, str], tls_settings: Data) -> Data:
     settings = {
         "name": options["member_name"],
         "data-dir": options["data_dir"],
@@ -195,11 +210,7 @@ def _settings(options: Data, paths: dict[str, str]) -> Data:
     if options["metrics_urls"]:
         settings["listen-metrics-urls"] = ",".join(options["metrics_urls"])
     if options["tls"]:
-        for prefix, kind in (("", "server"), ("peer-", "peer")):
-            settings[f"{prefix}cert-file"] = f"{paths['pki']}/{kind}.crt"
-            settings[f"{prefix}key-file"] = f"{paths['pki']}/{kind}.key"
-            settings[f"{prefix}trusted-ca-file"] = f"{paths['pki']}/{prefix}ca.crt"
-            settings[f"{prefix}client-cert-auth"] = True
+        settings.update({**tls_settings, "client-cert-auth": True, "peer-client-cert-auth": True})
     return {**settings, **PRESETS.get(options["preset"], {}), **(options["settings"] or {})}
 
 
@@ -216,13 +227,17 @@ def _backup(options: Data, entry_point: str, binary: str) -> Data:
     }
 
 
-def discovery_query(parsed: t.Mapping[str, t.Any], needs_address: bool, entry_point: str) -> Data:
+def discovery_query(
+    parsed: t.Mapping[str, t.Any], needs_address: bool, entry_point: str, explicit: t.Container[str] = ()
+) -> Data:
     """The options of member_discovery_info. Those that depend on invalid input are omitted."""
     if not {"config_dir", "data_dir", "peer_urls", "client_urls", "tls"} <= set(parsed):
         return {}
     desired = desired_state(parsed, "plan", check_mode=True)
     nearby = [normal_path(f"{parsed['data_dir']}/{name}") for name in ("..", "default")]
-    query = {"pki_dir": desired["pki"], "data_dirs": [*DATA_DIRS, *nearby]}
+    query = {"pki_dir": desired["pki"], "data_dirs": [*DATA_DIRS, *nearby], "service": parsed.get("service", "")}
+    if "data_dir" in explicit:
+        query.update(data_dir=parsed["data_dir"], wal_dir=desired["custom_wal_dir"] or None)
     if entry_point == "main":
         query["lease"] = parsed.get("service", "")
     address = {

@@ -10,6 +10,7 @@ from __future__ import annotations
 import hashlib
 import re
 
+from ..config.architecture import architecture_environment
 from .certificates import CA_BY_KIND, TRUST_MARK, planned_certificates
 from .context import PREFIX, Context, Data
 from .desired import LEAF_FILES
@@ -19,7 +20,7 @@ from .pending import changed_parts, needs_download, stages_certificates
 
 def _trust_mark(context: Context) -> Data:
     """The environment variable that records which CA bundles a process was started with."""
-    return {TRUST_MARK: context["ca"].get("trust_mark", "")} if context.options["tls"] else {}
+    return {TRUST_MARK: context["ca"].get("trust_mark", "")} if context.desired["manages_tls"] else {}
 
 
 def process_marks(context: Context) -> Data:
@@ -30,11 +31,21 @@ def process_marks(context: Context) -> Data:
     return {"QUORUM_ETCD_UNIT": unit_mark, **_trust_mark(context)}
 
 
-def next_trust_mark(context: Context) -> Data:
+def extra_environment(context: Context) -> Data:
+    """The variables in the settings file that are not flags."""
+    release = context.desired["version"] or context.observed["version"] or ""
+    return {**_next_trust_mark(context), **architecture_environment(context.options["system"]["architecture"], release)}
+
+
+def _next_trust_mark(context: Context) -> Data:
     """A run that installs no CA bundles keeps the mark of the running process."""
     if context.options["tls"] and not context.desired["manages_certificates"] and context.observed["host"]["running"]:
         return {name: value for name, value in context.observed["service"]["marks"].items() if name == TRUST_MARK}
-    return _trust_mark(context)
+    return (
+        {TRUST_MARK: context.observed["trust"]["mark"]}
+        if context.desired["host_certificates"]
+        else _trust_mark(context)
+    )
 
 
 def inspected_files(context: Context) -> list[str]:
@@ -112,7 +123,8 @@ def _certificate_files(context: Context) -> list[Data]:
 def preflight_options(context: Context) -> Data:
     """The options of member_preflight, which tests the staged files with a temporary etcd."""
     options, desired, parts = context.options, context.desired, changed_parts(context)
-    client = {"client_cert": f"{desired['pki']}/client.crt", "client_key": f"{desired['pki']}/client.key"}
+    files = desired["tls_files"].get("client")
+    client = {"client_cert": files["certificate"], "client_key": files["key"]} if files else {}
     return {
         "program": desired["binary"],
         "user": options["system_user"],
@@ -120,7 +132,8 @@ def preflight_options(context: Context) -> Data:
         "settings_file": desired["settings_file"],
         "service": options["service"],
         "wait_timeout": options["wait_timeout"],
-        **(client if options["tls"] else {}),
+        **client,
+        **({"copy_tls_files": False} if desired["host_certificates"] else {}),
         **({"environment": context["environment"]} if "settings" in parts else {}),
         **({"unit": context["unit_text"]} if "unit" in parts else {}),
     }

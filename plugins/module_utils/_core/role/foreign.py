@@ -30,6 +30,8 @@ def foreign_state(options: Data, desired: Data) -> Data:
         "manages_tls": False,
         "private_ca": False,
         "given_certificates": False,
+        "host_certificates": False,
+        "trust_files": [],
         "supervisor": supervisor,
         "unit": supervisor["name"] if supervisor["kind"] == SYSTEMD else "",
         "manifest": supervisor["name"] if supervisor["kind"] == STATIC_POD else "",

@@ -10,6 +10,9 @@ from __future__ import annotations
 import re
 import typing as t
 
+from ..config.architecture import UNSUPPORTED_ARCH
+from ..config.environment import environment_of
+from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal
 from ..state.sizes import size_text
 from ..state.versions import same_release
@@ -21,6 +24,8 @@ from .installation import check_source
 _WAL_BYTES = 2 * 64_000_000
 # A module that cannot move a file into place does not always report the cause.
 _DISK_FULL = re.compile("No space left|Errno 28|enough free space|(Failed to|Could not) replace")
+# The role's file for the first start overrides these, and a member with data ignores them.
+_NEVER_IN_EFFECT = ("ETCD_INITIAL_CLUSTER", "ETCD_INITIAL_CLUSTER_TOKEN")
 _VERSION_REMEDIES = {
     "package": "Set etcd_cluster_packages to the packages of that version.",
     "present": "Install that version there, or set etcd_cluster_install_from so that the role installs it.",
@@ -42,6 +47,7 @@ def host_preflight(context: Context) -> t.Iterator[str | Refusal]:
         yield from _foreign_files(context)
         return
     yield from check_trusted_cas(context)
+    yield from _overridden_settings(context)
     yield from check_source(context) if context.desired["installs"] else ()
     # etcd silently ignores unknown settings. A version change has checked them against its target.
     if context.options["settings"] and observed["version"] and not context.desired["version"]:
@@ -57,6 +63,27 @@ def host_preflight(context: Context) -> t.Iterator[str | Refusal]:
                 "after a restart. Run quorum.etcd.deploy to replace it. With etcd_cluster_certificates=given, provide "
                 "a new certificate first."
             )
+
+
+def _overridden_settings(context: Context) -> t.Iterator[Refusal]:
+    """A restore is not held up by a setting, and verifies those that it starts the members with."""
+    options, desired = context.options, context.desired
+    if not desired["manages_authentication"]:
+        return
+    wanted = environment_of(desired["settings"], context.observed["version"] or options.get("version", ""))
+    found = [
+        f"{path} sets {name}"
+        for path, name, value in (options["instance"] or options["own"]).get("overrides", ())
+        if (name not in (*wanted, *_NEVER_IN_EFFECT) if value is None else value != wanted.get(name))
+        if name != UNSUPPORTED_ARCH
+    ]
+    if found:
+        yield Refusal(
+            codes.SETTINGS_OVERRIDDEN,
+            f"etcd on {context.host} would not run with the settings of the inventory: {'; '.join(found)}",
+            "Remove these lines and run systemctl daemon-reload. Put the settings that you need into "
+            "etcd_cluster_settings or, before an adoption, into the unit file.",
+        )
 
 
 def _foreign_files(context: Context) -> t.Iterator[str]:

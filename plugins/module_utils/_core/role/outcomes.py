@@ -10,6 +10,7 @@ from __future__ import annotations
 import typing as t
 
 from ..discovery.pods import parked_path
+from ..tls.expiry import expiring_on, expiry_lines
 from .changes import is_new
 from .client_checks import client_notes
 from .clients import has_clients
@@ -137,8 +138,10 @@ def _version_change(context: Context) -> Notes:
         yield _next(f"Set etcd_cluster_version to {target}, so that new hosts get the same version.")
 
 
-def _adopt(_context: Context) -> Notes:
-    yield _next("The role now manages this cluster. Do not run the previous tool on these hosts again.")
+def _adopt(context: Context) -> Notes:
+    yield _next("The role now manages this cluster. Do not let the previous tool change etcd on these hosts again.")
+    if context.desired["host_certificates"]:
+        yield _next("The members keep their certificates, which the role does not renew. See docs/guides/tls.md.")
 
 
 _BY_ENTRY_POINT = {
@@ -166,5 +169,8 @@ def notes(context: Context) -> Notes:
     yield from _BY_ENTRY_POINT.get(context.entry_point, lambda _context: ())(context)
     if is_new(context, "backup_run") and not context.desired["backup"]["src"]:
         yield _change(f"This run has backed up the cluster to {context['backup']['path']}.")
+    if context.desired["host_certificates"]:
+        expiring = (one for found in context.reachable.values() for one in expiring_on(found))
+        yield from map(_next, expiry_lines(expiring, "Renew it with the tool that maintains it."))
     if has_clients(context):
         yield from map(_next, client_notes(context).splitlines())

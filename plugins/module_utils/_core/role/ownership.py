@@ -9,9 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..config import flags
-from ..config.environment import features_of, is_on
-from ..config.settings import RESERVED_FLAGS
+from ..config.environment import is_on
 from ..discovery.instance import NONE, SYSTEMD, host_of, urls_of
 from ..discovery.launch import is_within, normal_path
 from ..discovery.origins import DISTRIBUTIONS
@@ -20,35 +18,39 @@ from ..refusals.refusal import Refusal, run_checks
 from ..service.listen_addresses import ListenAddress, bind_ip
 from .adoption import adoption_obstacles
 from .context import Data
-from .selection import ADOPT, OPERATIONS, describe, is_unit
+from .selection import ADOPT, OPERATIONS, describe, is_unconfigured, is_unit
+from .takeover import check_losses, has_member, replaces_unit
+from .unknown import check_understood, unknown_warnings
 
 _DISTRIBUTION_OPERATIONS = ("status", "check", "backup", "maintain", "reboot")
 _STARTS_MEMBERS = ("restart", "reboot", "restore", "recover")
-# The reserved flags whose loss changes how a member runs. The role replaces the others, or needs them only once.
-_SIGNIFICANT = (
-    "auto-tls",
-    "cert-file",
-    "listen-client-http-urls",
-    "listen-metrics-urls",
-    "peer-auto-tls",
-    "peer-cert-file",
-)
+_STOPS_MEMBERS = (*_STARTS_MEMBERS, "remove")
 
 
-def check_ownership(options: Data, instances: t.Sequence[Data], has_password: bool) -> Refusal | tuple[str, ...]:
-    """The first refusal, or else the warnings."""
+def check_ownership(options: Data, found: Data, has_password: bool, unit: str = "") -> Refusal | tuple[str, ...]:
+    """The first refusal, or else the warnings.
+
+    `found` is the result of discovery. `unit` is the text of the role's unit, if it replaces another.
+    """
     desired, instance = options["desired"], options["instance"]
-    checks: list[t.Callable[[], Refusal | None]] = []
-    if desired["is_foreign"]:
-        checks = [lambda: _check_operation(instance, desired["entry_point"])]
-    elif desired["deploys"] or desired["entry_point"] not in OPERATIONS:
-        checks = [lambda: _check_other_supervisors(options, instances)]
+    instances, unknown = found.get("instances", ()), found.get("unknown", ())
+    checks: list[t.Callable[[], Refusal | None]] = [lambda: check_understood(options, unknown)]
     if desired["entry_point"] == ADOPT and instance:
-        checks.insert(0, lambda: _check_adoption(options, has_password))
+        checks.append(lambda: _check_adoption(options, has_password))
+    if desired["is_foreign"]:
+        checks.append(lambda: _check_operation(instance, desired["entry_point"]))
+    elif desired["deploys"] or desired["entry_point"] not in OPERATIONS:
+        checks.append(lambda: _check_other_supervisors(options, instances))
+    if not instance and desired["entry_point"] in (*_STOPS_MEMBERS, ADOPT):
+        checks.append(lambda: _check_unit_is_free(options, instances))
     if instance and not desired["is_foreign"]:
-        checks += [lambda: _check_directories(options), lambda: _check_dropped_settings(options)]
-    verdict = run_checks(checks, options.get("accept", ()))
-    return verdict if isinstance(verdict, Refusal) else (*verdict, *_warnings(options, instances))
+        checks += [lambda: _check_directories(options), lambda: _check_replaceable(options)]
+    if replaces_unit(options):
+        checks.append(lambda: check_losses(options, unit))
+    verdict = run_checks([*checks, lambda: _check_backup_units(options)], options.get("accept", ()))
+    if isinstance(verdict, Refusal):
+        return verdict
+    return (*verdict, *unknown_warnings(options, unknown), *_warnings(options, instances))
 
 
 def _warnings(options: Data, instances: t.Sequence[Data]) -> t.Iterator[str]:
@@ -61,8 +63,47 @@ def _warnings(options: Data, instances: t.Sequence[Data]) -> t.Iterator[str]:
         )
     if options.get("clients") and options["desired"]["is_foreign"]:
         yield "etcd_cluster_clients is ignored while another tool manages the cluster. See quorum.etcd.adopt."
-    if entry_point == ADOPT and instance.get("hooks"):
-        yield f"The role's unit will not run the commands in {', '.join(instance['hooks'])}. Keep them in a drop-in."
+
+
+def _check_unit_is_free(options: Data, instances: t.Sequence[Data]) -> Refusal | None:
+    """Without an instance, the run would treat the unit of that name as the role's own."""
+    for other in (one for one in instances if is_unit(one, options.get("service", "")) and not one["managed"]):
+        if other["running"] or other["has_keys"] or not is_unconfigured(other):
+            return Refusal(
+                codes.MANAGED_ELSEWHERE,
+                f"{describe(other)} belongs to another tool, and does not match the inventory",
+                "Correct or unset etcd_cluster_data_dir and the ports, or set etcd_cluster_service to another unit.",
+            )
+    return None
+
+
+def _check_backup_units(options: Data) -> Refusal | None:
+    desired = options["desired"]
+    names = [desired[name].rpartition("/")[2] for name in ("backup_unit_file", "backup_timer_file")]
+    taken = [path for path in options["backup_units"] if path.rpartition("/")[2] in names]
+    if not (taken and options.get("backup_schedule")):
+        return None
+    installs = desired["entry_point"] == "backup" if desired["is_foreign"] else desired["deploys"]
+    message = f"the scheduled backup would replace {taken[0]}, which the role has not installed"
+    step = "Rename or remove that unit, or set etcd_cluster_backup_schedule to an empty string."
+    return Refusal(codes.MANAGED_ELSEWHERE, message, step) if installs else None
+
+
+def _check_replaceable(options: Data) -> Refusal | None:
+    """What no takeover can accept."""
+    instance = options["instance"]
+    is_adoption = options["desired"]["entry_point"] == ADOPT
+    code, subject = (
+        codes.NOT_ADOPTABLE if is_adoption else codes.MANAGED_ELSEWHERE,
+        f"cannot replace {describe(instance)}",
+    )
+    if instance["image"]:
+        step = "docs/guides/adopt.md lists the playbooks that work without adoption."
+        return Refusal(code, f"{subject}: it runs etcd in a container", step)
+    for path in instance["overriding_drop_ins"] if replaces_unit(options) else ():
+        step = "Merge it into the unit file (systemctl edit --full), and delete it."
+        return Refusal(code, f"{subject}: {path} would override the role's unit", step)
+    return None
 
 
 def _refuse_distribution(instance: Data, entry_point: str) -> Refusal:
@@ -85,6 +126,8 @@ def _start_problems(instance: Data) -> t.Iterator[tuple[str, str]]:
     now, later = instance["settings"], instance["next_settings"] or instance["settings"]
     if instance["supervisor"]["kind"] == NONE:
         yield "neither systemd nor a kubelet runs it", "Run etcd as a systemd unit first."
+    if instance["start_problem"]:
+        yield instance["start_problem"], "Correct that first."
     if instance["lacks_kubelet"]:
         yield "no kubelet is running", "Start the kubelet first."
     if is_on(later.get("force-new-cluster", "")):
@@ -145,54 +188,18 @@ def _shares_port(options: Data, other: Data) -> bool:
     return any(one.overlaps(used) for one in addresses(options) for used in addresses(urls_of(other["settings"])))
 
 
-def _is_replaced(options: Data) -> bool:
-    """Whether the run would replace the unit of a member that is worth keeping."""
-    instance, desired = options["instance"], options["desired"]
-    is_rebuilt = desired["entry_point"] == "replace" and options.get("member") == options["member_name"]
-    return (instance["running"] or instance["has_keys"]) and not is_rebuilt
-
-
 def _check_directories(options: Data) -> Refusal | None:
     instance, settings = options["instance"], options["instance"]["settings"]
     wal_dir = settings.get("wal-dir", f"{settings['data-dir']}/member/wal")
     has_same_data = settings["data-dir"] == normal_path(options["data_dir"])
     step = "Run quorum.etcd.adopt, which takes over the cluster with its directories and settings."
-    if _is_replaced(options) and instance["running"] and not has_same_data:
+    if has_member(options) and instance["running"] and not has_same_data:
         message = f"{describe(instance)} is running, but etcd_cluster_data_dir is {options['data_dir']}"
         return Refusal(codes.DATA_DIR_CHANGED, message, step)
-    if _is_replaced(options) and has_same_data and wal_dir != normal_path(options["desired"]["wal_dir"]):
+    if has_member(options) and has_same_data and wal_dir != normal_path(options["desired"]["wal_dir"]):
         message = f"{describe(instance)} has its WAL in {wal_dir}, not in {options['desired']['wal_dir']}"
         return Refusal(codes.WAL_DIR_CHANGED, message, step)
     return None
-
-
-def _check_dropped_settings(options: Data) -> Refusal | None:
-    """A setting that the inventory changes, even to null, is not dropped."""
-    instance, wanted = options["instance"], options["desired"]["settings"]
-    if not (_is_replaced(options) and options["desired"]["manages_certificates"]):
-        return None
-    listed = {flags.newest_name(flags.flag_name(name)) for name in wanted}
-    features = {*features_of(wanted), *(flags.BECAME_FEATURE.get(name) for name in listed)}
-
-    def is_dropped(name: str, value: str) -> bool:
-        if name == "data-dir":
-            return value != normal_path(options["data_dir"])
-        if features_of({name: value}):
-            return wanted.get(name, "") is not None and not features.issuperset(features_of({name: value}))
-        is_reserved = name in RESERVED_FLAGS or name.endswith("client-cert-auth")
-        return flags.newest_name(name) not in listed and (
-            not is_reserved or (name in _SIGNIFICANT and value != "false")
-        )
-
-    dropped = [f"{name}={value}" for name, value in sorted(instance["settings"].items()) if is_dropped(name, value)]
-    if not dropped:
-        return None
-    return Refusal(
-        codes.WOULD_DROP_SETTINGS,
-        f"{describe(instance)} has settings that the inventory lacks: {', '.join(dropped)}",
-        "Run quorum.etcd.adopt, which keeps them, or add them to the inventory. To drop one on purpose, set it to null "
-        "in etcd_cluster_settings.",
-    )
 
 
 def unclaimed_data(options: Data, instances: t.Sequence[Data], with_keys: t.Iterable[str]) -> list[str]:

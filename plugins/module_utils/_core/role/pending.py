@@ -171,6 +171,12 @@ def phases(context: Context) -> Data:
     }
 
 
+def has_dependents(context: Context) -> bool:
+    """Whether units that depend on this host's etcd may have to be started again."""
+    service = context.observed.get("service", {})
+    return bool(service.get("dependents") or service.get("dependents_recorded")) and not context.desired["read_only"]
+
+
 def backup_schedule(context: Context) -> str:
     """The pending change to the scheduled backup: `schedule`, `unschedule`, or empty for none."""
     timer, is_foreign = context.observed.get("backups"), context.desired["is_foreign"]

@@ -33,8 +33,8 @@ def plan_request(context: Context) -> Data:
 def planned_hosts(context: Context) -> list[Data]:
     """The hosts, with the restarts that the entry point requests and the settings that it changes."""
     if context["whole_rotation"]:
-        return list(context["certificate_plan"]["planned_hosts"])
-    hosts = [{**host, "changes": _changes(context, host)} for host in context.hosts]
+        return [{**host, "notes": _notes(context, host)} for host in context["certificate_plan"]["planned_hosts"]]
+    hosts = [{**host, "changes": _changes(context, host), "notes": _notes(context, host)} for host in context.hosts]
     if context.entry_point not in ("restart", "reboot"):
         return hosts
     reason = "reboot" if context.entry_point == "reboot" else "requested"
@@ -43,6 +43,14 @@ def planned_hosts(context: Context) -> list[Data]:
         *({**host, "outdated": [reason]} for host in hosts if host["name"] in names),
         *({**host, "outdated": []} for host in hosts if host["name"] not in names),
     ]
+
+
+def _notes(context: Context, host: Data) -> list[str]:
+    """What else changes on a host whose member is stopped or started."""
+    name = context.host_of[host["name"]]
+    options = context.results("options")[name]
+    units = (*context.reachable[name]["service"]["dependents"], *options["instance"].get("companions", ()))
+    return [*(f"~ {unit} stops with etcd, and is started again" for unit in units), *options["takeover"]]
 
 
 def _changes(context: Context, host: Data) -> Data:

@@ -10,7 +10,6 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ..config.settings import RESERVED_FLAGS
 from ..discovery.instance import NONE, STATIC_POD, SYSTEMD, host_of, reachable_urls, urls_of
 from ..discovery.launch import normal_path
 from ..refusals import refusal as codes
@@ -27,11 +26,15 @@ _IMAGE_DIR = "/var/lib/quorum-etcd"
 
 
 def select_instance(
-    instances: t.Sequence[Data], options: Data, explicit: t.Container[str], entry_point: str
+    instances: t.Sequence[Data],
+    options: Data,
+    explicit: t.Container[str],
+    entry_point: str,
+    unknown: t.Sequence[Data] = (),
 ) -> Data | Refusal:
     """The instance of another tool that the run operates or replaces; empty if it is about the role's own member.
 
-    `explicit` has the names of the options that the user has set.
+    `explicit` has the names of the options that the user has set. They may describe an `unknown` unit.
     """
     named = [one for one in instances if is_unit(one, options.get("service", ""))]
     if entry_point not in (*OPERATIONS, ADOPT):
@@ -41,6 +44,7 @@ def select_instance(
     if any(one["managed"] and _matches(one, given) for one in named):
         return {}
     candidates = [one for one in candidates if "data_dir" in given or _is_expected(one, options)]
+    candidates = [one for one in candidates if not _is_retired(one)] or candidates
     # A URL may lead through a proxy, so it rules out an instance only if there are several.
     if len(candidates) > 1:
         candidates = [one for one in candidates if _has_ports_of(one, given)]
@@ -50,15 +54,20 @@ def select_instance(
             f"the host has {len(candidates)} etcd instances: {'; '.join(map(describe, candidates))}",
             "Select one with etcd_cluster_service or etcd_cluster_data_dir.",
         )
-    return next(iter(candidates), {})
+    described = (one for one in unknown if one["settings"] and not one["managed"] and entry_point != ADOPT)
+    return next(iter((*candidates, *described)), {})
 
 
 def host_facts(found: Data, service: str) -> Data:
     """What discovery has found about the host and the role's own member. `found` is empty for an unreachable host."""
-    own = [one for one in found.get("instances", ()) if one["managed"] and is_unit(one, service)]
+    units = (one for one in (*found.get("instances", ()), *found.get("unknown", ())) if is_unit(one, service))
+    own = [one for one in units if one["managed"]]
     return {
         "is_deployed": bool(own),
         "unit_binary": own[0]["unit_binary"] if own else "",
+        "own": {name: own[0][name] for name in ("overrides", "trusted")} if own else {},
+        "timers": found.get("timers", []),
+        "backup_units": found.get("backup_units", []),
         "system": found.get("system", {}),
         "last_run": found.get("lease"),
     }
@@ -71,13 +80,25 @@ def is_unit(instance: Data, service: str) -> bool:
 def describe(instance: Data) -> str:
     name = instance["supervisor"]["name"]
     runner = {SYSTEMD: f"the unit {name}", STATIC_POD: f"the static pod {name}", NONE: "a process without a unit"}
-    return f"{instance['distribution'] or runner[instance['supervisor']['kind']]} ({instance['settings']['data-dir']})"
+    data_dir = f" ({instance['settings']['data-dir']})" if instance["settings"] else ""
+    return f"{instance['distribution'] or runner[instance['supervisor']['kind']]}{data_dir}"
+
+
+def is_unconfigured(instance: Data) -> bool:
+    """Whether it is the default member of a distribution's package, which no other host can reach."""
+    urls = [url for some in urls_of(instance["settings"]).values() for url in some]
+    is_packaged = "".join(instance["files"][:1]).startswith(("/lib/", "/usr/lib/"))
+    is_default = all(name in ("name", "data-dir") or name.endswith("-urls") for name in instance["settings"])
+    return is_packaged and is_default and are_loopback(urls)
 
 
 def _is_unused(instance: Data) -> bool:
-    """Such as the stopped default member of a distribution's package."""
-    is_disabled = instance["supervisor"]["kind"] == SYSTEMD and not instance["enabled"]
-    return not (instance["running"] or instance["has_keys"]) and (is_disabled or are_loopback(instance["peer_urls"]))
+    return not (instance["running"] or instance["has_keys"]) and is_unconfigured(instance)
+
+
+def _is_retired(instance: Data) -> bool:
+    """A disabled unit without data counts only if there is nothing else."""
+    return instance["supervisor"]["kind"] == SYSTEMD and not any(map(instance.get, ("running", "enabled", "has_keys")))
 
 
 def _is_expected(instance: Data, options: Data) -> bool:
@@ -117,16 +138,14 @@ def _has_ports_of(instance: Data, given: Data) -> bool:
 
 
 def discovered_variables(instance: Data, entry_point: str) -> Data:
-    """Values for the variables that the user has not set, by their names without the prefix."""
+    """Values for the variables that the user has not set, by their names without the prefix. `adopt` adds to them."""
     if not instance:
         return {}
     credentials = {f"host_{name}": path for name, path in instance["client"].items()}
-    if entry_point == ADOPT:
-        return {**credentials, **adopted_variables(instance)}
-    return {**credentials, **_layout(instance)} if entry_point in OPERATIONS else credentials
+    return {**credentials, **layout_of(instance)} if entry_point in (*OPERATIONS, ADOPT) else credentials
 
 
-def _layout(instance: Data) -> Data:
+def layout_of(instance: Data) -> Data:
     settings, supervisor = instance["settings"], instance["supervisor"]
     urls = {**urls_of(settings), "peer_urls": instance["peer_urls"]}
     address = host_of(next(iter(urls["peer_urls"]), ""))
@@ -153,30 +172,3 @@ def _layout(instance: Data) -> Data:
 def image_dir(image: str) -> str:
     """Where the binary of an image is copied. Each image has its own directory, so a copy is never outdated."""
     return f"{_IMAGE_DIR}/{re.sub(r'[^A-Za-z0-9.-]', '_', image)}"
-
-
-def adopted_variables(instance: Data) -> Data:
-    """The variables with which the role reproduces the instance."""
-    layout, settings = _layout(instance), instance["settings"]
-    ports = {kind: _ports(layout[f"{kind}_urls"]) for kind in ("peer", "client")}
-    listeners = (*layout["listen_peer_urls"], *layout["listen_client_urls"])
-    kept = {name: _typed(value) for name, value in settings.items() if name not in RESERVED_FLAGS}
-    # With these off, etcd still requires a certificate, but does not take its common name for a user.
-    for name in ("client-cert-auth", "peer-client-cert-auth"):
-        if kept.pop(name, False) in (False, 0) and layout["tls"]:
-            kept[name] = False
-    logs = [path.rpartition("/")[0] for path in settings.get("log-outputs", "").split(",") if path.startswith("/")]
-    names = {name for ca in instance["cas"].values() for name in ca["names"]}
-    return {
-        **layout,
-        **{f"{kind}_port": int(port) for kind, some in ports.items() for port in some if len(some) == 1},
-        "allow_plaintext": any(url.startswith("http:") and not are_loopback([url]) for url in listeners),
-        "settings": kept,
-        "unit_settings": {**instance["unit_settings"], **({"ReadWritePaths": logs} if logs else {})},
-        "certificate_names": sorted(names - {"localhost", "127.0.0.1", "::1", "0.0.0.0"}),  # noqa: S104
-    }
-
-
-def _typed(value: str) -> t.Any:
-    """Converts only spellings that etcd gets back unchanged."""
-    return int(value) if re.fullmatch("0|-?[1-9][0-9]*", value) else {"true": True, "false": False}.get(value, value)

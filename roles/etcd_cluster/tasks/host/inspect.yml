@@ -27,5 +27,6 @@
     directories: "{{ lookup('quorum.etcd.role_value', 'inspected_directories') }}"
     read: "{{ etcd_cluster__desired.certificate_files if etcd_cluster__desired.manages_tls else [] }}"
     certificates: "{{ lookup('quorum.etcd.role_value', 'required_certificates') }}"
+    trust_files: "{{ etcd_cluster__desired.trust_files }}"
     raft_files: "{{ etcd_cluster__group.needs_raft_files }}"
   register: etcd_cluster__observed

@@ -16,6 +16,7 @@
     backup_dir: "{{ etcd_cluster__options.backup_host_dir }}"
     files: ["{{ etcd_cluster__desired.backup_config_file }}"]
     read: "{{ etcd_cluster__desired.bundle_files[:1] }}"
+    trust_files: "{{ etcd_cluster__desired.trust_files }}"
   register: etcd_cluster__observed
   ignore_unreachable: true
 

@@ -33,3 +33,7 @@
   run_once: true
   delegate_to: "{{ etcd_cluster__item }}"
   ignore_unreachable: true
+
+# Also after a failure. Last, so that a unit that does not start cannot keep the lease held.
+- name: Start the units that depend on etcd
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/host/dependents.yml"

@@ -30,6 +30,12 @@
     - name: Wait until the others keep quorum without {{ etcd_cluster__move.name }}
       quorum.etcd.etcd_gate: *stoppable
 
+    - name: Record the units that depend on etcd
+      quorum.etcd.member_service:
+        state: dependents_recorded
+        service: "{{ etcd_cluster__options.service }}"
+      when: lookup('quorum.etcd.role_value', 'has_dependents')
+
     - name: Reboot {{ etcd_cluster__move.name }}
       ansible.builtin.reboot:
 
@@ -50,6 +56,9 @@
         name: "{{ etcd_cluster__move.name }}"
         wait_timeout: "{{ etcd_cluster__options.wait_timeout }}"
         stall_timeout: "{{ etcd_cluster__options.stall_timeout }}"
+
+    - name: Start the units that depend on etcd
+      ansible.builtin.import_tasks: "{{ role_path }}/tasks/host/dependents.yml"
 
     - name: Run the tasks after the reboot
       ansible.builtin.include_tasks: "{{ etcd_cluster__options.after_reboot_tasks }}"

@@ -9,7 +9,7 @@
     name: "{{ etcd_cluster__move.name }}"
     service: "{{ etcd_cluster__options.service }}"
     manifest: "{{ etcd_cluster__desired.manifest or omit }}"
-    data_dir: "{{ etcd_cluster__options.data_dir if etcd_cluster__desired.manifest else omit }}"
+    data_dir: "{{ etcd_cluster__options.data_dir if etcd_cluster__desired.is_foreign else omit }}"
     run_id: "{{ etcd_cluster__lease.holder.run_id }}"
     change_record: "{{ omit if etcd_cluster__move.action == 'take_snapshot' else etcd_cluster__desired.change_record }}"
     wait_for_return: "{{ not etcd_cluster__move.has_new_peer_urls }}"

@@ -4,7 +4,7 @@
 etcd_cluster__environment: >-
   {{ etcd_cluster__desired.settings
      | quorum.etcd.settings_as_environment(etcd_cluster__desired.version or etcd_cluster__observed.version)
-     | combine(lookup('quorum.etcd.role_value', 'next_trust_mark')) }}
+     | combine(lookup('quorum.etcd.role_value', 'extra_environment')) }}
 etcd_cluster__settings_text: "{{ lookup('ansible.builtin.template', 'etcd.env.j2') }}"
 etcd_cluster__needrestart_text: "{{ lookup('ansible.builtin.template', 'needrestart.conf.j2') }}"
 
@@ -12,9 +12,11 @@ etcd_cluster__unit_text: >-
   {{ lookup('ansible.builtin.template', 'etcd.service.j2', template_vars={
        'mark': etcd_cluster__options.evaluated.etcd_cluster__unit_mark,
        'sandboxing': etcd_cluster__observed.service.sandboxing}) }}
+etcd_cluster__unmarked_unit: >-
+  {{ lookup('ansible.builtin.template', 'etcd.service.j2', template_vars={'mark': '', 'sandboxing': true}) }}
 # Identifies the unit that a process was started with. Only a change in [Service] needs a restart.
 etcd_cluster__unit_mark: >-
-  {{ lookup('ansible.builtin.template', 'etcd.service.j2', template_vars={'mark': '', 'sandboxing': true})
+  {{ etcd_cluster__unmarked_unit
      | regex_search('(?s)\n\[Service\].*(?=\n\[Install\])') | hash('sha256') | truncate(16, true, '') }}
 
 etcd_cluster__backup_config_text: "{{ lookup('ansible.builtin.template', 'backup.conf.j2') }}"

@@ -34,15 +34,17 @@ UNIT = (Path(__file__).resolve().parents[6] / "roles" / "etcd_cluster" / "templa
         ({"Unit": {"After": "zfs.target"}, "Service": {"MemoryMax": "4G"}}, ""),
         ({"User": "root"}, "sets User, which would override the role. Use etcd_cluster_system_user instead."),
         ({"Service": {"ExecStart": "/bin/etcd"}}, "etcd_cluster_program_dir"),
-        ({"EnvironmentFile": "/etc/default/etcd"}, "Use etcd_cluster_settings instead."),
+        ({"EnvironmentFile": "/etc/proxy", "ExecStartPost": "/bin/true"}, ""),
+        ({"ExecStartPost": ["", "/bin/true"]}, "resets ExecStartPost"),
+        ({"Environment": "ETCD_UNSUPPORTED_ARCH=arm64"}, ""),
         ({"Environment": "GOGC=50 ETCD_NAME=n9"}, "Put etcd settings in etcd_cluster_settings."),
         ({"Environment": ["ETCD_NAME=n9"]}, "Put etcd settings in etcd_cluster_settings."),
         ({"Memory Max": "4G"}, "Use the name of a systemd setting"),
         ({"MemoryMax": "4G\nUser=root"}, "It must be a plain value on one line."),
         ({"MemoryMax": None}, "It must be a plain value on one line."),
-        ({"MemoryMax": {"a": 1}}, "under Unit or Service"),
-        ({"Install": {"WantedBy": "etcd.target"}}, "under Unit or Service"),
-        ({"Unit": "After=zfs.target"}, "under Unit or Service"),
+        ({"MemoryMax": {"a": 1}}, "under Unit, Service or Install"),
+        ({"Install": {"WantedBy": "etcd.target"}}, ""),
+        ({"Unit": "After=zfs.target"}, "under Unit, Service or Install"),
         ({"MemoryMax": [["4G"]]}, "It must be a plain value on one line."),
     ],
 )
@@ -52,7 +54,7 @@ def test_unit_setting_messages(settings, expected):
     assert all(expected in problem and "etcd_cluster_unit_settings" in problem for problem in found), found
 
 
-@pytest.mark.parametrize("name", ["Type", "User", "Group", "EnvironmentFile", "ExecStart", "ExecStartPost"])
+@pytest.mark.parametrize("name", ["Type", "User", "Group", "ExecStart"])
 def test_settings_that_the_role_needs_are_reserved(name):
     assert f"\n{name}=" in UNIT
     assert name in RESERVED_SETTINGS

@@ -12,12 +12,25 @@ PLAINTEXT = dict.fromkeys(
 )
 
 
+def packaged(**fields):
+    """The default member of a distribution's package."""
+    found = instance(scheme="http", peer_urls=["http://localhost:2380"], **fields)
+    return {**found, "settings": {"name": "host", "data-dir": "/var/lib/etcd/default"}}
+
+
+def unknown(unit="etcd", **fields):
+    """A stopped unit that is not understood."""
+    found = {"supervisor": {"kind": "systemd", "name": unit}, "settings": {}, "problem": "a script", "distribution": ""}
+    return {**found, "managed": False, "running": False, "enabled": True, **fields}
+
+
 def pem(*bodies):
     return "".join(f"-----BEGIN CERTIFICATE-----\n{body}\n-----END CERTIFICATE-----\n" for body in bodies)
 
 
 def cas(**fields):
     ca = {"path": "/ssl/ca.pem", "text": pem("OLD"), "key": "/ssl/ca-key.pem", "signs": True, "names": ["::1", "lb"]}
+    ca.update(days=3650, certificate_days=365)
     return {"ca": {**ca, **fields}, "peer-ca": {**ca, **fields}}
 
 
@@ -48,11 +61,14 @@ def instance(unit="etcd", flags=None, scheme="https", ports=(2379, 2380), **fiel
         "files": [f"/lib/{unit}.service"],
         "client": files if scheme == "https" else dict.fromkeys(files, ""),
         "cas": cas(),
+        "trusted": fields.get("cas", cas()),
         **dict.fromkeys(("running", "enabled", "has_keys"), True),
         **dict.fromkeys(("managed", "authentication", "shares_wal_parent", "lacks_kubelet"), False),
-        **dict.fromkeys(("distribution", "image", "password_file"), ""),
-        **{name: [] for name in ("api_servers", "hooks", "overriding_drop_ins")},
+        **dict.fromkeys(("distribution", "image", "password_file", "problem", "start_problem"), ""),
+        **{name: [] for name in ("api_servers", "overriding_drop_ins", "companions", "overrides")},
+        **{name: [] for name in ("directives", "losses", "unused", "drop_ins", "drop_in_keys")},
         "next_settings": {},
-        "unit_settings": {},
+        "variables": {},
+        "schedule": {},
         **fields,
     }

@@ -8,6 +8,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import yaml
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.adopted_variables import adopted_variables
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.context import PREFIX, Context
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.desired import desired_state
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.files import inspected_directories, inspected_files
@@ -94,7 +95,10 @@ class Run:
         for host in hosts or HOSTS:
             options = self.of[host]["options"]
             entry_point, name = options["desired"]["entry_point"], options["member_name"]
-            options.update(discovered_variables(instance, entry_point), member_name=name, instance=instance)
+            adopted = adopted_variables(instance, {**options, **explicit}) if entry_point == "adopt" else {}
+            options.update(
+                {**discovered_variables(instance, entry_point), **adopted}, member_name=name, instance=instance
+            )
             options.update(explicit, explicit=list(explicit), is_deployed=False)
             options["desired"] = desired_state(options, entry_point, self.check_mode)
             self.observed(host)["files"] = dict.fromkeys(inspected_files(self.context(host)))
@@ -142,6 +146,8 @@ def _host(number, entry_point, check_mode, overrides):
         "is_deployed": True,
         "other_data": [],
         "adopted": {},
+        "own": {"overrides": [], "trusted": {}},
+        **{name: [] for name in ("timers", "backup_units", "takeover")},
         "evaluated": {f"{PREFIX}unit_mark": "1234"},
         **overrides,
     }
@@ -159,7 +165,13 @@ def _host(number, entry_point, check_mode, overrides):
         },
         "version": "3.6.16",
         "system": {"user": True, "group": True, "not_held": []},
-        "service": {"enabled": True, "need_daemon_reload": False, "marks": {}},
+        "service": {
+            "enabled": True,
+            "need_daemon_reload": False,
+            "marks": {},
+            "dependents": [],
+            "dependents_recorded": False,
+        },
         "certificates": [],
         "expiring": [],
         "backups": None,

@@ -103,3 +103,8 @@ def test_data_is_searched_for_next_to_the_data_directory():
     query = discovery_query(Run(data_dir="/srv/kv/data").context().options, False, "main")
     assert {"/srv/kv", "/var/lib/etcd"} <= set(query["data_dirs"])
     assert ("urls" in query, query["lease"]) == (False, "etcd")
+
+
+@pytest.mark.parametrize(("explicit", "expected"), [([], None), (["data_dir"], "/var/lib/etcd/data")])
+def test_only_the_user_describes_a_unit_that_is_not_understood(explicit, expected):
+    assert discovery_query(Run().context().options, False, "restore", explicit).get("data_dir") == expected

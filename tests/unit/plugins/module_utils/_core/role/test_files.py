@@ -112,8 +112,24 @@ def test_an_expired_ca_changes_only_the_trust_mark():
 def test_the_trust_mark_changes_only_with_the_bundles(entry_point, mark):
     run = Run(entry_point)
     run.observed()["service"]["marks"] = {"QUORUM_ETCD_TRUST": "old", "QUORUM_ETCD_UNIT": "0"}
-    assert files.next_trust_mark(run.context()) == {"QUORUM_ETCD_TRUST": mark}
+    assert files.extra_environment(run.context()) == {"QUORUM_ETCD_TRUST": mark}
     assert files.process_marks(run.context()) == {"QUORUM_ETCD_TRUST": "abcd", "QUORUM_ETCD_UNIT": "1234"}
+
+
+@pytest.mark.parametrize(
+    ("machine", "version", "expected"),
+    [
+        ("aarch64", "3.4.23", "arm64"),
+        ("aarch64", "3.5.1", None),
+        ("armv7l", "3.6.16", "arm"),
+        ("riscv64", "3.6.16", "riscv64"),
+        ("x86_64", "3.4.23", None),
+    ],
+)
+def test_etcd_is_allowed_to_start_on_an_architecture_that_it_does_not_support(machine, version, expected):
+    run = Run(system={"architecture": machine, "ids": []})
+    run.observed()["version"] = version
+    assert files.extra_environment(run.context()).get("ETCD_UNSUPPORTED_ARCH") == expected
 
 
 @pytest.mark.parametrize(("source", "folder"), [("archive", ""), ("package", "usr/bin/")])

@@ -130,9 +130,9 @@ def test_restart_plans_only_the_requested_members(names, restarted):
 
 def test_a_rotation_is_first_planned_with_all_its_restarts():
     run = Run("rotate_certificates")
-    run.certificates["planned_hosts"] = [{"name": "n1", "outdated": ["trust"]}]
+    run.certificates["planned_hosts"] = [{"name": "n1", "outdated": ["trust"], "notes": []}]
     assert requests.planned_hosts(run.context(whole_rotation=True)) == run.certificates["planned_hosts"]
-    assert requests.planned_hosts(run.context()) == [run.host(host) for host in HOSTS]
+    assert requests.planned_hosts(run.context()) == [{**run.host(host), "notes": []} for host in HOSTS]
 
 
 def test_a_recovery_uses_each_hosts_own_data():

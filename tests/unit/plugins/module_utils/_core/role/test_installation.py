@@ -74,7 +74,12 @@ def test_an_architecture_without_a_release_needs_an_archive():
 
 
 def test_only_the_unit_of_the_role_gives_the_current_directory():
-    unit = {"supervisor": {"kind": "systemd", "name": "etcd"}, "unit_binary": "/opt/etcd"}
+    unit = {
+        "supervisor": {"kind": "systemd", "name": "etcd"},
+        "unit_binary": "/opt/etcd",
+        "overrides": [],
+        "trusted": {},
+    }
     found = [host_facts({"instances": [{**unit, "managed": managed}]}, "etcd") for managed in (True, False)]
     assert [(one["is_deployed"], one["unit_binary"]) for one in found] == [(True, "/opt/etcd"), (False, "")]
 

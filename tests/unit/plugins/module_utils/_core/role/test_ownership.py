@@ -8,25 +8,28 @@ from __future__ import annotations
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.ownership import check_ownership, unclaimed_data
 
-from tests.unit.plugins.module_utils._core.role.instances import NO_SUPERVISOR, POD, cas, instance
+from tests.unit.plugins.module_utils._core.role.instances import NO_SUPERVISOR, POD, cas, instance, packaged
 from tests.unit.plugins.module_utils._core.role.runs import Run
 
 K3S = instance("k3s", supervisor=NO_SUPERVISOR, distribution="k3s")
 STOPPED = {"running": False}
+UNIT = "[Service]\nEnvironment=QUORUM_ETCD_UNIT=\n"
 OTHER_PORTS = {"ports": (2383, 2382)}
 
 
 def verdict(entry_point, found, has_password=False, **explicit):
     """The code of the refusal, or the warnings, for a run about this instance."""
     options = Run(entry_point).discover(found, **explicit).context().options
-    result = check_ownership(options, [found], has_password)
+    result = check_ownership(options, {"instances": [found]}, has_password, UNIT)
     return getattr(result, "code", result)
 
 
 def beside(*others, entry_point="main", **options):
     """The same for a run about the role's own member."""
     is_deployed = any(one["managed"] and one["supervisor"]["name"] == "etcd" for one in others)
-    result = check_ownership(Run(entry_point, is_deployed=is_deployed, **options).context().options, others, False)
+    result = check_ownership(
+        Run(entry_point, is_deployed=is_deployed, **options).context().options, {"instances": others}, False
+    )
     return getattr(result, "code", result)
 
 
@@ -47,6 +50,7 @@ def test_the_rest_is_left_to_the_distribution(entry_point):
         instance(supervisor=POD, lacks_kubelet=True),
         instance(flags={"force-new-cluster": "true"}),
         instance(next_settings={"data-dir": "/elsewhere"}),
+        instance(start_problem="/etc/etcd.env does not exist"),
     ],
 )
 def test_a_member_that_would_not_return_is_not_stopped(found):
@@ -93,7 +97,31 @@ def test_a_takeover_keeps_the_directories():
     assert verdict("main", instance()) == "data_dir_changed"
     assert verdict("main", instance(**STOPPED)) == "would_drop_settings"
     assert verdict("main", instance(flags={"wal-dir": "/disk/wal"}), data_dir="/var/lib/etcd") == "wal_dir_changed"
-    assert verdict("main", instance(has_keys=False, **STOPPED)) == verdict("replace", instance(), member="n1") == ()
+
+
+def test_only_the_unused_default_of_a_package_is_replaced_without_a_comparison():
+    assert verdict("main", packaged(has_keys=False, **STOPPED)) == verdict("replace", packaged(), member="n1") == ()
+    assert verdict("main", instance(has_keys=False, **STOPPED)) == "would_drop_settings"
+    assert verdict("replace", instance(), member="n1") == "would_drop_settings"
+
+
+@pytest.mark.parametrize("fields", [{"image": "etcd:3"}, {"overriding_drop_ins": ["/etc/override.conf"]}])
+def test_a_takeover_cannot_accept_a_container_or_another_command(fields):
+    accepted = {"data_dir": "/var/lib/etcd", "accept": ["would_drop_settings"]}
+    assert verdict("main", instance(**fields), **accepted) == "managed_elsewhere"
+
+
+@pytest.mark.parametrize("entry_point", ["restart", "remove", "restore", "recover", "adopt"])
+def test_another_tools_unit_is_not_taken_for_the_roles_when_no_variable_matches_it(entry_point):
+    assert beside(instance(), entry_point=entry_point) == "managed_elsewhere"
+    assert beside(packaged(has_keys=False, **STOPPED), entry_point=entry_point) == ()
+
+
+@pytest.mark.parametrize(("entry_point", "is_refused"), [("main", True), ("restart", False)])
+def test_a_schedule_does_not_replace_the_backup_units_of_another_tool(entry_point, is_refused):
+    units = {"backup_units": ["/lib/systemd/system/etcd-backup.timer"], "entry_point": entry_point}
+    assert beside(backup_schedule="daily", **units) == ("managed_elsewhere" if is_refused else ())
+    assert beside(**units) == beside(backup_schedule="daily", service="kv", **units) == ()
 
 
 @pytest.mark.parametrize(
@@ -133,11 +161,11 @@ def test_a_takeover_drops_no_setting(flags, variables, is_dropped):
         instance(flags={"wal-dir": "/disk/wal"}, shares_wal_parent=True),
         instance(flags={"listen-client-http-urls": "https://127.0.0.1:2382"}),
         instance(flags={"listen-client-urls": "https://10.0.0.1:2379,unix://socket:0"}),
-        instance(flags={"peer-cert-allowed-cn": "etcd"}),
+        instance(image="etcd:3"),
+        instance(directives=[["Service", "RootDirectory", "/jail"]]),
         instance(flags={"force-new-cluster": "true"}),
         instance(authentication=True),
         instance(cas=cas(text="")),
-        instance(cas=cas(signs=False)),
     ],
 )
 def test_what_the_role_cannot_reproduce_is_not_adopted(found):
@@ -147,9 +175,14 @@ def test_what_the_role_cannot_reproduce_is_not_adopted(found):
 def test_everything_else_is_adopted():
     flags = {"wal-dir": "/disk/wal", "quota-backend-bytes": "1", "feature-gates": "InitialCorruptCheck=true"}
     assert verdict("adopt", instance(flags=flags, authentication=True), has_password=True) == ()
-    assert verdict("adopt", instance(scheme="http")) == ()
+    assert verdict("adopt", instance(scheme="http", directives=[["Service", "Restart", "always"]])) == ()
     assert verdict("adopt", instance(flags={"peer-cert-allowed-cn": "etcd"}), certificates="given") == ()
-    assert len(verdict("adopt", instance(hooks=["ExecStartPre"]))) == 1
+
+
+@pytest.mark.parametrize("found", [instance(flags={"peer-cert-allowed-cn": "etcd"}), instance(cas=cas(signs=False))])
+def test_a_private_ca_is_refused_only_if_the_user_insists_on_it(found):
+    assert verdict("adopt", found, certificates="private_ca") == "not_adoptable"
+    assert verdict("adopt", found) == verdict("adopt", found, certificates="host") == ()
 
 
 def test_data_is_unclaimed_unless_an_instance_uses_it():

@@ -8,7 +8,12 @@ from __future__ import annotations
 import hashlib
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.pending import backup_schedule, pending, phases
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.pending import (
+    backup_schedule,
+    has_dependents,
+    pending,
+    phases,
+)
 
 from tests.unit.plugins.module_utils._core.role.runs import PKI, Run, move
 
@@ -151,3 +156,12 @@ def test_backup_schedule(schedule, timer, installed, change):
     run.observed()["backups"] = timer
     run.observed()["files"]["/etc/etcd/backup.conf"] = hashlib.sha256(installed.encode()).hexdigest()
     assert backup_schedule(run.context(backup_config_text="config")) == change
+
+
+@pytest.mark.parametrize(
+    ("check_mode", "units", "expected"), [(False, ["a"], True), (True, ["a"], False), (False, [], False)]
+)
+def test_only_a_real_run_starts_dependent_units(check_mode, units, expected):
+    run = Run(check_mode=check_mode)
+    run.observed()["service"]["dependents"] = units
+    assert has_dependents(run.context()) is expected

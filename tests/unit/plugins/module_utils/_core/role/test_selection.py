@@ -7,12 +7,11 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.selection import (
-    adopted_variables,
     discovered_variables,
     select_instance,
 )
 
-from tests.unit.plugins.module_utils._core.role.instances import NO_SUPERVISOR, POD, instance
+from tests.unit.plugins.module_utils._core.role.instances import NO_SUPERVISOR, POD, instance, packaged, unknown
 
 MAIN, EVENTS = instance(), instance("etcd-events", ports=(2383, 2382))
 OWN = instance(managed=True)
@@ -64,17 +63,26 @@ def test_the_roles_own_member_comes_first():
 
 
 @pytest.mark.parametrize(
-    ("fields", "is_selected"),
+    ("found", "is_selected"),
     [
-        ({"peer_urls": ["http://localhost:2380"]}, False),
-        ({"enabled": False}, False),
-        ({"enabled": False, "has_keys": True}, True),
-        ({"enabled": False, "supervisor": POD}, True),
-        ({}, True),
+        (packaged(running=False, has_keys=False), False),
+        (packaged(running=False), True),
+        (packaged(running=False, has_keys=False, files=["/etc/systemd/system/etcd.service"]), True),
+        (instance(running=False, has_keys=False, enabled=False), True),
     ],
 )
-def test_a_stopped_instance_counts_unless_it_was_never_used(fields, is_selected):
-    assert bool(selected([instance(**{"running": False, "has_keys": False, **fields})])) is is_selected
+def test_a_stopped_instance_counts_unless_it_is_the_unused_default_of_a_package(found, is_selected):
+    assert bool(selected([found])) is is_selected
+
+
+def test_a_disabled_unit_without_data_yields_to_any_other():
+    assert selected([instance("old", running=False, has_keys=False, enabled=False), MAIN]) == MAIN
+
+
+@pytest.mark.parametrize(("entry_point", "is_selected"), [("restore", True), ("adopt", False), ("main", False)])
+def test_a_unit_that_only_variables_describe_can_be_operated_but_not_replaced(entry_point, is_selected):
+    found = [unknown("other"), instance(problem="a script")]
+    assert select_instance([], {"service": "etcd"}, [], entry_point, found) == (found[1] if is_selected else {})
 
 
 def test_a_deployment_is_only_about_the_unit_that_it_would_replace():
@@ -87,21 +95,3 @@ def test_the_stored_peer_urls_identify_the_member():
     moved = instance(flags={"advertise-client-urls": "https://0.0.0.0:2379"}, peer_urls=["https://[fd::9]:2380"])
     found = discovered_variables(moved, "status")
     assert (found["address"], found["client_urls"]) == ("fd::9", ["https://[fd::9]:2379"])
-
-
-def test_adoption_keeps_every_flag_without_a_variable_of_its_own():
-    flags = {"quota-backend-bytes": "8589934592", "pre-vote": "false", "snapshot-count": "010", "proxy": "off"}
-    found = adopted_variables(instance(flags={**flags, "client-cert-auth": "true", "log-outputs": "stderr,/log/etcd"}))
-    assert found["settings"] == {
-        "quota-backend-bytes": 8589934592,
-        "pre-vote": False,
-        "snapshot-count": "010",
-        "log-outputs": "stderr,/log/etcd",
-        "peer-client-cert-auth": False,
-    }
-    assert (found["unit_settings"], found["certificate_names"]) == ({"ReadWritePaths": ["/log"]}, ["lb"])
-
-
-def test_adoption_keeps_plaintext_and_ports():
-    found = adopted_variables(instance(scheme="http", ports=(4001, 7001)))
-    assert [found[name] for name in ("tls", "allow_plaintext", "client_port", "settings")] == [False, True, 4001, {}]
