@@ -25,11 +25,13 @@ from etcd_testbed.writer import Writer
 from tests.ansible_playbook import run
 from tests.integration.origins.autobase import Autobase
 from tests.integration.origins.debian import Debian
+from tests.integration.origins.generated import Generated
 from tests.integration.origins.handmade import Handmade
 from tests.integration.origins.host import Host
 from tests.integration.origins.k3s import K3s
 from tests.integration.origins.kubeadm import Kubeadm
 from tests.integration.origins.kubespray import Kubespray
+from tests.integration.origins.kubespray_docker import KubesprayDocker
 from tests.integration.origins.layout import on_each
 from tests.integration.origins.pigsty import Pigsty
 
@@ -37,10 +39,12 @@ RUNTIME_CAPABILITIES = ("SYS_ADMIN", "SYS_PTRACE")
 LAYOUTS = {
     "autobase": Autobase,
     "debian": Debian,
+    "generated": Generated,
     "handmade": Handmade,
     "k3s": K3s,
     "kubeadm": Kubeadm,
     "kubespray": Kubespray,
+    "kubespray_docker": KubesprayDocker,
     "pigsty": Pigsty,
 }
 

@@ -46,7 +46,7 @@ def download(directory):
 
 
 def node_image():
-    """The name of the test bed's systemd image with containerd and runc added."""
+    """The name of the test bed's systemd image with containerd, runc and Docker added."""
     base = recipe.image_name("systemd")
     client = engine_for_labs([base]).client
     digest = hashlib.sha256(b"".join([base.encode(), *(file.read_bytes() for file in sorted(NODE_IMAGE.iterdir()))]))

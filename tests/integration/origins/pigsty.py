@@ -34,15 +34,18 @@ class Pigsty(Layout):
     def group_variables(self):
         return {"etcd_cluster": "etcd"}
 
-    def install(self, host):
+    def install_certificates(self, host):
         name = self.member_name(host)
         server = self.ca.issue(name, [*LOOPBACK, name, host.address], years=20)
         host.add_user("etcd", self.data_dir)
-        self.install_programs(host)
-        host.directory(self.data_dir, "etcd:etcd", "0700")
         host.file("/etc/etcd/ca.crt", self.ca.cert, "etcd:etcd")
         host.file("/etc/etcd/server.crt", server.cert, "etcd:etcd")
         host.file("/etc/etcd/server.key", server.key, "etcd:etcd", "0600")
+
+    def install(self, host):
+        self.install_certificates(host)
+        self.install_programs(host)
+        host.directory(self.data_dir, "etcd:etcd", "0700")
         host.file("/etc/etcd/etcd.pass", f"{self.password}\n", "root:etcd", "0640")
         host.file("/etc/etcd/etcd.conf", yaml.safe_dump(self.settings(host), sort_keys=False), "etcd:etcd")
         service = unit_file(

@@ -58,10 +58,10 @@ def test_recover(cluster):
 
 def test_adopt_and_join(cluster, name):
     password = {"root_password": cluster.layout.password} if cluster.layout.password else {}
-    if name in ("handmade", "pigsty"):
-        # No host has the key of the CA.
+    # No host of these has the key of the CA. The handmade cluster gets it, and Pigsty keeps its certificates.
+    if name == "handmade":
         with day_two.undisturbed(cluster):
-            (failure,) = day_two.failures(cluster, "adopt", **password)
+            (failure,) = day_two.failures(cluster, "adopt", certificates="private_ca")
         directory = cluster.inventory.parent / "etcd-ca" / "etcd"
         assert (failure["refusal"]["code"], f"{directory}/ca.key" in failure["msg"]) == ("not_adoptable", True)
         directory.mkdir(0o700, parents=True)
@@ -69,6 +69,9 @@ def test_adopt_and_join(cluster, name):
             (directory / key).write_text(cluster.layout.ca.key)
     day_two.adopt(cluster, **password)
     assert SETTINGS[name].items() <= day_two.environment(cluster).items()
+    if name == "pigsty":
+        assert day_two.environment(cluster)["ETCD_CERT_FILE"] == "/etc/etcd/server.crt"
+        cluster.layout.install_certificates(cluster.hosts["node4"])
     day_two.join_spare(cluster, **password)
     assert SETTINGS[name].items() <= day_two.environment(cluster, "node4").items()
 
