@@ -37,7 +37,8 @@ class DesiredMember:
     """A desired voting member, with normalised peer URLs.
 
     `has_data` is whether its host holds member data, or None if unknown. A member that is down and has no data is
-    removed and rejoins as a new member. `release`, `is_log_clean` and `accept` apply if it has to join.
+    removed and rejoins as a new member. So is `misplaced_id`, a learner of this host at another address. `release`,
+    `is_log_clean` and `accept` apply if it has to join.
     """
 
     name: str
@@ -46,6 +47,7 @@ class DesiredMember:
     release: str = ""
     is_log_clean: bool | None = None
     accept: frozenset[str] = frozenset()
+    misplaced_id: int = 0
 
 
 def moves(cluster: Cluster, desired: t.Sequence[DesiredMember], remove_unlisted: bool = True) -> tuple[Move, ...]:
@@ -112,7 +114,10 @@ class _Planner:
         if attempt.action == UPDATE_PEER_URLS and attempt.desired and attempt.desired.has_data is False:
             return _name_in_use(self.cluster, attempt.member, attempt.desired)
         verdict = plan(_assume_ready(self.cluster, attempt), _goal(attempt))
-        return verdict if isinstance(verdict, Refusal) else verdict.steps
+        if isinstance(verdict, Refusal):
+            return verdict
+        # A learner that has never started has no name of its own.
+        return (attempt.step,) if attempt.action == REMOVE and attempt.desired else verdict.steps
 
     def _apply(self, step: Step) -> None:
         self.moves.append(self._move(step))
@@ -151,7 +156,7 @@ def _attempts(cluster: Cluster, desired: t.Sequence[DesiredMember], remove_unlis
     return (
         # Joins need quorum, and starting a stopped member may restore it.
         (() if cluster.has_quorum else starts)
-        or _pending_joins(cluster, kept, leaving)
+        or _pending_joins(cluster, kept, leaving, {one.misplaced_id: one for one in desired})
         or starts
         or _removals(cluster, [member for member in leaving if not is_healthy(cluster, member)])
         or _peer_url_updates(cluster, kept)
@@ -160,14 +165,17 @@ def _attempts(cluster: Cluster, desired: t.Sequence[DesiredMember], remove_unlis
 
 
 def _pending_joins(
-    cluster: Cluster, kept: t.Mapping[int, DesiredMember], leaving: t.Sequence[Member]
+    cluster: Cluster,
+    kept: t.Mapping[int, DesiredMember],
+    leaving: t.Sequence[Member],
+    misplaced: t.Mapping[int, DesiredMember],
 ) -> tuple[_Attempt, ...]:
     """Completes or reverts a pending join."""
     for member in cluster.members:
         if member.is_started and member.is_voter:
             continue
         if member in leaving:
-            return (_Attempt(REMOVE, member),)
+            return (_Attempt(REMOVE, member, misplaced.get(member.member_id)),)
         one = kept.get(member.member_id)
         if one:
             return (_Attempt(PROMOTE if cluster.status_of(member.member_id) else START, member, one),)
@@ -241,13 +249,18 @@ def _describe(one: DesiredMember) -> str:
 
 def _find_member(cluster: Cluster, one: DesiredMember) -> Member | None:
     """Matches by peer URLs, unless they belong to a member with another name, and then by unique name."""
-    by_urls = [member for member in cluster.members if _has_same_urls(member, one) and member.name in ("", one.name)]
+    misplaced = [member for member in cluster.members if member.member_id == one.misplaced_id]
+    by_urls = misplaced or [
+        member for member in cluster.members if _has_same_urls(member, one) and member.name in ("", one.name)
+    ]
     named = [member for member in cluster.members if member.name == one.name]
     return next(iter(by_urls or (named if len(named) == 1 else [])), None)
 
 
 def _is_defunct(cluster: Cluster, member: Member, one: DesiredMember, remove_unlisted: bool) -> bool:
     """Whether a member that is down cannot return: its data is gone, or its name was assigned to another address."""
+    if member.member_id == one.misplaced_id:
+        return True
     if not member.is_started or cluster.status_of(member.member_id):
         return False
     if one.has_data is None:

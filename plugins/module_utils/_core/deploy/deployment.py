@@ -199,11 +199,12 @@ def _plan_online(cluster: Cluster, hosts: t.Sequence[Host], consents: Overrides)
     if first:
         return first
     wipes: list[Host] = []
+    misplaced = {host.name: _misplaced_learner(cluster, host, hosts) for host in hosts}
     for host in hosts:
         refusal = check_data_ownership(cluster, host, consents)
         if refusal:
             return refusal
-        if is_stale(cluster, host) or _needs_rebuild(cluster, host, consents):
+        if is_stale(cluster, host) or _needs_rebuild(cluster, host, consents) or misplaced[host.name]:
             wipes.append(host)
     is_log_clean = _is_log_clean(cluster, hosts)
     desired = tuple(
@@ -214,6 +215,7 @@ def _plan_online(cluster: Cluster, hosts: t.Sequence[Host], consents: Overrides)
             release=host.release,
             is_log_clean=is_log_clean,
             accept=consents.accept & _ACCEPTABLE_JOIN_CODES,
+            misplaced_id=misplaced[host.name],
         )
         for host in hosts
     )
@@ -226,10 +228,11 @@ def _plan_online(cluster: Cluster, hosts: t.Sequence[Host], consents: Overrides)
     if isinstance(restarts, Refusal):
         return restarts._replace(findings=(*found, *restarts.findings))
     rest, rolling = _order_restarts(cluster, planned, restarts)
+    others = tuple(member for member in unlisted(cluster, hosts) if member.member_id not in misplaced.values())
     return Deployment(
         moves=(*_with_wipes(rest, wipes), *rolling),
         starts=tuple(move.name for move in planned if move.action == START and _has_started(cluster, move)),
-        unlisted=() if consents.remove_unlisted else unlisted(cluster, hosts),
+        unlisted=() if consents.remove_unlisted else others,
         warnings=untested_warnings((*cluster.versions, *(host.release for host in hosts))),
         findings=found,
     )
@@ -301,6 +304,27 @@ def _assume_down(cluster: Cluster, name: str) -> Cluster:
 def _needs_rebuild(cluster: Cluster, host: Host, consents: Overrides) -> bool:
     member = cluster.member(host.data_dir.member_id)
     return host.name == consents.rebuild and member is not None and member.is_voter
+
+
+def _misplaced_learner(cluster: Cluster, host: Host, hosts: t.Sequence[Host]) -> int:
+    """The ID of the learner that this host began to join as, if the host now has another address; otherwise 0.
+
+    The learner may be unreachable, so it is removed and joins again. It has only a copy of the voting members' data.
+    One that has never started has no name, and is known by the peer URLs in the host's join settings.
+    """
+    entries = (
+        [entry.partition("=") for entry in host.first_start.initial_cluster.split(",")] if host.first_start else []
+    )
+    joined_at = addresses([url for name, _equals, url in entries if name == host.name])
+    is_unclaimed = all(joined_at != addresses(other.peer_urls) for other in hosts)
+    for member in cluster.members:
+        if host.data_dir.state == DATA:
+            is_own = (host.data_dir.cluster_id, host.data_dir.member_id) == (cluster.cluster_id, member.member_id)
+        else:
+            is_own = is_unclaimed and not member.is_started and addresses(member.peer_urls) == joined_at
+        if is_own and not member.is_voter and not _has_same_addresses(member, host):
+            return member.member_id
+    return 0
 
 
 def _explain_address_change(cluster: Cluster, hosts: t.Sequence[Host], refusal: Refusal) -> Refusal:

@@ -173,7 +173,10 @@ def _only_existing_members(context: Context) -> t.Iterator[str]:
 
 def _replacement(context: Context) -> t.Iterator[str]:
     plan, name = context.plan, context.options["member"]
+    # A new host whose address was corrected leaves as a learner, and joins again.
+    learners = {member["id"] for member in plan["members"] if member["is_learner"]}
     removed = [move["member"] for move in plan["plan"] if move["action"] == "remove"]
+    removed = [member for member in removed if not (member["id"] in learners and member["name"] in context.host_of)]
     others = [member["name"] or member["id"] for member in removed if member["name"] != name]
     if others:
         yield (

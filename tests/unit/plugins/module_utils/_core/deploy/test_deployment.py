@@ -39,6 +39,7 @@ from tests.unit.plugins.module_utils._core.clusters import (
     leaderless,
     learner,
     unstarted,
+    unstarted_learner,
     url,
     voters,
 )
@@ -216,6 +217,27 @@ def test_a_member_at_etcd_s_default_address_moves_before_others_join():
     alone = replace(alone, members=(replace(only, peer_urls=("http://localhost:2380",)),))
     moves = verdict(alone, running("m1", outdated=("listen-peer-urls",)), fresh("m2"), fresh("m3"))
     assert moves.startswith("restart m1, update_peer_urls m1, add_learner m2, start m2, promote m2")
+
+
+CORRECTED = ("http://10.9.9.4:2380",)
+JOIN_AGAIN = "remove m4, wipe m4, add_learner m4, start m4, promote m4"
+
+
+@pytest.mark.parametrize("stuck", [learner("m4"), dead_learner("m4"), learner("m4", live=False)])
+def test_a_started_learner_joins_again_at_a_corrected_address(stuck):
+    observed = cluster(*map(healthy, ("m1", "m2", "m3")), stuck)
+    assert verdict(observed, *THREE, running("m4", peer_urls=CORRECTED, outdated=("listen-peer-urls",))) == JOIN_AGAIN
+
+
+def test_an_unstarted_learner_is_removed_only_for_the_host_that_began_to_join_as_it():
+    observed = cluster(*map(healthy, ("m1", "m2", "m3")), unstarted_learner("m4"))
+    joining = InitialClusterConfig(f"m1={url('m1')},m4={url('m4')}", "existing")
+    corrected = fresh("m4", EMPTY, peer_urls=CORRECTED, first_start=joining)
+    assert verdict(observed, *THREE, corrected) == JOIN_AGAIN
+    assert deployment(observed, *THREE, corrected).unlisted == ()
+    assert verdict(observed, *THREE, replace(corrected, peer_urls=(url("m4"),))) == "start m4, promote m4"
+    assert isinstance(deploy(observed, (*THREE, replace(corrected, first_start=None)), NONE), Refusal)
+    assert "remove" not in verdict(observed, *THREE, corrected, fresh("m5", peer_urls=(url("m4"),)))
 
 
 def test_an_election_does_not_start_a_member_that_was_removed():

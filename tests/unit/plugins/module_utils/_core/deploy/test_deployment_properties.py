@@ -94,6 +94,11 @@ def test_after_one_run_there_is_nothing_left_to_do(found):
         by_name[name].listens = by_name[name].wanted
     for move in deployment.sequence:
         seat = by_name[move.name]
+        if not seat.votes and move.action in ("remove", "wipe", START):
+            assert seat.recorded != seat.wanted, "only a learner at another address joins again"
+            if move.action == START:
+                seat.listens = seat.recorded = seat.wanted
+            continue
         assert move.action != START, "all of them have their data"
         assert seat.listens, "it was started before anything else is asked of it"
         if move.action == RESTART:

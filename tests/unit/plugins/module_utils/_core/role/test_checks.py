@@ -140,6 +140,14 @@ def test_replace_removes_only_the_named_member_and_only_for_a_new_host(plan, seq
     assert_names(check("plan_scope", run), word)
 
 
+@pytest.mark.parametrize(("name", "word"), [("n3", ""), (None, "a3")])
+def test_replace_may_remove_the_learner_of_its_new_host(name, word):
+    run = Run("replace", member="n4")
+    run.plan["members"][2]["is_learner"] = True
+    run.moves(move("remove", 3, name=name), move("start", 3))
+    assert_names(check("plan_scope", run), word)
+
+
 @pytest.mark.parametrize(
     ("name", "remaining", "word"),
     [
