@@ -158,6 +158,7 @@ class ActionModule(Action):
         return {
             **options,
             "takeover": takeover_notes(options, unit) if unit else [],
+            "ca_connection": self._ca_connection(options["desired"]),
             "evaluated": {
                 name: self._variables.evaluate(name, {**parsed.values, OPTIONS: options})
                 for name in arguments["evaluate"]
@@ -204,6 +205,14 @@ class ActionModule(Action):
             facts = {name.replace("ansible_", "", 1): value for name, value in self._facts.items()}
             address = self._variables.evaluate(DEFAULT_ADDRESS, {"ansible_facts": facts})
         return address
+
+    def _ca_connection(self, desired: dict[str, t.Any]) -> str:
+        """The connection plugin for the CA host. Another host than the controller keeps the one that it would get."""
+        hostvars, name = self._task_vars["hostvars"], "ansible_connection"
+        if not desired["ca_is_remote"] or desired["ca_host"] not in hostvars:
+            return "quorum.etcd.controller"
+        of_play = None if name in hostvars[self._task_vars["inventory_hostname"]] else self._task_vars.get(name)
+        return str(self._templar.template(of_play or hostvars[desired["ca_host"]].get(name) or self._task.connection))
 
     def _run_module(self, name: str, arguments: dict[str, t.Any]) -> dict[str, t.Any]:
         result: dict[str, t.Any] = self._execute_module(name, arguments, task_vars=self._task_vars)

@@ -308,6 +308,16 @@ def tasks_in(items):
         yield from tasks_in([task for part in ("block", "rescue", "always") for task in item.get(part, ())])
 
 
+def test_a_task_on_the_controller_uses_the_connection_that_cannot_escalate():
+    connections = {
+        "localhost": "quorum.etcd.controller",
+        "{{ etcd_cluster__desired.ca_host }}": "{{ etcd_cluster__ca_connection }}",
+    }
+    tasks = [task for path in files_of("tasks") for task in tasks_in(yaml.safe_load(path.read_text()))]
+    found = {(task.get("delegate_to"), task.get("vars", {}).get("ansible_connection")) for task in tasks}
+    assert {pair for pair in found if pair[0] in connections} == set(connections.items())
+
+
 def test_a_task_that_may_continue_after_a_failure_gets_the_whole_result():
     """The playbooks shorten the failures of these actions."""
     routed = yaml.safe_load((ROLE.parents[1] / "meta" / "runtime.yml").read_text())["plugin_routing"]["modules"]

@@ -4,10 +4,10 @@ role etcd_cluster variable etcd_cluster_address:
   default: "{{ etcd_cluster__default_address }}"
   reason: One release used the default route, the next ansible_host. Existing members of both keep their address.
 role etcd_cluster variable etcd_cluster_ca_dir:
-  default: "{{ etcd_cluster__inventory_dirs[0] ~ '/etcd-ca/' ~ etcd_cluster_name
-    if etcd_cluster__inventory_dirs | length == 1 else '' }}"
+  default: "{{ etcd_cluster__default_ca_dir if etcd_cluster__inventory_dirs | length == 1 else '' }}"
   reason: The releases agree for an inventory in one directory. Otherwise the first could keep the CA keys inside the
     installed collection, which an upgrade deletes. The role now stops, and names the directories that hold earlier CAs.
+    With an inventory that is a directory, new CAs are stored beside it, and existing ones inside it stay in use.
 role etcd_cluster variable etcd_cluster_listen_client_urls:
   default: "{{ ([etcd_cluster_client_urls] | flatten
     + [etcd_cluster__scheme ~ '://' ~ etcd_cluster__loopback ~ ':' ~ etcd_cluster_client_port]) | unique }}"

@@ -94,8 +94,7 @@ etcd_cluster_tls: true
 etcd_cluster_allow_plaintext: false
 etcd_cluster_certificates: private_ca
 etcd_cluster_ca_host: localhost
-etcd_cluster_ca_dir: "{{ etcd_cluster__inventory_dirs[0] ~ '/etcd-ca/' ~ etcd_cluster_name
-  if etcd_cluster__inventory_dirs | length == 1 else '' }}"
+etcd_cluster_ca_dir: "{{ etcd_cluster__default_ca_dir if etcd_cluster__inventory_dirs | length == 1 else '' }}"
 etcd_cluster_ca_passphrase: ""
 etcd_cluster_ca_days: 3650
 etcd_cluster_certificate_days: 365

@@ -277,9 +277,9 @@ argument_specs:
           - Absolute path of the private CAs on that host. Back it up, because new hosts and renewals need its keys.
           - The default is C(etcd-ca/<cluster name>) next to the inventory. There is no default without an inventory
             file, or if the group's hosts come from inventories in several directories.
+          - If the inventory is a directory that already contains C(etcd-ca/<cluster name>), that is the default.
         type: str
-        default: "{{ etcd_cluster__inventory_dirs[0] ~ '/etcd-ca/' ~ etcd_cluster_name
-          if etcd_cluster__inventory_dirs | length == 1 else '' }}"
+        default: "{{ etcd_cluster__default_ca_dir if etcd_cluster__inventory_dirs | length == 1 else '' }}"
       etcd_cluster_ca_passphrase:
         description:
           - Passphrase for the private CA keys, at least 8 characters. Keep it in a vault.

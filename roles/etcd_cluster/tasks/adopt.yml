@@ -23,7 +23,7 @@
   block:
     - name: Show the variables that reproduce the cluster
       quorum.etcd.inventory_variables: &variables
-        directory: "{{ etcd_cluster__inventory_dirs[0] if etcd_cluster__inventory_dirs | length == 1 else '' }}"
+        directory: "{{ etcd_cluster__inventory_paths.variables if etcd_cluster__inventory_dirs | length == 1 else '' }}"
         groups: "{{ lookup('quorum.etcd.role_value', 'saved_variables').groups }}"
         hosts: "{{ lookup('quorum.etcd.role_value', 'saved_variables').hosts }}"
       check_mode: true

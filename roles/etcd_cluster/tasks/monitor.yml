@@ -10,8 +10,8 @@
 - name: Write the monitoring files
   run_once: true
   delegate_to: localhost
-  become: false
   vars:
+    ansible_connection: quorum.etcd.controller
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
   block:
     - name: Check the directory and the targets

@@ -19,8 +19,8 @@
       register: etcd_cluster__snapshot
       run_once: true
       delegate_to: localhost
-      become: false
       vars:
+        ansible_connection: quorum.etcd.controller
         ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
     - name: Provide the binary of a static pod

@@ -16,6 +16,7 @@
   delegate_to: "{{ etcd_cluster__desired.ca_host }}"
   become: "{{ etcd_cluster__desired.ca_is_remote }}"
   vars:
+    ansible_connection: "{{ etcd_cluster__ca_connection }}"
     ansible_python_interpreter: "{{ etcd_cluster__ca_python }}"
 
 - name: Show the next step for clients

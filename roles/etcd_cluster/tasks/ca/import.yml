@@ -17,6 +17,7 @@
   become: "{{ etcd_cluster__desired.ca_is_remote }}"
   diff: false
   vars:
+    ansible_connection: "{{ etcd_cluster__ca_connection }}"
     ansible_python_interpreter: "{{ etcd_cluster__ca_python }}"
   block:
     - name: Create the CA directory

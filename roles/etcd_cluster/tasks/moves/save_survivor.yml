@@ -45,8 +45,8 @@
     loop_var: etcd_cluster__item
   run_once: true
   delegate_to: localhost
-  become: false
   vars:
+    ansible_connection: quorum.etcd.controller
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
 - name: Save the final snapshot of {{ etcd_cluster__recovery.survivor }}

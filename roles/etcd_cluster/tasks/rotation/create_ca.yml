@@ -11,6 +11,7 @@
   delegate_to: "{{ etcd_cluster__desired.ca_host }}"
   become: "{{ etcd_cluster__desired.ca_is_remote }}"
   vars:
+    ansible_connection: "{{ etcd_cluster__ca_connection }}"
     ansible_python_interpreter: "{{ etcd_cluster__ca_python }}"
 
 - name: Create the new CAs
@@ -30,6 +31,7 @@
   delegate_to: "{{ etcd_cluster__desired.ca_host }}"
   become: "{{ etcd_cluster__desired.ca_is_remote }}"
   vars:
+    ansible_connection: "{{ etcd_cluster__ca_connection }}"
     ansible_python_interpreter: "{{ etcd_cluster__ca_python }}"
 
 - name: Read the CAs again

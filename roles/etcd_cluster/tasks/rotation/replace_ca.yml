@@ -12,6 +12,7 @@
   delegate_to: "{{ etcd_cluster__desired.ca_host }}"
   become: "{{ etcd_cluster__desired.ca_is_remote }}"
   vars:
+    ansible_connection: "{{ etcd_cluster__ca_connection }}"
     ansible_python_interpreter: "{{ etcd_cluster__ca_python }}"
   block:
     # Keys first: the CA in new-signing keeps signing until its certificate has been copied.

@@ -30,7 +30,11 @@ etcd_cluster__restore_token: >-
 etcd_cluster__ca_python: >-
   {{ hostvars[etcd_cluster__desired.ca_host].ansible_python_interpreter | default('auto')
      if etcd_cluster__desired.ca_is_remote else ansible_playbook_python }}
-# The default CA directories of earlier versions of the collection.
+# The controller's connection ignores ansible_become, which overrides the keyword `become`. Ansible evaluates this
+# with the variables of the CA host, which has no registered results.
+etcd_cluster__ca_connection: "{{ hostvars[inventory_hostname].etcd_cluster__options.ca_connection }}"
+# The default CA directories of earlier versions of the collection, and for the same inventory given as a directory.
 etcd_cluster__former_ca_dirs: >-
-  {{ (etcd_cluster__inventory_dirs + [playbook_dir, playbook_dir ~ '/None']) | unique
+  {{ (etcd_cluster__inventory_dirs + etcd_cluster__inventory_dirs | map('dirname') | list
+      + [playbook_dir, playbook_dir ~ '/None']) | unique
      | map('regex_replace', '$', '/etcd-ca/' ~ etcd_cluster__options.name) | list }}

@@ -25,7 +25,10 @@ etcd_cluster__loopback: >-
 etcd_cluster__inventory_dirs: >-
   {{ groups[etcd_cluster_group | string | trim] | default([]) | map('extract', hostvars, 'inventory_dir')
      | map('default', '', true) | select('match', '/') | unique | list }}
-# Ansible parses every file in an inventory directory, so backups must be stored outside it.
-etcd_cluster__beside_inventory: >-
-  {{ etcd_cluster__inventory_dirs[0] | dirname if etcd_cluster__inventory_dirs[0] in ansible_inventory_sources
-     else etcd_cluster__inventory_dirs[0] }}
+etcd_cluster__inventory_paths: >-
+  {{ etcd_cluster__inventory_dirs[0] | quorum.etcd.inventory_paths(ansible_inventory_sources, etcd_cluster_name) }}
+etcd_cluster__beside_inventory: "{{ etcd_cluster__inventory_paths.files }}"
+# Another CA host has no inventory to keep clear, and the controller cannot see which of its directories exist.
+etcd_cluster__default_ca_dir: >-
+  {{ etcd_cluster__inventory_paths.ca if etcd_cluster_ca_host in ['localhost', '127.0.0.1']
+     else etcd_cluster__inventory_dirs[0] ~ '/etcd-ca/' ~ etcd_cluster_name }}
