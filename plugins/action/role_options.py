@@ -11,11 +11,13 @@ from pathlib import Path
 
 from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure, AnsibleError
 from ansible.utils.display import Display
+from ansible_collections.quorum.etcd.plugins.module_utils._core.config.host_network import HostNetwork
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.member_address import PLACEHOLDER
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import controller as role_controller
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import deprecated_names, entry_points, parser
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.report import refusal_result
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role import addresses
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.adopted_variables import adopted_variables
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.certificates import given_certificate_checks
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.context import OPTIONS, PREFIX, Context
@@ -42,6 +44,7 @@ ARGUMENTS = {
     "entry_point": {"type": "str", "required": True},
     "overrides": {"type": "dict", "default": {}},
     "unreachable": {"type": "list", "elements": "str", "default": []},
+    "selected_address": {"type": "str", "default": ""},
     "evaluate": {"type": "list", "elements": "str", "default": []},
 }
 
@@ -104,7 +107,12 @@ class ActionModule(Action):
         }
         if instance and entry_point in OPERATIONS:
             scope = entry_points.foreign_scope(entry_point, self._variables.discovered)
-        address = (discovered.get("address") or self._default_address(found)) if needs_address else ""
+        kept = discovered.get("address") or found.get("address") or ""
+        network = self._host_network(found, needs_address and not kept)
+        addressing = addresses.describe_addressing(
+            _options(parsed), entry_point, network, kept, arguments["selected_address"]
+        )
+        address = addresses.first_guess(addressing, _options(parsed).get("network", ""))
         if needs_address or self._variables.discovered:
             parsed = self._variables.parse(address)
         try:
@@ -115,6 +123,7 @@ class ActionModule(Action):
                 "other_data": unclaimed_data(_options(parsed), instances, found.get("data_dirs", ())),
                 "adopted": self._variables.unsaved(adoptable, parsed, arguments["overrides"]),
                 "default_address": address,
+                "addressing": addressing,
             }
             return self._check(parsed, scope, arguments, facts, found)
         except parser.EvaluationError as error:
@@ -151,9 +160,9 @@ class ActionModule(Action):
             raise Refused(verdict)
         if problems:
             return {"failed": True, "msg": "\n".join(problems)}
-        for warning in (*entry_points.warnings(scope, parsed, secrets), *verdict):
+        for warning in (*entry_points.warnings(scope, parsed, secrets), *verdict, *addresses.address_warnings(options)):
             Display().warning(warning)
-        if scope.needs_all_hosts:
+        if scope.needs_all_hosts and not addresses.is_tentative(options["addressing"]):
             self._check_given_certificates(options)
         return {
             **options,
@@ -196,15 +205,18 @@ class ActionModule(Action):
             self._connection.set_become_plugin(None)
             return {"address": None}
 
-    def _default_address(self, found: dict[str, t.Any]) -> str:
-        """The address of the existing member, else the one in the inventory, else that of the default route."""
-        address: str = found.get("address") or self._variables.evaluate(DEFAULT_ADDRESS, {})
-        if found and not address:
-            subset = {"gather_subset": ["!all", "!min", "network"], "filter": ["ansible_default_ipv[46]"]}
-            self._run_module("ansible.legacy.setup", subset)
-            facts = {name.replace("ansible_", "", 1): value for name, value in self._facts.items()}
-            address = self._variables.evaluate(DEFAULT_ADDRESS, {"ansible_facts": facts})
-        return address
+    def _host_network(self, found: dict[str, t.Any], needs_address: bool) -> HostNetwork:
+        """Gathers facts only if neither the inventory nor the host's routes give an address."""
+        login = self._variables.evaluate(DEFAULT_ADDRESS, {"ansible_facts": {}})
+        without_login = {"ansible_host": ""}
+        host = HostNetwork(found.get("interfaces"), login, self._variables.evaluate(DEFAULT_ADDRESS, without_login))
+        if not (found and needs_address) or host.default_address(must_be_local=True):
+            return host
+        subset = {"gather_subset": ["!all", "!min", "network"], "filter": ["ansible_default_ipv[46]"]}
+        self._run_module("ansible.legacy.setup", subset)
+        facts = {name.replace("ansible_", "", 1): value for name, value in self._facts.items()}
+        gathered = self._variables.evaluate(DEFAULT_ADDRESS, {**without_login, "ansible_facts": facts})
+        return HostNetwork(host.interfaces, login, gathered)
 
     def _ca_connection(self, desired: dict[str, t.Any]) -> str:
         """The connection plugin for the CA host. Another host than the controller keeps the one that it would get."""

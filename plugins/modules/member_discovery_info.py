@@ -161,6 +161,15 @@ address:
   type: str
   returned: success
   sample: 10.0.0.1
+interfaces:
+  description: The host's C(addresses), the C(routes) of its main table, and the networks that it treats as C(local).
+    V(null) if the kernel cannot be queried.
+  type: dict
+  returned: success
+  sample:
+    addresses: [{address: 10.0.0.1/24, interface: eth0, label: eth0, secondary: false}]
+    routes: [{destination: 0.0.0.0/0, interface: eth0, gateway: 10.0.0.254, source: "", metric: 0}]
+    local: [10.0.0.1/32]
 """
 
 import typing as t

@@ -39,6 +39,11 @@ options:
     type: list
     elements: str
     default: []
+  selected_address:
+    description:
+      - The default of C(etcd_cluster_address), once the host has been compared with the existing members.
+    type: str
+    default: ""
   evaluate:
     description:
       - Internal variables of the role to evaluate with the parsed values, if the entry point checks all variables.
@@ -76,6 +81,7 @@ def main() -> None:
         "entry_point": {"type": "str", "required": True},
         "overrides": {"type": "dict", "default": {}},
         "unreachable": {"type": "list", "elements": "str", "default": []},
+        "selected_address": {"type": "str", "default": ""},
         "evaluate": {"type": "list", "elements": "str", "default": []},
     }
     AnsibleModule(argument_spec=spec, supports_check_mode=True).exit_json(changed=False)

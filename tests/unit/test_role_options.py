@@ -78,6 +78,10 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
         ("n=1", "It must be a name without spaces"),
         ("n 1", "It must be a name without spaces"),
     ],
+    "etcd_cluster_network": [
+        (value, "It must be a subnet, such as 10.0.0.0/24, or the name of an interface")
+        for value in ("10.0.0.1", "10.0.0", "fd00::1", "10.0.0.0/33", "eth0,eth1", "eth 1", "x" * 16)
+    ],
     "etcd_cluster_address": [
         ("", "the host has no IPv4 or IPv6 default route"),
         ("https://10.0.0.1", f"etcd_cluster_address is 'https://10.0.0.1'. {NO_ADDRESS}"),

@@ -52,7 +52,8 @@ def describe_cas(module: AnsibleModule) -> None:
             _given(module.params) if module.params["files"] or module.params["bundles"] else _private(module.params)
         )
     except OSError as error:
-        module.fail_json(msg=f"{error.filename} cannot be read: {error.strerror}. Run this as a user with read access.")
+        next_step = "Change its owner, or run this as a user with read access."
+        module.fail_json(msg=f"{error.filename} cannot be read: {error.strerror}. {next_step}")
     except UnusableFiles as problem:
         module.fail_json(msg=str(problem))
     for warning in result.pop("warnings", ()):

@@ -20,6 +20,7 @@ from .._operations.discovery.host_files import HostFiles, read_text
 from .._operations.discovery.observation import observe_host
 from .._operations.discovery.schedule import foreign_backup_units
 from .._operations.host.data_dir import has_stored_keys
+from .._operations.host.interfaces import describe_interfaces
 from .._operations.host.local_address import is_local
 from .._operations.host.service import Runner, read_environment_file
 from .._operations.host.system_facts import describe_system
@@ -42,6 +43,7 @@ def discover(params: t.Mapping[str, t.Any], run: Runner) -> Result:
         "backup_units": foreign_backup_units({service, *(one.name for one in instances if one.unit)} - {""}),
         "data_dirs": [path for path in params["data_dirs"] if has_stored_keys(path)],
         "address": find_address(params) if params["urls"] else None,
+        "interfaces": describe_interfaces(),
         "system": describe_system(),
         "lease": _lease(params["lease"]) if params["lease"] else None,
     }

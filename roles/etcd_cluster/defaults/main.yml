@@ -5,6 +5,7 @@
 etcd_cluster_group: etcd
 etcd_cluster_name: etcd
 etcd_cluster_member_name: "{{ inventory_hostname }}"
+etcd_cluster_network: ""
 etcd_cluster_address: "{{ etcd_cluster__default_address }}"
 etcd_cluster_peer_port: 2380
 etcd_cluster_client_port: 2379

@@ -30,13 +30,22 @@ argument_specs:
           - Name of the host's member. Do not change it after deployment.
         type: str
         default: "{{ inventory_hostname }}"
+      etcd_cluster_network:
+        description:
+          - Subnet, such as V(10.0.0.0/24), or name of the interface on which new members get their address.
+          - It does not move an existing member, and O(etcd_cluster_address) overrides it.
+          - Of several addresses, the role prefers C(ansible_host), then primary addresses, then IPv4. It refuses a host
+            with no such address, or with several equally good ones.
+        type: str
+        default: ""
       etcd_cluster_address:
         description:
           - Address at which members and clients reach the host.
           - By default, an existing member keeps its IP address while its host still has it.
-          - A new member uses C(ansible_host), or the inventory name, if that is an IP address other than loopback or
-            link-local. Otherwise it uses the address of the default route, IPv4 before IPv6, and the role gathers facts
-            if necessary.
+          - A new member uses its address on O(etcd_cluster_network), or else on the network of the existing members.
+          - In a new cluster without that variable, it uses C(ansible_host), or the inventory name, if that is one of
+            the host's IP addresses other than loopback or link-local. Otherwise it uses the address of the default
+            route, IPv4 before IPv6.
           - With a DNS name, also set O(etcd_cluster_listen_peer_urls) and O(etcd_cluster_listen_client_urls).
         type: str
         default: "{{ etcd_cluster__default_address }}"

@@ -55,8 +55,10 @@ def test_two_uses_of_the_role_get_their_own_typed_values_and_show_no_secret(tmp_
         "etcd_cluster_ca_cert: !unsafe '{{ 1 + 1 }}'\netcd_cluster_restore_again: 2026-12-18\n"
     )
     tasks = [
-        parse("first", ansible_host="192.0.2.1"),
-        parse("second", ansible_host="192.0.2.2", etcd_cluster__overrides={"peer_port": 81, "wal_dir": "/srv/wal"}),
+        parse("first", etcd_cluster_address="192.0.2.1"),
+        parse(
+            "second", etcd_cluster_address="192.0.2.2", etcd_cluster__overrides={"peer_port": 81, "wal_dir": "/srv/wal"}
+        ),
         {"assert": {"that": f"etcd_cluster__root_password | length == {len(PASSWORD)}"}},
     ]
     extra = "etcd_cluster_members=a,b etcd_cluster_peer_port=' 80' etcd_cluster_backup_dir=b etcd_cluster_waldir=/x"

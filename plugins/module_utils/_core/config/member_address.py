@@ -29,18 +29,18 @@ def kept_address(
     placeholder shows the address: the others may name another network. If no flag has it, the address is recorded only
     in the certificate, as its first subject alternative name.
     """
-    wanted = {name: _hosts(value) for name, value in environment_of(urls).items()}
+    wanted = {name: hosts_in(value) for name, value in environment_of(urls).items()}
     derived = [name for name, hosts in wanted.items() if PLACEHOLDER in hosts]
-    in_urls = [host for name in derived for host in _hosts(configured.get(name, "")) if host not in wanted[name]]
+    in_urls = [host for name in derived for host in hosts_in(configured.get(name, "")) if host not in wanted[name]]
     candidates = in_urls if derived else [first_alt_name]
-    return next((host for host in candidates if _is_routable(host) and is_local(host)), None)
+    return next((host for host in candidates if is_routable(host) and is_local(host)), None)
 
 
-def _hosts(urls: str) -> list[str]:
+def hosts_in(urls: str) -> list[str]:
     return [host.strip("[]") for host in re.findall(r"://(\[[^\]]*\]|[^:/,]*)", urls)]
 
 
-def _is_routable(host: str) -> bool:
+def is_routable(host: str) -> bool:
     try:
         address = ipaddress.ip_address(host)
     except ValueError:

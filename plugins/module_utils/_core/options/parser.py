@@ -46,6 +46,7 @@ _TABLE: tuple[tuple[tuple[str, ...], types.Converter], ...] = (
     (variables("group name service system_user system_group ca_host"), types.text),
     (variables("member_name member"), types.member_name),
     (variables("members"), types.list_of(types.member_name)),
+    (variables("network"), types.optional_text),
     (variables("address"), types.address),
     (variables(_URLS), types.list_of(types.url)),
     (variables("program_dir config_dir data_dir backup_host_dir mirror download_dir"), types.text),

@@ -101,6 +101,16 @@ def _address(value: t.Any) -> str:
     )
 
 
+def _network(value: str) -> str:
+    try:
+        ipaddress.ip_network(value, strict=False)
+    except ValueError:
+        is_valid = bool(re.fullmatch(r"(?![0-9.]+$)[^\s/,]{1,15}", value))
+    else:
+        is_valid = "/" in value
+    return "" if is_valid else "It must be a subnet, such as 10.0.0.0/24, or the name of an interface, such as eth1."
+
+
 def _certificate_name(value: t.Any) -> str:
     text = str(value)
     plain = text[2:] if text.startswith("*.") else text
@@ -195,6 +205,7 @@ CHECKS: t.Mapping[str, Check] = {
     ),
     "etcd_cluster_member_name": _plain_name,
     "etcd_cluster_address": _address,
+    "etcd_cluster_network": _optional(_network),
     "etcd_cluster_peer_port": _port,
     "etcd_cluster_client_port": _port,
     "etcd_cluster_peer_urls": _member_url,

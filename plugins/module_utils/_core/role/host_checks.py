@@ -16,6 +16,7 @@ from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal
 from ..state.sizes import size_text
 from ..state.versions import same_release
+from .addresses import check_own_address
 from .adoption import check_trusted_cas
 from .context import Context, Data
 from .installation import check_source
@@ -48,6 +49,7 @@ def host_preflight(context: Context) -> t.Iterator[str | Refusal]:
         return
     yield from check_trusted_cas(context)
     yield from _overridden_settings(context)
+    yield from check_own_address(context) if context.desired["deploys"] or context.entry_point == "plan" else ()
     yield from check_source(context) if context.desired["installs"] else ()
     # etcd silently ignores unknown settings. A version change has checked them against its target.
     if context.options["settings"] and observed["version"] and not context.desired["version"]:

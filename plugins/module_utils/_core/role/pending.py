@@ -10,6 +10,7 @@ from __future__ import annotations
 import hashlib
 
 from ..state.versions import same_release
+from .addresses import needs_address
 from .certificates import TRUST_MARK, keys_to_encrypt, planned_certificates
 from .context import Context, Data
 from .group import group
@@ -157,6 +158,7 @@ def preparation(context: Context) -> Data:
     desired, observed = context.desired, context.observed
     return {
         "resume": observed["files"][desired["change_record"]] is not None and not desired["read_only"],
+        "select_address": needs_address(context),
         "read_raft_files": group(context)["needs_raft_files"] and observed["host"]["raft_files"] is None,
         "check_schedule": desired["manages_certificates"] and backup_schedule(context) == "schedule",
     }

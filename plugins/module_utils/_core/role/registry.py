@@ -10,6 +10,7 @@ from __future__ import annotations
 import typing as t
 
 from . import (
+    addresses,
     adoption,
     certificates,
     changes,
@@ -38,6 +39,8 @@ def _by_name(*rules: Rule) -> dict[str, Rule]:
 
 
 VALUES = _by_name(
+    addresses.member_host_names,
+    addresses.selected_address,
     adoption.ca_imports,
     adoption.keeps_certificates,
     adoption.saved_variables,
@@ -101,6 +104,7 @@ VALUES = _by_name(
     summary.needs_final_state,
 )
 CHECKS = _by_name(
+    addresses.selectable_address,
     adoption.adoptable_group,
     client_checks.client_preflight,
     client_checks.inspected_clients,

@@ -11,7 +11,7 @@ etcd_cluster__true: ["true", "t", "yes", "y", "on", "1", "1.0"]
 etcd_cluster__scheme: "{{ 'https' if etcd_cluster_tls | string | trim | lower in etcd_cluster__true else 'http' }}"
 # The address for URLs, with brackets for IPv6.
 etcd_cluster__address: "{{ etcd_cluster_address | regex_replace('^(.*:.*)$', '[\\1]') }}"
-# The first IP address that others can use: the existing member's, the one Ansible connects to, a default route's.
+# The address that the role has selected. Until then: the one Ansible connects to, or else a default route's.
 etcd_cluster__default_address: >-
   {{ ([etcd_cluster__options.default_address | default('', true), ansible_host | default(inventory_hostname)]
       | map('regex_replace', '^\[(.*)\]$', '\1') | list

@@ -8,6 +8,8 @@ from __future__ import annotations
 from pathlib import Path
 
 import yaml
+from ansible_collections.quorum.etcd.plugins.module_utils._core.config.host_network import HostNetwork
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.addresses import describe_addressing
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.adopted_variables import adopted_variables
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.context import PREFIX, Context
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.desired import desired_state
@@ -145,6 +147,7 @@ def _host(number, entry_point, check_mode, overrides):
         "explicit": [],
         "is_deployed": True,
         "other_data": [],
+        "addressing": describe_addressing({}, entry_point, HostNetwork(None), "", ""),
         "adopted": {},
         "own": {"overrides": [], "trusted": {}},
         **{name: [] for name in ("timers", "backup_units", "takeover")},
