@@ -107,7 +107,7 @@ class ActionModule(Action):
         }
         if instance and entry_point in OPERATIONS:
             scope = entry_points.foreign_scope(entry_point, self._variables.discovered)
-        kept = discovered.get("address") or found.get("address") or ""
+        kept = discovered.get("address") or found.get("address") or addresses.replaced_address(instance, found)
         network = self._host_network(found, needs_address and not kept)
         addressing = addresses.describe_addressing(
             _options(parsed), entry_point, network, kept, arguments["selected_address"]

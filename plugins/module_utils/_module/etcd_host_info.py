@@ -58,7 +58,7 @@ SUPERVISOR: dict[str, dict[str, t.Any]] = {
 # The state of an instance without a supervisor whose database is open.
 _RUNNING = "running"
 
-CERTIFICATES: dict[str, dict[str, t.Any]] = {
+_CERTIFICATE: dict[str, dict[str, t.Any]] = {
     "path": {"type": "path", "required": True, **VERBATIM},
     "names": {"type": "list", "elements": "str", "default": []},
     "renew_before_days": {"type": "float", "default": 30.0},
@@ -67,6 +67,13 @@ CERTIFICATES: dict[str, dict[str, t.Any]] = {
     "authority": {"type": "str", **DEPRECATED},
     "given": {"type": "str", **VERBATIM},
     "given_key": {"type": "str", "no_log": False},
+}
+CERTIFICATES: dict[str, t.Any] = {
+    "type": "list",
+    "elements": "dict",
+    "default": [],
+    "options": _CERTIFICATE,
+    "mutually_exclusive": [("ca", "authority")],
 }
 
 

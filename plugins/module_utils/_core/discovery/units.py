@@ -7,7 +7,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import re
 import typing as t
 
@@ -147,8 +146,10 @@ def readable_files(patterns: t.Iterable[str], files: Files) -> dict[str, dict[st
     """Like `environment_files`, for a unit that is already known not to start if one of them fails."""
     found: dict[str, dict[str, str]] = {}
     for pattern in patterns:
-        with contextlib.suppress(NotUnderstood):
+        try:
             found.update(environment_files([pattern], files))
+        except NotUnderstood:
+            continue
     return found
 
 

@@ -44,6 +44,12 @@ def describe_addressing(options: Data, entry_point: str, host: HostNetwork, kept
     }
 
 
+def replaced_address(instance: Data, found: Data) -> str:
+    """The address of another tool's member that is taken over; empty unless it is an IP address of the host."""
+    host = HostNetwork(found.get("interfaces"))
+    return next((ip for ip in _hosts(instance, "peer_urls") if is_routable(ip) and not host.lacks(ip)), "")
+
+
 def first_guess(addressing: Data, network: str) -> str:
     """Empty if the address is set, or the host has none. A guess that cannot be used is refused later."""
     if not addressing["is_unset"]:

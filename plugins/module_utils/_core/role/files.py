@@ -173,6 +173,9 @@ def backup_config(context: Context) -> Data:
     """The configuration of the scheduled backup."""
     options, pki, client = context.options, context.desired["pki"], local_connection(context)
     client["request_timeout"] = max(client["request_timeout"], 30)
+    # An adoption connects with the files of the previous tool.
+    if context.desired["manages_tls"] and "host_ca_cert" not in options["explicit"]:
+        client["ca_cert"] = f"{pki}/ca.crt"
     if context.desired["manages_tls"] and "password" in client:
         # With authentication, the gateway rejects a common name, which a server certificate may have. The client
         # certificate has none, and the unit passes its key on standard input.

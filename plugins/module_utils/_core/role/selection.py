@@ -41,7 +41,9 @@ def select_instance(
         return next((one for one in named if not one["managed"]), {})
     given = {name: value for name, value in options.items() if name in explicit}
     candidates = [one for one in instances if not one["managed"] and not _is_unused(one) and _matches(one, given)]
-    if any(one["managed"] and _matches(one, given) for one in named):
+    # The role's own member may have lost its settings file.
+    is_damaged = any(one["managed"] and is_unit(one, options.get("service", "")) for one in unknown)
+    if is_damaged or any(one["managed"] and _matches(one, given) for one in named):
         return {}
     candidates = [one for one in candidates if "data_dir" in given or _is_expected(one, options)]
     candidates = [one for one in candidates if not _is_retired(one)] or candidates
@@ -54,7 +56,7 @@ def select_instance(
             f"the host has {len(candidates)} etcd instances: {'; '.join(map(describe, candidates))}",
             "Select one with etcd_cluster_service or etcd_cluster_data_dir.",
         )
-    described = (one for one in unknown if one["settings"] and not one["managed"] and entry_point != ADOPT)
+    described = (one for one in unknown if one["settings"] and entry_point != ADOPT)
     return next(iter((*candidates, *described)), {})
 
 

@@ -81,6 +81,9 @@ PRODUCED = {
 FROM_ELSEWHERE = {
     "managed_elsewhere",
     "not_adoptable",
+    "address_unusable",
+    "not_understood",
+    "settings_overridden",
     "unclaimed_data",
     "would_drop_settings",
     "learner_stalled",

@@ -134,3 +134,9 @@ def test_an_address_in_the_inventory_must_be_one_to_listen_on(address, listen, e
     urls = [f"https://{listen}:2380"]
     run = Run(address=address, explicit=["address"], listen_peer_urls=urls, addressing=addressing(address=address))
     assert [refusal.code for refusal in addresses.check_own_address(run.context())] == expected
+
+
+@pytest.mark.parametrize(("host", "expected"), [("10.0.0.1", "10.0.0.1"), ("10.0.0.9", ""), ("localhost", "")])
+def test_a_member_that_is_taken_over_keeps_an_address_of_its_host(host, expected):
+    found = {"interfaces": {"addresses": [], "local": ["10.0.0.1/32"]}}
+    assert addresses.replaced_address({"peer_urls": [f"http://{host}:2380"]}, found) == expected

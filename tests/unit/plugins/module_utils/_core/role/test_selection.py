@@ -60,6 +60,7 @@ def test_a_plain_process_counts_only_where_it_is_expected():
 
 def test_the_roles_own_member_comes_first():
     assert (selected([OWN, EVENTS]), selected([OWN, EVENTS], client_port=2383)) == ({}, EVENTS)
+    assert select_instance([EVENTS], {"service": "etcd"}, [], "status", [unknown(managed=True)]) == {}
 
 
 @pytest.mark.parametrize(
