@@ -60,6 +60,11 @@ options:
     type: list
     elements: str
     default: []
+  force_reload:
+    description:
+      - Whether to reload the client even if no file changes.
+    type: bool
+    default: false
   health_command:
     description:
       - The command and arguments that are repeated after a reload until they succeed.
@@ -100,6 +105,29 @@ options:
         type: list
         elements: str
         default: []
+  processes:
+    description:
+      - How to find the client's running processes, before any change.
+      - With this option, the module records in C(/run/quorum-etcd-clients) when the endpoints and CAs changed.
+    type: dict
+    suboptions:
+      type:
+        description:
+          - The type of the client.
+        type: str
+        choices: [generic, kube_apiserver, patroni]
+        default: generic
+      endpoints:
+        description:
+          - The members' client URLs, in addition to those in the installed files.
+        type: list
+        elements: str
+        default: []
+      seconds:
+        description:
+          - Seconds to watch the host's connections to the members.
+        type: float
+        default: 0
   request_timeout:
     description:
       - Seconds to wait for one TLS handshake.
@@ -160,6 +188,31 @@ tls_problem:
   type: str
   returned: success
   sample: "https://10.0.0.1:2379 does not accept /etc/orders/etcd/client.crt: unknown CA"
+endpoints:
+  description: With O(processes), the endpoints that were installed before the task.
+  type: list
+  elements: str
+  returned: success
+  sample: [https://10.0.0.1:2379]
+processes:
+  description:
+    - With O(processes), the client's processes before the task.
+    - C(endpoints) are those that a process started with, and are empty if unknown. C(has_own_endpoints) means that its
+      arguments or environment name endpoints.
+    - C(connected) lists the members to which it kept a connection. C(has_old_ca) means that it started before the
+      installed CAs.
+  type: list
+  elements: dict
+  returned: success
+  sample:
+    - pid: 812
+      program: patroni
+      unit: patroni.service
+      type: patroni
+      endpoints: [http://10.0.0.1:2379]
+      has_own_endpoints: false
+      connected: ["10.0.0.1:2379"]
+      has_old_ca: true
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module.client_files import OPTIONS, deliver

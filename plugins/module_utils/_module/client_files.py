@@ -12,9 +12,12 @@ import time
 import typing as t
 
 from .._client.errors import PREFLIGHT_FAILED, EtcdError
-from .._core.config.client_config import CA_FILE, CERTIFICATE_FILE, ENVIRONMENT_FILE
+from .._core.config.client_config import CA_FILE, CERTIFICATE_FILE, ENVIRONMENT_FILE, GENERIC, KUBE_APISERVER, PATRONI
+from .._core.config.client_processes import Delivered, address_of, client_processes
 from .._operations.clients.certificate import handshake_problem, renewal_reason, would_lose_trust
 from .._operations.clients.delivery import Client, Delivery
+from .._operations.clients.history import History
+from .._operations.clients.processes import running_processes
 from .._operations.host.host_files import HostFileProblem
 from .arguments import VERBATIM
 from .etcd_host_files import diff_of
@@ -28,6 +31,7 @@ OPTIONS: dict[str, t.Any] = {
     "secrets": {"type": "dict", "default": {}, "no_log": True, **VERBATIM},
     "live_files": _WORDS,
     "reload_command": _WORDS,
+    "force_reload": {"type": "bool", "default": False},
     "health_command": _WORDS,
     "manifest": {"type": "path"},
     "flags": {"type": "dict", "default": {}, **VERBATIM},
@@ -40,6 +44,14 @@ OPTIONS: dict[str, t.Any] = {
             "accepted_by": _WORDS,
         },
     },
+    "processes": {
+        "type": "dict",
+        "options": {
+            "type": {"type": "str", "default": GENERIC, "choices": [GENERIC, KUBE_APISERVER, PATRONI]},
+            "endpoints": _WORDS,
+            "seconds": {"type": "float", "default": 0.0},
+        },
+    },
     "request_timeout": {"type": "float", "default": 5.0},
     "wait_timeout": {"type": "float", "default": 120.0},
 }
@@ -50,12 +62,15 @@ def deliver(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     dest, files, secrets = params["dest"], params["files"], params["secrets"]
     for name in (name for name in (*files, *secrets) if "/" in name):
         raise EtcdError(PREFLIGHT_FAILED, f"{name} is not a file name", next_step="Put the directory in dest.")
-    reload = {name: params[name] for name in ("live_files", "reload_command", "health_command", "flags")}
+    reload = {
+        name: params[name] for name in ("live_files", "reload_command", "force_reload", "health_command", "flags")
+    }
     client = Client(dest, params["owner"], files, secrets, manifest=params["manifest"] or "", **reload)
     try:
         found = {"installed": os.path.exists(f"{dest}/{ENVIRONMENT_FILE}"), **_certificate(params)}
+        found.update(_processes(params))
         delivery = Delivery(client)
-        warning = "" if check_mode else delivery.apply(params["wait_timeout"])
+        warning = "" if check_mode else _apply(delivery, params)
     except HostFileProblem as problem:
         cause, _dot, next_step = str(problem).rpartition(". ")
         raise EtcdError(PREFLIGHT_FAILED, cause, next_step=f"{next_step}.") from problem
@@ -73,6 +88,31 @@ def deliver(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
         "reloaded": delivery.needs_reload and not warning,
         "diff": [*map(diff_of, delivery.differences), *({"prepared": note + "\n"} for note in notes)],
         "warnings": [warning] if warning else [],
+    }
+
+
+def _apply(delivery: Delivery, params: t.Mapping[str, t.Any]) -> str:
+    """The history is saved first, so that an interruption cannot lose what the running processes started with."""
+    if params["processes"] is None:
+        return delivery.apply(params["wait_timeout"])
+    History(params["dest"], params["processes"]["type"]).save()
+    try:
+        return delivery.apply(params["wait_timeout"])
+    finally:
+        History(params["dest"], params["processes"]["type"]).save()
+
+
+def _processes(params: t.Mapping[str, t.Any]) -> Result:
+    dest, wanted = params["dest"], params["processes"]
+    if wanted is None:
+        return {"endpoints": [], "processes": []}
+    history = History(dest, wanted["type"])
+    urls = [*wanted["endpoints"], *(url for _written, text in history.endpoints for url in text.split(","))]
+    addresses = set(map(address_of, urls))
+    client = Delivered(wanted["type"], dest, params["reload_command"], addresses, history.endpoints, history.bundles)
+    return {
+        "endpoints": history.installed.split(",") if history.installed else [],
+        "processes": client_processes(running_processes(addresses, wanted["seconds"]), client),
     }
 
 

@@ -41,6 +41,7 @@ class Client:
     health_command: t.Sequence[str]
     manifest: str
     flags: t.Mapping[str, str]
+    force_reload: bool
 
 
 class Delivery:
@@ -62,7 +63,7 @@ class Delivery:
         self._was_optional = marker == _OPTIONAL and not self._manifest
         self.was_interrupted = marker is not None
         live = {f"{client.directory}/{name}" for name in client.live_files}
-        is_stale = self.was_interrupted or any(one.path not in live for one in self.differences)
+        is_stale = client.force_reload or self.was_interrupted or any(one.path not in live for one in self.differences)
         self.needs_reload = is_stale and bool(client.reload_command or self._manifest)
 
     def apply(self, seconds: float) -> str:

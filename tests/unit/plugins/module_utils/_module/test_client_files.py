@@ -7,11 +7,16 @@ from __future__ import annotations
 
 import os
 import shutil
+import socket
+import subprocess
+import sys
+import time
 
 import pytest
 import trustme
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
 from ansible_collections.quorum.etcd.plugins.module_utils._module.client_files import OPTIONS, deliver
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.clients import history
 
 FILES = {"client.env": "one\n", "ca.crt": "bundle\n"}
 CHANGED = {**FILES, "client.env": "two\n"}
@@ -62,6 +67,34 @@ def test_only_a_change_reloads_the_client(host):
         (True, False),
     ]
     assert (host.reloads, sorted(path.name for path in host.dest.iterdir())) == (2, ["ca.crt", "client.env"])
+
+
+def test_a_reload_can_be_forced(host):
+    host.deliver()
+    assert (host.deliver(force_reload=True)["changed"], host.reloads) == (True, 2)
+
+
+@pytest.mark.parametrize("family", [socket.AF_INET, socket.AF_INET6])
+def test_a_connected_process_has_the_endpoints_of_its_start(host, monkeypatch, family):
+    monkeypatch.setattr(history, "DIRECTORY", str(host.folder / "run"))
+    wanted = {"type": "generic", "endpoints": [], "seconds": 0.05}
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        server.settimeout(60)
+        port = server.getsockname()[1]
+        address, peer = f"127.0.0.1:{port}", ("127.0.0.1" if family == socket.AF_INET else "::ffff:127.0.0.1", port)
+
+        def processes(scheme):
+            found = host.deliver({"client.env": f'ETCDCTL_ENDPOINTS="{scheme}://{address}"\n'}, processes=wanted)
+            return [(one["pid"], one["endpoints"], one["connected"]) for one in found["processes"]]
+
+        assert processes("http") == []
+        script = f"import socket; s = socket.socket({int(family)}); s.connect({peer}); s.recv(1)"
+        with subprocess.Popen([sys.executable, "-c", script]) as client, server.accept()[0]:
+            # Start times have the resolution of a clock tick.
+            time.sleep(0.05)
+            assert processes("https") == processes("https") == [(client.pid, [f"http://{address}"], [address])]
+            shutil.rmtree(history.DIRECTORY)
+            assert processes("https") == [(client.pid, [], [address])]
 
 
 def test_an_existing_directory_is_left_as_it_is(host):

@@ -1,0 +1,60 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Records since when a client's files have had their endpoints and CAs.
+
+The record describes running processes, so it need not survive a reboot. Without it, only the present files and their
+modification times are known.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import hashlib
+import json
+import os
+import time
+
+from ..._core.config.client_config import CA_FILE
+from ..._core.config.client_processes import Versions, endpoints_file, endpoints_in, with_version
+from ..host.file_facts import text_of
+
+DIRECTORY = "/run/quorum-etcd-clients"
+
+
+class History:
+    """Reads the record, and adds the present files to it in memory."""
+
+    def __init__(self, directory: str, kind: str) -> None:
+        self._path = f"{DIRECTORY}/{_digest(directory)}.json"
+        self.endpoints: Versions = []
+        self.bundles: Versions = []
+        with contextlib.suppress(OSError, ValueError):
+            self.endpoints, self.bundles = json.loads(text_of(self._path) or "")
+        settings, bundle = f"{directory}/{endpoints_file(kind)}", f"{directory}/{CA_FILE}"
+        self.installed = endpoints_in(text_of(settings) or "")
+        self.endpoints = with_version(self.endpoints, self.installed, _written(settings))
+        self.bundles = with_version(self.bundles, _digest(text_of(bundle) or ""), _written(bundle))
+
+    def save(self) -> None:
+        """Only root can. A missing record makes more processes count as outdated, never fewer."""
+        with contextlib.suppress(PermissionError):
+            os.makedirs(DIRECTORY, 0o755, exist_ok=True)
+            with open(f"{self._path}.new", "w", encoding="utf-8") as file:
+                json.dump([self.endpoints, self.bundles], file)
+            os.replace(file.name, self._path)
+
+
+def _digest(text: str) -> str:
+    return text and hashlib.sha256(text.encode("utf-8")).hexdigest()[:32]
+
+
+def _written(path: str) -> float:
+    """In seconds since boot, which a later step of the clock does not affect."""
+    with contextlib.suppress(FileNotFoundError):
+        age = time.time() - os.stat(path).st_mtime
+        # A file from the future was written before the clock was set back. No restart would ever be later.
+        return time.clock_gettime(time.CLOCK_BOOTTIME) - age if age >= 0 else 0
+    return 0
