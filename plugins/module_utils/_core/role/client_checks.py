@@ -9,11 +9,15 @@ from __future__ import annotations
 
 import typing as t
 
+from ..config.client_config import PATRONI
 from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal
 from ..tls.certificates import TAKING_OVER, TRUSTED
-from .clients import awaiting_restart, client_updates, inspected, unreachable_clients
+from .client_use import Found, describe, how_to_restart, outdated, with_old_ca, without_endpoint
+from .clients import client_updates, endangered, has_clients, inspected, unreachable_clients
 from .context import Context, Data
+from .endpoints import remaining_urls, transition
+from .pending import changed_parts
 
 
 def _has_failed(result: Data) -> bool:
@@ -45,6 +49,78 @@ def client_preflight(context: Context) -> t.Iterator[str | Refusal]:
             f"the new CA bundle lacks the CA that signed the certificate of {', '.join(rejected)}",
             "Keep that CA in etcd_cluster_ca_cert until these clients have new certificates.",
         )
+    yield from _closing_endpoints(context)
+
+
+def _closing_endpoints(context: Context) -> t.Iterator[Refusal]:
+    """Refuses what a handover cannot resolve. Check mode has no handover, so it predicts the result."""
+    change, missed, found = transition(context), unreachable_clients(context), endangered(context)
+    closes = f"this run would close {', '.join(change.closing)}"
+    if missed and change.affects_all:
+        yield from _lock_out(
+            context,
+            f"{closes}, and cannot reach {', '.join(missed)}, which may have no other endpoint",
+            "Run the playbook again when the host is back, or remove it from etcd_cluster_clients.",
+        )
+    # Members that replace all others are delivered, and verified, before each removal.
+    if found and not change.lasting and not any(move["action"] == "remove" for move in context.plan["sequence"]):
+        yield from _lock_out(
+            context,
+            f"{closes} before the new endpoints work, which would lock out {describe(found)}",
+            "Serve the old and the new client URLs in one run, and remove the old ones in a second. Or stop these "
+            "clients for the run.",
+        )
+    elif change.lasting and context.desired["read_only"]:
+        pending = {target["label"] for target, state in inspected(context) if state.get("changed_paths")}
+        reloaded = [one for one in found if one[0]["label"] in pending and _may_restart(*one)]
+        step = "The real run delivers the files that it lacks before it refuses." if pending else ""
+        yield from _needs_restart(context, [one for one in found if one not in reloaded], step)
+
+
+def _may_restart(target: Data, process: Data) -> bool:
+    return bool(target["reload_command"] or target["manifest"]) and process["type"] != PATRONI
+
+
+def _needs_restart(context: Context, found: Found, first: str = "") -> t.Iterator[Refusal]:
+    if found:
+        yield from _lock_out(
+            context,
+            f"this run would close the last endpoint that {describe(found)} is known to have",
+            f"{first} {how_to_restart(found)} Then run the playbook again.".lstrip(),
+        )
+
+
+def connected_clients(context: Context) -> t.Iterator[Refusal]:
+    """Verifies an update: before endpoints close, every process has one that remains. Afterwards, none is cut off."""
+    if context["handover"]:
+        for label in unreachable_clients(context) if transition(context).affects_all else ():
+            yield from _lock_out(context, f"{label} became unreachable", "Run the playbook again when it is back.")
+        for target, state in (one for one in inspected(context) if one[1].get("tls_problem")):
+            yield from _lock_out(
+                context,
+                f"{target['label']} cannot connect to the endpoints that remain: {state['tls_problem']}",
+                f"Check its network, and client.crt and client.key in {target['dest']}. Then run the playbook again.",
+            )
+    remaining = remaining_urls(context)
+    found = without_endpoint(context, inspected(context), remaining) if remaining else []
+    cut_off = [one for one in found if one[1]["endpoints"]]
+    if context["draining"]:
+        yield from _needs_restart(context, found)
+    elif cut_off:
+        yield from _lock_out(
+            context,
+            f"the members are up to date, but serve none of the endpoints of {describe(cut_off)}",
+            f"{how_to_restart(cut_off)} Then run quorum.etcd.deploy.",
+        )
+
+
+def unattended_clients(context: Context) -> t.Iterator[Refusal]:
+    """A new etcd version also gets the inventory's client URLs, in playbooks that do not update the clients."""
+    if has_clients(context) and not context.desired["manages_certificates"] and context.host in context.reachable:
+        closing = transition(context).closing if "settings" in changed_parts(context) else []
+        if closing:
+            message = f"this run would close {', '.join(closing)}, which the managed clients may still use"
+            yield from _lock_out(context, message, "Run quorum.etcd.deploy first, which verifies the clients.")
 
 
 def reachable_clients(context: Context) -> t.Iterator[Refusal]:
@@ -57,11 +133,12 @@ def reachable_clients(context: Context) -> t.Iterator[Refusal]:
             "The current stage is safe to stay in. Run the playbook again when the host is back, or remove it from "
             "etcd_cluster_clients.",
         )
-    if awaiting_restart(context) and context["ca"]["stage"] == TRUSTED:
+    found = with_old_ca(inspected(context))
+    if found and context["ca"]["stage"] == TRUSTED:
         yield from _lock_out(
             context,
-            f"{', '.join(awaiting_restart(context))} has no reload_command, and has not read the new CA yet",
-            "Restart these API servers one at a time, then run the playbook again.",
+            f"{describe(found)} has not been restarted since it got the new CA",
+            f"{how_to_restart(found)} Then run the playbook again.",
         )
 
 
@@ -79,7 +156,7 @@ def client_notes(context: Context) -> str:
     notes = [
         f"{label} is unreachable. Run quorum.etcd.deploy when it is back." for label in unreachable_clients(context)
     ]
-    notes += [f"Restart {label} so that it reads its new files." for label in awaiting_restart(context)]
+    notes += _outdated_processes(context)
     if not context.desired["private_ca"]:
         notes += [
             f"Install a new certificate for {target['label']} as client.crt and client.key in {target['dest']}: "
@@ -90,12 +167,18 @@ def client_notes(context: Context) -> str:
     return "\n".join(notes)
 
 
+def _outdated_processes(context: Context) -> list[str]:
+    """One line for each client. A restart helps only once its files are current."""
+    pending = {target["label"] for target, state in inspected(context) if state.get("changed_paths")}
+    clients: dict[str, Found] = {}
+    for one in (one for one in outdated(context, inspected(context)) if one[0]["label"] not in pending):
+        clients.setdefault(one[0]["name"], []).append(one)
+    return [f"The client {describe(one)} does not use its files. {how_to_restart(one)}" for one in clients.values()]
+
+
 def client_findings(context: Context) -> list[str]:
-    return [
-        f"The client {target['label']} {problem}"
-        for target, state in inspected(context)
-        for problem in _problems(state)
-    ]
+    problems = ((target, problem) for target, state in inspected(context) for problem in _problems(state))
+    return [f"The client {target['label']} {problem}" for target, problem in problems] + _outdated_processes(context)
 
 
 def _problems(state: Data) -> t.Iterator[str]:

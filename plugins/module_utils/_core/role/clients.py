@@ -8,11 +8,15 @@
 from __future__ import annotations
 
 from ..config import client_config
-from ..config.client_config import CA_FILE, CERTIFICATE_FILE, KEY_FILE, KUBE_APISERVER, ClientConfig
+from ..config.client_config import CA_FILE, CERTIFICATE_FILE, GENERIC, KEY_FILE, KUBE_APISERVER, ClientConfig
 from ..options.clients import hosts_of, passwords
 from ..refusals.refusal import WOULD_LOCK_OUT_CLIENTS
+from .client_use import Found, outdated, without_endpoint
 from .context import Context, Data
-from .endpoints import client_endpoints
+from .endpoints import client_endpoints, transition
+
+# Long enough to see a client that connects for each request, and to tell a connection that a member rejects.
+_WATCH_SECONDS = 2
 
 
 def managed_clients(context: Context) -> list[Data]:
@@ -42,14 +46,19 @@ def unreachable_clients(context: Context) -> list[str]:
     return [target["label"] for target, state in inspected(context) if state.get("unreachable")]
 
 
-def awaiting_restart(context: Context) -> list[str]:
-    """The API servers that have just got files which they read only at startup, and that the role cannot reload."""
-    return [
-        target["label"]
-        for target, state in inspected(context)
-        if target["type"] == KUBE_APISERVER and not (target["reload_command"] or target["manifest"])
-        if state.get("installed") and state["changed_paths"]
-    ]
+def endangered(context: Context) -> Found:
+    """The processes whose last endpoint the plan may close."""
+    change = transition(context)
+    return without_endpoint(context, inspected(context), change.after) if change.closing else []
+
+
+def client_plan_steps(context: Context) -> list[str]:
+    """The task files after the plan. A handover gives the clients lasting endpoints before any member changes."""
+    if context.desired["read_only"]:
+        plans_accounts = context.desired["manages_authentication"] and context["pending"]["has_quorum"]
+        return ["clients/accounts"] if plans_accounts else []
+    change = transition(context)
+    return ["moves/update_clients"] if change.lasting and (change.affects_all or endangered(context)) else []
 
 
 def _config(context: Context, target: Data) -> ClientConfig:
@@ -88,7 +97,14 @@ def client_request(context: Context) -> Data:
         "live_files": [CERTIFICATE_FILE, KEY_FILE] if target["type"] == KUBE_APISERVER else [],
         "flags": config.api_server_flags() if config.endpoints else {},
         "certificate": _requirements(context, config) if _changes_certificates(context) else None,
+        "processes": {"type": target["type"], "endpoints": list(config.endpoints), "seconds": _watch(context, target)},
     }
+
+
+def _watch(context: Context, target: Data) -> int:
+    """The other types are recognized by their program."""
+    is_decisive = context.entry_point == "check" or context["draining"] or transition(context).closing
+    return _WATCH_SECONDS if is_decisive and target["type"] == GENERIC else 0
 
 
 def _requirements(context: Context, config: ClientConfig) -> Data:
@@ -98,6 +114,8 @@ def _requirements(context: Context, config: ClientConfig) -> Data:
         addresses = {url.partition("://")[2] for member in healthy for url in member["client_urls"]}
         urls = [url for url in config.endpoints if url.startswith("https:") and url.partition("://")[2] in addresses]
         return {**required, "accepted_by": urls}
+    if context["handover"]:
+        required["accepted_by"] = [url for url in config.endpoints if url.startswith("https:")]
     if not context.desired["private_ca"]:
         return required
     return {**required, "ca": context["ca"]["signing"].get("ca", ""), "common_name": config.common_name}
@@ -108,14 +126,20 @@ def client_updates(context: Context) -> list[Data]:
     issues = context.desired["private_ca"] and _changes_certificates(context)
     updates: list[Data] = []
     issued = 0
+    # A handover reloads an endangered client even if it has its files, because its reload command may have changed.
+    forced = {target["label"] for target, _process in endangered(context)} if context["handover"] else set()
+    is_selective = context["handover"] and not transition(context).affects_all
     for target, state in inspected(context):
         if state.get("unreachable") or (context.entry_point == "remove" and not state["installed"]):
             continue
+        update = {**target, "issued": None, "interrupted": state["interrupted"], "force": target["label"] in forced}
+        if is_selective and not (update["force"] or state["interrupted"]):
+            continue
         if issues and (state["due"] or context.desired["renew"] == "all"):
-            updates.append({**target, "issued": issued, "interrupted": state["interrupted"]})
+            updates.append({**update, "issued": issued})
             issued += 1
-        elif state["changed_paths"] or state["interrupted"]:
-            updates.append({**target, "issued": None, "interrupted": state["interrupted"]})
+        elif state["changed_paths"] or state["interrupted"] or update["force"]:
+            updates.append(update)
     return sorted(updates, key=lambda update: not update["interrupted"])
 
 
@@ -142,7 +166,8 @@ def client_phase(context: Context) -> str:
     """When to update the clients: `before` or `after` authentication is enabled, or empty for not at all."""
     if context.check_mode or not has_clients(context):
         return ""
-    needs_attention = any(state.get("unreachable") or state.get("due") for _target, state in inspected(context))
+    states = inspected(context)
+    needs_attention = outdated(context, states) or any(one.get("unreachable") or one.get("due") for _, one in states)
     if context.entry_point == "main" and not (context.plan["plan"] or client_updates(context) or needs_attention):
         return ""
     # Running clients need their credentials first. New ones must not write before, or the cluster would count as used.

@@ -12,6 +12,7 @@ import typing as t
 from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal
 from .certificates import keys_to_encrypt
+from .client_checks import unattended_clients
 from .context import Context, find_named
 from .group import query_host
 from .host_checks import client_certificate, host_preflight
@@ -104,6 +105,7 @@ def plan_scope(context: Context) -> t.Iterator[str | Refusal]:
     actions = {move["action"] for move in plan["plan"]}
     if plan["bootstrap"] and codes.UNCLAIMED_DATA not in context.options["accept"]:
         yield from _unclaimed_data(context)
+    yield from unattended_clients(context)
     if context["second_pass"] and not plan["complete"]:
         yield (
             "The members were started but do not respond. Check their logs (journalctl --unit "

@@ -56,5 +56,63 @@ def client_endpoints(context: Context) -> list[str]:
         return voter_endpoints(context, members)
     if "endpoints" in context["move"]:
         return list(context["move"]["endpoints"])
+    return transition(context).lasting if context["handover"] else _final_endpoints(context)
+
+
+def _final_endpoints(context: Context) -> list[str]:
     unlisted = _voters(context.plan["unlisted"]).values()
     return _endpoints(context, [*_inventory_urls(context).values(), *unlisted])
+
+
+def _served(context: Context, urls: t.Iterable[str], is_deployed: bool) -> set[str]:
+    """These addresses with each scheme that their member accepts. During a TLS migration, it advertises only one."""
+    options, schemes = context.results("options"), {}
+    for host, observed in context.reachable.items():
+        running = None if is_deployed else observed["host"]["changes"].get("listen-client-urls", [None])[0]
+        listeners = running.split(",") if running else options[host]["listen_client_urls"]
+        for url in options[host]["client_urls"]:
+            port = ":" + url.rpartition(":")[2]
+            schemes[url.partition("://")[2]] = [one.partition("://")[0] for one in listeners if one.endswith(port)]
+    # These two do not inspect the members' settings.
+    members = context["status"].get("members", ()) if context.entry_point in ("check", "remove") else ()
+    for scheme, _, address in (url.partition("://") for member in members for url in member["client_urls"]):
+        schemes.setdefault(address, []).append(scheme)
+    parts = [url.partition("://") for url in urls]
+    return {f"{scheme}://{address}" for own, _, address in parts for scheme in schemes.get(address) or [own]}
+
+
+def served_now(context: Context, urls: t.Iterable[str]) -> set[str]:
+    """The URLs that worked at these addresses when the hosts were inspected."""
+    return _served(context, urls, is_deployed=False)
+
+
+def remaining_urls(context: Context) -> set[str]:
+    """The URLs that work once the run has made its changes."""
+    return _served(context, client_endpoints(context), is_deployed=True)
+
+
+class Transition(t.NamedTuple):
+    """The URLs that work before and after a plan, and the final endpoints that work throughout."""
+
+    before: t.AbstractSet[str]
+    after: t.AbstractSet[str]
+    lasting: list[str]
+
+    @property
+    def closing(self) -> list[str]:
+        return sorted(self.before - self.after)
+
+    @property
+    def affects_all(self) -> bool:
+        """Whether a scheme or every address closes. Otherwise, current files have an endpoint that remains."""
+        schemes = {url.partition(":")[0] for url in self.after}
+        return bool(self.closing) and not (self.lasting and all(url.split(":")[0] in schemes for url in self.closing))
+
+
+def transition(context: Context) -> Transition:
+    """The URLs of a member that is down work no longer, so its repair closes nothing."""
+    if not context.plan.get("plan") or context.entry_point in ("check", "remove"):
+        return Transition(set(), set(), [])
+    serving = [one for one in context.plan["members"] if one["healthy"] or one["name"] in context.plan["connected"]]
+    before, final = served_now(context, voter_endpoints(context, serving)), _final_endpoints(context)
+    return Transition(before, _served(context, final, is_deployed=True), [url for url in final if url in before])

@@ -11,6 +11,7 @@
     manifest: "{{ etcd_cluster__client.manifest or omit }}"
     flags: "{{ etcd_cluster__request.flags }}"
     certificate: "{{ etcd_cluster__request.certificate or omit }}"
+    processes: "{{ etcd_cluster__request.processes }}"
     request_timeout: "{{ etcd_cluster__options.request_timeout }}"
   loop: "{{ lookup('quorum.etcd.role_value', 'client_targets') }}"
   loop_control:

@@ -10,8 +10,10 @@
     name: client_preflight
   run_once: true
 
-- name: Plan the users and roles of the clients
-  ansible.builtin.include_tasks: clients/accounts.yml
-  when:
-    - etcd_cluster__desired.read_only and etcd_cluster__desired.manages_authentication
-    - etcd_cluster__pending.has_quorum
+- name: Plan the users of the clients, or move the clients off the endpoints that will close
+  ansible.builtin.include_tasks: "{{ etcd_cluster__client_step }}.yml"
+  loop: "{{ lookup('quorum.etcd.role_value', 'client_plan_steps') }}"
+  loop_control:
+    loop_var: etcd_cluster__client_step
+  vars:
+    etcd_cluster__handover: true

@@ -19,9 +19,11 @@
     secrets: "{{ etcd_cluster__request.secrets }}"
     live_files: "{{ etcd_cluster__request.live_files }}"
     reload_command: "{{ etcd_cluster__client.reload_command }}"
+    force_reload: "{{ etcd_cluster__client.force }}"
     health_command: "{{ etcd_cluster__client.health_command }}"
     manifest: "{{ etcd_cluster__client.manifest or omit }}"
     flags: "{{ etcd_cluster__request.flags }}"
+    processes: "{{ etcd_cluster__request.processes | combine({'seconds': 0}) }}"
     wait_timeout: "{{ etcd_cluster__options.wait_timeout }}"
   loop: "{{ lookup('quorum.etcd.role_value', 'client_updates') }}"
   loop_control:
@@ -41,6 +43,15 @@
 - name: Verify that the clients were updated
   quorum.etcd.role_check:
     name: updated_clients
+  run_once: true
+
+- name: Inspect the updated clients # noqa: no-handler
+  ansible.builtin.include_tasks: clients/inspect.yml
+  when: etcd_cluster__client_results is changed
+
+- name: Verify that the clients use their endpoints
+  quorum.etcd.role_check:
+    name: connected_clients
   run_once: true
 
 - name: Report the clients that need attention

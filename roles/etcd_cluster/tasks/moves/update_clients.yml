@@ -6,5 +6,7 @@
   ansible.builtin.include_tasks: clients/accounts.yml
   when: lookup('quorum.etcd.role_value', 'client_accounts') | length > 0
 
-- name: Take the leaving member off the clients
+- name: Take the closing endpoints off the clients
   ansible.builtin.import_tasks: "{{ role_path }}/tasks/clients/update.yml"
+  vars:
+    etcd_cluster__draining: true

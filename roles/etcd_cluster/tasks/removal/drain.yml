@@ -15,6 +15,8 @@
 
 - name: Take the member off the clients
   ansible.builtin.include_tasks: clients/update.yml
+  vars:
+    etcd_cluster__draining: true
   when: etcd_cluster__has_clients
 
 - name: Stop the member before its removal

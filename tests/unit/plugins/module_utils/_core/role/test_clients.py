@@ -200,16 +200,6 @@ def test_an_unreachable_client_stops_a_rotation(stage, state, refused):
     assert ("cp1" in rotation_text(run.context())) is (state is UNREACHABLE)
 
 
-@pytest.mark.parametrize(("state", "refused"), [(OLD_BUNDLE, ACCEPT), (CURRENT, [])])
-def test_a_rotation_pauses_for_an_api_server_that_the_role_cannot_reload(state, refused):
-    run = with_clients("rotate_certificates", state, CURRENT, OLD_BUNDLE, rotate_ca=True)
-    run.ca["stage"] = "new_ca_trusted"
-    assert codes(client_checks.reachable_clients(run.context())) == []
-    run.of["h1"]["options"]["clients"] = convert([{**client, "reload_command": None} for client in RAW])
-    assert codes(client_checks.reachable_clients(run.context())) == refused
-    assert ("cp1" in client_checks.client_notes(run.context())) is bool(refused)
-
-
 @pytest.mark.parametrize(("entry_point", "stops"), [("main", True), ("check", False)])
 def test_a_failed_inspection_stops_a_change(entry_point, stops):
     problems = " ".join(
