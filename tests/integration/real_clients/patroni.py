@@ -57,6 +57,14 @@ def start(hosts: Sequence[Host]) -> None:
         waiting.for_answer(f"the {path} on {host.name}", lambda: _get(host, path), 120)  # noqa: B023
 
 
+def restart(hosts: Sequence[Host]) -> None:
+    """Restarts Patroni but not PostgreSQL, as the role's refusal advises."""
+    hosts[0].shell(f"timeout 120 patronictl -c {DIRECTORY} pause --wait")
+    for host in hosts:
+        host.shell(f"systemctl restart {UNIT}")
+    hosts[0].shell(f"timeout 120 patronictl -c {DIRECTORY} resume --wait")
+
+
 def primary_history(host: Host) -> tuple[str, int, str]:
     """A value that changes with every demotion, failover and PostgreSQL restart."""
     status = _get(host, "patroni")

@@ -93,15 +93,26 @@ class Stack:
 
     def play(self, playbook: str | Path, **variables: Any) -> list[TaskEnded]:
         """Runs a playbook file or one of the collection's, which must succeed. Variables get the role's prefix."""
+        run, tasks = self._run(playbook, (), variables)
+        failures = [task for task in tasks if task.outcome not in ("ok", "skipped")]
+        assert run.exit_code == 0, (playbook, failures or run.text)
+        return tasks
+
+    def failure(self, playbook: str, *options: str, **variables: Any) -> dict[str, Any]:
+        """Runs a playbook that must fail. Returns the result of the failed task."""
+        run, tasks = self._run(playbook, options, variables)
+        assert run.exit_code == 2, (playbook, run.text)
+        return next(task.result for task in tasks if task.outcome == "failed")
+
+    def _run(
+        self, playbook: str | Path, options: Sequence[str], variables: dict[str, Any]
+    ) -> tuple[PlaybookRun, list[TaskEnded]]:
         file = self.folder / "hosts.yml"
         file.write_text(yaml.safe_dump(inventory.connected(self.groups, self.hosts), sort_keys=False))
         name = str(playbook) if isinstance(playbook, Path) else f"quorum.etcd.{playbook}"
         extra = json.dumps({f"etcd_cluster_{key}": value for key, value in variables.items()})
-        run = PlaybookRun(["-i", str(file), name, "-e", extra], self.folder)
-        tasks = [event for event in run if isinstance(event, TaskEnded)]
-        failures = [task for task in tasks if task.outcome not in ("ok", "skipped")]
-        assert run.exit_code == 0, (playbook, failures or run.text)
-        return tasks
+        run = PlaybookRun(["-i", str(file), name, "-e", extra, *options], self.folder)
+        return run, [event for event in run if isinstance(event, TaskEnded)]
 
     def report(self) -> Report:
         """What happened since the last report."""
