@@ -62,6 +62,11 @@ def test_a_renewal_outside_the_role_needs_no_restart(cluster):
     assert ssl.PEM_cert_to_DER_cert(served) == ssl.PEM_cert_to_DER_cert(renewed.cert)
 
 
+def test_a_managed_client_gets_the_ca_of_the_hosts(cluster):
+    day_two.succeeds(cluster, "deploy", clients=[{"name": "app", "hosts": "node1", "dest": "/etc/app"}])
+    assert cluster.shell("node1", "cat /etc/app/ca.crt") == cluster.layout.ca.cert.strip()
+
+
 def test_a_new_host_joins_only_with_files_that_the_members_accept(cluster):
     host, members, ca = cluster.hosts["node4"], cluster.members(), cluster.layout.ca
     cluster.install_programs("node4")

@@ -16,6 +16,7 @@ from tests.integration.origins.generated import BINARY, HOME, Description
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1200)]
 
 UNITS = "/etc/systemd/system"
+SETTINGS = "/etc/quorum-etcd/etcd/etcd.env"
 
 
 def single(tmp_path, **description):
@@ -79,10 +80,19 @@ def test_a_dependent_unit_that_does_not_return_fails_the_run_until_it_does(tmp_p
         day_two.succeeds(cluster, "adopt")
         install(cluster, f"{UNITS}/web.service.d/a.conf", "[Service]\nExecStartPre=/bin/test -e /ready\n")
         assert day_two.refusals(cluster, "restart") == day_two.refusals(cluster, "deploy") == {"restart_failed"}
+        assert "web.service" in day_two.failures(cluster, "check")[0]["msg"]
         cluster.shell("node1", "touch /ready")
         day_two.succeeds(cluster, "deploy")
         assert states(cluster, "etcd", "app", "web") == {"active"}
         assert day_two.changes(day_two.succeeds(cluster, "deploy")) == []
+        # With BindsTo, they also stop when etcd fails.
+        install(
+            cluster,
+            f"{UNITS}/etcd.service.d/a.conf",
+            f"[Service]\nExecStartPre=/bin/sh -c '! grep -q WALS {SETTINGS}'\n",
+        )
+        assert day_two.refusals(cluster, "deploy", settings={"max-wals": 3}) == {"rolled_back"}
+        assert states(cluster, "etcd", "app", "web") == {"active"}
 
 
 def test_a_key_without_a_flag_prevents_the_adoption(tmp_path):

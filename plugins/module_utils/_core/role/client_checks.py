@@ -43,7 +43,7 @@ def client_preflight(context: Context) -> t.Iterator[str | Refusal]:
         yield from context["ca"]["problems"]
     # The role replaces the certificates of a private CA itself.
     rejected = [target["label"] for target, state in inspected(context) if state.get("loses_trust")]
-    if rejected and context.desired["given_certificates"]:
+    if rejected and not context.desired["private_ca"]:
         yield from _lock_out(
             context,
             f"the new CA bundle lacks the CA that signed the certificate of {', '.join(rejected)}",

@@ -14,6 +14,7 @@ from ..refusals.refusal import WOULD_LOCK_OUT_CLIENTS
 from .client_use import Found, outdated, without_endpoint
 from .context import Context, Data
 from .endpoints import client_endpoints, transition
+from .host_certificates import ca_bundle
 
 # Long enough to see a client that connects for each request, and to tell a connection that a member rejects.
 _WATCH_SECONDS = 2
@@ -72,8 +73,8 @@ def _changes_certificates(context: Context) -> bool:
 
 
 def _bundle(context: Context) -> str:
-    if context.entry_point != "check":
-        return str(context["ca"]["bundles"]["ca"])
+    if context.entry_point != "check" or context.desired["host_certificates"]:
+        return ca_bundle(context, "ca")
     # A health check has no access to the CA directory, but the members have the same bundle.
     bundles = (text for result in context.reachable.values() for text in result["contents"].values())
     return next(filter(None, bundles), "")

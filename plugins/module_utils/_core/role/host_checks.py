@@ -100,6 +100,16 @@ def _foreign_files(context: Context) -> t.Iterator[str]:
         yield f"There is no etcd at {context.desired['binary']} on {context.host}. Set etcd_cluster_program_dir."
 
 
+def dependent_findings(context: Context) -> list[str]:
+    """The findings of `check` about units that an interrupted or failed run may have left stopped."""
+    return [
+        f"A run has stopped etcd on {host}, and has not verified that {', '.join(found['service']['dependents'])} "
+        "started again. Unless it is still in progress, run quorum.etcd.maintain, which starts them."
+        for host, found in context.reachable.items()
+        if found["service"]["dependents_recorded"]
+    ]
+
+
 def binary_version(context: Context) -> t.Iterator[str]:
     version, wanted = context["binary_info"]["version"], context.desired["version"]
     if not same_release(version or "", wanted):

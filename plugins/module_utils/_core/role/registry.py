@@ -85,6 +85,7 @@ VALUES = _by_name(
     group.host_results,
     group.local_connection,
     group.query_host,
+    host_checks.dependent_findings,
     installation.archive,
     installation.hold_command,
     installation.releases,

@@ -258,3 +258,10 @@ def test_restored_data_must_match_the_restore(difference):
     assert bool(check("restored_data", Run("restore"), restored=restored, data_dir={"directory": found})) is bool(
         difference
     )
+
+
+def test_check_reports_units_that_a_run_has_left_stopped():
+    run = Run("check")
+    run.observed("h2")["service"].update(dependents=["app.service"], dependents_recorded=True)
+    run.observed("h3")["service"].update(dependents=["running.service"])
+    assert ["app.service" in one for one in host_checks.dependent_findings(run.context())] == [True]

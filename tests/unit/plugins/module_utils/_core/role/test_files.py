@@ -163,3 +163,9 @@ def test_only_the_former_staging_directory_is_obsolete():
 def test_a_scheduled_backup_uses_credentials_that_the_service_user_can_read(tls, password, credentials):
     found = files.backup_config(Run(tls=tls).context(root_password=password))["connection"]
     assert (found.get("client_cert"), found.get("client_key")) == credentials
+
+
+@pytest.mark.parametrize(("explicit", "expected"), [([], f"{PKI}/ca.crt"), (["host_ca_cert"], "/old/ca.pem")])
+def test_a_scheduled_backup_does_not_keep_a_discovered_ca_file(explicit, expected):
+    run = Run("adopt", host_ca_cert="/old/ca.pem", explicit=explicit)
+    assert files.backup_config(run.context())["connection"]["ca_cert"] == expected
