@@ -45,7 +45,7 @@ SERVICE_LINES = (
     "UMask=0027",
     "NoNewPrivileges=yes",
     "Nice=3",
-    "CPUAffinity=0",
+    "CPUSchedulingPolicy=batch",
     "LimitCORE=0",
     "LimitNOFILE=4000",
     "TasksMax=999",
@@ -58,7 +58,7 @@ SERVICE_LINES = (
     'ExecStartPost=/bin/sh -c "echo started; true"',
     "ExecStopPost=-/bin/false {{ not_a_template }}",
     "ExecReload=/bin/kill -HUP $MAINPID",
-    "NoNewPrivileges=yes\nRestrictAddressFamilies=AF_INET AF_UNIX AF_NETLINK",
+    "CapabilityBoundingSet=CAP_CHOWN CAP_KILL",
     "RuntimeMaxSec=300d",
     "SettingOfAFutureSystemd=strict",
 )

@@ -19,7 +19,7 @@ from tests.integration.origins.generated import STYLES, random_description
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
 
 FIRST_SEED = int(os.environ.get("QUORUM_ETCD_SEED", "0"))
-SAMPLE = ((3, "stopped"), (6, "running"))
+SAMPLE = ((3, "stopped"), (5, "running"))
 CASES = [
     pytest.param(FIRST_SEED + offset, state, marks=() if (offset, state) in SAMPLE else pytest.mark.expensive)
     for offset in range(len(STYLES))

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.registry import CHECKS
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.registry import CHECKS, VALUES
 
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, PKI, Run, member, move
 
@@ -264,4 +264,4 @@ def test_check_reports_units_that_a_run_has_left_stopped():
     run = Run("check")
     run.observed("h2")["service"].update(dependents=["app.service"], dependents_recorded=True)
     run.observed("h3")["service"].update(dependents=["running.service"])
-    assert ["app.service" in one for one in host_checks.dependent_findings(run.context())] == [True]
+    assert ["app.service" in one for one in VALUES["dependent_findings"](run.context())] == [True]
