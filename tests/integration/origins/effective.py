@@ -15,7 +15,7 @@ from tests.integration.origins import day_two
 _STATE = re.compile(
     r".*(Timestamp(Monotonic)?|PID|Current|Available|Peak|Result|Bytes|Packets|Operations)|CPUUsageNSec|ControlGroupId"
     r"|ExecMain.*|InvocationID|NRestarts|FragmentPath|Environment(Files)?|StatusText|ExecStart(Ex)?|Can.*|WatchdogUSec"
-    r"|BoundBy|ConsistsOf|RequiredBy"
+    r"|RestartUSecNext|BoundBy|ConsistsOf|RequiredBy"
 )
 _LISTS = re.compile("After|Before|BindsTo|Conflicts|Requires|RequiresMountsFor|Wants|OnFailure")
 # The directive that also sets a property.

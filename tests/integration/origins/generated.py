@@ -67,7 +67,7 @@ SETTINGS = {
     "max-request-bytes": 2_000_000,
     "max-txn-ops": 77,
     "auto-compaction-retention": "3h",
-    "cors": "https://ui.example.org",
+    "cors": "https://ui.example.org:443",
     "pre-vote": False,
     "max-wals": 3,
 }

@@ -80,14 +80,11 @@ def takeover_notes(options: Data, unit: str) -> list[str]:
     """What changes, goes or stays besides the settings, which the plan lists anyway."""
     instance = options["instance"]
     old, new = _values(instance["directives"]), _values(directives_of(unit))
-    changed = [
-        f"{'~' if key in old and key in new else '+' if key in new else '-'} {_change(key, old, new)}"
-        for key in sorted({*old, *new})
-        if old.get(key) != new.get(key) and key[1] not in ("Environment", "ExecStart")
-    ]
+    keys = (key for key in sorted({*old, *new}) if key[1] not in ("Environment", "ExecStart"))
+    changed = filter(None, (_change(key[1], old.get(key, []), new.get(key, [])) for key in keys))
     dropped = [*instance["unused"], *(one.subject for one in _losses(options, unit))]
     return [
-        f"~ {options['desired']['unit_file']} replaces {instance['files'][0]}, of which a copy is kept",
+        f"~ the role's unit replaces {instance['files'][0]}, which is kept",
         f"~ ExecStart={options['desired']['binary']}",
         *changed,
         *([] if instance["enabled"] else ["+ the unit starts at boot"]),
@@ -96,8 +93,18 @@ def takeover_notes(options: Data, unit: str) -> list[str]:
     ]
 
 
-def _change(key: tuple[str, str], old: _Values, new: _Values) -> str:
-    return f"{key[1]}={' -> '.join(', '.join(values[key]) for values in (old, new) if key in values)}"
+def _change(key: str, old: t.Sequence[str], new: t.Sequence[str]) -> str:
+    """Empty if the values are the same. Of two values for a key that is not a list, the last one counts."""
+    if not _is_list(key) and old and new and old[-1] == new[-1] and set(old) <= set(new):
+        return ""
+    gone, added = (", ".join(one for one in first if one not in second) for first, second in ((old, new), (new, old)))
+    if gone and added:
+        return f"~ {key}={gone} -> {added}"
+    return f"- {key}={gone}" if gone else f"+ {key}={added}" if added else ""
+
+
+def _is_list(key: str) -> bool:
+    return bool(DEPENDENCY.fullmatch(key)) or key.startswith(("Assert", "Exec", "Environment"))
 
 
 def _values(directives: t.Iterable[t.Sequence[str]]) -> _Values:
@@ -127,8 +134,7 @@ def _lost_directives(options: Data, unit: str) -> t.Iterator[Loss]:
     step = "Add the directives to etcd_cluster_unit_settings."
     for (section, key), values in _values(instance["directives"]).items():
         lost = [one for one in values if one not in new.get((section, key), ()) and (key, one) not in IMPLIED]
-        is_list = DEPENDENCY.fullmatch(key) or key.startswith(("Exec", "Environment"))
-        is_changed = key in given and not is_list
+        is_changed = key in given and not _is_list(key)
         if lost and not (is_changed or _HARMLESS.fullmatch(key) or OWNED.fullmatch(key) or section.startswith("X-")):
             yield Loss(f"{key}={', '.join(lost)}", step)
     variables = {name for line in new["Service", "Environment"] for name in assignments_of(line)}
