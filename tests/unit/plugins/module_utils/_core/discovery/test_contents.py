@@ -103,7 +103,7 @@ def test_drop_ins_and_further_files_can_override_the_role():
         ("/more", "ETCD_DISCOVERY_PASSWORD", ""),
     ]
     assert overrides_of(Unit("etcd", environment_files=("/own", "/more"), drop_ins=drop_ins), files) == expected
-    managed = Unit("etcd", environment_files=("/own", "-/first", "/more"), text=ROLE_HEADER)
+    managed = Unit("etcd", environment_files=("/own", "-/first", "/missing", "/more"), text=ROLE_HEADER)
     assert overrides_of(managed, files) == expected[1:]
 
 
