@@ -15,6 +15,7 @@ from .._client.errors import EtcdError
 from .._core.deploy.run_lease import check_still_held
 from .._core.refusals.refusal import Refusal
 from .._operations.cluster.exceptions import Refused
+from .._operations.discovery.schedule import is_role_file
 from .._operations.host.host_files import HostFileProblem
 from .._operations.host.service import find_service, replaced_binary
 from .._operations.lease import lease_file
@@ -104,6 +105,10 @@ def opened(module: AnsibleModule, record: str) -> t.Iterator[Change]:
 def _stage(module: AnsibleModule, change: Change) -> Result:
     params = module.params
     result = etcd_host_files.settled(params, check=True)
+    for diff in result["diff"]:
+        # Its variables may be secrets. The plan lists what changes.
+        if diff["before"] and diff["before_header"].endswith(".service") and not is_role_file(diff["before_header"]):
+            diff["before"] = "the unit of another tool\n"
     if module.check_mode:
         return result
     if not result["changed"] and not replaced_binary(find_service(runner_of(module), change.service).pid):

@@ -35,7 +35,7 @@ def attempt(cluster, state, playbook, **variables):
         before["active units"] = set()
     untouched = files_and_process(cluster)
     tasks = day_two.play(cluster, playbook, **variables)
-    assert "do-not-print" not in str([task.result for task in tasks])
+    assert [task.name for task in tasks if "do-not-print" in str(task.result)] == []
     failures = [task.result for task in tasks if task.outcome not in ("ok", "skipped")]
     if failures:
         assert all("refusal" in one for one in failures), failures

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import socket
 import ssl
 
 import pytest
@@ -34,6 +35,14 @@ def write(host, pair):
     host.apply()
 
 
+def served_certificate(cluster, host):
+    """With TLS 1.3, a client finishes the handshake before the server rejects it for having no certificate."""
+    context = ssl.create_default_context(cadata=cluster.layout.ca.cert)
+    plain = socket.create_connection((host.address, 2379), 30)
+    with plain, context.wrap_socket(plain, server_hostname=host.address) as secured:
+        return secured.getpeercert(binary_form=True)
+
+
 def test_adoption_keeps_the_certificates_and_the_name_restriction(cluster):
     before = certificates(cluster)
     day_two.succeeds(cluster, "adopt", "--check")
@@ -57,9 +66,7 @@ def test_a_renewal_outside_the_role_needs_no_restart(cluster):
     day_two.succeeds(cluster, "check")
     assert day_two.changes(day_two.succeeds(cluster, "deploy")) == []
     assert cluster.starts() == starts
-    files = f"-cert {HOME}/member.crt -key {HOME}/member.key"
-    served = host.shell(f"openssl s_client -connect {host.address}:2379 {files} </dev/null 2>&- | openssl x509")
-    assert ssl.PEM_cert_to_DER_cert(served) == ssl.PEM_cert_to_DER_cert(renewed.cert)
+    assert served_certificate(cluster, host) == ssl.PEM_cert_to_DER_cert(renewed.cert)
 
 
 def test_a_managed_client_gets_the_ca_of_the_hosts(cluster):
@@ -100,7 +107,7 @@ def test_the_move_to_a_private_ca(cluster):
         host.file(f"{HOME}/ca.crt", old.cert + new.cert)
         host.apply()
     old.cert += new.cert
-    day_two.reconnect(cluster)
+    cluster.client = cluster.layout.client()
     with cluster.writing():
         day_two.succeeds(cluster, "deploy", settings={})
         day_two.succeeds(cluster, "deploy", **private)

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import pytest
+from cryptography import x509
 
 from tests.ansible_playbook import PlaybookRun, TaskEnded
 from tests.integration.origins import day_two
@@ -124,7 +125,8 @@ def test_adoption_keeps_directives_lifetimes_timers_and_a_copy_of_the_unit(tmp_p
         cluster.shell(
             "node1", f"grep 'Mon 03:00' {UNITS}/etcd-backup.timer && grep '\"keep\": 3' {directory}/backup.conf"
         )
-        cluster.shell("node1", f"openssl x509 -in {directory}/pki/server.crt -checkend {3649 * 86400}")
+        issued = x509.load_pem_x509_certificate(cluster.shell("node1", f"cat {directory}/pki/server.crt").encode())
+        assert (issued.not_valid_after_utc - issued.not_valid_before_utc).days == 3650
 
 
 def test_settings_that_a_drop_in_overrides_are_refused_or_rolled_back(tmp_path):

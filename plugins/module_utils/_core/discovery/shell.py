@@ -27,7 +27,7 @@ def commands_of(script: str) -> list[list[str]]:
     commands: list[list[str]] = [[]]
     for token in _TOKEN.finditer(script.replace("\\\n", "")):
         if token["other"]:
-            raise NotUnderstood(f"its command uses the shell syntax {token['other']}")
+            raise NotUnderstood(f"its command or script has the shell syntax '{token['other']}'")
         if token["end"]:
             commands.append([])
         elif token["word"]:

@@ -14,7 +14,7 @@ import typing as t
 
 from ..._core.config.sources import process_settings
 from ..._core.discovery.containers import ENGINES, Container, is_engine
-from ..._core.discovery.evidence import Neighbor, Process
+from ..._core.discovery.evidence import Neighbor, Process, service_of
 from ..._core.discovery.launch import Launch, is_server
 from ..._core.discovery.mounts import host_directories
 from ..host.service import Runner, command_line, environment, read_proc
@@ -72,6 +72,16 @@ def with_container(process: Process, programs: t.Iterable[str], run: Runner) -> 
             if code == 0 and len(output.split()) == 2:
                 return process._replace(container=Container(container_id, *output.lstrip("/").split()))
     return process
+
+
+def with_servers(main: int) -> list[int]:
+    """A service's main process, which may be a script, and the etcd processes of that service."""
+    found = [main]
+    for pid in pids_of(is_server):
+        with contextlib.suppress(OSError):
+            group = control_group(main)
+            found += [pid] if service_of(group) and control_group(pid) == group else []
+    return found
 
 
 def database_holder(data_dir: str) -> int:

@@ -18,6 +18,7 @@ import typing as t
 
 from ..._core.service.listen_addresses import ListenAddress, bind_ip, listen_addresses
 from ..._core.service.preflight import PreflightFailed, correction
+from ..discovery.processes import with_servers
 from ..host.service import read_proc
 
 _TCP_LISTEN = "0A"
@@ -57,7 +58,7 @@ def _bind_problem(address: ListenAddress, service_pid: t.Callable[[], int]) -> s
 def _held_only_by(service_pid: t.Callable[[], int], address: ListenAddress) -> bool:
     """Ignores sockets that close during the inspection: the service may restart faster than systemd responds."""
     holders = dict(_listeners(address))
-    others = holders.keys() - _sockets_of(service_pid(), holders)
+    others = holders.keys() - {name for pid in with_servers(service_pid()) for name in _sockets_of(pid, holders)}
     return bool(holders) and others.isdisjoint(dict(_listeners(address)))
 
 
