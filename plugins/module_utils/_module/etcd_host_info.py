@@ -22,7 +22,6 @@ from .._core.tls.trust import TRUST_MARK, bundle_digest
 from .._formats.pem import certificates_only
 from .._operations.cluster.exceptions import Refused
 from .._operations.discovery.host_files import read_text
-from .._operations.discovery.schedule import is_role_file
 from .._operations.host.data_dir import has_wal, inspect_data_dir, is_in_use, wal_directory
 from .._operations.host.file_facts import CertificateSpec, certificate_due, checksum, expiring, is_usable, text_of
 from .._operations.host.host_files import access_of
@@ -189,7 +188,7 @@ def _expiring(params: t.Mapping[str, t.Any], path: str) -> list[Result]:
 
 
 def _backups(params: t.Mapping[str, t.Any], run: Runner) -> Result | None:
-    if not is_role_file(params["backup_timer"]):
+    if not os.path.exists(params["backup_timer"]):
         return None
     # Only here: few hosts take backups by themselves.
     from .._operations.backup.scheduled_backups import find_schedule  # pylint: disable=import-outside-toplevel

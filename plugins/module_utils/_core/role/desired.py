@@ -49,6 +49,8 @@ def desired_state(parsed: t.Mapping[str, t.Any], entry_point: str, check_mode: b
         # A move waits up to three times, and the lease must outlast it.
         "lease_ttl": 3 * (options["wait_timeout"] or 0) + 60 + _reboot_seconds(options, entry_point),
         "is_foreign": False,
+        # Another tool's timer may have the name of the scheduled backup.
+        "has_foreign_timer": paths["backup_timer_file"] in options["backup_units"],
         "supervisor": {"kind": SYSTEMD, "name": options["service"]},
         "unit": options["service"],
         "manifest": "",

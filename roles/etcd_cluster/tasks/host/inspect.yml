@@ -11,7 +11,7 @@
     program: "{{ etcd_cluster__desired.binary }}"
     expiry_files: "{{ etcd_cluster__desired.certificate_files }}"
     expires_within_days: "{{ etcd_cluster__options.renew_before_days }}"
-    backup_timer: "{{ etcd_cluster__desired.backup_timer_file }}"
+    backup_timer: "{{ omit if etcd_cluster__desired.has_foreign_timer else etcd_cluster__desired.backup_timer_file }}"
     backup_dir: "{{ etcd_cluster__options.backup_host_dir }}"
     system_user: "{{ etcd_cluster__options.system_user }}"
     system_group: "{{ etcd_cluster__options.system_group }}"

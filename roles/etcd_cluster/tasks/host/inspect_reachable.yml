@@ -12,7 +12,7 @@
     program: "{{ etcd_cluster__desired.binary }}"
     expiry_files: "{{ etcd_cluster__desired.certificate_files }}"
     expires_within_days: "{{ etcd_cluster__options.renew_before_days }}"
-    backup_timer: "{{ etcd_cluster__desired.backup_timer_file }}"
+    backup_timer: "{{ omit if etcd_cluster__desired.has_foreign_timer else etcd_cluster__desired.backup_timer_file }}"
     backup_dir: "{{ etcd_cluster__options.backup_host_dir }}"
     files: ["{{ etcd_cluster__desired.backup_config_file }}"]
     read: "{{ etcd_cluster__desired.bundle_files[:1] }}"
