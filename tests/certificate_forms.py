@@ -82,6 +82,13 @@ class Pki:
             return self.openssl(command)
 
 
+def with_duplicate_extension(pki):
+    """OpenSSL writes none, so one identifier is changed afterwards. Nothing verifies the signature of an unused CA."""
+    pki.issue("other", extensions=f"{CA}\n1.2.3.4=DER:05:00\n1.2.3.5=DER:05:00")
+    pki["other"] = pki.openssl("x509 -in other -outform DER").replace(b"\x06\x03\x2a\x03\x05", b"\x06\x03\x2a\x03\x04")
+    return pki.openssl("x509 -in other -inform DER")
+
+
 HARMLESS_EDITS = {
     "CRLF": lambda data: data.replace(b"\n", b"\r\n"),
     "trailing spaces": lambda data: data.replace(b"\n", b" \t\n"),
@@ -171,6 +178,14 @@ UNUSABLE = {
     "SHA-1": made(sign="-sha1"),
     "SHA-224": made(sign="-sha224"),
     "SHA-3": made(ca_key="RSA", sign="-sha3-256"),
+    "negative serial number, certificate": made(sign="-set_serial -5"),
+    "negative serial number, unused CA": replaced(
+        "bundle", lambda pki: pki["root"] + pki.issue("other", sign="-set_serial -5")
+    ),
+    "critical subjectKeyIdentifier": made(extensions="subjectKeyIdentifier=critical,hash"),
+    "critical authorityKeyIdentifier": made(extensions="authorityKeyIdentifier=critical,keyid"),
+    "critical authorityInfoAccess": made(extensions="authorityInfoAccess=critical,OCSP;URI:http://ca.invalid/"),
+    "duplicate extension": replaced("bundle", lambda pki: pki["root"] + with_duplicate_extension(pki)),
     "encrypted, PKCS#8": replaced("key", "pkey -in key -aes128 -passout pass:secret"),
     "encrypted, traditional": replaced("key", "ec -in key -aes128 -passout pass:secret"),
     "PKCS#12": replaced("key", Pki.pkcs12),

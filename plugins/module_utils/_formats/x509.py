@@ -28,6 +28,11 @@ _BASIC_CONSTRAINTS = bytes((0x55, 0x1D, 0x13))
 _EXTENDED_KEY_USAGE = bytes((0x55, 0x1D, 0x25))
 _COMMON_NAME = bytes((0x55, 0x04, 0x03))
 _AUTHORITY_KEY_IDENTIFIER = bytes((0x55, 0x1D, 0x23))
+_NEVER_CRITICAL = {
+    _SUBJECT_KEY_IDENTIFIER: "subjectKeyIdentifier",
+    _AUTHORITY_KEY_IDENTIFIER: "authorityKeyIdentifier",
+    bytes.fromhex("2b06010505070101"): "authorityInfoAccess",
+}
 _VERSION, _EXTENSIONS = 0xA0, 0xA3
 _UTC_TIME = 0x17
 _BOOLEAN = 0x01
@@ -56,6 +61,7 @@ class Certificate:
 
     `usages` is None where it does not restrict its use. `declares_ca` is the CA flag of its basic constraints; an
     X.509 v1 root has no extensions and `is_ca` without it. The `unsupported` fields name algorithms that etcd lacks.
+    `defect` is what OpenSSL tolerates and Go's parser rejects.
     """
 
     not_after: int
@@ -74,6 +80,7 @@ class Certificate:
     unsupported_key: str = ""
     unsupported_signature: str = ""
     public_key: str = ""
+    defect: str = ""
 
 
 def read_certificate(pem: bytes) -> Certificate:
@@ -112,6 +119,7 @@ def read_der(content: bytes) -> Certificate:
             unsupported_key=unsupported_key(values(fields[5][1])[0][1]),
             unsupported_signature=unsupported_signature(fields[1][1]),
             public_key=fields[5][1].hex(),
+            defect=next(_defects(fields), ""),
         )
     except (IndexError, ValueError) as error:
         raise NoCertificate(f"its certificate cannot be read ({error})") from error
@@ -141,6 +149,19 @@ def _extensions(fields: list[Value]) -> t.Iterator[tuple[bytes, bytes]]:
         for extension in values(values(content)[0][1]):
             parts = values(extension[1])
             yield parts[0][1], values(parts[-1][1])[0][1]
+
+
+def _defects(fields: list[Value]) -> t.Iterator[str]:
+    """Go's crypto/x509/parser.go, as of Go 1.23."""
+    if int.from_bytes(fields[0][1], "big", signed=True) < 0:
+        yield "a negative serial number"
+    listed = next((values(values(content)[0][1]) for tag, content in fields if tag == _EXTENSIONS), [])
+    extensions = [values(content) for _tag, content in listed]
+    if len({parts[0] for parts in extensions}) < len(extensions):
+        yield "a duplicate extension"
+    for (_tag, name), (tag, flag), *_value in extensions:
+        if name in _NEVER_CRITICAL and tag == _BOOLEAN and any(flag):
+            yield f"a critical {_NEVER_CRITICAL[name]} extension"
 
 
 def _common_name(subject: bytes) -> str:

@@ -66,10 +66,23 @@ def _file_problems(use: CertificateUse, files: Files, now: float) -> t.Iterator[
         return
     if cas:
         yield from problems_of(use, [issued(one) for one in chain], [issued(one) for one in cas], now)
-    unsupported = list(_algorithm_problems(use, chain, cas))
+    unsupported = [
+        *_defects(use.certificate, chain),
+        *_defects(use.ca_cert, cas),
+        *_algorithm_problems(use, chain, cas),
+    ]
     yield from unsupported
     if not unsupported and (use.key, KEY) in files:
         yield from _key_problems(use, files)
+
+
+def _defects(path: str, certificates: t.Iterable[Certificate]) -> t.Iterator[str]:
+    """etcd parses every certificate of a chain and of a bundle."""
+    for one in filter(lambda one: one.defect, certificates):
+        yield (
+            f"{path} contains a certificate ({one.common_name or 'without a common name'}) with {one.defect}, which "
+            "current etcd versions reject: reissue it"
+        )
 
 
 def _algorithm_problems(
