@@ -24,7 +24,7 @@ CORE = sorted((ROOMS / "_core").rglob("*.py"))
 ARROWS = {
     "_core": set(),
     "_formats": set(),
-    "_client": {"_formats", "_core.state.model"},
+    "_client": {"_formats", "_core.state.model", "_core.refusals"},
     "_operations": {"_client", "_formats", "_core"},
     "_module": {"_operations", "_client", "_formats", "_core"},
 }
@@ -34,6 +34,7 @@ PURE = {
     "abc",
     "collections",
     "dataclasses",
+    "ast",
     "difflib",
     "enum",
     "functools",

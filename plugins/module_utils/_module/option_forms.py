@@ -13,14 +13,13 @@ The argument specification drives the conversion. An option's `context` may hold
 
 from __future__ import annotations
 
-import ast
 import contextlib
 import math
 import os
 import re
 import typing as t
 
-from ansible.module_utils.common.validation import check_type_bool, check_type_dict, check_type_path
+from ansible.module_utils.common.validation import check_type_dict, check_type_path
 
 from .._core.options import converters
 
@@ -94,8 +93,8 @@ def _text(value: object) -> str:
 
 def _bool(value: object) -> bool:
     try:
-        return bool(check_type_bool(value))
-    except TypeError:
+        return converters.boolean(value)
+    except converters.ConversionError:
         raise ValueError(f"is {value!r}: use true or false") from None
 
 
@@ -145,15 +144,10 @@ def _command(value: object) -> str:
 
 
 def _list(value: object) -> list[t.Any]:
-    if not isinstance(value, str):
-        return list(value) if isinstance(value, (list, tuple)) else [value]
-    if re.match(r"""\[\s*["'{\]]""", value):
-        try:
-            return list(ast.literal_eval(value))
-        except (SyntaxError, TypeError, ValueError):
-            raise ValueError("is not a valid list: use a YAML list, or values separated by commas") from None
-    # Commas alone must not become the empty list, which can mean all members.
-    return [item.strip() for item in re.split(r"[,\n]", value) if item.strip()] or [value]
+    try:
+        return converters.items_of(value)
+    except converters.ConversionError:
+        raise ValueError("is not a valid list: use a YAML list, or values separated by commas") from None
 
 
 def _dict(value: object) -> dict[str, t.Any]:

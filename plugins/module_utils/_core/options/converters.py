@@ -10,6 +10,7 @@ A spelling that etcd accepts is kept, such as the trailing slash of a directory:
 
 from __future__ import annotations
 
+import ast
 import json
 import re
 import typing as t
@@ -117,11 +118,7 @@ def equivalent_restore_labels(label: str) -> tuple[str, ...]:
 
 def list_of(element: Converter) -> Converter:
     def convert(value: t.Any) -> list[t.Any]:
-        if isinstance(value, str):
-            value = _split(value.strip())
-        if value is None:
-            return []
-        items = value if isinstance(value, (list, tuple)) else [value]
+        items = items_of(value)
         if any(isinstance(item, (t.Mapping, list, tuple)) for item in items):
             raise ConversionError("It must be a list of single values.")
         return [element(item) for item in items]
@@ -144,14 +141,26 @@ def command(value: t.Any) -> list[str]:
     return [str(item) for item in value]
 
 
-def _split(written: str) -> t.Any:
-    decoded = decode(written)
-    if isinstance(decoded, (list, dict)):
-        return decoded
-    # The shell and the INI parser remove the quotes from ["a","b"].
-    items = re.sub(r"(?s)^\[(.*)\]$", r"\1", written).split(",")
+def items_of(value: t.Any) -> list[t.Any]:
+    """The items of a list option or variable. Text may be JSON, a Python list, or items between commas or newlines."""
+    if not isinstance(value, str):
+        return [] if value is None else list(value) if isinstance(value, (list, tuple)) else [value]
+    written = value.strip()
+    if re.match(r"""\[\s*["'{\]]|\{\s*["']""", written):
+        return items_of(_literal(written))
+    # The shell and the INI parser remove the quotes from ["a","b"]. Brackets within are those of IPv6 addresses.
+    enclosed = re.fullmatch(r"\[((?:[^][]|\[[^][]*\])*)\]", written)
+    items = [item.strip() for item in re.split(r"[,\n]", enclosed[1] if enclosed else written)]
     # Commas alone must not become the empty list, which can mean all members.
-    return [item for item in items if item.strip()] or items[1:]
+    return [item for item in items if item] or ([written] if len(items) > 1 else [])
+
+
+def _literal(written: str) -> t.Any:
+    decoded = decode(written)
+    try:
+        return ast.literal_eval(written) if isinstance(decoded, str) else decoded
+    except (SyntaxError, TypeError, ValueError):
+        raise ConversionError("It must be a YAML list, or values separated by commas.") from None
 
 
 def dictionary(value: t.Any) -> dict[t.Any, t.Any]:

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Converts `etcd_cluster_settings` to the spellings that etcd reads. A value that etcd accepts is never changed."""
+"""Converts `etcd_cluster_settings` to the spellings that etcd reads. A value that works is never changed."""
 
 from __future__ import annotations
 
@@ -21,6 +21,19 @@ _DURATIONS = flags.DURATION | flags.NUMBER_OR_DURATION
 # etcd compares these values exactly. It reads log-level in any letter case.
 _LOWER_CASE = frozenset(("auto-compaction-mode", "log-format", "logger", "v2-deprecation"))
 _UPPER_CASE = frozenset(("tls-min-version", "tls-max-version"))
+# etcd splits these values at commas, and keeps the spaces. A common name may contain a comma before etcd 3.6.
+_LISTS = frozenset(
+    (
+        "auth-token",
+        "cipher-suites",
+        "client-cert-allowed-hostname",
+        "cors",
+        "host-whitelist",
+        "listen-client-http-urls",
+        "log-outputs",
+        "peer-cert-allowed-hostname",
+    )
+)
 
 
 def convert(value: t.Any) -> dict[t.Any, t.Any]:
@@ -30,6 +43,8 @@ def convert(value: t.Any) -> dict[t.Any, t.Any]:
 def _convert_value(flag: str, value: t.Any) -> t.Any:
     if flag == flags.FEATURE_GATES:
         return _feature_gates(value)
+    if flag in _LISTS and isinstance(value, (str, list, tuple)):
+        return _convert_list(value)
     if isinstance(value, float) and value.is_integer() and flag in _NUMBERS | _DURATIONS:
         return int(value)
     return _convert_text(flag, value) if isinstance(value, str) else value
@@ -48,6 +63,13 @@ def _convert_text(flag: str, value: str) -> str | int:
     if flag in _UPPER_CASE:
         return word.upper()
     return word if flag in _NUMBERS or flag == "log-level" else value
+
+
+def _convert_list(value: t.Any) -> t.Any:
+    if not isinstance(value, str):
+        return [_convert_list(item) if isinstance(item, str) else item for item in value]
+    # An inventory with INI syntax or a command line gives the list as text.
+    return ",".join(map(text_of, converters.items_of(value)))
 
 
 def _convert_boolean(word: str) -> str:

@@ -35,7 +35,7 @@ def value(name, raw):
         ("members", ["1"], [1, "1", [1]]),
         ("members", ["010", "1.10"], ["010,1.10"]),
         ("members", [], [None, "", "[]"]),
-        ("members", [""], [","]),
+        ("members", [","], [","]),
         ("accept", ["version_bug"], ["VERSION_BUG"]),
         ("listen_peer_urls", [URL], [URL, f" {URL}/", [f"{URL}//"]]),
         ("endpoints", ["[::1]:2379"], ["[::1]:2379"]),
