@@ -72,8 +72,7 @@ options:
     description:
       - The etcd user, if authentication is enabled. Membership changes require the V(root) role.
       - If not specified, the environment variable E(ETCDCTL_USER) is used, which may have the form V(user:password).
-        Unlike in C(etcdctl), the name ends at the colon even if E(ETCDCTL_PASSWORD) is set, so that no password is
-        logged as part of a name.
+        If E(ETCDCTL_PASSWORD) is set, the whole value is the name, as in C(etcdctl). Such a name is not logged.
       - Without a user, etcd takes the common name of O(client_cert) as the user if it runs with C(--client-cert-auth).
       - E(ETCDCTL_AUTH_JWT_TOKEN) is not honored, and causes a warning.
     type: str

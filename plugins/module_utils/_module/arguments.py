@@ -61,8 +61,9 @@ def timeout_from_environment(*variables: str) -> float:
 
 
 def user_from_environment(variable: str) -> str:
-    """Fallback for a user name: what stands before the colon of `user:password`."""
-    name = os.environ.get(variable, "").partition(":")[0]
+    """Fallback for a user name. As in etcdctl, the value is `user:password` only if there is no other password."""
+    name = os.environ.get(variable, "")
+    name = name if os.environ.get("ETCDCTL_PASSWORD") else name.partition(":")[0]
     if not name:
         raise AnsibleFallbackNotFound
     return name

@@ -7,6 +7,7 @@
 
 from __future__ import annotations
 
+import os
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
@@ -24,6 +25,9 @@ class EtcdModule(AnsibleModule):  # type: ignore[misc]
 
     def _load_params(self) -> None:
         super()._load_params()
+        if os.environ.get("ETCDCTL_PASSWORD") and ":" in os.environ.get("ETCDCTL_USER", ""):
+            # The whole value is the user name, but it may have been meant as user:password.
+            self.no_log_values.add(os.environ["ETCDCTL_USER"])
         spec = self.argument_spec
         if all(is_canonical(spec[name], value) for name, value in self.params.items() if name in spec):
             return

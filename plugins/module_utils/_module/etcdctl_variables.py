@@ -60,10 +60,7 @@ def ignored(environment: Environment, options: t.Mapping[str, t.Any]) -> dict[st
         reasons["ETCDCTL_DISCOVERY_SRV"] = "SRV records are not queried. Set endpoints to a member's client URL"
     if environment.get("ETCDCTL_AUTH_JWT_TOKEN"):
         reasons["ETCDCTL_AUTH_JWT_TOKEN"] = "authentication uses username and password, or a client certificate"
-    warnings = {name: f"{name} is ignored: {reason}." for name, reason in reasons.items()}
-    if environment.get("ETCDCTL_PASSWORD") and ":" in environment.get("ETCDCTL_USER", ""):
-        warnings["ETCDCTL_USER"] = "The part of ETCDCTL_USER after the colon is ignored: ETCDCTL_PASSWORD is set."
-    return warnings
+    return {name: f"{name} is ignored: {reason}." for name, reason in reasons.items()}
 
 
 def _invalid(environment: Environment) -> t.Iterator[tuple[str, str]]:

@@ -67,6 +67,15 @@ def test_timeouts_are_go_durations(options_with, variables, seconds):
     assert options_with(variables, request_timeout=7)["request_timeout"] == 7
 
 
+@pytest.mark.parametrize(
+    ("variables", "login"),
+    [({"USER": "sys:a", "PASSWORD": "b:c"}, ("sys:a", "b:c")), ({"USER": "sys:a:b", "PASSWORD": ""}, ("sys", "a:b"))],
+)
+def test_user_is_split_only_without_a_password(options_with, variables, login):
+    options = options_with(variables)
+    assert (options["username"], options["password"]) == login
+
+
 def test_a_null_timeout_is_unset():
     assert parse_options(CONNECTION, {"request_timeout": None, "ca_cert": None}, pytest.fail) == {"ca_cert": None}
 
@@ -82,7 +91,7 @@ def test_a_null_timeout_is_unset():
         ({"DISCOVERY_SRV": "example.org", "ENDPOINTS": "a:1,b:2"}, {}, ["DISCOVERY_SRV"]),
         ({"DISCOVERY_SRV": "example.org"}, {"endpoints": ["a:1"]}, []),
         ({"AUTH_JWT_TOKEN": "secret"}, {}, ["AUTH_JWT_TOKEN"]),
-        ({"USER": "root:secret", "PASSWORD": "other"}, {}, ["USER"]),
+        ({"USER": "root:secret", "PASSWORD": "other"}, {}, []),
         ({"DIAL_TIMEOUT": "3", "INSECURE_TRANSPORT": "no"}, {}, ["DIAL_TIMEOUT", "INSECURE_TRANSPORT"]),
     ],
 )
