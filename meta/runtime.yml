@@ -19,17 +19,22 @@ action_groups:
     - etcd_user
 plugin_routing:
   modules:
-    # This action shows progress and shortens refusals inside the role.
+    # Inside the role, this action selects the playbooks' advice, shows progress and shortens failures.
     etcd_alarm: {action_plugin: quorum.etcd.etcd_member}
     etcd_authentication: {action_plugin: quorum.etcd.etcd_member}
+    etcd_certificate_check: {action_plugin: quorum.etcd.etcd_member}
     etcd_certificate_plan: {action_plugin: quorum.etcd.etcd_member}
+    etcd_cluster_info: {action_plugin: quorum.etcd.etcd_member}
+    etcd_data_dir_info: {action_plugin: quorum.etcd.etcd_member}
     etcd_defrag: {action_plugin: quorum.etcd.etcd_member}
     etcd_downgrade: {action_plugin: quorum.etcd.etcd_member}
     etcd_gate: {action_plugin: quorum.etcd.etcd_member}
     etcd_restart: {action_plugin: quorum.etcd.etcd_member}
+    etcd_role: {action_plugin: quorum.etcd.etcd_member}
     etcd_served_certificate: {action_plugin: quorum.etcd.etcd_member}
     etcd_snapshot: {action_plugin: quorum.etcd.etcd_member}
     etcd_snapshot_restore: {action_plugin: quorum.etcd.etcd_member}
+    etcd_user: {action_plugin: quorum.etcd.etcd_member}
     member_change: {action_plugin: quorum.etcd.etcd_member}
     member_preflight: {action_plugin: quorum.etcd.etcd_member}
     member_service: {action_plugin: quorum.etcd.etcd_member}

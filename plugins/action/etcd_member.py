@@ -7,10 +7,8 @@ from __future__ import annotations
 import time
 import typing as t
 
-from ansible_collections.quorum.etcd.plugins.plugin_utils._action import Action, Result
+from ansible_collections.quorum.etcd.plugins.plugin_utils._action import ROLE, Action, Result
 from ansible_collections.quorum.etcd.plugins.plugin_utils._progress import INTERVAL_SECONDS, progress, report
-
-ROLE = "quorum.etcd.etcd_cluster"
 
 
 class ActionModule(Action):

@@ -57,6 +57,12 @@ options:
     elements: str
     default: []
     version_added: 0.2.0
+  foreign:
+    description:
+      - Whether another tool manages the cluster. The next steps then name no playbook that refuses such a cluster.
+    type: bool
+    default: false
+    version_added: 0.2.0
 """
 
 EXAMPLES = r"""
@@ -101,6 +107,7 @@ def cluster_findings(
     handshakes: t.Sequence[Found] = (),
     backup_dir: str = "",
     clients: t.Sequence[str] = (),
+    foreign: bool = False,
 ) -> dict[str, t.Any]:
     """See DOCUMENTATION. Raises AnsibleFilterError for invalid input."""
     # Imported lazily, because an Ansible worker that uses one filter loads all filters in the collection.
@@ -124,6 +131,7 @@ def cluster_findings(
                 unreachable=tuple(unreachable),
                 handshakes=tuple(one["error"]["message"] + "." for one in handshakes if "error" in one),
                 clients=tuple(clients),
+                is_foreign=bool(foreign),
                 silence="" if answered else cluster["msg"],
                 blocked=(cluster.get("refusal") or {}).get("message", "") if answered else "",
             )

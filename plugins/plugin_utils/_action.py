@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""The base of the action plugins, which shortens failures in the collection's playbooks."""
+"""The base of the action plugins, which words advice for the task's context and shortens failures in playbooks."""
 
 from __future__ import annotations
 
@@ -13,12 +13,15 @@ from ansible import constants
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.failure_text import brief_result, failure_text
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import advice
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.context import OPTIONS, is_foreign
 
 Result = t.Dict[str, t.Any]
 
+ROLE = "quorum.etcd.etcd_cluster"
 # Set by the playbooks, whose results no `rescue` of a user can read.
 IN_PLAYBOOK = "etcd_cluster__play_hosts"
-# Set by a task that may continue after a failure.
+# Set by a task that may continue after a failure. By default, that is one with `failed_when` or `until`.
 _READS_FAILURE = "etcd_cluster__reads_failure"
 
 
@@ -30,14 +33,30 @@ class Action(ActionBase):  # type: ignore[misc]
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> Result:
         variables = task_vars or {}
-        result = {**super().run(tmp, task_vars), **self.execute(variables)}
+        context = self._advice_context(variables)
+        if context != advice.MODULE:
+            given = self._task.environment or []
+            self._task.environment = [
+                *(given if isinstance(given, list) else [given]),
+                {advice.CONTEXT_VARIABLE: context},
+            ]
+        result: Result = advice.worded({**super().run(tmp, task_vars), **self.execute(variables)}, context)
         if result.get("failed") and "module_stderr" not in result and self._is_brief(variables):
             Display().error(failure_text(result), wrap_text=False)
             return brief_result(result)
         return result
 
+    def _advice_context(self, task_vars: dict[str, t.Any]) -> str:
+        """A task that runs once has the variables of the play's first host, which may be unreachable or new."""
+        if task_vars.get("ansible_role_name") != ROLE:
+            return advice.MODULE
+        delegates = task_vars.get("ansible_delegated_vars", {}).values()
+        options = [variables.get(OPTIONS, {}) for variables in (task_vars, *delegates)]
+        return advice.FOREIGN if any(map(is_foreign, options)) else advice.PLAYBOOK
+
     def _is_brief(self, task_vars: dict[str, t.Any]) -> bool:
         """The default callback would print the whole result as one line. Other callbacks, and -v, get all of it."""
         is_default = constants.DEFAULT_STDOUT_CALLBACK in ("default", "ansible.builtin.default")
-        is_unread = IN_PLAYBOOK in task_vars and not self._templar.template(task_vars.get(_READS_FAILURE, False))
+        is_read = task_vars.get(_READS_FAILURE, bool(self._task.failed_when or self._task.until))
+        is_unread = IN_PLAYBOOK in task_vars and not self._templar.template(is_read)
         return is_default and is_unread and not Display().verbosity

@@ -318,20 +318,11 @@ def test_a_task_on_the_controller_uses_the_connection_that_cannot_escalate():
     assert {pair for pair in found if pair[0] in connections} == set(connections.items())
 
 
-def test_a_task_that_may_continue_after_a_failure_gets_the_whole_result():
-    """The playbooks shorten the failures of these actions."""
-    routed = yaml.safe_load((ROLE.parents[1] / "meta" / "runtime.yml").read_text())["plugin_routing"]["modules"]
-    shortened = {f"quorum.etcd.{name}" for name in (*routed, "etcd_member", "etcd_backup", "etcd_cluster_plan")}
+def test_modules_that_give_advice_run_through_an_action():
+    """Only an action tells a module that it runs in a playbook."""
+    plugins = ROLE.parents[1] / "plugins"
+    routed = yaml.safe_load((plugins.parent / "meta" / "runtime.yml").read_text())["plugin_routing"]["modules"]
     tasks = [task for path in files_of("tasks") for task in tasks_in(yaml.safe_load(path.read_text()))]
-    reading = [task for task in tasks if shortened & set(task) and {"failed_when", "until"} & set(task)]
-    assert reading
-    assert all("etcd_cluster__reads_failure" in task.get("vars", {}) for task in reading)
-
-
-@pytest.mark.parametrize(("index", "is_taken"), [(7, False), (8, True), (9, True)])
-def test_a_snapshot_that_ends_with_the_entry_in_the_way_holds_it(index, is_taken):
-    """A quiet member takes one right there, and no other one for a long time."""
-    (block,) = [task for task in MOVES["take_snapshot"] if "block" in task]
-    found = {"host": {"raft_files": {"snapshot_index": index}}}
-    names = {"etcd_cluster__result": found, "etcd_cluster__move": {"snapshot": {"entry": 8}}}
-    assert rendered("{{ " + block["block"][0]["until"] + " }}", "10.0.0.1", NOT_GATHERED, **names) is is_taken
+    used = {key.rpartition(".")[2] for task in tasks for key in task if key.startswith("quorum.etcd.etcd_")}
+    without_action = used - {*routed, *(path.stem for path in (plugins / "action").glob("*.py"))}
+    assert without_action == {"etcd_ca_extend", "etcd_host_files", "etcd_host_info"}

@@ -407,6 +407,7 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
         )
     },
     "etcd_cluster_manage_firewall": [("maybe", NO_BOOLEAN)],
+    "etcd_cluster_validate_certs": [("maybe", NO_BOOLEAN)],
     "etcd_cluster_sandbox": [("maybe", NO_BOOLEAN)],
     RELEASE: [
         ("3.5", "etcd_cluster_upgrade_to is '3.5'. It must be a full version"),

@@ -7,6 +7,8 @@
 
 from __future__ import annotations
 
+from .._core.refusals.advice import Text
+
 # Errors that users see by these codes (design: "nothing is wrong with the goal").
 CONNECTION_REFUSED = "connection_refused"
 TIMEOUT = "timeout"
@@ -101,7 +103,7 @@ class EtcdError(Exception):
         server_words: str = "",
         grpc_code: int | None = None,
         sent: bool = True,
-        next_step: str = "",
+        next_step: Text = "",
     ) -> None:
         super().__init__(message)
         self.code = code

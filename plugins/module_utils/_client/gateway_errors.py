@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import typing as t
 
+from .._core.refusals import terms
 from . import errors, server_errors
 from .http1 import NotHttp, Response
 from .tcp import TIMED_OUT, words_of
@@ -78,7 +79,7 @@ def not_json(rpc: Rpc, url: str, response: Response, content: bytes) -> errors.E
         return failure(errors.TRANSPORT_UNAVAILABLE, rpc, url, why, sent=False, server_words=words, next_step=_USE_GRPC)
     if _PLAINTEXT_AT_TLS_PORT in words:
         return failure(
-            errors.TLS_ERROR, rpc, url, f"this port uses TLS ({words})", sent=False, next_step="Use https://."
+            errors.TLS_ERROR, rpc, url, f"this port uses TLS ({words})", sent=False, next_step=terms.USE_HTTPS
         )
     if response.status == 421 and "etcd" in words:
         next_step = "Add the host to etcd's --host-whitelist, or use an address that is in it."

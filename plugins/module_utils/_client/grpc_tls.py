@@ -56,7 +56,7 @@ def _roots(connection: Connection) -> bytes:
     roots = _system_roots()
     if not roots:
         raise tls.TlsSettingsError(
-            "this system has no trust store (ca_cert is not set)",
+            "this system has no trust store",
             "Set ca_cert to the CA that signed the server's certificate.",
         )
     return roots

@@ -9,6 +9,8 @@ from __future__ import annotations
 
 import typing as t
 
+from .._core.refusals import terms
+from .._core.refusals.advice import advise
 from .addresses import Address, parse_endpoint
 from .errors import TLS_ERROR, EtcdError
 from .transport_endpoint import TransportEndpoint
@@ -45,7 +47,10 @@ def _would_be_read(address: Address) -> EtcdError:
         f"querying {address.url}: a member advertises this URL without TLS, which would expose the password",
         endpoint=address.url,
         sent=False,
-        next_step="Make the member advertise an https URL. If the network is trusted, add the URL to endpoints.",
+        next_step=advise(
+            "Make the member advertise an https URL. If the network is trusted, add the URL to {}.",
+            terms.option("endpoints"),
+        ),
     )
 
 

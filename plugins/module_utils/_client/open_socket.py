@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
+from .._core.refusals import terms
 from . import errors
 from .rpcs import Rpc
 from .tcp import TIMED_OUT, is_firewalled, open_tcp, remaining, unconnected_words, words_of
@@ -100,7 +101,7 @@ def closed_without_answer(rpc: Rpc, address: Address, connection: Connection, er
             next_step += " If the port serves only gRPC, use transport auto."
         return failure(errors.TLS_ERROR, rpc, address.url, why, next_step=next_step)
     if tls.is_spoken_at(address):
-        return failure(errors.TLS_ERROR, rpc, address.url, "this port uses TLS", sent=False, next_step="Use https://.")
+        return failure(errors.TLS_ERROR, rpc, address.url, "this port uses TLS", sent=False, next_step=terms.USE_HTTPS)
     return failure(
         errors.CONNECTION_REFUSED,
         rpc,

@@ -7,12 +7,14 @@
 
 from __future__ import annotations
 
+from .._core.refusals import terms
+from .._core.refusals.advice import Advice
 from .errors import AUTH_FAILED, EtcdError
 
 
 def root_login(path: str) -> dict[str, str]:
     """The user name and the password for a Connection. Raises EtcdError."""
-    step = "Correct root_password_file, or set the password in the task (in the role: etcd_cluster_root_password)."
+    step = Advice("Correct root_password_file, or set username and password.", terms.LOG_IN)
     try:
         with open(path, encoding="utf-8-sig") as file:
             password = file.readline().rstrip("\n")

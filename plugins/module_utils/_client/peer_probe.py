@@ -78,7 +78,7 @@ def _secured(sock: socket.socket, address: Address, connection: Connection, dead
     except OSError as error:
         if tls.is_trust_unknown(error):
             raise _Unproven(
-                f"its certificate is not trusted by ca_cert, which is normal with a separate peer CA: {words_of(error)}"
+                f"the client CA does not trust its certificate, as is normal with a separate peer CA: {words_of(error)}"
             ) from error
         if tls.is_alert(error):
             raise _Unproven(f"it uses TLS and requires a peer certificate: {words_of(error)}") from error

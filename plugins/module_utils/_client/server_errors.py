@@ -11,6 +11,8 @@ Words as in etcd api/v3rpc/rpctypes/error.go, 3.3 to 3.7.
 
 from __future__ import annotations
 
+from .._core.refusals import terms
+from .._core.refusals.advice import Advice, Text, advise
 from . import errors
 
 DEADLINE_EXCEEDED = 4
@@ -71,11 +73,11 @@ _BY_GRPC_CODE = {
     16: errors.INVALID_TOKEN,
 }
 
-_NEXT_STEPS = {
-    errors.AUTH_REQUIRED: "Set username and password to those of a user with the root role.",
-    errors.AUTH_FAILED: "Check username and password.",
-    errors.PERMISSION_DENIED: "Use a user with the root role.",
-    errors.NO_SPACE: "Compact and defragment, then disarm the alarm.",
+_NEXT_STEPS: dict[str, Text] = {
+    errors.AUTH_REQUIRED: terms.LOG_IN,
+    errors.AUTH_FAILED: Advice("Check username and password.", terms.LOG_IN),
+    errors.PERMISSION_DENIED: Advice("Use a user with the root role.", terms.LOG_IN),
+    errors.NO_SPACE: advise("Free space and disarm the alarm ({}).", terms.DISARM),
 }
 
 # What leaves it open whether a change was, or will yet be, applied. All other answers are a definite no.

@@ -17,9 +17,11 @@ import ssl
 import time
 import typing as t
 
+from .._core.refusals import terms
+from .._core.refusals.advice import Advice, Text, advise
 from .._formats import pem
 from .._formats.tls_files import BUNDLE, CERTIFICATE, KEY, contents
-from .._formats.x509 import NoCertificate, read_certificates
+from .._formats.x509 import Certificate, NoCertificate, read_certificates
 from .tls_loading import load_cas, load_identity
 
 if t.TYPE_CHECKING:
@@ -34,7 +36,7 @@ PARTIAL_CHAIN = 0x80000
 class TlsSettingsError(Exception):
     """The TLS options cannot be used; `next_step` says which to mend."""
 
-    def __init__(self, why: str, next_step: str) -> None:
+    def __init__(self, why: str, next_step: Text) -> None:
         super().__init__(why)
         self.next_step = next_step
 
@@ -42,13 +44,14 @@ class TlsSettingsError(Exception):
 def read_file(path: str, option: str) -> bytes:
     """The bytes of a PEM file. Raises TlsSettingsError that names the option."""
     if pem.is_text(path):
-        raise TlsSettingsError(f"{option} is PEM text, not a path", "Save it to a file, and use the file's path.")
+        next_step = advise("Save it to a file, and set {} to the file's path.", terms.option(option))
+        raise TlsSettingsError(f"{_FILES[option]} is PEM text, not a path", next_step)
     try:
         with open(path, "rb") as file:
             return file.read()
     except OSError as error:
         raise TlsSettingsError(
-            f"cannot read {option} {path}: {error.strerror}", "Check the path and its permissions."
+            f"cannot read {_FILES[option]} {path}: {error.strerror}", _replace(option, "a readable file")
         ) from error
 
 
@@ -58,11 +61,25 @@ def read_pem(path: str, option: str, kind: str) -> list[pem.Block]:
     try:
         return pem.certificates(data) if kind == BUNDLE else contents(data, kind)
     except pem.PemError as error:
-        raise TlsSettingsError(f"{option} {path} {error}", _GIVE_KEY if kind == KEY else _GIVE_CERTIFICATES) from error
+        next_step = _replace(option, _PEM_KEY if kind == KEY else _PEM_CERTIFICATES)
+        raise TlsSettingsError(f"{_FILES[option]} {path} {error}", next_step) from error
 
 
-_GIVE_CERTIFICATES = "Provide a file of PEM certificates."
-_GIVE_KEY = "Provide a PEM key without a passphrase. Without client_key, client_cert must also contain the key."
+_FILES = {"ca_cert": "the CA bundle", "client_cert": "the client certificate", "client_key": "the client key"}
+_PEM_CERTIFICATES = "a file of PEM certificates"
+_PEM_KEY = "a PEM key without a passphrase"
+
+
+def _replace(option: str, wanted: str) -> Advice:
+    """On the role's own hosts, `deploy` writes these files."""
+    step = advise("Set {} to {}.", terms.option(option), wanted)
+    return Advice(step, _DEPLOY_FILES, step)
+
+
+_DEPLOY_FILES = (
+    "Run quorum.etcd.deploy, which checks and replaces the hosts' certificates. If it reports this too, check that "
+    "etcd_cluster_endpoints and the group have only this cluster's members."
+)
 
 
 def client_context(connection: Connection) -> ssl.SSLContext:
@@ -86,8 +103,8 @@ def _trust(context: ssl.SSLContext, connection: Connection) -> None:
         load_cas(context, read_pem(connection.ca_cert, "ca_cert", BUNDLE))
     except ssl.SSLError as error:
         raise TlsSettingsError(
-            f"ca_cert {connection.ca_cert} contains no readable certificate: {error}",
-            _GIVE_CERTIFICATES,
+            f"the CA bundle {connection.ca_cert} contains no readable certificate: {error}",
+            _replace("ca_cert", _PEM_CERTIFICATES),
         ) from error
     context.verify_flags |= PARTIAL_CHAIN
 
@@ -97,7 +114,7 @@ def _identify(context: ssl.SSLContext, connection: Connection) -> None:
     if certificate is None and key is None:
         return
     if certificate is None:
-        raise TlsSettingsError("client_key is set without client_cert", "Set both or neither.")
+        raise TlsSettingsError("the client key has no certificate", _replace("client_cert", "its certificate"))
     blocks = read_pem(certificate, "client_cert", CERTIFICATE) + read_pem(key or certificate, "client_key", KEY)
     try:
         load_identity(context, blocks)
@@ -105,15 +122,15 @@ def _identify(context: ssl.SSLContext, connection: Connection) -> None:
         raise TlsSettingsError(*_why_no_identity(certificate, key or certificate, error)) from error
 
 
-def _why_no_identity(certificate: str, key: str, error: Exception) -> tuple[str, str]:
+def _why_no_identity(certificate: str, key: str, error: Exception) -> tuple[str, Text]:
     if "KEY_VALUES_MISMATCH" in str(error):
         return (
-            f"client_key {key} does not belong to client_cert {certificate}",
-            "Provide the key that matches the certificate.",
+            f"the key {key} does not belong to the client certificate {certificate}",
+            _replace("client_key", "the key that matches the certificate"),
         )
     return (
-        f"client_cert {certificate} and client_key {key} are not a certificate and its key in PEM: {error}",
-        "Provide PEM files. Without client_key, client_cert must also contain the key.",
+        f"{certificate} and {key} are not a client certificate and its key in PEM: {error}",
+        _replace("client_cert", "a PEM certificate that OpenSSL accepts"),
     )
 
 
@@ -126,15 +143,19 @@ def handshake(sock: socket.socket, address: Address, context: ssl.SSLContext) ->
 _NO_TLS = ("WRONG_VERSION_NUMBER", "HTTP_REQUEST", "RECORD_LAYER_FAILURE", "PACKET_LENGTH")
 
 
-def explain_plaintext(error: Exception) -> tuple[str, str]:
+def explain_plaintext(error: Exception) -> tuple[str, Text]:
     """The words for a port that does not speak TLS at all."""
     return (
         f"this port does not use TLS ({error})",
-        "Use http:// if the server is meant to be plaintext, or enable TLS with quorum.etcd.migrate_tls.",
+        Advice(
+            "Use http:// if the server is meant to be plaintext.",
+            "To enable TLS, run quorum.etcd.migrate_tls. Otherwise use -e etcd_cluster_tls=false.",
+            "Use http:// in etcd_cluster_endpoints and etcd_cluster_client_urls, or unset them.",
+        ),
     )
 
 
-def explain(error: Exception, connection: Connection) -> tuple[str, str]:
+def explain(error: Exception, connection: Connection) -> tuple[str, Text]:
     """Why TLS failed, with the library's words, and what to do next."""
     words = str(error)
     if isinstance(error, ssl.SSLCertVerificationError):
@@ -144,12 +165,28 @@ def explain(error: Exception, connection: Connection) -> tuple[str, str]:
     if connection.client_cert is None:
         return (
             f"the server closed the TLS connection ({words})",
-            "It probably requires a client certificate: set client_cert and client_key.",
+            "It probably requires a client certificate. " + Advice(_SET_IDENTITY, terms.USE_HTTPS, _SET_IDENTITY),
         )
     return (
-        f"the server did not accept client_cert {connection.client_cert} ({words})",
-        "Check that it is currently valid, is signed by the server's trusted CA and allows client authentication.",
+        f"the server did not accept the client certificate {connection.client_cert} ({_defect(connection) or words})",
+        _replace("client_cert", "a valid certificate for client authentication from a CA that the server trusts"),
     )
+
+
+def _defect(connection: Connection) -> str:
+    """The server's alert does not say why it could not parse a certificate."""
+    chain = _certificates(connection.client_cert, "client_cert")
+    return next((f"it has {one.defect}" for one in chain if one.defect), "")
+
+
+def _certificates(path: str | None, option: str) -> list[Certificate]:
+    try:
+        return read_certificates(read_file(path, option)) if path else []
+    except (TlsSettingsError, NoCertificate):
+        return []
+
+
+_SET_IDENTITY = advise("Set {} and {}.", terms.option("client_cert"), terms.option("client_key"))
 
 
 # OpenSSL's numbers for why a certificate did not verify (openssl/x509_vfy.h).
@@ -184,43 +221,66 @@ def is_name_mismatch(error: ssl.SSLCertVerificationError) -> bool:
     return error.verify_code in (_HOSTNAME_MISMATCH, _IP_ADDRESS_MISMATCH)
 
 
-def _explain_certificate(error: ssl.SSLCertVerificationError, connection: Connection) -> tuple[str, str]:
+def _explain_certificate(error: ssl.SSLCertVerificationError, connection: Connection) -> tuple[str, Text]:
     if is_name_mismatch(error):
         return (
             f"the server's certificate is for another host: {error.verify_message}",
-            "Use an endpoint that is listed in the certificate.",
+            Advice(
+                "Use an endpoint that is listed in the certificate.",
+                "Add that name to etcd_cluster_certificate_names and run quorum.etcd.deploy, or correct "
+                "etcd_cluster_endpoints.",
+                "Set etcd_cluster_client_urls of that host to a URL whose host is listed in the certificate.",
+            ),
         )
     if error.verify_code == _EXPIRED:
         return _explain_expiry(connection.ca_cert)
-    source = connection.ca_cert or "the system's trust store (ca_cert is not set)"
+    source = connection.ca_cert or "the system's trust store"
     if error.verify_code == SELF_SIGNED:
         return (
             (
                 f"the server's certificate is not trusted by {source}: it is self-signed, or has the same subject as "
                 "its CA, which OpenSSL treats as self-signed"
             ),
-            "Set ca_cert to the certificate itself, or reissue it from a CA with a different subject.",
+            Advice(
+                _TRUST_SELF_SIGNED,
+                "Issue it from a CA with a different subject, and run quorum.etcd.deploy.",
+                _TRUST_SELF_SIGNED,
+            ),
         )
     return (
         f"the server's certificate is not trusted by {source}: {error.verify_message}",
-        "Set ca_cert to the CA that signed it.",
+        _replace("ca_cert", "the CA that signed it"),
     )
 
 
-def _explain_expiry(ca_cert: str | None) -> tuple[str, str]:
+_TRUST_SELF_SIGNED = advise(
+    "Set {} to a file with the certificates of all members. Members with auto-tls have no CA: to connect without "
+    "verifying them, use {}.",
+    terms.option("ca_cert"),
+    terms.setting("validate_certs", "false"),
+)
+
+
+def _explain_expiry(ca_cert: str | None) -> tuple[str, Text]:
     """OpenSSL reports an expired CA and an expired server certificate with the same code."""
-    try:
-        bundle = read_certificates(read_file(ca_cert, "ca_cert")) if ca_cert else []
-    except (TlsSettingsError, NoCertificate):
-        bundle = []
+    bundle = _certificates(ca_cert, "ca_cert")
     expired = [one.common_name or "without a name" for one in bundle if one.is_ca and one.not_after <= time.time()]
     if not expired:
-        return "the server's certificate has expired", "Renew it, and check this host's clock."
+        return "the server's certificate has expired", advise(
+            "Check this host's clock, and renew the certificate ({}).", _RENEW
+        )
     cause = f"the CA {', '.join(dict.fromkeys(expired))} in {ca_cert} has expired"
     return (
         cause if len(expired) == len(bundle) else f"the server's certificate chain has expired, and {cause}",
-        "Check the clock. For a private CA of the role, run quorum.etcd.rotate_certificates; otherwise renew ca_cert.",
+        advise("Check this host's clock, and renew the CA ({}).", _RENEW),
     )
+
+
+_RENEW = Advice(
+    "on a cluster of the role, quorum.etcd.rotate_certificates",
+    "quorum.etcd.rotate_certificates",
+    "with the tool that issued it",
+)
 
 
 def is_spoken_at(address: Address, patience: float = 1.0) -> bool:

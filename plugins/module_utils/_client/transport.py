@@ -10,6 +10,7 @@ from __future__ import annotations
 import abc
 import typing as t
 
+from .._core.refusals.advice import Text
 from . import errors
 
 if t.TYPE_CHECKING:
@@ -41,7 +42,7 @@ class Transport(abc.ABC):
 
 
 def failure(
-    code: str, rpc: Rpc, url: str, why: str, sent: bool = True, next_step: str = "", server_words: str = ""
+    code: str, rpc: Rpc, url: str, why: str, sent: bool = True, next_step: Text = "", server_words: str = ""
 ) -> errors.EtcdError:
     """The error for what went wrong on the way, before or instead of an answer of etcd."""
     return errors.EtcdError(

@@ -15,6 +15,7 @@ from .._core.deploy.run_lease import Holder, Instant, Lease, holder_from_dict, h
 from .._core.refusals.refusal import Refusal
 from .._operations.host.stored_format import warning_text
 from .._operations.lease.lease_file import DIRECTORY, Decision, LeaseProblem, change
+from .advice_context import in_context
 
 if t.TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
@@ -68,7 +69,7 @@ def settle_lease(module: AnsibleModule) -> None:
         module.exit_json(changed=False, holder=None)
     elif isinstance(decision, Refusal):
         module.fail_json(
-            msg=f"Refused ({decision.code}): {decision.message}. {decision.next_step}",
+            msg=f"Refused ({decision.code}): {decision.message}. {in_context(decision.next_step)}",
             refusal=_refusal_data(decision),
             holder=holder_to_dict(holders[0]) if holders else None,
         )
@@ -89,7 +90,7 @@ def _refusal_data(refusal: Refusal) -> dict[str, t.Any]:
         "code": refusal.code,
         "message": refusal.message,
         "arithmetic": {"before": None, "after": None},
-        "next_step": refusal.next_step,
+        "next_step": in_context(refusal.next_step),
     }
 
 

@@ -15,6 +15,7 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
 from .._client.addresses import InvalidEndpoint
 from .._client.errors import EtcdError
+from .._core.refusals.advice import MODULE, wording
 from .._operations.cluster.exceptions import Refused
 from .arguments import CONNECTION, CONNECTION_TOGETHER, out_of_range
 from .etcd_cluster_info import describe_cluster
@@ -47,7 +48,7 @@ def describe_members(connection: Result) -> Result:
     try:
         return describe_cluster({**connection, "hash": False, "expires_within_days": 0, "desired_members": None})
     except (EtcdError, InvalidEndpoint, Refused) as cause:
-        raise NoInventory(failure(cause)["msg"]) from None
+        raise NoInventory(wording(failure(cause)["msg"], MODULE)) from None
 
 
 def doubts_about(cluster: Result) -> list[str]:

@@ -22,6 +22,7 @@ from .._operations.lease import lease_file
 from .._operations.service.activation import ALWAYS, IF_CHANGED, UNLESS_READY, Activation
 from .._operations.service.staged_files import Change, open_change
 from . import change_checks, etcd_host_files
+from .advice_context import in_context
 from .arguments import VERBATIM
 from .commands import runner_of
 from .results import Result, failure
@@ -177,7 +178,7 @@ def _advance(module: AnsibleModule, change: Change) -> Result:
         activation.resolve()
     except EtcdError as error:
         # The caller has failed already, or is about to plan the repair.
-        module.warn(failure(error)["msg"])
+        module.warn(in_context(failure(error)["msg"]))
     return {"changed": existed}
 
 

@@ -12,9 +12,12 @@ import typing as t
 from .._client.addresses import InvalidEndpoint
 from .._client.errors import NOT_ETCD, PUBLIC_CODES, SERVER_ERROR, EtcdError
 from .._core.output.report import cluster_data, finding_data, health_data, refusal_result, step_data
+from .._core.refusals import terms
+from .._core.refusals.advice import Advice, Text, advise
 from .._core.refusals.check_table import checks_text
 from .._core.state.model import hex_id
 from .._operations.cluster.exceptions import ApplyFailed, DefragResult, Refused, Wait
+from .advice_context import in_context
 from .arguments import environment_warnings, out_of_range
 
 if t.TYPE_CHECKING:
@@ -34,28 +37,32 @@ def run_module(module: AnsibleModule, operation: t.Callable[[], Result]) -> None
     problem = out_of_range(module.params)
     if problem:
         module.fail_json(msg=problem, changed=False, done=[])
-    try:
-        result = operation()
-    except ApplyFailed as stop:
-        module.fail_json(**failure(stop.cause), **circumstances(stop))
-    except (Refused, EtcdError, InvalidEndpoint) as cause:
-        module.fail_json(**failure(cause), changed=False, done=[])
-    except Exception as fault:  # noqa: BLE001  # pylint: disable=broad-except  # no traceback reaches a user
-        module.fail_json(
-            **failure(
-                EtcdError(SERVER_ERROR, f"internal module error ({type(fault).__name__}: {fault})", next_step=_REPORT)
-            )
-        )
+    has_failed, result = _attempt(operation)
+    result = in_context(result)
+    if has_failed:
+        module.fail_json(**result)
     for warning in result.pop("warnings", ()):
         module.warn(warning)
     module.exit_json(**result)
 
 
-_REPORT = "Report this bug with the task and the etcd versions in use. Check the member list before running again."
+def _attempt(operation: t.Callable[[], Result]) -> tuple[bool, Result]:
+    try:
+        return False, operation()
+    except ApplyFailed as stop:
+        return True, {**failure(stop.cause), **circumstances(stop)}
+    except (Refused, EtcdError, InvalidEndpoint) as cause:
+        return True, {**failure(cause), "changed": False, "done": []}
+    except Exception as fault:  # noqa: BLE001  # pylint: disable=broad-except  # no traceback reaches a user
+        message = f"internal module error ({type(fault).__name__}: {fault})"
+        return True, failure(EtcdError(SERVER_ERROR, message, next_step=_REPORT))
+
+
+_REPORT = "Report this bug with the output and the etcd versions in use. Check the member list before running again."
 
 
 def failure(cause: Exception) -> Result:
-    """`msg`, and `refusal` or `error`, of what went wrong."""
+    """`msg`, and `refusal` or `error`. The caller words their advice."""
     if isinstance(cause, Refused):
         refusal = cause.refusal
         return {
@@ -70,7 +77,7 @@ def failure(cause: Exception) -> Result:
     code = error.code if error.code in PUBLIC_CODES else SERVER_ERROR
     next_step = error.next_step or _NEXT_STEPS[code]
     return {
-        "msg": f"{error.message}. {next_step}",
+        "msg": f"{error.message}. " + next_step,
         "error": {"code": code, "message": error.message, "next_step": next_step},
     }
 
@@ -109,16 +116,21 @@ def waits_data(waits: tuple[Wait, ...]) -> list[Result]:
     return [{"code": wait.code, "message": wait.message, "seconds": wait.seconds} for wait in waits]
 
 
-_NEXT_STEPS = {
-    "connection_refused": "Check that etcd runs there and that the endpoints are its client URLs.",
-    "timeout": (
-        "Check the network to the endpoints and the members' logs, or raise request_timeout; then run this again."
+_URLS = Advice("endpoints", "etcd_cluster_client_urls and etcd_cluster_endpoints")
+_NEXT_STEPS: t.Mapping[str, Text] = {
+    "connection_refused": advise("Start etcd there ({}), or correct {}.", terms.START, _URLS),
+    "timeout": advise(
+        "Check the network to the members and their logs, or raise {}; then run this again.",
+        terms.option("request_timeout"),
     ),
-    "tls_error": "Check ca_cert, client_cert, client_key and whether the endpoint uses https.",
-    "auth_required": "Set username and password to those of an etcd user with the root role.",
-    "auth_failed": "Check username and password.",
-    "permission_denied": "Use an etcd user with the root role.",
-    "not_etcd": "Check the endpoints: they must be client URLs of etcd members.",
-    "transport_unavailable": "Choose another transport, or install its dependencies.",
+    "tls_error": advise("Check the TLS files, and the scheme in {}.", _URLS),
+    "auth_required": terms.LOG_IN,
+    "auth_failed": terms.LOG_IN,
+    "permission_denied": terms.LOG_IN,
+    "not_etcd": advise("Correct {}: they must be client URLs of etcd members.", _URLS),
+    "transport_unavailable": Advice(
+        "Choose another transport, or install its dependencies.",
+        "Connect to the members' own client ports, without a proxy.",
+    ),
     "server_error": "Check the log of the member that responded, then run this again.",
 }

@@ -24,6 +24,7 @@ from .._client.errors import EtcdError
 from .._client.password_file import root_login
 from .._core.backup.backups import backup_seconds, offsite_seconds
 from .._core.backup.snapshots import Retention, Snapshot
+from .._core.refusals.advice import PLAYBOOK, wording
 from .._operations.backup.backups import rehearsal_status, remove_outdated, staging_path, store_snapshot
 from .._operations.backup.offsite import copy_offsite
 from .._operations.backup.scheduled_backups import read_last_run, update_last_run
@@ -153,7 +154,7 @@ def _connection(given: t.Mapping[str, t.Any]) -> t.Iterator[Connection]:
 
 def _words(error: Exception) -> str:
     if isinstance(error, Refused):
-        return f"{error.refusal.message}. {error.refusal.next_step}"
+        return f"{error.refusal.message}. {wording(error.refusal.next_step, PLAYBOOK)}"
     if isinstance(error, EtcdError):
-        return f"{error.message}. {error.next_step}".strip()
+        return f"{error.message}. {wording(error.next_step, PLAYBOOK)}".strip()
     return f"{type(error).__name__}: {error}"

@@ -114,6 +114,7 @@ etcd_cluster_peer_key: "{{ etcd_cluster_server_key }}"
 etcd_cluster_host_ca_cert: ""
 etcd_cluster_host_client_cert: ""
 etcd_cluster_host_client_key: ""
+etcd_cluster_validate_certs: true
 
 # Authentication
 etcd_cluster_root_password: ""

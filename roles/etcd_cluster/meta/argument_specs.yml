@@ -377,6 +377,12 @@ argument_specs:
           - File on each host with the private key of O(etcd_cluster_host_client_cert).
         type: str
         default: ""
+      etcd_cluster_validate_certs:
+        description:
+          - Whether the role verifies the members' certificates when it connects.
+          - Disable it only for members with C(auto-tls), on a trusted network.
+        type: bool
+        default: true
       etcd_cluster_root_password:
         description:
           - Password of etcd's root user. Setting it enables authentication at the end of the run.

@@ -17,7 +17,8 @@
              | select('defined') | list,
            etcd_cluster__options.backup_dir | default(''),
            lookup('quorum.etcd.role_value', 'client_findings')
-             + lookup('quorum.etcd.role_value', 'dependent_findings')) }}
+             + lookup('quorum.etcd.role_value', 'dependent_findings'),
+           foreign=etcd_cluster__group.is_foreign) }}
   block:
     - name: Inspect the reachable hosts
       ansible.builtin.import_tasks: host/inspect_reachable.yml

@@ -26,6 +26,7 @@ from cryptography.x509.oid import ExtendedKeyUsageOID
 
 from etcd_testbed import Cluster, waiting
 from etcd_testbed.certificates import ca_of_testbed
+from tests.next_steps import module_step
 
 from ..raft_log import CATCH_UP_BY_SNAPSHOT, fill_log
 from .suite import failed, has_hash_kv, since
@@ -61,7 +62,7 @@ def test_no_user(guarded, client, transport):
     endpoint = client(guarded.leader.client_url)
     error = failed(errors.AUTH_REQUIRED, endpoint.member_remove, 5)
     assert error.server_words == "etcdserver: user name is empty"
-    assert "username" in error.next_step
+    assert "username" in module_step(error)
     assert error.sent is False
     if has_hash_kv(transport, guarded.version):
         failed(errors.AUTH_REQUIRED, endpoint.hash_kv)
@@ -74,14 +75,14 @@ def test_no_user(guarded, client, transport):
 def test_a_wrong_password_or_user(guarded, client, options):
     error = failed(errors.AUTH_FAILED, client(guarded.leader.client_url, **options).member_list)
     assert error.server_words == "etcdserver: authentication failed, invalid user ID or password"
-    assert "password" in error.next_step
+    assert "password" in module_step(error)
     assert "wrong" not in error.message
 
 
 def test_a_user_without_rights(guarded, client, transport):
     endpoint = client(guarded.leader.client_url, **READER)
     error = failed(errors.PERMISSION_DENIED, endpoint.member_remove, 5)
-    assert "root role" in error.next_step
+    assert "root role" in module_step(error)
     if has_hash_kv(transport, guarded.version):
         failed(errors.PERMISSION_DENIED, endpoint.hash_kv)
 
@@ -246,7 +247,7 @@ def test_a_user_by_common_name_works_over_grpc_only(guarded_by_certificates, cli
         return
     error = failed(errors.TRANSPORT_UNAVAILABLE, endpoint.member_list)
     assert "CommonName" in error.server_words
-    assert "auto" in error.next_step
+    assert "auto" in module_step(error)
     assert error.sent is False
 
 
@@ -349,14 +350,14 @@ def test_a_gateway_that_is_switched_off(without_gateway, client, transport):
     if transport == "gateway":
         error = failed(errors.TRANSPORT_UNAVAILABLE, endpoint.member_list)
         assert "--enable-grpc-gateway" in error.message
-        assert error.next_step
+        assert module_step(error)
     assert len(client(url, transport="auto").member_list().members) == 1
 
 
 def test_grpc_without_etcd3_says_what_to_install_and_where(cluster, client, without_etcd3):
     error = failed(errors.TRANSPORT_UNAVAILABLE, client, cluster.leader.client_url, transport="grpc")
     assert "etcd3" in error.message
-    assert sys.executable in error.next_step
+    assert sys.executable in module_step(error)
 
 
 def test_auto_needs_no_etcd3_where_the_gateway_serves(cluster, client, without_etcd3):

@@ -16,6 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import 
 
 from etcd_testbed import Cluster, waiting
 from etcd_testbed.certificates import ca_of_testbed
+from tests.next_steps import module_step
 
 from . import servers
 from .suite import BUILT_IN_GRPC, OLDEST_AND_NEWEST, failed
@@ -59,7 +60,7 @@ def ca(tmp_path):
 
 def tls_failure(endpoint) -> EtcdError:
     error = failed(errors.TLS_ERROR, endpoint.status)
-    assert error.next_step
+    assert module_step(error)
     return error
 
 
@@ -102,7 +103,7 @@ def test_without_ca_cert_the_systems_trust_store_decides(secured, client, monkey
     options = {key: value for key, value in secured.connection.items() if key != "ca_cert"}
     error = tls_failure(client(secured.leader.client_url, **options))
     assert "trust store" in error.message
-    assert "ca_cert" in error.next_step
+    assert "ca_cert" in module_step(error)
     monkeypatch.setenv("SSL_CERT_FILE", secured.connection["ca_cert"])
     assert client(secured.leader.client_url, **options).status().version == secured.version
 
@@ -145,7 +146,7 @@ def _trouble(endpoint) -> str | None:
 
 def test_no_client_certificate(secured, client):
     error = tls_failure(client(secured.leader.client_url, ca_cert=secured.connection["ca_cert"]))
-    assert "client_cert" in error.next_step
+    assert "client_cert" in module_step(error)
 
 
 def test_a_client_certificate_of_another_ca(secured, client, write):
@@ -165,7 +166,7 @@ def test_an_expired_client_certificate(secured, client, write):
             secured.leader.client_url, ca_cert=secured.connection["ca_cert"], client_cert=certificate, client_key=key
         )
     )
-    assert "currently valid" in error.next_step
+    assert "currently valid" in module_step(error)
 
 
 def test_another_ca_than_the_servers(secured, client, tmp_path):
@@ -208,19 +209,19 @@ def test_an_expired_server_certificate_without_validation(client, transport, ca)
         elif transport == BUILT_IN_GRPC:
             failed(errors.NOT_ETCD, endpoint.status)  # the handshake succeeds, and the server speaks only HTTP/1.1
         else:
-            assert "auto" in tls_failure(endpoint).next_step
+            assert "auto" in module_step(tls_failure(endpoint))
 
 
 def test_plaintext_to_a_tls_port(secured, client):
     url = secured.leader.client_url.replace("https:", "http:")
     error = tls_failure(client(url, **secured.connection))
-    assert "https://" in error.next_step
+    assert "https://" in module_step(error)
 
 
 def test_tls_to_a_plaintext_port(cluster, client, ca):
     url = cluster.leader.client_url.replace("http:", "https:")
     error = tls_failure(client(url, ca_cert=ca))
-    assert "http://" in error.next_step
+    assert "http://" in module_step(error)
     assert error.sent is False
 
 

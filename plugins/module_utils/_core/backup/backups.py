@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ..refusals import terms
 from ..refusals.refusal import FORMAT_TOO_NEW, RECORD_UNREADABLE
 from ..state.sizes import size_text
 
@@ -55,7 +56,7 @@ def _other_problems(one: HostBackups) -> t.Iterator[str]:
     if one.offsite_error:
         yield f"The last off-site copy from {one.host} failed: {one.offsite_error}"
     for member in one.damaged_members:
-        yield f"The last backup on {one.host} found the database of {member} damaged. Run quorum.etcd.replace for it."
+        yield f"The last backup on {one.host} found the database of {member} damaged. Run {terms.rebuild(member)}."
 
 
 def _problem(one: HostBackups) -> str:

@@ -16,6 +16,8 @@ import typing as t
 from dataclasses import replace
 
 from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import Advice, advise
 from ..refusals.refusal import Refusal, run_checks
 from ..state.data_directory import DataDirectory
 from ..state.model import Cluster, Member, hex_id
@@ -25,9 +27,6 @@ from ..state.quorum import Quorum, is_healthy, quorum_of
 NOTHING = "nothing"
 START = "start"
 RECOVER = "recover"
-
-OPTION = "etcd_cluster_recover_from"
-DATABASE_OPTION = "etcd_cluster_recover_database_only"
 
 
 class SurvivingData(t.NamedTuple):
@@ -195,7 +194,11 @@ def _with_quorum(cluster: Cluster, hosts: t.Sequence[SurvivingData], consent: Co
     return Refusal(
         codes.QUORUM_ALIVE,
         f"the cluster {hex_id(cluster.cluster_id)} has quorum, so there is nothing to recover",
-        "Run quorum.etcd.deploy, which starts stopped members and adds missing ones.",
+        advise(
+            "Start the stopped members ({}), and rebuild those that have lost their data ({}).",
+            terms.START,
+            terms.rebuild("NAME"),
+        ),
         before=quorum_of(cluster),
     )
 
@@ -207,7 +210,7 @@ def _no_survivor(survivor: str, with_data: t.Sequence[SurvivingData]) -> Refusal
         f"{subject} reachable host in the group with readable member data",
         f"Choose one of these hosts: {', '.join(host.name for host in with_data)}."
         if with_data
-        else "Restore a snapshot (quorum.etcd.restore).",
+        else f"Restore a snapshot ({terms.playbook('restore', restore_from='FILE')}).",
     )
 
 
@@ -220,7 +223,7 @@ def _several_clusters(clusters: t.Collection[int], with_data: t.Sequence[Survivi
     return Refusal(
         codes.CLUSTER_ID_MISMATCH,
         f"the hosts have data from {len(clusters)} different clusters ({details})",
-        f"Choose the host whose data to keep: -e {OPTION}=NAME",
+        "Choose the host whose data to keep: " + terms.setting("survivor", "NAME"),
     )
 
 
@@ -236,7 +239,7 @@ def _check_quorum_lost(cluster: Cluster | None, found: Assessment) -> Refusal | 
         codes.QUORUM_CAN_RETURN,
         f"{quorum.healthy} of {quorum.voters} voting members still have their data, and quorum requires "
         f"{quorum.size}, so the cluster can resume without data loss",
-        f"Start {', '.join(stopped)}: run quorum.etcd.deploy."
+        advise("Start {} ({}).", ", ".join(stopped), terms.START)
         if stopped
         else "etcd is running on all of them. Check their logs to see why they cannot reach each other.",
         before=quorum,
@@ -249,7 +252,7 @@ def _unconfirmed(found: Assessment) -> Refusal:
     return Refusal(
         codes.RECOVERY_UNCONFIRMED,
         f"there is no quorum without {lost}, whose data cannot be read; {found.best.name} has the newest data left",
-        f"Only if {lost} will never return, create a new cluster: -e {OPTION}={found.best.name}",
+        f"Only if {lost} will never return, create a new cluster: " + terms.setting("survivor", found.best.name),
         before=found.loss.quorum,
     )
 
@@ -263,7 +266,7 @@ def _check_up_to_date(named: SurvivingData, best: SurvivingData) -> Refusal | No
         f"the {_source(named)} of {named.name} ends with entry {index} of term {term}, and "
         f"{'that' if _source(named) == _source(best) else 'the ' + _source(best)} of {best.name} with entry "
         f"{best_index} of term {best_term}, so acknowledged writes would be lost",
-        f"Recover from {best.name}: {_arguments(best)}",
+        f"Recover from {best.name}: " + _arguments(best),
     )
 
 
@@ -271,8 +274,9 @@ def _source(host: SurvivingData) -> str:
     return "database" if host.has_database_only else "log"
 
 
-def _arguments(host: SurvivingData) -> str:
-    return f"-e {OPTION}={host.name}" + (f" -e {DATABASE_OPTION}=true" if host.has_database_only else "")
+def _arguments(host: SurvivingData) -> Advice:
+    database = Advice(", ", " ") + terms.setting("database_only", "true") if host.has_database_only else ""
+    return terms.setting("survivor", host.name) + database
 
 
 def database_loss(found: DataDirectory) -> str:
@@ -288,10 +292,10 @@ def _damaged_wal(host: SurvivingData, found: Assessment) -> Refusal:
     return Refusal(
         codes.DATA_DAMAGED,
         f"the WAL of {host.name} cannot be used: {'; '.join(host.directory.damaged)}",
-        f"Recover from {best.name}, whose WAL is intact: {_arguments(best)}"
+        f"Recover from {best.name}, whose WAL is intact: " + _arguments(best)
         if best.has_data
         else f"{database_loss(host.directory)} If no other member will ever return, recover from the database "
-        f"alone: {_arguments(host)}",
+        "alone: " + _arguments(host),
         before=found.loss.quorum,
     )
 
@@ -301,7 +305,11 @@ def unusable_directory(data_dir: str, found: DataDirectory) -> Refusal:
     refusal = data_damaged(data_dir, found.damaged)
     if not has_database_only(found):
         return refusal
-    offer = f"Use the data of another member, or set database_only to use the database alone. {database_loss(found)}"
+    offer = advise(
+        "Use the data of another member, or the database alone ({}). {}",
+        terms.setting("database_only", "true"),
+        database_loss(found),
+    )
     return Refusal(refusal.code, refusal.message, offer)
 
 

@@ -10,6 +10,8 @@ from __future__ import annotations
 import typing as t
 
 from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import advise
 from ..refusals.refusal import Refusal
 from ..state import peer_urls, versions
 
@@ -84,8 +86,11 @@ def no_checksum(path: str) -> Refusal:
     return Refusal(
         codes.SNAPSHOT_DAMAGED,
         f"{path} has no checksum: it is truncated, or is a copy of member/snap/db from a data directory",
-        "Use a snapshot if you have one. A copied database lacks the writes that were only in the WAL, and changed "
-        "values cannot be detected. To use it anyway, set skip_hash_check (etcd_cluster_restore_skip_hash_check).",
+        advise(
+            "Use a snapshot if you have one. A copied database lacks the writes that were only in the WAL, and changed "
+            "values cannot be detected. To restore it anyway, use {}.",
+            terms.setting("skip_hash_check", "true"),
+        ),
     )
 
 
@@ -93,7 +98,7 @@ def too_large(path: str, limit: int) -> Refusal:
     return Refusal(
         codes.SNAPSHOT_TOO_LARGE,
         f"{path} unpacks to more than the limit of {limit} bytes",
-        "If this is the right file, raise max_size (etcd_cluster_restore_max_size).",
+        advise("If this is the right file, raise {}.", terms.option("max_size")),
     )
 
 

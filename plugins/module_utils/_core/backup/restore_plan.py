@@ -19,6 +19,8 @@ from ..deploy.deployment import Deployment, Verdict
 from ..deploy.host_checks import check_dirs_unchanged, check_unique_identities, host_names
 from ..deploy.move import RESTORE, START, Move
 from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import Advice, advise
 from ..refusals.refusal import Refusal
 from ..state.hosts import DATA, STAGED, Host, Overrides
 from ..state.model import Cluster, hex_id
@@ -70,9 +72,12 @@ def _data_lost_after_restore(others: t.Sequence[Host], source: Source) -> Refusa
         codes.DATA_LOST,
         f"the cluster {hex_id(source.cluster_id)} was restored from {source.path} and has been in use since, but "
         f"{host_names(others)} {verb} none of its data",
-        "To keep the writes since the restore, rebuild the member: run quorum.etcd.replace with "
-        f"etcd_cluster_member={others[0].name}. To restore the snapshot again on all hosts, set "
-        "etcd_cluster_restore_again to a new value.",
+        advise(
+            "To keep the writes since the restore, rebuild the member ({}). To restore the snapshot again on all "
+            "hosts, set {} to a new value.",
+            terms.rebuild(others[0].name),
+            Advice("restore_token", "etcd_cluster_restore_again"),
+        ),
     )
 
 
@@ -85,8 +90,12 @@ def _check_snapshot(hosts: t.Sequence[Host], source: Source, has_password: bool)
     return Refusal(
         codes.ROOT_PASSWORD_UNKNOWN,
         f"authentication is enabled in {source.path} and will be enabled in the new cluster, but no password is set",
-        "Set etcd_cluster_root_password to the password that root had when the snapshot was taken. If the client "
-        f"certificate authenticates as root, accept {codes.ROOT_PASSWORD_UNKNOWN}.",
+        advise(
+            "Set {} to the password that root had when the snapshot was taken. If the client certificate "
+            "authenticates as root, use {}.",
+            terms.option("password"),
+            terms.accept(codes.ROOT_PASSWORD_UNKNOWN),
+        ),
     )
 
 
@@ -142,7 +151,11 @@ def _confirmation_required(found: str, consents: Overrides, before: Quorum | Non
     return Refusal(
         codes.WOULD_REPLACE_DATA,
         f"{found}; a restore would replace all its data with the snapshot",
-        "Try quorum.etcd.deploy first, which loses no data. To restore anyway, set "
-        f"etcd_cluster_forget={consents.cluster_name}{mismatch}. The old data stays on the hosts under another name.",
+        advise(
+            "Starting the stopped members loses no data, so try that first. To restore anyway, use {}{}. The old "
+            "data stays on the hosts under another name.",
+            terms.setting("forget", consents.cluster_name),
+            mismatch,
+        ),
         before=before,
     )

@@ -8,6 +8,7 @@
 from __future__ import annotations
 
 from ..refusals import refusal as codes
+from ..refusals.advice import Advice
 from ..refusals.refusal import Refusal
 
 _USE_ANOTHER = "Use another snapshot"
@@ -21,7 +22,7 @@ def not_a_snapshot(path: str, reason: str) -> Refusal:
     return Refusal(
         codes.NOT_A_SNAPSHOT,
         f"{path} is not an etcd snapshot: {reason}",
-        f"{_USE_ANOTHER}. If this file is not needed, replace it (force: true).",
+        _USE_ANOTHER + Advice(". If this file is not needed, replace it (force: true).", "."),
     )
 
 
@@ -29,7 +30,7 @@ def damaged(path: str, reason: str) -> Refusal:
     return Refusal(
         codes.SNAPSHOT_DAMAGED,
         f"the snapshot {path} is damaged: {reason}",
-        f"{_USE_ANOTHER}, or take this one again (force: true).",
+        _USE_ANOTHER + Advice(", or take this one again (force: true).", "."),
     )
 
 

@@ -15,6 +15,8 @@ import typing as t
 from dataclasses import dataclass
 
 from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import advise
 from ..refusals.refusal import Refusal, run_checks
 
 ROOT = "root"
@@ -91,8 +93,11 @@ def _check_client_lockout(state: Authentication) -> Refusal | None:
         codes.WOULD_LOCK_OUT_CLIENTS,
         f"cannot enable authentication: the cluster is in use (revision {state.revision}), and clients that do not "
         f"authenticate would be locked out; {users}",
-        "Create a user with the required roles for every client, and configure the client with a password or with a "
-        f"certificate whose common name is that user. Then accept {codes.WOULD_LOCK_OUT_CLIENTS}.",
+        advise(
+            "Create a user with the required roles for every client, and configure the client with a password or with "
+            "a certificate whose common name is that user. Then use {}.",
+            terms.accept(codes.WOULD_LOCK_OUT_CLIENTS),
+        ),
     )
 
 
@@ -103,7 +108,9 @@ def _check_existing_root(state: Authentication) -> Refusal | None:
         codes.ROOT_PASSWORD_UNKNOWN,
         "cannot enable authentication: the root user already exists and may have a different password, which etcd "
         "cannot verify while authentication is disabled",
-        f"If the old password is no longer needed, accept {codes.ROOT_PASSWORD_UNKNOWN} to overwrite it.",
+        advise(
+            "If the old password is no longer needed, overwrite it ({}).", terms.accept(codes.ROOT_PASSWORD_UNKNOWN)
+        ),
     )
 
 

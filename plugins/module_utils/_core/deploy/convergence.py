@@ -22,6 +22,8 @@ from ..member.identity import Identity
 from ..member.plan import ABSENT, PRESENT, PROMOTED, Goal
 from ..member.planner import joiner_checks
 from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import advise
 from ..refusals.preconditions import check_changeable
 from ..refusals.refusal import Refusal, run_checks
 from ..state.model import Cluster, Member, Probe, Status
@@ -282,8 +284,10 @@ def _name_in_use(cluster: Cluster, member: Member | None, one: DesiredMember) ->
     return Refusal(
         codes.AMBIGUOUS_IDENTITY,
         f"the host of {_describe(one)} holds no data, and {one.name} runs at {where}",
-        f"To replace the member with this host, run quorum.etcd.replace with etcd_cluster_member={one.name}. To add "
-        "the host as another member, give it a different name.",
+        advise(
+            "Replace the member with this host ({}). To add the host as another member, give it a different name.",
+            terms.managed(terms.rebuild(one.name)),
+        ),
         before=quorum_of(cluster),
     )
 

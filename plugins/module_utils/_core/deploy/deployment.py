@@ -17,6 +17,8 @@ from dataclasses import dataclass, replace
 
 from ..member.plan_warnings import untested_warnings
 from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import advise
 from ..refusals.check_table import BLOCKING, PASSES, Finding
 from ..refusals.preconditions import check_changeable
 from ..refusals.refusal import Refusal, run_checks
@@ -126,7 +128,7 @@ def _check_dual_scheme_support(cluster: Cluster | None) -> Refusal | None:
     return Refusal(
         codes.VERSION_BUG,
         f"cannot serve both HTTP and HTTPS: on etcd {', '.join(old)} {rule.summary}",
-        f"Upgrade to {rule.fixed_versions} or newer first (quorum.etcd.upgrade).",
+        advise("Upgrade to {} or newer first ({}).", rule.fixed_versions, terms.upgrade()),
         before=quorum_of(cluster),
     )
 
@@ -144,8 +146,7 @@ def _plan_bootstrap(hosts: t.Sequence[Host]) -> Verdict:
     for host in hosts:
         if host.is_running and host.first_start is None:
             return stale_data(
-                f"the etcd service on {host.name} is running with a data directory other than the configured one",
-                False,
+                f"the etcd service on {host.name} is running with a data directory other than the configured one"
             )
     return Deployment(tuple(Move(BOOTSTRAP, 0, host.name, host.peer_urls) for host in hosts))
 
@@ -159,8 +160,11 @@ def _plan_resume(hosts: t.Sequence[Host]) -> Verdict:
     return check_data_readable(hosts) or Refusal(
         codes.NO_QUORUM,
         f"no member responds, although etcd is running on every host that has data ({host_names(startable)})",
-        "Check the members' logs. If the members listen on addresses that are not in the inventory, list them in "
-        "etcd_cluster_endpoints. If members are permanently lost, run quorum.etcd.recover.",
+        advise(
+            "Check the members' logs. If the members listen on addresses that are not in the inventory, list them "
+            "in {}. If members are permanently lost, run quorum.etcd.recover.",
+            terms.option("endpoints"),
+        ),
         before=Quorum(len(hosts), 0),
     )
 
@@ -337,11 +341,14 @@ def _explain_address_change(cluster: Cluster, hosts: t.Sequence[Host], refusal: 
         return refusal
     member, host = readdressed[0]
     return refusal._replace(
-        next_step=(
-            f"The members expect {host.name} at {', '.join(member.peer_urls)}, but it is at "
-            f"{', '.join(host.peer_urls)}. Temporarily add the old addresses back to the hosts, list the old client "
-            "URLs in etcd_cluster_endpoints, and run this again to move the members. If that is not possible, run "
-            "quorum.etcd.recover."
+        next_step=advise(
+            "The members expect {} at {}, but it is at {}. Temporarily add the old addresses back to the hosts, list "
+            "the old client URLs in {}, and run this again to move the members. If that is not possible, run "
+            "quorum.etcd.recover.",
+            host.name,
+            ", ".join(member.peer_urls),
+            ", ".join(host.peer_urls),
+            terms.option("endpoints"),
         )
     )
 

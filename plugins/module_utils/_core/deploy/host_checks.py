@@ -10,6 +10,8 @@ from __future__ import annotations
 import typing as t
 
 from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import Advice, advise
 from ..refusals.refusal import Refusal
 from ..state.hosts import DATA, INCOMPLETE, STAGED, UNREADABLE, Host, Overrides
 from ..state.model import Cluster, hex_id
@@ -25,7 +27,10 @@ def check_unique_identities(hosts: t.Sequence[Host]) -> Refusal | None:
             return Refusal(
                 codes.AMBIGUOUS_IDENTITY,
                 f"two hosts have the member name {host.name}",
-                "Give each host a unique etcd_cluster_member_name.",
+                Advice(
+                    advise("Give each host a unique {}.", terms.option("name")),
+                    foreign="Give each member a unique name in its configuration, and restart it.",
+                ),
             )
         by_name[host.name] = host
         for address in sorted(addresses(host.peer_urls)):
@@ -34,7 +39,11 @@ def check_unique_identities(hosts: t.Sequence[Host]) -> Refusal | None:
                 return Refusal(
                     codes.PEER_URL_IN_USE,
                     f"{other.name} and {host.name} both have the peer address {address}",
-                    "Give each host a unique etcd_cluster_address or unique etcd_cluster_peer_urls.",
+                    Advice(
+                        "Give each host unique peer_urls.",
+                        "Give each host a unique etcd_cluster_address or unique etcd_cluster_peer_urls.",
+                        "Give each member its own initial-advertise-peer-urls in its configuration.",
+                    ),
                 )
     return None
 
@@ -93,9 +102,9 @@ def _data_dir_changed(hosts: t.Sequence[Host]) -> Refusal | None:
         usage = "runs with" if other == host.past.process_data_dir else "is configured with"
         return Refusal(
             codes.DATA_DIR_CHANGED,
-            f"{host.name} {usage} the data directory {other}, but etcd_cluster_data_dir is {host.data_dir.path}",
-            f"Set etcd_cluster_data_dir to {other}. To move to another directory, set it for one host at a time, and "
-            f"{_relocation_advice(host, other + '/member', host.data_dir.path + '/member')}",
+            f"{host.name} {usage} the data directory {other}, but the desired one is {host.data_dir.path}",
+            advise("Set {} to {}.", terms.option("data_dir"), other)
+            + _relocation_advice(host, other + "/member", host.data_dir.path + "/member"),
         )
     return None
 
@@ -109,17 +118,18 @@ def _wal_dir_changed(hosts: t.Sequence[Host]) -> Refusal | None:
         usage = "runs with" if other == past.process_wal_dir else "is configured with"
         return Refusal(
             codes.WAL_DIR_CHANGED,
-            f"{host.name} {usage} the WAL directory {other}, but etcd_cluster_wal_dir resolves to {desired}",
-            "Revert etcd_cluster_wal_dir; no data is missing. To move the WAL, set it for one host at a time, and "
-            f"{_relocation_advice(host, other, desired)}",
+            f"{host.name} {usage} the WAL directory {other}, but the desired one is {desired}",
+            advise("Revert {}; no data is missing.", terms.option("wal_dir"))
+            + _relocation_advice(host, other, desired),
         )
     return None
 
 
-def _relocation_advice(host: Host, source: str, target: str) -> str:
-    return (
-        f"rebuild that member: run quorum.etcd.replace with etcd_cluster_member={host.name}. Alternatively, stop etcd "
-        f"on the host, move {source} to {target}, and run quorum.etcd.deploy."
+def _relocation_advice(host: Host, source: str, target: str) -> Advice:
+    return Advice(
+        f" To move it, change one host at a time, and rebuild that member ({terms.rebuild(host.name)}). "
+        f"Alternatively, stop etcd on the host, move {source} to {target}, and run quorum.etcd.deploy.",
+        foreign="",
     )
 
 
@@ -139,8 +149,11 @@ def check_interrupted_restore(cluster: Cluster | None, hosts: t.Sequence[Host]) 
     return Refusal(
         codes.RESTORE_INTERRUPTED,
         "; ".join(f"on {host.name}, {host.data_dir.reason}" for host in staged),
-        "Finish it: run quorum.etcd.restore with the same snapshot. After quorum.etcd.recover, that is the newest file "
-        "in etcd_cluster_backup_dir. Data from before the restore is in member-before-restore-*.",
+        advise(
+            "Finish it with the same snapshot ({}). After a recovery, that is the newest backup. Data from before "
+            "the restore is in member-before-restore-*.",
+            Advice("restore_from", terms.playbook("restore", restore_from="FILE")),
+        ),
     )
 
 
@@ -172,8 +185,12 @@ def _check_existing_cas(hosts: t.Sequence[Host], consents: Overrides) -> Refusal
         codes.DATA_LOST,
         f"private CAs for {consents.cluster_name} already exist ({consents.ca_dir}), so the cluster may have run "
         f"before, but no host has data: {host_names(hosts)}",
-        "Mount any unmounted data disks, then run this again. If the CAs belong to another cluster, give this one a "
-        "unique etcd_cluster_name. " + _data_loss_advice((), True, consents),
+        advise(
+            "Mount any unmounted data disks, then run this again. If the CAs belong to another cluster, give this "
+            "one a unique {}. ",
+            terms.option("cluster_name"),
+        )
+        + _data_loss_advice((), True, consents),
     )
 
 
@@ -194,27 +211,29 @@ def _describe_dirs(host: Host) -> str:
     return f"{data.path}, with the WAL in {data.wal_dir}" if has_separate_wal else data.path
 
 
-def _data_loss_advice(lost: t.Sequence[Host], is_bootstrap: bool, consents: Overrides) -> str:
+def _data_loss_advice(lost: t.Sequence[Host], is_bootstrap: bool, consents: Overrides) -> Advice:
     if not is_bootstrap:
-        return (
-            "If the data is lost, rebuild the member: run quorum.etcd.replace with "
-            f"etcd_cluster_member={lost[0].name}. If the host is no longer a member, accept data_lost."
+        return advise(
+            "If the data is lost, rebuild the member ({}). If the host is no longer a member, {}.",
+            Advice(f"rebuild: {lost[0].name}", terms.rebuild(lost[0].name)),
+            Advice("use " + terms.accept(codes.DATA_LOST), foreign="remove it from the group"),
         )
     mismatch = f", not {consents.forget}" if consents.forget else ""
-    return (
-        "If the cluster is permanently lost and you want a new, empty one, set "
-        f"etcd_cluster_forget={consents.cluster_name}{mismatch}."
-    )
+    empty = advise(" For a new, empty cluster, use {}{}.", terms.setting("forget", consents.cluster_name), mismatch)
+    restore = terms.playbook("restore", restore_from="FILE")
+    return f"If the cluster is permanently lost, restore a backup ({restore})." + Advice(empty, foreign="")
 
 
-def stale_data(message: str, may_be_wiped: bool = True) -> Refusal:
-    delete_advice = "delete it on the host if it is not needed"
-    next_step = (
-        f"Set etcd_cluster_wipe_stale_data to wipe the data, or {delete_advice}."
-        if may_be_wiped
-        else f"Inspect the data, and {delete_advice}."
+def stale_data(message: str, name: str = "") -> Refusal:
+    """`name` is that of the host, if its data can be wiped."""
+    wipe = advise("If the data is not needed, wipe it and add the host as a new member ({}).", _wipe(name))
+    return Refusal(codes.STALE_DATA, message, wipe if name else "Inspect the data, and delete it if it is not needed.")
+
+
+def _wipe(name: str) -> Advice:
+    return Advice(
+        terms.setting("wipe_stale_data", "true"), terms.playbook("deploy", wipe_stale_data="true"), terms.rebuild(name)
     )
-    return Refusal(codes.STALE_DATA, message, next_step)
 
 
 def host_names(hosts: t.Sequence[Host]) -> str:
@@ -264,7 +283,7 @@ def _refuse_stale(cluster: Cluster, host: Host, may_wipe: bool) -> Refusal | Non
         return (
             None
             if may_wipe
-            else stale_data(f"the data directory of {host.name} holds no usable member data: {data.reason}")
+            else stale_data(f"the data directory of {host.name} holds no usable member data: {data.reason}", host.name)
         )
     if data.cluster_id != cluster.cluster_id:
         if may_wipe and not host.is_running:
@@ -274,12 +293,13 @@ def _refuse_stale(cluster: Cluster, host: Host, may_wipe: bool) -> Refusal | Non
             codes.CLUSTER_ID_MISMATCH,
             f"{host.name} {usage} of cluster {hex_id(data.cluster_id)}, but this group's cluster is "
             f"{hex_id(cluster.cluster_id)}",
-            "Remove the host from the group, or stop etcd on it and set etcd_cluster_wipe_stale_data to wipe its data.",
+            advise("Remove the host from the group, or stop etcd on it and wipe its data ({}).", _wipe(host.name)),
         )
     return (
         None
         if may_wipe
         else stale_data(
-            f"{host.name} has the data of member {hex_id(data.member_id)}, which was removed from the cluster"
+            f"{host.name} has the data of member {hex_id(data.member_id)}, which was removed from the cluster",
+            host.name,
         )
     )

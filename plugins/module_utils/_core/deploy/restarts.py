@@ -10,6 +10,8 @@ from __future__ import annotations
 import typing as t
 
 from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import Advice, advise, joined
 from ..refusals.check_table import BLOCKING, Finding
 from ..refusals.quorum import labels
 from ..refusals.refusal import Refusal
@@ -59,15 +61,22 @@ def _check_quorum(cluster: Cluster, hosts: t.Sequence[Host], name: str, consents
         return Refusal(
             codes.WOULD_LOSE_QUORUM,
             f"{prefix}a cluster with two voting members needs both for quorum, so writes would fail during the restart",
-            "Add a third host to the group first, or accept the interruption (would_lose_quorum).",
+            advise(
+                "Add a third member first ({}), or accept the interruption ({}).",
+                terms.ADD_MEMBER,
+                terms.accept(codes.WOULD_LOSE_QUORUM),
+            ),
             before=quorum_of(cluster),
         )
     return Refusal(
         codes.WOULD_LOSE_QUORUM,
         f"{prefix}only {after.healthy} of {after.voters} voting members would be healthy, and quorum requires "
         f"{after.size}; not in the group and not responding: {labels(down)}",
-        f"Bring back {labels(down)}. To remove members that are permanently lost, run this again with "
-        "etcd_cluster_remove_unlisted set to true.",
+        advise(
+            "Bring back {}. Remove members that are permanently lost ({}).",
+            labels(down),
+            Advice(terms.setting("remove_unlisted", "true"), joined("; ", map(terms.removal, down))),
+        ),
         before=quorum_of(cluster),
         after=after,
         binding=True,
@@ -82,8 +91,10 @@ def _check_service_running(cluster: Cluster, hosts: t.Sequence[Host]) -> Refusal
             return Refusal(
                 codes.CLUSTER_UNSETTLED,
                 f"cannot restart {member.label}: it responds, but its service is not running",
-                "If systemd has just restarted it, run this again. Otherwise set etcd_cluster_service to the unit "
-                "that runs it.",
+                advise(
+                    "If systemd has just restarted it, run this again. Otherwise set {} to the unit that runs it.",
+                    terms.option("service"),
+                ),
                 before=quorum_of(cluster),
                 final=True,
             )
@@ -115,7 +126,7 @@ def _check_implicit_upgrade(cluster: Cluster, member: Member, host: Host) -> Ref
         codes.VERSION_UNSUPPORTED,
         f"cannot restart {host.name}: it runs etcd {status.version}, but its binary is etcd {host.release}, so the "
         "restart would be an upgrade",
-        f"Upgrade first (quorum.etcd.upgrade with etcd_cluster_upgrade_to: {versions.base_version(host.release)}).",
+        advise("Upgrade first ({}).", terms.upgrade(versions.base_version(host.release))),
     )
 
 

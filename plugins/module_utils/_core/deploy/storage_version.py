@@ -15,6 +15,8 @@ from __future__ import annotations
 import typing as t
 
 from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import Text, advise
 from ..refusals.refusal import Refusal
 from ..state import versions
 from ..state.hosts import DATA, Host
@@ -91,7 +93,12 @@ def check_skipped_minor(host: Host, running: t.Iterable[Status] = ()) -> Refusal
         codes.VERSION_UNSUPPORTED,
         f"cannot start {host.name}: its binary is etcd {host.release}, but the cluster version is "
         f"{format_minor(cluster)}, so it would skip a minor version",
-        f"Reinstall etcd {format_minor(cluster)} on {host.name}, and run this again. Then run quorum.etcd.upgrade.",
+        advise(
+            "Reinstall etcd {} on {}, and run this again. Then upgrade ({}).",
+            format_minor(cluster),
+            host.name,
+            terms.upgrade(),
+        ),
     )
 
 
@@ -130,19 +137,21 @@ def _too_old_for_cluster(cluster: Cluster, host: Host, binary: Minor, newer: lis
     return _too_old(host, needed, _downgrade_advice(host, binary, highest), quorum_of(cluster))
 
 
-def _too_old(host: Host, needed: Minor, advice: str = "", before: Quorum | None = None) -> Refusal:
+def _too_old(host: Host, needed: Minor, advice: Text = "", before: Quorum | None = None) -> Refusal:
     return Refusal(
         codes.VERSION_UNSUPPORTED,
         f"cannot {'restart' if host.is_running else 'start'} {host.name}: its binary is etcd {host.release}, but the "
         f"cluster's data requires etcd {format_minor(needed)}",
-        f"Reinstall etcd {format_minor(needed)} on {host.name}{advice}.",
+        f"Reinstall etcd {format_minor(needed)} on {host.name}" + advice + ".",
         before=before,
     )
 
 
-def _downgrade_advice(host: Host, binary: Minor, data: Minor) -> str:
+def _downgrade_advice(host: Host, binary: Minor, data: Minor) -> Text:
     """Suggests a downgrade if etcd supports it: by one minor version, from 3.6 or newer."""
     if data < FIRST_DOWNGRADABLE or data[1] - binary[1] > 1:
         return ""
     release = versions.base_version(host.release)
-    return f", or downgrade the cluster first (quorum.etcd.downgrade with etcd_cluster_downgrade_to: {release})"
+    return advise(
+        ", or downgrade the cluster first ({})", terms.managed(terms.playbook("downgrade", downgrade_to=release))
+    )

@@ -15,6 +15,8 @@ from dataclasses import dataclass
 
 from ..member import gate
 from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import Advice, Text, advise
 from ..refusals.check_table import BLOCKING, FIXABLE, Finding
 from ..refusals.refusal import CODES, Refusal
 from ..state import versions
@@ -74,7 +76,7 @@ class UpgradeRequest:
     def _describe(self, member: Member) -> str:
         return f"{member.label} ({self.version_text(member)})" if self.version_text(member) else member.label
 
-    def refused(self, code: str, why: str, next_step: str, passing: bool = False) -> Refusal:
+    def refused(self, code: str, why: str, next_step: Text, passing: bool = False) -> Refusal:
         return Refusal(code, f"cannot upgrade to {self.release}: {why}", next_step, passing=passing)
 
 
@@ -242,7 +244,7 @@ def check_membership_stored(request: UpgradeRequest, members: t.Sequence[Member]
         codes.MEMBERS_NOT_STORED,
         f"nothing was written on {request.listed(late)} since the last membership change, so the new version would "
         "replay the changes and mark current members as removed",
-        "Enable etcd_cluster_upgrade_take_snapshots, or write any key.",
+        advise("Use {}, or write any key.", terms.setting("take_snapshots", "true")),
     )
 
 
@@ -256,8 +258,7 @@ def check_removed_marks(request: UpgradeRequest, members: t.Sequence[Member]) ->
     return request.refused(
         codes.MEMBER_MARKED_REMOVED,
         f"it would reject {names}, which a database marks as removed",
-        f"Replace {names} first, one at a time (quorum.etcd.replace with etcd_cluster_member), to assign new member "
-        "IDs.",
+        f"Replace {names} first, one at a time ({terms.rebuild(marked[0].name)}), to assign new member IDs.",
     )
 
 
@@ -278,8 +279,10 @@ def check_wal_replay(request: UpgradeRequest, members: t.Sequence[Member]) -> Re
     return request.refused(
         codes.V2_REQUESTS_IN_LOG,
         f"it panics on {request.crossing.unreadable}, and would find one after the newest snapshot of {listed}",
-        "Enable etcd_cluster_upgrade_take_snapshots, or restart each of these members once with snapshot-count: 1 "
-        "and write any key.",
+        advise(
+            "Use {}, or restart each of these members once with snapshot-count: 1 and write any key.",
+            terms.setting("take_snapshots", "true"),
+        ),
     )
 
 
@@ -291,7 +294,14 @@ def _check_files_read(request: UpgradeRequest, members: t.Iterable[Member]) -> R
     return request.refused(
         codes.RAFT_FILES_UNREAD,
         f"cannot verify that it can start with the snapshot and WAL files of {listed}",
-        "Run quorum.etcd.etcd_host_info as root with raft_files: true on each host.",
+        Advice(
+            "Run quorum.etcd.etcd_host_info as root with raft_files: true on each host.",
+            advise(
+                "Rebuild a member whose files are damaged ({}). To upgrade unchecked, use {}.",
+                terms.rebuild("NAME"),
+                terms.accept(codes.RAFT_FILES_UNREAD),
+            ),
+        ),
     )
 
 

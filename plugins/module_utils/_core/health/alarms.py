@@ -16,6 +16,8 @@ from collections import Counter
 
 from ..member.plan import Plan, Verdict
 from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import Advice, advise, joined
 from ..refusals.preconditions import check_changeable
 from ..refusals.refusal import Refusal, run_checks
 from ..state.model import CORRUPT, NOSPACE, Alarm, Cluster, Member, Status, hex_id
@@ -87,14 +89,25 @@ def _check_corruption(cluster: Cluster, hashes: t.Sequence[Hash]) -> Refusal | N
     if 2 * count <= len(hashes):
         shares = ", ".join(f"{_label(cluster, one.member_id)} has {one.hash}" for one in hashes)
         return _undecided(cluster, f"no hash is shared by a majority of the {len(hashes)} voters: {shares}")
-    wrong = [_label(cluster, one.member_id) for one in hashes if one.hash != hash_]
-    names = " and ".join(wrong)
+    wrong = [
+        member
+        for member in cluster.members
+        for one in hashes
+        if one.member_id == member.member_id and one.hash != hash_
+    ]
+    names = " and ".join(member.label for member in wrong)
     return Refusal(
         codes.MEMBER_CORRUPT,
         f"cannot disarm CORRUPT: the keyspace of {names} differs from the majority; {count} of {len(hashes)} voters "
         f"have the hash {hash_}",
-        f"Remove {names} (quorum.etcd.remove), then run this again and accept corruption_passed. After that, "
-        f"{names} can join again (quorum.etcd.replace).",
+        advise(
+            "Remove {0} ({1}), then run this again with {2}. After that, {0} can join again with an empty data "
+            "directory ({3}).",
+            names,
+            joined("; ", map(terms.removal, wrong)),
+            terms.accept(codes.CORRUPTION_PASSED),
+            terms.rebuild(wrong[0].name),
+        ),
         before=quorum_of(cluster),
     )
 
@@ -116,8 +129,11 @@ def _hashes_match(cluster: Cluster, hash_: int, count: int) -> Refusal:
         codes.CORRUPTION_PASSED,
         f"CORRUPT was raised, but now all {count} of {len(cluster.voters)} voters have the same keyspace (hash "
         f"{hash_})",
-        "Find out which member has since been replaced or restored, and whether clients read its corrupt data. Then "
-        "disarm the alarm with accept: [corruption_passed].",
+        advise(
+            "Find out which member has since been replaced or restored, and whether clients read its corrupt data. "
+            "Then run this again with {}.",
+            terms.accept(codes.CORRUPTION_PASSED),
+        ),
         before=quorum_of(cluster),
     )
 
@@ -179,10 +195,28 @@ def _check_quota_known(cluster: Cluster) -> Refusal | None:
         codes.QUOTA_UNKNOWN,
         f"cannot verify free space: the quota of {' and '.join(unknown)} is unknown. Before 3.6, etcd reports it only "
         "at /metrics, which a gRPC-only port does not serve",
-        "Allow access to /metrics at the client URL, or compare the database sizes with --quota-backend-bytes "
-        "yourself and set accept: [quota_unknown].",
+        advise(
+            "Allow access to /metrics at the client URL, or compare the database sizes with --quota-backend-bytes "
+            "yourself and use {}.",
+            terms.accept(codes.QUOTA_UNKNOWN),
+        ),
         before=quorum_of(cluster),
     )
+
+
+def _learner_remedy(learner: Member) -> Advice:
+    template = "{} is a learner, which etcd does not defragment. Promote it ({}) or remove it ({})"
+    return advise(template, learner.label, terms.promotion(learner), terms.removal(learner))
+
+
+def _space_remedy(options: DisarmOptions) -> Advice:
+    history = advise("Allow discarding key history ({}), or delete", terms.setting("compact", "true"))
+    quota = Advice(
+        "--quota-backend-bytes and restart the members",
+        "quota-backend-bytes in etcd_cluster_settings (quorum.etcd.deploy)",
+        "quota-backend-bytes in the members' configuration (quorum.etcd.restart)",
+    )
+    return advise("{} keys and compact, or raise {}", "Delete" if options.compact else history, quota)
 
 
 def _check_space_freed(
@@ -199,18 +233,12 @@ def _check_space_freed(
     if not learners and not full:
         return None
     usage = "; ".join(describe_usage(cluster, member) for member in learners or full)
-    remedies = [] if options.compact else ["allow discarding key history (compact: true)"]
-    remedies += ["delete keys and compact", "raise --quota-backend-bytes and restart the members"]
-    next_step = (
-        f"{learners[0].label} is a learner, which etcd does not defragment. Promote it or remove it"
-        if learners
-        else ", or ".join(remedies).capitalize()
-    )
+    next_step = _learner_remedy(learners[0]) if learners else _space_remedy(options)
     attempt = "disarm NOSPACE" if has_alarm(cluster, NOSPACE) else "prevent NOSPACE"
     return Refusal(
         codes.SPACE_NOT_FREED,
         f"cannot {attempt}: every member must be below {QUOTA_LIMIT_PERCENT}% of its quota: {usage}",
-        f"{next_step}; then run this again.",
+        next_step + "; then run this again.",
         before=quorum_of(cluster),
     )
 

@@ -18,6 +18,8 @@ from ..member.leadership import is_catching_up, not_ready_reason, without_nospac
 from ..member.plan import Plan, Verdict
 from ..member.suggestions import suggestion
 from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import advise
 from ..refusals.preconditions import check_changeable
 from ..refusals.refusal import Refusal, run_checks
 from ..rollout.rolling import leader_last
@@ -118,7 +120,11 @@ def check_all_ready(cluster: Cluster) -> Refusal | None:
         codes.MEMBER_UNHEALTHY,
         f"cannot defragment while a member is unhealthy: {details}; {quorum}, and each member is unavailable while it "
         "is being defragmented",
-        "Bring it back, or remove it (quorum.etcd.etcd_member with state: absent), then run this again.",
+        advise(
+            "Bring it back ({}), or remove it ({}), then run this again.",
+            terms.START,
+            terms.removal(next(iter(unhealthy))),
+        ),
         before=quorum,
         passing=all(is_catching_up(cluster, member) for member in unhealthy),
     )
@@ -133,7 +139,7 @@ def check_defrag_bug(cluster: Cluster) -> Refusal | None:
     return Refusal(
         codes.VERSION_BUG,
         f"cannot defragment safely: on etcd {', '.join(old)} {rule.summary} (etcd issue 14685)",
-        f"Upgrade to {rule.fixed_versions} or newer first (quorum.etcd.upgrade).",
+        advise("Upgrade to {} or newer first ({}).", rule.fixed_versions, terms.upgrade()),
         before=quorum_of(cluster),
     )
 
@@ -185,6 +191,6 @@ def _stops_writes(cluster: Cluster, due: t.Sequence[Member]) -> Refusal | None:
         codes.WOULD_STOP_WRITES,
         f"cannot defragment {due[0].label} without an interruption: it is the only voting member, so reads and writes "
         f"block while its {status.db_size_in_use} bytes are rewritten",
-        "Add members first, or accept the interruption (accept: [would_stop_writes]).",
+        advise("Add members first, or accept the interruption ({}).", terms.accept(codes.WOULD_STOP_WRITES)),
         before=quorum_of(cluster),
     )

@@ -14,6 +14,8 @@ import typing as t
 from dataclasses import dataclass
 
 from ..backup.backups import HostBackups, backup_problems
+from ..refusals import terms
+from ..refusals.advice import FOREIGN, PLAYBOOK, Advice, Text, advise, wording
 from ..state.steps import ADD_LEARNER, ADD_VOTER, REMOVE, UPDATE_PEER_URLS
 from ..tls.expiry import Expiring, expiry_lines
 from .concerns import Concern
@@ -32,12 +34,17 @@ _WARNINGS = frozenset(
 )
 
 # Differences from the inventory group, keyed by the action that fixes them. Concerns cover the other actions.
-_NOT_A_MEMBER = "{name} is in the inventory group but is not a member. Run quorum.etcd.deploy."
-_DIFFERENCES: t.Mapping[str, str] = {
+_NOT_A_MEMBER = advise(
+    "is in the inventory group but is not a member. Add it ({}).", terms.managed("quorum.etcd.deploy")
+)
+_DIFFERENCES: t.Mapping[str, Text] = {
     ADD_LEARNER: _NOT_A_MEMBER,
     ADD_VOTER: _NOT_A_MEMBER,
-    UPDATE_PEER_URLS: "{name} has peer URLs that differ from the inventory. Run quorum.etcd.deploy.",
-    REMOVE: "{name} is a member but is not in the inventory group.",
+    UPDATE_PEER_URLS: Advice(
+        "has peer URLs that differ from the inventory. Run quorum.etcd.deploy.",
+        foreign="has peer URLs that differ from its configuration. Correct that, or run etcdctl member update.",
+    ),
+    REMOVE: "is a member but is not in the inventory group.",
 }
 # Members without a host in the group may stay, unless etcd_cluster_remove_unlisted is set.
 _ALLOWED = frozenset((REMOVE,))
@@ -65,6 +72,7 @@ class HealthInputs:
     clients: tuple[str, ...] = ()
     silence: str = ""
     blocked: str = ""
+    is_foreign: bool = False
 
 
 @dataclass(frozen=True)
@@ -81,7 +89,7 @@ def findings_of(inputs: HealthInputs) -> Findings:
         *silence,
         *(one.message for one in inputs.concerns if one.code not in _WARNINGS),
         *hosts,
-        *(_DIFFERENCES[action].format(name=name) for action, name in _differences(inputs) if action not in _ALLOWED),
+        *(text for action, text in _differences(inputs) if action not in _ALLOWED),
     ]
     if inputs.blocked and not member_failures:
         # Otherwise the member problems already explain the difference.
@@ -90,7 +98,7 @@ def findings_of(inputs: HealthInputs) -> Findings:
     failures += inputs.clients
     warnings = [
         *(one.message for one in inputs.concerns if one.code in _WARNINGS),
-        *(_DIFFERENCES[action].format(name=name) for action, name in _differences(inputs) if action in _ALLOWED),
+        *(text for action, text in _differences(inputs) if action in _ALLOWED),
     ]
     return Findings(tuple(dict.fromkeys(failures)), tuple(dict.fromkeys(warnings)))
 
@@ -99,4 +107,4 @@ def _differences(inputs: HealthInputs) -> t.Iterator[tuple[str, str]]:
     for action, name in inputs.differences:
         # The member on an unreachable host only appears to be missing from the group.
         if action in _DIFFERENCES and not (action == REMOVE and inputs.unreachable):
-            yield action, name
+            yield action, f"{name} " + wording(_DIFFERENCES[action], FOREIGN if inputs.is_foreign else PLAYBOOK)

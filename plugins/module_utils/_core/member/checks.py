@@ -10,6 +10,8 @@ from __future__ import annotations
 import typing as t
 
 from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import Advice, advise
 from ..refusals.quorum import labels, unhealthy_voters, would_lose_quorum
 from ..refusals.refusal import Refusal
 from ..state import versions
@@ -42,6 +44,12 @@ DISCONNECTED = frozenset((UNSTARTED, UNRESPONSIVE, FOREIGN, NOT_FOLLOWING))
 
 MaybeRefusal = t.Optional[Refusal]
 
+_FIRST_START = Advice(
+    "Start etcd on its host with the environment that state: present returns",
+    "Start it (quorum.etcd.deploy, with its host in the group)",
+    "Start etcd on its host",
+)
+
 
 # Any change
 
@@ -54,7 +62,7 @@ def no_pending_join(cluster: Cluster, step: Step, target: Member | None) -> Mayb
         return Refusal(
             codes.ANOTHER_LEARNER,
             f"cannot {step}: {learner.label} is a learner that has not been promoted yet",
-            "Start it and promote it (state: promoted), or remove it.",
+            advise("Start and promote it ({}), or remove it ({}).", terms.promotion(learner), terms.removal(learner)),
             before=quorum_of(cluster),
         )
     return no_unstarted_voter(cluster, step)
@@ -66,7 +74,7 @@ def no_unstarted_voter(cluster: Cluster, step: Step) -> MaybeRefusal:
             return Refusal(
                 codes.MEMBER_UNSTARTED,
                 f"cannot {step}: the {voter.label} has not started yet",
-                "Start etcd on its host, or remove it by its peer URLs or ID.",
+                advise("{}, or remove it ({}).", _FIRST_START, terms.removal(voter)),
                 before=quorum_of(cluster),
             )
     return None
@@ -84,8 +92,12 @@ def no_downgrade(cluster: Cluster, step: Step) -> MaybeRefusal:
     return Refusal(
         codes.DOWNGRADE_IN_PROGRESS,
         f"cannot {step}: a downgrade to {target} is in progress",
-        "Complete it first (quorum.etcd.downgrade), or cancel it (etcd_cluster_downgrade_cancel: true). Remove any "
-        "member that is permanently down, because it prevents the downgrade from completing.",
+        advise(
+            "Complete it first ({}), or cancel it ({}). Remove any member that is permanently down, because it "
+            "prevents the downgrade from completing.",
+            terms.COMPLETE_DOWNGRADE,
+            terms.CANCEL_DOWNGRADE,
+        ),
         before=quorum_of(cluster),
     )
 
@@ -100,8 +112,11 @@ def add_target_not_found(cluster: Cluster, identity: Identity) -> Refusal:
     return Refusal(
         codes.MEMBER_NOT_FOUND,
         f"{identity} is not a member, and {why}",
-        f"{suggestion(cluster, identity)}To add a member, set peer_urls and omit member_id. Otherwise, use the name "
-        f"or ID of an existing member: {_listing(cluster)}.",
+        Advice(
+            f"{suggestion(cluster, identity)}To add a member, set peer_urls and omit member_id. Otherwise, use the "
+            f"name or ID of an existing member: {_listing(cluster)}.",
+            "The member list has changed. Run the playbook again.",
+        ),
     )
 
 
@@ -114,7 +129,7 @@ def peer_url_free(cluster: Cluster, step: Step) -> MaybeRefusal:
         codes.PEER_URL_IN_USE,
         f"cannot {step}: {shared} is a peer address of {owner.label} ({hex_id(owner.member_id)}: "
         f"{', '.join(owner.peer_urls)})",
-        "Use different peer_urls, or change or remove that member first.",
+        advise("Use different {}, or remove that member first ({}).", terms.option("peer_urls"), terms.removal(owner)),
     )
 
 
@@ -130,9 +145,16 @@ def peer_urls_routable(cluster: Cluster, step: Step) -> MaybeRefusal:
     return Refusal(
         codes.PEER_URL_UNREACHABLE,
         f"cannot {step}: {wrong} is a loopback address, which members on other hosts cannot reach",
-        f"Use peer_urls that {elsewhere[0].label} can reach."
+        advise("Use {} that {} can reach.", terms.option("peer_urls"), elsewhere[0].label)
         if is_local
-        else f"Change the peer URLs of {elsewhere[0].label} first (state: present) to routable addresses.",
+        else advise(
+            "Give {} routable peer URLs first ({}).",
+            elsewhere[0].label,
+            Advice(
+                "etcd_member with state: present",
+                terms.managed("etcd_cluster_address, and quorum.etcd.deploy without the new host"),
+            ),
+        ),
         before=quorum_of(cluster),
     )
 
@@ -146,7 +168,7 @@ def learners_supported(cluster: Cluster, step: Step) -> MaybeRefusal:
     return Refusal(
         codes.VERSION_UNSUPPORTED,
         "cannot {}: on etcd {} {}".format(step, ", ".join(old), versions.LEARNERS_UNSUPPORTED.summary),
-        "Upgrade every member to etcd 3.4 or newer, or add it as a voting member (learner: false).",
+        "Upgrade every member to etcd 3.4 or newer" + Advice(", or add it as a voting member (learner: false).", "."),
     )
 
 
@@ -161,7 +183,10 @@ def add_keeps_quorum(cluster: Cluster, step: Step) -> MaybeRefusal:
         step,
         after,
         why="the new member counts as down until it has started",
-        otherwise="Add it as a learner (learner: true), so that it votes only after it has started.",
+        otherwise=Advice(
+            "Add it as a learner (learner: true), so that it votes only after it has started.",
+            "Bring the other members back first.",
+        ),
     )
 
 
@@ -176,8 +201,13 @@ def version_allows_add(cluster: Cluster, step: Step) -> MaybeRefusal:
         "cannot {} while {} is down: on etcd {} {}".format(
             step, labels(down), ", ".join(old), versions.ADD_NEEDS_EVERY_VOTER.summary
         ),
-        f"Remove {labels(down)} first, start it again, or upgrade to etcd "
-        f"{versions.ADD_NEEDS_EVERY_VOTER.fixed_versions}.",
+        advise(
+            "Start {} again ({}), remove it first ({}), or upgrade to etcd {}.",
+            labels(down),
+            terms.START,
+            terms.removal(down[0]),
+            versions.ADD_NEEDS_EVERY_VOTER.fixed_versions,
+        ),
         before=before,
         after=Quorum(before.voters + 1, before.healthy),
     )
@@ -196,8 +226,9 @@ def no_corrupt_alarm(cluster: Cluster, step: Step) -> MaybeRefusal:
     return Refusal(
         codes.REMOVE_UNHEALTHY_FIRST,
         f"cannot {step} while the CORRUPT alarm on {members} is active: the new member might copy corrupt data",
-        f"Find out which members have the correct data (quorum.etcd.maintain). Remove {members} (quorum.etcd.remove), "
-        "disarm the alarm (quorum.etcd.maintain, accepting corruption_passed), then add the new member.",
+        advise(
+            "Clear the alarm first ({}). That compares the members' data, and names the member to remove.", terms.DISARM
+        ),
         before=before,
         after=Quorum(before.voters + 1, before.healthy),
     )
@@ -212,8 +243,11 @@ def update_keeps_learner(cluster: Cluster, target: Member) -> MaybeRefusal:
         "cannot update the peer URLs of the learner {}: on etcd {} {}".format(
             target.label, ", ".join(old), versions.UPDATE_TURNS_LEARNER_INTO_VOTER.summary
         ),
-        "Remove the learner and add it again with the correct peer URLs, or upgrade to etcd "
-        f"{versions.UPDATE_TURNS_LEARNER_INTO_VOTER.fixed_versions}.",
+        advise(
+            "Remove the learner ({}) and add it again with the correct peer URLs, or upgrade to etcd {}.",
+            terms.removal(target),
+            versions.UPDATE_TURNS_LEARNER_INTO_VOTER.fixed_versions,
+        ),
     )
 
 
@@ -230,8 +264,14 @@ def new_peer_urls_reachable(cluster: Cluster, step: Step, target: Member) -> May
         "cannot {} to {}: {}".format(
             step, ", ".join(step.peer_urls), "; ".join(f"{url} {reason}" for url, reason in unverified.items())
         ),
-        f"Configure {target.label} to listen on the new address as well (listen-peer-urls), then update it. "
-        f"If its host was replaced, remove the old member ({hex_id(target.member_id)}) first and add the new one.",
+        advise(
+            "{} If its host was replaced, remove the old member first ({}), and add the new one.",
+            Advice(
+                f"Configure {target.label} to listen on the new address as well (listen-peer-urls), then update it.",
+                f"Check etcd_cluster_address of {target.label}, and that the other hosts can reach its peer port.",
+            ),
+            terms.removal(target),
+        ),
         before=quorum_of(cluster),
     )
 
@@ -272,7 +312,12 @@ def promote_target_not_found(cluster: Cluster, identity: Identity) -> Refusal:
     return Refusal(
         codes.MEMBER_NOT_FOUND,
         f"cannot promote {identity}: it is not a member",
-        f"{suggestion(cluster, identity)}Add it first (state: present) and start it. Members: {_listing(cluster)}.",
+        advise(
+            "{}Add it first ({}) and start it. Members: {}.",
+            suggestion(cluster, identity),
+            Advice("state: present", terms.managed("quorum.etcd.deploy")),
+            _listing(cluster),
+        ),
         before=quorum_of(cluster),
     )
 
@@ -283,7 +328,7 @@ def voter_started(cluster: Cluster, target: Member) -> MaybeRefusal:
     return Refusal(
         codes.MEMBER_UNSTARTED,
         f"the {target.label} is a voting member but has not started yet",
-        "Start etcd on its host with the environment that state: present returns, or remove it.",
+        advise("{}, or remove it ({}).", _FIRST_START, terms.removal(target)),
         before=quorum_of(cluster),
     )
 
@@ -294,7 +339,7 @@ def learner_started(cluster: Cluster, target: Member) -> MaybeRefusal:
     return Refusal(
         codes.LEARNER_NOT_STARTED,
         f"cannot promote the {target.label}: it has never started",
-        "Start etcd on its host with the environment that state: present returns.",
+        _FIRST_START + ".",
         before=quorum_of(cluster),
     )
 
@@ -311,9 +356,11 @@ def learner_live(cluster: Cluster, target: Member) -> MaybeRefusal:
     return Refusal(
         codes.LEARNER_NOT_LIVE,
         f"cannot promote {target.label}: it {words}",
-        "Check its log and the network to its peer URLs {}. If it is still receiving the database, raise "
-        "wait_timeout; a restart would start the transfer over. Otherwise, restart it.".format(
-            ", ".join(target.peer_urls)
+        advise(
+            "Check its log and the network to its peer URLs {}. If it is still receiving the database, raise {}; "
+            "a restart would start the transfer over. Otherwise, restart it.",
+            ", ".join(target.peer_urls),
+            terms.option("wait_timeout"),
         ),
         before=quorum_of(cluster),
     )
@@ -328,7 +375,7 @@ def learner_ready(cluster: Cluster, target: Member) -> MaybeRefusal:
         codes.LEARNER_NOT_READY,
         f"cannot promote {target.label}: it is catching up, {status.raft_index} of {newest} raft entries "
         f"({100 * status.raft_index // newest}%)",
-        "Wait until it has caught up; raise wait_timeout if its database is large.",
+        advise("Wait until it has caught up; raise {} if its database is large.", terms.option("wait_timeout")),
         before=quorum_of(cluster),
     )
 
@@ -348,8 +395,11 @@ def leader_reachable_for_promotion(cluster: Cluster, target: Member) -> MaybeRef
         "cannot promote {}: the leader {} does not respond at any endpoint, and on etcd {} {}".format(
             target.label, leader, ", ".join(old), versions.PROMOTE_NEEDS_LEADER_WITH_AUTH.summary
         ),
-        "Add the leader's client URL to endpoints, or upgrade to etcd "
-        f"{versions.PROMOTE_NEEDS_LEADER_WITH_AUTH.fixed_versions}.",
+        advise(
+            "Add the leader's client URL to {}, or upgrade to etcd {}.",
+            terms.option("endpoints"),
+            versions.PROMOTE_NEEDS_LEADER_WITH_AUTH.fixed_versions,
+        ),
     )
 
 
@@ -377,7 +427,10 @@ def not_last_voter(cluster: Cluster, target: Member) -> MaybeRefusal:
     return Refusal(
         codes.LAST_MEMBER,
         f"cannot remove {target.label}: it is the only voting member, so removing it would destroy the cluster",
-        "Add and promote another member first. To decommission the cluster, stop etcd and delete its data directory.",
+        advise(
+            "Add another member first ({}). To decommission the cluster, stop etcd and delete its data directory.",
+            terms.ADD_MEMBER,
+        ),
         before=quorum_of(cluster),
         after=Quorum(0, 0),
     )

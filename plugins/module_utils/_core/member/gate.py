@@ -10,6 +10,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import advise
 from ..refusals.quorum import describe_unhealthy
 from ..refusals.refusal import Refusal
 from ..state.model import Cluster, Member, hex_id
@@ -48,8 +50,12 @@ def may_stop(cluster: Cluster, member: Member) -> Refusal | None:
         return Refusal(
             codes.WOULD_LOSE_QUORUM,
             message,
-            "Writes stop while one of two voting members is down. Add a third member first, or accept the "
-            "interruption.",
+            advise(
+                "Writes stop while one of two voting members is down. Add a third member first ({}), or accept the "
+                "interruption ({}).",
+                terms.ADD_MEMBER,
+                terms.accept(codes.WOULD_LOSE_QUORUM),
+            ),
             before=before,
             after=after,
             final=True,
@@ -60,7 +66,7 @@ def may_stop(cluster: Cluster, member: Member) -> Refusal | None:
     return Refusal(
         codes.WOULD_LOSE_QUORUM,
         f"{message} ({unhealthy})",
-        "Bring the other members back first.",
+        advise("Bring the other members back first ({}).", terms.START),
         before=before,
         after=after,
         passing=True,
@@ -76,7 +82,7 @@ def all_healthy(cluster: Cluster, members: tuple[Member, ...], as_voters: bool =
             return Refusal(
                 codes.CLUSTER_UNSETTLED,
                 f"{member.label} {why}",
-                "Check its log (journalctl --unit etcd) and the network between the peer URLs.",
+                "Check its log and the network between the peer URLs.",
                 before=quorum_of(cluster),
             )
     return None

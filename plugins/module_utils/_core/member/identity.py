@@ -15,6 +15,7 @@ import re
 import typing as t
 
 from ..refusals import refusal as codes
+from ..refusals.advice import Advice
 from ..refusals.refusal import Refusal
 from ..state.model import Cluster, Member, hex_id
 from ..state.peer_urls import addresses, comparable
@@ -149,8 +150,12 @@ def _ambiguous(message: str) -> Refusal:
     return Refusal(
         codes.AMBIGUOUS_IDENTITY,
         message,
-        "Check the member list (quorum.etcd.etcd_cluster_info), set member_id to the intended member, and omit any "
-        "conflicting name or peer_urls.",
+        Advice(
+            "Check the member list (quorum.etcd.etcd_cluster_info), set member_id to the intended member, and omit "
+            "any conflicting name or peer_urls.",
+            "Check the member list (quorum.etcd.status). To remove one of these members, give its ID "
+            "(quorum.etcd.remove -e etcd_cluster_member=0xID).",
+        ),
     )
 
 

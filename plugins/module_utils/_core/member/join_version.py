@@ -8,6 +8,8 @@
 from __future__ import annotations
 
 from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import advise
 from ..refusals.refusal import Refusal
 from ..state import versions
 from ..state.model import Cluster
@@ -72,6 +74,11 @@ def log_compatible(cluster: Cluster, step: Step, release: str, is_log_clean: boo
         return Refusal(
             codes.RAFT_FILES_UNREAD,
             f"{why}, and it is unknown whether the {minor} members would send it any",
-            f"{next_step} Accept this refusal if the cluster was created with {minor}.",
+            advise(
+                "{} If the cluster was created with {}, use {}.",
+                next_step,
+                minor,
+                terms.accept(codes.RAFT_FILES_UNREAD),
+            ),
         )
     return Refusal(codes.V2_REQUESTS_IN_LOG, f"{why}, which the {minor} members would send it", next_step)

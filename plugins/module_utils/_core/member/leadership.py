@@ -10,6 +10,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import advise
 from ..refusals.refusal import Refusal
 from ..state.model import NOSPACE, Cluster, Member
 from ..state.quorum import READY_LAG, alarms_of, lag_of, most_caught_up, quorum_of, unhealthy_reason
@@ -38,7 +40,7 @@ def plan_follower(cluster: Cluster, goal: Goal, target: Member | None) -> Verdic
         return Refusal(
             codes.LAST_MEMBER,
             f"cannot move leadership away from {target.label}: it is the only voting member",
-            "Add a second voting member first (state: present, then state: promoted).",
+            advise("Add a second voting member first ({}).", terms.ADD_MEMBER),
             before=quorum_of(cluster),
         )
     found = _pick_successor(without_nospace(cluster), target)
@@ -94,7 +96,7 @@ def _check_can_lead(cluster: Cluster, member: Member) -> Refusal | None:
         return Refusal(
             codes.NOT_A_VOTER,
             f"{attempt}: it is a learner, and only one of the {before.voters} voters can lead",
-            "Promote it first (quorum.etcd.etcd_member with state: promoted), or choose a voting member.",
+            advise("Promote it first ({}), or choose a voting member.", terms.promotion(member)),
             before=before,
         )
     why = not_ready_reason(cluster, member)

@@ -10,6 +10,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass, field
 
+from ..refusals.advice import Text
 from ..refusals.refusal import Refusal
 from ..state.model import Member
 from ..state.steps import Step
@@ -55,7 +56,7 @@ class Plan(t.NamedTuple):
 
     steps: tuple[Step, ...] = ()
     target: Member | None = None
-    warnings: tuple[str, ...] = ()
+    warnings: tuple[Text, ...] = ()
 
 
 Verdict = t.Union[Plan, Refusal]

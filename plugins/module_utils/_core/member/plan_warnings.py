@@ -9,6 +9,8 @@ from __future__ import annotations
 
 import typing as t
 
+from ..refusals import terms
+from ..refusals.advice import Advice, Text, advise
 from ..state import versions
 from ..state.model import Cluster, Member
 from ..state.projection import project
@@ -78,21 +80,22 @@ def leadership_warnings(cluster: Cluster, target: Member) -> tuple[str, ...]:
     )
 
 
-def absence_warnings(cluster: Cluster, identity: Identity) -> tuple[str, ...]:
+def absence_warnings(cluster: Cluster, identity: Identity) -> tuple[Text, ...]:
     """Warns when a removal matches no member but may have been meant for one."""
     likely = suggestion(cluster, identity)
     if not likely:
         return unnamed_warnings(cluster, identity)
-    next_step = "Use the exact name, or pass the ID as member_id to quorum.etcd.etcd_member."
-    return (f"No member matches {identity}, so nothing was removed. {likely}{next_step}",)
+    next_step = advise("Use the exact name, or the ID ({}).", Advice("member_id", "etcd_cluster_member=0xID"))
+    return (f"No member matches {identity}, so nothing was removed. {likely}" + next_step,)
 
 
-def unnamed_warnings(cluster: Cluster, identity: Identity) -> tuple[str, ...]:
+def unnamed_warnings(cluster: Cluster, identity: Identity) -> tuple[Text, ...]:
     """An unstarted member has no name, so a lookup by name cannot rule it out."""
     if identity.peer_urls or identity.member_ids:
         return ()
     unnamed = [member for member in cluster.members if not member.is_started]
     return tuple(
-        f"No member is named {identity.name}, but there is an {member.label}; set peer_urls or member_id to select it."
+        f"No member is named {identity.name}, but there is an {member.label}; "
+        + Advice("set peer_urls or member_id to select it.", advise("to remove it, run {}.", terms.removal(member)))
         for member in unnamed
     )

@@ -36,6 +36,7 @@ _QUERY = variables(
     """
     group member_name address peer_port client_port peer_urls client_urls endpoints tls service program_dir config_dir
     data_dir wal_dir backup_host_dir renew_before_days request_timeout host_ca_cert host_client_cert host_client_key
+    validate_certs
     """
 )
 _LEASE = _QUERY + variables("wait_timeout wait_for_run")

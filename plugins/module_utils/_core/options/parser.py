@@ -27,7 +27,7 @@ SECRETS = variables("root_password ca_passphrase")
 _BOOLEANS = """
     tls allow_plaintext remove_unlisted wipe_stale_data compact downgrade_cancel rotate_authorities rotate_ca
     keep_old_authorities keep_old_ca upgrade_take_snapshots hold_packages manage_firewall backup_before_change
-    restore_skip_hash_check recover_database_only backup_rehearse pause_rotation sandbox
+    restore_skip_hash_check recover_database_only backup_rehearse pause_rotation sandbox validate_certs
 """
 _INTEGERS = """
     peer_port client_port defrag_threshold ca_days certificate_days renew_before_days backup_keep backup_keep_days

@@ -137,7 +137,7 @@ def finding_data(finding: Finding) -> Data:
 def refusal_result(refusal: Refusal) -> dict[str, t.Any]:
     """The keys of a failed task."""
     return {
-        "msg": f"Refused ({refusal.code}): {refusal.message}. {refusal.next_step}",
+        "msg": f"Refused ({refusal.code}): {refusal.message}. " + refusal.next_step,
         "refusal": refusal_data(refusal),
     }
 

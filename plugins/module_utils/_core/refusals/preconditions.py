@@ -10,6 +10,7 @@ from __future__ import annotations
 from ..state.model import Cluster, hex_id
 from ..state.quorum import quorum_of
 from . import refusal as codes
+from . import terms
 from .refusal import Refusal
 
 
@@ -58,6 +59,6 @@ def _check_quorum(cluster: Cluster) -> Refusal | None:
         codes.NO_QUORUM,
         f"the cluster has lost quorum: {responding} of {quorum.voters} voters respond, {quorum.size} are needed "
         f"({describe_unhealthy(cluster)})",
-        "Start the stopped members. If they are permanently lost, recover the cluster (quorum.etcd.recover).",
+        terms.RESTORE_QUORUM,
         before=quorum,
     )

@@ -24,10 +24,12 @@ from ..state.quorum import (
     quorum_of,
 )
 from ..state.steps import REMOVE, Step
+from . import terms
+from .advice import Advice, Text, advise, joined
 from .refusal import WOULD_LOSE_QUORUM, Refusal
 
 
-def would_lose_quorum(cluster: Cluster, step: Step, after: Quorum, why: str = "", otherwise: str = "") -> Refusal:
+def would_lose_quorum(cluster: Cluster, step: Step, after: Quorum, why: str = "", otherwise: Text = "") -> Refusal:
     """`otherwise` is the next step to suggest when no unhealthy voting member is the cause."""
     before = quorum_of(cluster)
     unhealthy = unhealthy_voters(cluster)
@@ -47,26 +49,31 @@ def _is_being_removed(step: Step, voter: Member) -> bool:
     return step.action == REMOVE and step.member_id == voter.member_id
 
 
-def _remedies(cluster: Cluster, unhealthy: t.Sequence[tuple[Member, Diagnosis]]) -> str:
+def _remedies(cluster: Cluster, unhealthy: t.Sequence[tuple[Member, Diagnosis]]) -> Text:
     by_kind: dict[str, list[Member]] = {}
     for voter, found in unhealthy:
         by_kind.setdefault(found.kind, []).append(voter)
-    remedies = {**_REMEDIES, UNRESPONSIVE: _UNREACHABLE_REMEDY} if has_unreachable_live_voters(cluster) else _REMEDIES
-    return " ".join(remedies[kind].format(labels(voters)) for kind, voters in by_kind.items())
+    return joined(" ", (_remedy(cluster, kind, voters) for kind, voters in by_kind.items())) if by_kind else ""
 
 
-_REMEDIES: t.Mapping[str, str] = {
-    UNSTARTED: "Start the {}, or remove it.",
-    UNRESPONSIVE: "Remove {} first, or start it again.",
-    FOREIGN: "Remove {} first, or correct the client URLs that it advertises.",
-    NOT_FOLLOWING: "Check the network between {} and the leader.",
-    ALARMED: "Fix the cause of the alarm on {} first, then disarm it (quorum.etcd.etcd_alarm).",
-    LAGGING: "Wait until {} has caught up.",
-}
-_UNREACHABLE_REMEDY = (
-    "Do not remove {}: etcd has quorum, so at least one unreachable member is still voting. Open the client port to "
-    "this host, or run the task on a host that can reach all members."
-)
+def _remedy(cluster: Cluster, kind: str, voters: t.Sequence[Member]) -> Text:
+    names, removal = labels(voters), terms.removal(voters[0])
+    if kind == UNRESPONSIVE and has_unreachable_live_voters(cluster):
+        return advise(
+            "Do not remove {}: etcd has quorum, so at least one unreachable member is still voting. Open the client "
+            "port to {}.",
+            names,
+            Advice("this host, or run the task on a host that can reach all members", "the other members' hosts"),
+        )
+    remedies: dict[str, Text] = {
+        UNSTARTED: advise("Start the {}, or remove it ({}).", names, removal),
+        UNRESPONSIVE: advise("Start {} again ({}), or remove it first ({}).", names, terms.START, removal),
+        FOREIGN: advise("Remove {} first ({}), or correct the client URLs that it advertises.", names, removal),
+        NOT_FOLLOWING: f"Check the network between {names} and the leader.",
+        ALARMED: advise("Fix the cause of the alarm on {} first, then disarm it ({}).", names, terms.DISARM),
+        LAGGING: f"Wait until {names} has caught up.",
+    }
+    return remedies[kind]
 
 
 def unhealthy_voters(cluster: Cluster) -> list[tuple[Member, Diagnosis]]:

@@ -9,6 +9,8 @@ from __future__ import annotations
 
 import typing as t
 
+from .advice import Text
+
 if t.TYPE_CHECKING:
     from ..state.quorum import Quorum
     from .check_table import Finding
@@ -191,7 +193,7 @@ class Refusal(t.NamedTuple):
     """The reason why a change is not made.
 
     message: the attempted change and the cause of the refusal.
-    next_step: how to resolve it, as an imperative.
+    next_step: how to resolve it, as an imperative. An Advice, if modules and playbooks need different words.
     before, after: the current quorum, and the quorum that the change would leave.
     final, passing: override the code's wait policy, for a permanent or a transient cause.
     binding: `accept` cannot override this refusal, even if its code is acceptable.
@@ -200,7 +202,7 @@ class Refusal(t.NamedTuple):
 
     code: str
     message: str
-    next_step: str
+    next_step: Text
     before: Quorum | None = None
     after: Quorum | None = None
     final: bool = False

@@ -14,6 +14,8 @@ from ..state.projection import project
 from ..state.quorum import Quorum, quorum_of
 from ..state.steps import Step
 from . import refusal as codes
+from . import terms
+from .advice import Text, advise
 from .refusal import Refusal
 
 
@@ -75,14 +77,14 @@ def login_unavailable(healths: t.Sequence[EndpointHealth]) -> Refusal:
             codes.CLUSTER_UNSETTLED,
             f"no member issued an authentication token in time, although {quorum.healthy} of {known} members are "
             f"healthy and {quorum.size} are needed ({details})",
-            "Retry. If this persists, the members are overloaded: raise request_timeout.",
+            advise("Retry. If this persists, the members are overloaded: raise {}.", terms.option("request_timeout")),
             before=quorum,
         )
     return Refusal(
         codes.NO_QUORUM,
         f"cannot authenticate without quorum: {len(responding)} of {known} members respond, "
         f"{quorum.size} are needed ({details})",
-        "Start the stopped members. If they are permanently lost, recover the cluster (quorum.etcd.recover).",
+        terms.RESTORE_QUORUM,
         before=quorum,
     )
 
@@ -95,6 +97,6 @@ def _describe_health(health: EndpointHealth) -> str:
     return f"{health.url} responds ({', '.join(part for part in (release, health.trouble, checks) if part)})"
 
 
-def stopped_responding(cluster: Cluster, message: str, next_step: str) -> Refusal:
+def stopped_responding(cluster: Cluster, message: str, next_step: Text) -> Refusal:
     """The cluster responded earlier in this run but no longer does."""
     return Refusal(codes.NO_QUORUM, message, next_step, before=quorum_of(cluster))

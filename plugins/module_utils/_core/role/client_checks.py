@@ -11,6 +11,8 @@ import typing as t
 
 from ..config.client_config import PATRONI
 from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import advise
 from ..refusals.refusal import Refusal
 from ..tls.certificates import TAKING_OVER, TRUSTED
 from .client_use import Found, describe, how_to_restart, outdated, with_old_ca, without_endpoint
@@ -26,7 +28,7 @@ def _has_failed(result: Data) -> bool:
 
 def _lock_out(context: Context, message: str, next_step: str) -> t.Iterator[Refusal]:
     if codes.WOULD_LOCK_OUT_CLIENTS not in context.options["accept"]:
-        advice = f"{next_step} To continue anyway, accept {codes.WOULD_LOCK_OUT_CLIENTS}."
+        advice = advise("{} To continue anyway, use {}.", next_step, terms.accept(codes.WOULD_LOCK_OUT_CLIENTS))
         yield Refusal(codes.WOULD_LOCK_OUT_CLIENTS, message, advice)
 
 

@@ -168,7 +168,7 @@ def client_phase(context: Context) -> str:
     if context.check_mode or not has_clients(context):
         return ""
     states = inspected(context)
-    needs_attention = outdated(context, states) or any(one.get("unreachable") or one.get("due") for _, one in states)
+    needs_attention = outdated(context, states) or any(one.get("unreachable") or one.get("due") for _key, one in states)
     if context.entry_point == "main" and not (context.plan["plan"] or client_updates(context) or needs_attention):
         return ""
     # Running clients need their credentials first. New ones must not write before, or the cluster would count as used.

@@ -10,6 +10,7 @@ from __future__ import annotations
 import typing as t
 
 from ..refusals import refusal as codes
+from ..refusals import terms
 from ..refusals.refusal import Refusal
 from .certificates import keys_to_encrypt
 from .client_checks import unattended_clients
@@ -151,7 +152,7 @@ def _unclaimed_data(context: Context) -> t.Iterator[Refusal]:
             codes.UNCLAIMED_DATA,
             f"a new, empty cluster would be created beside the data of another one: {', '.join(found)}",
             "To keep using that data, start its etcd and run quorum.etcd.adopt, or set etcd_cluster_data_dir to it. "
-            f"To leave it unused, accept {codes.UNCLAIMED_DATA}.",
+            "To leave it unused, use " + terms.accept(codes.UNCLAIMED_DATA) + ".",
         )
 
 

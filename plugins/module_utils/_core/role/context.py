@@ -73,6 +73,12 @@ class Context:
         return {result["host"]["name"]: host for host, result in self.reachable.items()}
 
 
+def is_foreign(options: Data) -> bool:
+    """Whether another tool manages the host's member, which is so until an adoption has finished."""
+    desired = options.get("desired", {})
+    return bool(desired.get("is_foreign") or (desired.get("entry_point") == "adopt" and options["instance"]))
+
+
 def find_named(items: t.Iterable[Data], name: str) -> Data:
     """The first item with this name, or an empty dictionary."""
     return next((item for item in items if item["name"] == name), {})

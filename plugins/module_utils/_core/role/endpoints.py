@@ -75,10 +75,10 @@ def _served(context: Context, urls: t.Iterable[str], is_deployed: bool) -> set[s
             schemes[url.partition("://")[2]] = [one.partition("://")[0] for one in listeners if one.endswith(port)]
     # These two do not inspect the members' settings.
     members = context["status"].get("members", ()) if context.entry_point in ("check", "remove") else ()
-    for scheme, _, address in (url.partition("://") for member in members for url in member["client_urls"]):
+    for scheme, _separator, address in (url.partition("://") for member in members for url in member["client_urls"]):
         schemes.setdefault(address, []).append(scheme)
     parts = [url.partition("://") for url in urls]
-    return {f"{scheme}://{address}" for own, _, address in parts for scheme in schemes.get(address) or [own]}
+    return {f"{scheme}://{address}" for own, _separator, address in parts for scheme in schemes.get(address) or [own]}
 
 
 def served_now(context: Context, urls: t.Iterable[str]) -> set[str]:

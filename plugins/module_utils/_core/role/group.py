@@ -22,6 +22,7 @@ def group(context: Context) -> Data:
         "other_host": next((host for host in context.reachable if host != context.host), ""),
         "unreachable": [host for host in context.group if host not in context.reachable],
         "members": [{"name": host["name"], "peer_urls": host["peer_urls"]} for host in context.hosts],
+        "is_foreign": any(options["desired"]["is_foreign"] for options in context.reachable_options),
         "lacks_binaries": not context.desired["is_foreign"]
         and any(not result["version"] for result in context.reachable.values()),
         "needs_raft_files": _needs_raft_files(context),
@@ -72,6 +73,8 @@ def _connection(context: Context, options: Data) -> Data:
     urls = [url for member in context.hosts + healthy for url in member["client_urls"]]
     result = {"endpoints": unique([*options["endpoints"], *urls]), "request_timeout": options["request_timeout"]}
     result.update({name: path for name, path in options["desired"]["credentials"].items() if path})
+    if not options["validate_certs"]:
+        result["validate_certs"] = False
     password = context["root_password"]
     if password:
         result.pop("root_password_file", None)

@@ -21,6 +21,8 @@ from ..discovery.contents import Loss
 from ..discovery.launch import normal_path
 from ..discovery.units import Directive, assignments_of, directives_of
 from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import advise, joined
 from ..refusals.refusal import Refusal
 from .context import Data
 from .selection import ADOPT, describe, is_unconfigured
@@ -72,7 +74,7 @@ def check_losses(options: Data, unit: str) -> Refusal | None:
     return Refusal(
         codes.WOULD_DROP_SETTINGS,
         f"replacing {describe(options['instance'])} would drop {'; '.join(one.subject for one in losses)}",
-        " ".join([*adopt, *steps, f"To drop all of this, accept {codes.WOULD_DROP_SETTINGS}."]),
+        joined(" ", [*adopt, *steps, advise("To drop all of this, use {}.", terms.accept(codes.WOULD_DROP_SETTINGS))]),
     )
 
 

@@ -22,6 +22,8 @@ from dataclasses import replace
 
 from ..deploy.storage_version import is_storage_downgraded, minor_of, newer_than
 from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import advise
 from ..refusals.preconditions import check_changeable
 from ..refusals.refusal import Refusal
 from ..state import versions
@@ -125,7 +127,7 @@ def _check_all_downgraded(cluster: Cluster, minor: Minor) -> Refusal | None:
     return Refusal(
         codes.CLUSTER_UNSETTLED,
         f"the downgrade to {format_minor(minor)} is not complete: {names} does not run {format_minor(minor)}",
-        f"Downgrade every member (quorum.etcd.downgrade), or {CANCEL_ADVICE}.",
+        advise("Downgrade every member ({}), or {}.", terms.COMPLETE_DOWNGRADE, CANCEL_ADVICE),
         before=quorum_of(cluster),
     )
 
@@ -200,8 +202,8 @@ def outcome_text(cluster: Cluster) -> str:
         return lines
     newest = max(cluster.versions, key=lambda version: versions.parse(version) or (0, 0, 0))
     return (
-        f"{lines}Members run {' and '.join(map(format_minor, minors))}. Run either quorum.etcd.upgrade with "
-        f"etcd_cluster_upgrade_to: {newest}, or quorum.etcd.downgrade.\n"
+        f"{lines}Members run {' and '.join(map(format_minor, minors))}. Run either "
+        f"{terms.playbook('upgrade', upgrade_to=newest)}, or quorum.etcd.downgrade.\n"
     )
 
 

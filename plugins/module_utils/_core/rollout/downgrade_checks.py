@@ -14,6 +14,8 @@ from ..deploy.move import DOWNGRADE
 from ..deploy.storage_version import FIRST_DOWNGRADABLE, is_downgrading_to
 from ..member.checks import no_unstarted_voter
 from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import Text, advise
 from ..refusals.refusal import Check, Refusal
 from ..state import versions
 from ..state.model import Cluster, Member
@@ -22,7 +24,7 @@ from ..state.steps import Step
 from ..state.versions import Minor, Version, format_minor
 from .downgrade_progress import has_downgrade_target
 
-CANCEL_ADVICE = "cancel it (state: cancelled, or quorum.etcd.downgrade with etcd_cluster_downgrade_cancel: true)"
+CANCEL_ADVICE = advise("cancel it ({})", terms.CANCEL_DOWNGRADE)
 
 
 @dataclass(frozen=True)
@@ -80,7 +82,7 @@ class DowngradeChecks:
         return Refusal(
             codes.DOWNGRADE_IN_PROGRESS,
             f"cannot downgrade to {self.release}: a downgrade to {others[0].downgrade_target} is in progress",
-            f"Complete that downgrade (quorum.etcd.downgrade), or {CANCEL_ADVICE}.",
+            advise("Complete that downgrade ({}), or {}.", terms.COMPLETE_DOWNGRADE, CANCEL_ADVICE),
             before=quorum_of(self.cluster),
         )
 
@@ -92,7 +94,8 @@ class DowngradeChecks:
             codes.ANOTHER_LEARNER,
             f"cannot downgrade to {self.release}: {learner.label} is a learner, and etcd completes a downgrade only "
             "when every member, including learners, runs the older version",
-            f"Promote it (state: promoted) or remove it (state: absent) first.{self._cancel_advice()}",
+            advise("Promote it ({}) or remove it ({}) first.", terms.promotion(learner), terms.removal(learner))
+            + self._cancel_advice(),
             before=quorum_of(self.cluster),
         )
 
@@ -110,7 +113,12 @@ class DowngradeChecks:
             codes.CLUSTER_UNSETTLED,
             f"cannot downgrade to {self.release}: {reasons}; {quorum.healthy} of {quorum.voters} voting members are "
             f"healthy, and etcd needs all {quorum.voters} to lower the storage version and complete the downgrade",
-            f"Bring the member back or remove it (state: absent), then run this again.{self._cancel_advice()}",
+            advise(
+                "Bring the member back ({}) or remove it ({}), then run this again.",
+                terms.START,
+                terms.removal(next(member for member, reason in health if reason)),
+            )
+            + self._cancel_advice(),
             before=quorum,
         )
 
@@ -124,9 +132,9 @@ class DowngradeChecks:
             "Check which service listens on the client URLs.",
         )
 
-    def _cancel_advice(self) -> str:
+    def _cancel_advice(self) -> Text:
         return (
-            f" The downgrade is in progress, so you can also {CANCEL_ADVICE}."
+            advise(" The downgrade is in progress, so you can also {}.", CANCEL_ADVICE)
             if has_downgrade_target(self.cluster)
             else ""
         )

@@ -18,6 +18,7 @@ from ..._client.errors import EtcdError
 from ..._core.health.alarms import KIND_OF
 from ..._core.member.plan import Plan, Verdict
 from ..._core.refusals import server
+from ..._core.refusals.advice import Text
 from ..._core.refusals.refusal import Refusal
 from ..._core.state import steps
 from ..._core.state.model import Alarm, Cluster
@@ -51,7 +52,7 @@ class Outcome(t.NamedTuple):
     done: tuple[Step, ...]
     freed: tuple[DefragResult, ...]
     waits: tuple[Wait, ...]
-    warnings: tuple[str, ...]
+    warnings: tuple[Text, ...]
 
 
 def maintain(
@@ -102,7 +103,7 @@ class _Run:
                 self._lock.release(self._pool.voter_of(self._latest))
 
     def _run(self) -> Outcome:
-        before, first, warnings = None, None, dict[str, None]()
+        before, first, warnings = None, None, dict[Text, None]()
         while True:
             cluster = self._latest = self._observe_with_retry()
             before = before or cluster

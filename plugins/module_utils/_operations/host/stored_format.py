@@ -12,6 +12,7 @@ import json
 import os
 import typing as t
 
+from ..._core.refusals.advice import PLAYBOOK, wording
 from ..._core.refusals.refusal import FORMAT_TOO_NEW, RECORD_UNREADABLE, Refusal
 from ..cluster.exceptions import Refused
 
@@ -107,4 +108,4 @@ def field(fields: Fields, name: str, kind: type, nullable: bool = False) -> t.An
 
 def warning_text(refusal: Refusal) -> str:
     """Formats a refusal for a caller that reports it and continues."""
-    return f"{refusal.code}: {refusal.message}. {refusal.next_step}"
+    return f"{refusal.code}: {refusal.message}. {wording(refusal.next_step, PLAYBOOK)}"

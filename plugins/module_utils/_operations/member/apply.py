@@ -21,6 +21,7 @@ from ..._core.member.decision import baseline_peer_url, learner_to_verify, peer_
 from ..._core.member.identity import Identity, find
 from ..._core.member.plan import ABSENT, PRESENT, Goal, Plan
 from ..._core.refusals import refusal as codes
+from ..._core.refusals.advice import Text
 from ..._core.refusals.refusal import Refusal
 from ..._core.refusals.server import stopped_responding
 from ..._core.state import steps
@@ -45,7 +46,7 @@ class Outcome(t.NamedTuple):
     plan: Plan
     done: tuple[Step, ...]
     waits: tuple[Wait, ...]
-    warnings: tuple[str, ...]
+    warnings: tuple[Text, ...]
     target: Member | None
 
 
@@ -69,7 +70,7 @@ class _Progress:
         self.plan: Plan | None = None
         self.latest: Cluster | None = None
         self.done: list[Step] = []
-        self.warnings: dict[str, None] = {}
+        self.warnings: dict[Text, None] = {}
 
     def record_plan(self, cluster: Cluster, found: Plan) -> None:
         if found.steps or not self.done:

@@ -15,6 +15,7 @@ import typing as t
 from ..._client import errors
 from ..._client.errors import EtcdError
 from ..._core.refusals import server
+from ..._core.refusals.advice import Advice
 from ..cluster.exceptions import Refused
 from ..cluster.lock import MembershipLock
 from .request import endpoint_for, request, wait_for_propagation
@@ -29,7 +30,9 @@ if t.TYPE_CHECKING:
 
 # If the lock expires during observation this many times in one run, the cluster is too slow to change safely.
 MAX_LOCK_ACQUISITIONS = 8
-_SLOW_CLUSTER_NEXT_STEP = "Investigate the unresponsive endpoints, then retry with only those that respond."
+_SLOW_CLUSTER_NEXT_STEP = "Investigate the unresponsive members, then retry" + Advice(
+    " with only the endpoints that respond.", "."
+)
 
 
 class Executor:

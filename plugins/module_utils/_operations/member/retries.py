@@ -129,7 +129,7 @@ class Retries:
         message = f"{cause}; the request to {self._in_doubt} got no response and may still be applied"
         if isinstance(cause, EtcdError):
             return EtcdError(cause.code, message, cause.endpoint, cause.server_words, next_step=cause.next_step)
-        return EtcdError(errors.TIMEOUT, message, next_step=f"{cause.refusal.next_step} Then retry.")
+        return EtcdError(errors.TIMEOUT, message, next_step=cause.refusal.next_step + " Then retry.")
 
     def _retry(self, error: EtcdError, step: Step) -> RetryDecision:
         if error.sent:

@@ -11,9 +11,13 @@ import os
 import re
 import typing as t
 
+from ..._core.refusals import terms
+from ..._core.refusals.advice import Text, advise
 from ..._core.refusals.refusal import PATH_UNUSABLE, Refusal
 from ..cluster.exceptions import Refused
 from ..host.data_dir import STAGED_SUFFIX, has_wal, real_directories
+
+_DATA_DIR, _WAL_DIR = terms.option("data_dir"), terms.option("wal_dir")
 
 
 class Layout(t.NamedTuple):
@@ -66,31 +70,38 @@ def nearest_existing(path: str) -> str:
     return path
 
 
-def _path_problems(layout: Layout, snapshot: str) -> t.Iterator[tuple[str, str]]:
+def _path_problems(layout: Layout, snapshot: str) -> t.Iterator[tuple[str, Text]]:
     if os.path.islink(layout.data_dir) and not os.path.exists(layout.data_dir):
         yield f"{layout.data_dir} is a broken symbolic link", "Mount the disk, or create the target of the link."
     if os.path.realpath(snapshot) == layout.database:
         yield f"{snapshot} is the database that the restore replaces", "Copy it elsewhere, and restore the copy."
     if layout.has_separate_wal:
-        own = "Set wal_dir to a directory that holds only the WAL."
+        own = advise("Set {} to a directory that holds only the WAL.", _WAL_DIR)
         if _contains(layout.member, layout.wal):
-            yield f"{layout.wal} is in {layout.member}, which is replaced as a whole", "Use a wal_dir outside it."
+            yield (
+                f"{layout.wal} is in {layout.member}, which is replaced as a whole",
+                advise("Set {} to a directory outside it.", _WAL_DIR),
+            )
         if _contains(layout.wal, layout.member):
             yield f"the WAL directory {layout.wal} contains the data directory", own
         if _has_only_other_files(layout.wal):
             yield f"{layout.wal} contains other files and no WAL", own
 
 
-def _rename_problems(layout: Layout) -> t.Iterator[tuple[str, str]]:
+def _rename_problems(layout: Layout) -> t.Iterator[tuple[str, Text]]:
     for directory in layout.replaced:
         existing = nearest_existing(directory)
         if not os.path.isdir(existing):
-            yield f"{existing} is not a directory", "Correct data_dir or wal_dir."
+            yield f"{existing} is not a directory", advise("Correct {} or {}.", _DATA_DIR, _WAL_DIR)
         for mount in _mount_points():
             if _contains(directory, mount):
                 yield (
                     f"{mount} is a mount point, so {directory} cannot be replaced by renaming it",
-                    "Mount the disk at data_dir, or set wal_dir to a subdirectory of a mount point outside member.",
+                    advise(
+                        "Mount the disk at {}, or set {} to a subdirectory of a mount point outside member.",
+                        _DATA_DIR,
+                        _WAL_DIR,
+                    ),
                 )
 
 

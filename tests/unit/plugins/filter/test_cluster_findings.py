@@ -30,7 +30,7 @@ def test_failures_are_listed_before_warnings():
     )
     assert found["text"] == (
         "FAILURE: The alarm NOSPACE is on.\n"
-        "FAILURE: n4 is in the inventory group but is not a member. Run quorum.etcd.deploy.\n"
+        "FAILURE: n4 is in the inventory group but is not a member. Add it (quorum.etcd.deploy).\n"
         "FAILURE: https://10.0.0.2:2380 refuses it.\n"
         "FAILURE: The certificate server.crt on n1 expires in 3 days.\n"
         "WARNING: m4 is a learner.\n"

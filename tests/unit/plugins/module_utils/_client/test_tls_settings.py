@@ -31,6 +31,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.addresses impo
 from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport_grpc import GrpcTransport
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import MODULE, wording
+
+from tests.next_steps import module_step
 
 IDENTITIES = ("none", "certificate and key", "both in one file", "key alone")
 TABLE = list(itertools.product(("http", "https"), (False, True), IDENTITIES, (True, False)))
@@ -215,7 +218,7 @@ def test_no_trust_store_at_all_is_an_error(files, fakes, monkeypatch):
     with pytest.raises(EtcdError) as caught:
         transport._channel(rpcs.STATUS, 0.0)
     assert caught.value.code == errors.TLS_ERROR
-    assert "ca_cert" in caught.value.next_step
+    assert "ca_cert" in module_step(caught.value)
 
 
 def test_an_ipv6_address_is_in_brackets_for_grpc(fakes):
@@ -274,15 +277,15 @@ EXPLAINED = [
     (
         ssl.SSLError(1, "[SSL: TLSV13_ALERT_CERTIFICATE_REQUIRED] alert"),
         NO_CERTIFICATE,
-        "set client_cert and client_key",
+        "Set client_cert and client_key",
     ),
-    (ssl.SSLEOFError(8, "EOF occurred in violation of protocol"), NO_CERTIFICATE, "set client_cert and client_key"),
+    (ssl.SSLEOFError(8, "EOF occurred in violation of protocol"), NO_CERTIFICATE, "Set client_cert and client_key"),
     (
         ssl.SSLError(1, "[SSL: SSLV3_ALERT_BAD_CERTIFICATE] bad certificate"),
         WITH_CERTIFICATE,
-        "signed by the server's trusted CA",
+        "a CA that the server trusts",
     ),
-    (ConnectionResetError(104, "Connection reset by peer"), WITH_CERTIFICATE, "currently valid"),
+    (ConnectionResetError(104, "Connection reset by peer"), WITH_CERTIFICATE, "a valid certificate"),
 ]
 
 
@@ -290,7 +293,7 @@ EXPLAINED = [
 def test_a_failure_is_explained_with_its_own_words_and_a_next_step(error, connection, next_step):
     why, how = tls.explain(error, connection)
     assert str(error) in why
-    assert next_step in how
+    assert next_step in wording(how, MODULE)
 
 
 @pytest.mark.parametrize("error", [ConnectionResetError(), ssl.SSLEOFError(), ssl.SSLZeroReturnError()], ids=repr)
@@ -322,4 +325,4 @@ def test_a_protobuf_that_was_loaded_too_early_is_told_from_a_missing_etcd3(monke
         GrpcTransport(parse_endpoint("http://h:1"), Connection())
     assert caught.value.code == errors.TRANSPORT_UNAVAILABLE
     assert "Descriptors cannot be created directly." in caught.value.message
-    assert "PROTOCOL_BUFFERS_PYTHON_IMPLEMENTATION" in caught.value.next_step
+    assert "PROTOCOL_BUFFERS_PYTHON_IMPLEMENTATION" in module_step(caught.value)

@@ -12,6 +12,7 @@ from typing import Any
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.decision import plan
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.identity import Identity, parse_member_id
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import ABSENT, PRESENT, PROMOTED, Goal
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import MODULE, wording
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import (
     Alarm,
@@ -213,4 +214,4 @@ def refusal(observed: Cluster, goal: Goal) -> Refusal:
 def warnings(observed: Cluster, goal: Goal) -> tuple[str, ...]:
     found = plan(observed, goal)
     assert not isinstance(found, Refusal), found
-    return found.warnings
+    return tuple(wording(one, MODULE) for one in found.warnings)

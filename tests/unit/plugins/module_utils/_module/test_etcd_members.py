@@ -84,7 +84,7 @@ def test_options_that_cannot_be_are_refused(given, problem):
 def test_an_endpoint_that_cannot_be_one_is_refused_without_repeating_a_password(endpoint, problem):
     with pytest.raises(NoInventory) as refused:
         describe_members(connection_options({"endpoints": [endpoint]}))
-    assert str(refused.value) == f"{problem} Check the endpoints: they must be client URLs of etcd members."
+    assert str(refused.value) == f"{problem} Correct endpoints: they must be client URLs of etcd members."
 
 
 def test_only_what_makes_the_list_or_its_names_doubtful_is_a_warning():

@@ -22,6 +22,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.data_directory import DataDirectory
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Member
 
+from tests.next_steps import playbook_step
+
 from ..clusters import CLUSTER_ID, cluster, dead, healthy, id_of, leaderless, learner
 
 THREE, FOUR, FIVE = (tuple(healthy(f"m{number}").record for number in range(1, size + 1)) for size in (3, 4, 5))
@@ -79,13 +81,13 @@ def test_recoverable_quorum_names_the_members_to_start():
     found = refused([left("m1", running=True), left("m2"), blank("m3")])
     assert found.code == "quorum_can_return"
     assert "2 of 3 voting members" in found.message
-    assert "Start m2" in found.next_step
+    assert "Start m2" in playbook_step(found)
 
 
 def test_refusal_points_to_the_logs_if_all_members_run():
     found = refused([left("m1", running=True), left("m2", running=True)])
     assert found.code == "quorum_can_return"
-    assert "logs" in found.next_step
+    assert "logs" in playbook_step(found)
 
 
 def test_responding_members_count_despite_unreachable_hosts():
@@ -122,24 +124,24 @@ def test_interrupted_recovery_starts_remaining_members():
 def test_first_run_proposes_the_most_up_to_date_host():
     found = refused([left("m1", 100, FIVE), left("m2", 104, FIVE), blank("m3")])
     assert found.code == "recovery_unconfirmed"
-    assert found.next_step.endswith("etcd_cluster_recover_from=m2")
+    assert playbook_step(found).endswith("etcd_cluster_recover_from=m2")
     assert (found.before.voters, found.before.healthy) == (5, 2)
 
 
 def test_user_must_confirm_permanent_loss():
     found = refused([left("m1")])
     assert "no quorum without m2, m3" in found.message
-    assert "Only if m2, m3 will never return" in found.next_step
+    assert "Only if m2, m3 will never return" in playbook_step(found)
 
 
 def test_later_term_outranks_log_length_and_commit_index():
     older = left("m1", 200, FIVE, term=3, commit_index=200)
     newer = left("m2", 150, FIVE, term=4, commit_index=90)
-    assert refused([older, newer]).next_step.endswith("=m2")
+    assert playbook_step(refused([older, newer])).endswith("=m2")
 
 
 def test_learner_can_be_the_survivor():
-    assert refused([left("m1", 100, WITH_LEARNER), left("m4", 101, WITH_LEARNER)]).next_step.endswith("=m4")
+    assert playbook_step(refused([left("m1", 100, WITH_LEARNER), left("m4", 101, WITH_LEARNER)])).endswith("=m4")
 
 
 def test_confirmed_recovery_proceeds():
@@ -163,22 +165,22 @@ def test_equally_recent_survivor_needs_no_confirmation():
 
 def test_damaged_host_cannot_be_the_survivor():
     hosts = [left("m1", 200, FIVE, damaged=("its database is half there",)), left("m2", 100, FIVE)]
-    assert refused(hosts).next_step.endswith("=m2")
+    assert playbook_step(refused(hosts)).endswith("=m2")
     found = refused(hosts, "m1")
     assert found.code == "no_survivor"
-    assert found.next_step == "Choose one of these hosts: m2."
+    assert playbook_step(found) == "Choose one of these hosts: m2."
 
 
 def test_restore_is_suggested_without_any_data():
     found = refused([blank("m1"), blank("m2")])
     assert found.code == "no_survivor"
-    assert "quorum.etcd.restore" in found.next_step
+    assert "quorum.etcd.restore" in playbook_step(found)
 
 
 def test_a_removed_member_is_no_survivor_unless_it_is_named():
     hosts = [left("m1", 100), left("m9", 90)]
     assert verdict(hosts) == "recovery_unconfirmed"
-    assert "m9" not in refused(hosts).next_step
+    assert "m9" not in playbook_step(refused(hosts))
     assert verdict(hosts, "m9", ("survivor_behind",)) == "recover m9"
 
 
@@ -290,8 +292,8 @@ def test_the_database_alone_needs_the_name_and_the_consent(consent):
     hosts = [without_log("m1", storage_version="3.6.0", database_term=3), blank("m2")]
     found = recover(None, hosts, consent)
     assert found.code == "data_damaged"
-    assert found.next_step.endswith("recover_from=m1 -e etcd_cluster_recover_database_only=true")
-    assert "revision 90" in found.next_step
+    assert playbook_step(found).endswith("recover_from=m1 -e etcd_cluster_recover_database_only=true")
+    assert "revision 90" in playbook_step(found)
     assert "revision 90" in words(hosts)
     allowed = recover(None, hosts, Consent("m1", database_only=True))
     assert (allowed.action, allowed.survivor.has_database_only) == ("recover", True)
@@ -302,9 +304,9 @@ def test_the_consent_does_not_discard_an_intact_log():
 
 
 def test_a_database_is_compared_with_the_intact_logs():
-    assert refused([without_log("m1"), left("m2")]).next_step.endswith("=m2")
+    assert playbook_step(refused([without_log("m1"), left("m2")])).endswith("=m2")
     behind = [without_log("m1", 99), left("m2")]
-    assert refused(behind, "m1").next_step.endswith("=m2")
+    assert playbook_step(refused(behind, "m1")).endswith("=m2")
     assert recover(None, behind, Consent("m1", database_only=True)).code == "survivor_behind"
     ahead = [without_log("m1", 101), left("m2")]
     assert verdict(ahead, "m2") == "survivor_behind"
@@ -315,7 +317,7 @@ def test_a_database_is_compared_with_the_intact_logs():
 def test_a_quorum_of_intact_logs_is_started_instead(database_only):
     hosts = [without_log("m1", 101), left("m2"), left("m3")]
     found = recover(None, hosts, Consent("m1", database_only=database_only))
-    assert (found.code, "m1" in found.next_step) == ("quorum_can_return", False)
+    assert (found.code, "m1" in playbook_step(found)) == ("quorum_can_return", False)
 
 
 def test_an_interrupted_recovery_continues_from_the_database():
@@ -327,7 +329,7 @@ def test_an_interrupted_recovery_continues_from_the_database():
 @pytest.mark.parametrize("readable", [True, False])
 def test_only_a_readable_database_is_offered(readable):
     host = without_log("m1", database_readable=readable)
-    assert ("database_only" in unusable_directory("/data", host.directory).next_step) == readable
+    assert ("database_only" in playbook_step(unusable_directory("/data", host.directory))) == readable
     assert verdict([host], "m1") == ("data_damaged" if readable else "no_survivor")
 
 

@@ -30,6 +30,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts impo
     PriorConfig,
 )
 
+from tests.next_steps import playbook_step
 from tests.unit.plugins.module_utils._core.clusters import CLUSTER_ID, cluster, dead, healthy, id_of, url, voters
 
 RESTORED = 0xAB
@@ -98,8 +99,8 @@ def test_replacing_a_cluster_requires_its_name(observed, hosts, says):
     found = refusal(observed, *hosts)
     assert found.code == "would_replace_data"
     assert says in found.message
-    assert "etcd_cluster_forget=orders." in found.next_step
-    assert "orders, not order" in refusal(observed, *hosts, consents=replace(NONE, forget="order")).next_step
+    assert "etcd_cluster_forget=orders." in playbook_step(found)
+    assert "orders, not order" in playbook_step(refusal(observed, *hosts, consents=replace(NONE, forget="order")))
     assert verdict(observed, *hosts, consents=NAMED) == ALL
 
 
@@ -128,7 +129,7 @@ def test_member_that_lost_data_after_the_restore_is_not_restored_again():
     """It would lose acknowledged writes, and could elect a leader that lacks them."""
     found = refusal(None, restored("m1"), restored("m2"), fresh("m3"), consents=NAMED)
     assert (found.code, "m3 has none of its data" in found.message) == ("data_lost", True)
-    assert "etcd_cluster_member=m3" in found.next_step
+    assert "etcd_cluster_member=m3" in playbook_step(found)
     assert "m2, m3 have none of its data" in refusal(None, restored("m1"), fresh("m2"), fresh("m3")).message
 
 

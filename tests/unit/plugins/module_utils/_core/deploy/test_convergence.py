@@ -8,6 +8,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.convergence import DesiredMember, moves
 
+from tests.next_steps import playbook_step
 from tests.unit.plugins.module_utils._core.clusters import (
     alarmed,
     cluster,
@@ -207,7 +208,7 @@ def test_empty_host_cannot_take_the_name_of_a_running_member():
     for remove_unlisted in (True, False):
         attempt, refusal = blocked(cluster(*voters(3)), desired, remove_unlisted)
         assert (attempt, refusal.code) == ("update_peer_urls m3", "ambiguous_identity")
-        assert "etcd_cluster_member=m3" in refusal.next_step
+        assert "etcd_cluster_member=m3" in playbook_step(refusal)
 
 
 def test_member_with_relocated_data_is_started_and_updated():
@@ -338,7 +339,7 @@ def test_duplicate_names_are_replaced_by_one_member():
 def test_refusal_matches_etcd_member():
     move, why = blocked(cluster(healthy("m1"), healthy("m2"), alarmed("m3")), want("m1", "m2", "m3", "m4"))
     assert (move, why.code) == ("add_learner m4", "would_lose_quorum")
-    assert "the alarm on m3" in why.next_step
+    assert "the alarm on m3" in playbook_step(why)
 
 
 def test_transient_refusal_is_marked():

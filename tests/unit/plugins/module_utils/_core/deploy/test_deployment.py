@@ -28,6 +28,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts impo
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Cluster
 
+from tests.next_steps import playbook_step
 from tests.unit.plugins.module_utils._core.clusters import (
     CLUSTER_ID,
     cluster,
@@ -184,7 +185,7 @@ def test_other_members_start_before_a_damaged_disk_is_checked(observed, consents
 def test_damaged_disk_is_kept_while_no_member_responds():
     found = refusal(None, running("m1"), running("m2"), ODD)
     assert found.code == "stale_data"
-    assert found.next_step.startswith("Keep the directory.")
+    assert playbook_step(found).startswith("Keep the directory.")
 
 
 # m1 was cut off while m5 was replaced by another m5, so it still lists the first.
@@ -206,8 +207,8 @@ def test_no_member_is_considered_removed_without_quorum(consents):
 def test_addresses_are_not_blamed_when_too_much_data_is_lost():
     by_name = running("m1", peer_urls=("http://m1.example:2380",))
     lost = cluster(leaderless("m1"), dead("m2"), dead("m3"))
-    assert "quorum.etcd.recover" in refusal(lost, by_name, fresh("m4")).next_step
-    assert "old addresses" not in refusal(lost, by_name, fresh("m4")).next_step
+    assert "quorum.etcd.recover" in playbook_step(refusal(lost, by_name, fresh("m4")))
+    assert "old addresses" not in playbook_step(refusal(lost, by_name, fresh("m4")))
 
 
 def test_a_member_at_etcd_s_default_address_moves_before_others_join():
@@ -251,7 +252,7 @@ def test_refusal_explains_changed_addresses():
     moved = [running(name, peer_urls=(url(f"m2{number}"),)) for number, name in enumerate(("m1", "m2", "m3"))]
     found = refusal(cluster(*map(leaderless, ("m1", "m2", "m3"))), *moved)
     assert found.code == "no_quorum"
-    assert found.next_step.startswith(f"The members expect m1 at {url('m1')}, but it is at {url('m20')}.")
+    assert playbook_step(found).startswith(f"The members expect m1 at {url('m1')}, but it is at {url('m20')}.")
 
 
 def test_a_copied_disk_is_refused():
@@ -557,7 +558,7 @@ def test_dual_scheme_requires_a_supporting_version(release, accept, outcome):
     if isinstance(found, Refusal):
         assert found.code == outcome
         assert "on etcd " + release + " a member that serves http and https" in found.message
-        assert found.next_step == "Upgrade to 3.5.8 or newer first (quorum.etcd.upgrade)."
+        assert playbook_step(found).startswith("Upgrade to 3.5.8 or newer first (quorum.etcd.upgrade ")
     else:
         assert [f"{move.action} {move.name}" for move in found.moves] == [outcome]
         assert ["Accepted version_bug" in warning for warning in found.warnings[:1]] == [True] * len(accept)

@@ -22,6 +22,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts impo
     PriorConfig,
 )
 
+from tests.next_steps import playbook_step
 from tests.unit.plugins.module_utils._core.clusters import CLUSTER_ID, cluster, dead, id_of, url, voters
 
 PLACE, ELSEWHERE = "/var/lib/etcd", "/srv/etcd"
@@ -58,7 +59,7 @@ def verdict(observed, *hosts: Host, consents: Overrides = NONE) -> str:
 def test_duplicate_member_names_are_refused():
     found = refusal(None, fresh("n1"), fresh("n2"), replace(fresh("n3"), name="n1"))
     assert (found.code, found.message) == ("ambiguous_identity", "two hosts have the member name n1")
-    assert "etcd_cluster_member_name" in found.next_step
+    assert "etcd_cluster_member_name" in playbook_step(found)
 
 
 def test_two_hosts_at_one_address_are_refused():
@@ -66,7 +67,7 @@ def test_two_hosts_at_one_address_are_refused():
     found = refusal(None, fresh("n1"), replace(fresh("n2"), peer_urls=fresh("n1").peer_urls))
     assert found.code == "peer_url_in_use"
     assert "n1 and n2 both have the peer address" in found.message
-    assert "etcd_cluster_address" in found.next_step
+    assert "etcd_cluster_address" in playbook_step(found)
 
 
 def refusal(observed, *hosts: Host, consents: Overrides = NONE) -> Refusal:
@@ -91,7 +92,7 @@ def test_hosts_that_were_members_are_not_bootstrapped_without_their_disks(state,
     assert found.code == "data_lost"
     assert found.message.startswith(", ".join(emptied_ones))
     assert PLACE in found.message
-    assert "etcd_cluster_forget=orders" in found.next_step
+    assert "etcd_cluster_forget=orders" in playbook_step(found)
 
 
 def test_refusal_names_a_separate_wal_directory():
@@ -115,8 +116,8 @@ def test_existing_cas_prevent_bootstrap():
     found = refusal(None, *hosts, consents=known)
     assert found.code == "data_lost"
     assert "/home/ops/etcd-ca/orders" in found.message
-    assert "etcd_cluster_forget=orders" in found.next_step
-    assert "a unique etcd_cluster_name" in found.next_step
+    assert "etcd_cluster_forget=orders" in playbook_step(found)
+    assert "a unique etcd_cluster_name" in playbook_step(found)
     assert verdict(None, *hosts, consents=replace(known, forget="orders")) == BOOTSTRAP
     begun = fresh("m2", past=PriorConfig(is_unfinished=True))
     assert verdict(None, hosts[0], begun, hosts[2], consents=known) == BOOTSTRAP
@@ -132,7 +133,7 @@ def test_accepting_data_lost_does_not_allow_bootstrap():
 def test_member_without_its_disk_is_not_rebuilt_by_default(observed):
     found = refusal(observed, member("m1"), member("m2"), emptied("m3"))
     assert found.code == "data_lost"
-    assert "quorum.etcd.replace with etcd_cluster_member=m3" in found.next_step
+    assert "quorum.etcd.replace -e etcd_cluster_member=m3" in playbook_step(found)
 
 
 def test_a_member_without_its_disk_is_rebuilt_on_request():
@@ -185,9 +186,9 @@ def test_missing_wal_advises_mounting_and_never_wiping(observed, past):
         found = refusal(observed, *hosts, consents=consents)
         assert found.code == "data_lost"
         assert f"m3 has incomplete data: {hosts[2].data_dir.reason}" in found.message
-        assert found.next_step.startswith("Mount the disk")
-        assert "wip" not in found.next_step
-        assert "delete" not in found.next_step
+        assert playbook_step(found).startswith("Mount the disk")
+        assert "wip" not in playbook_step(found)
+        assert "delete" not in playbook_step(found)
 
 
 def test_empty_and_incomplete_directories_are_reported_together():
@@ -244,8 +245,8 @@ def test_new_host_has_not_lost_its_wal(unfinished):
 def test_changed_data_directory_is_refused(observed, past, words):
     found = refusal(observed, member("m1"), member("m2"), fresh("m3", past=past))
     assert found.code == "data_dir_changed"
-    assert f"m3 {words} the data directory {ELSEWHERE}, but etcd_cluster_data_dir is {PLACE}" in found.message
-    assert f"Set etcd_cluster_data_dir to {ELSEWHERE}" in found.next_step
+    assert f"m3 {words} the data directory {ELSEWHERE}, but the desired one is {PLACE}" in found.message
+    assert f"Set etcd_cluster_data_dir to {ELSEWHERE}" in playbook_step(found)
 
 
 def test_typo_in_a_first_deployment_can_be_corrected():
@@ -287,12 +288,12 @@ def test_changed_wal_directory_is_refused_without_advising_deletion(observed, st
     )
     found = refusal(observed, member("m1"), member("m2"), changed, consents=replace(NONE, wipe_stale_data=True))
     assert found.code == "wal_dir_changed"
-    assert f"m3 {words} the WAL directory {OTHER_LOG}, but etcd_cluster_wal_dir resolves to {LOG}" in (found.message)
-    assert "no data is missing" in found.next_step
-    assert "quorum.etcd.replace with etcd_cluster_member=m3" in found.next_step
-    assert f"stop etcd on the host, move {OTHER_LOG} to {LOG}, and run quorum.etcd.deploy" in found.next_step
-    assert "wip" not in found.next_step
-    assert "delete" not in found.next_step
+    assert f"m3 {words} the WAL directory {OTHER_LOG}, but the desired one is {LOG}" in (found.message)
+    assert "no data is missing" in playbook_step(found)
+    assert "quorum.etcd.replace -e etcd_cluster_member=m3" in playbook_step(found)
+    assert f"stop etcd on the host, move {OTHER_LOG} to {LOG}, and run quorum.etcd.deploy" in playbook_step(found)
+    assert "wip" not in playbook_step(found)
+    assert "delete" not in playbook_step(found)
 
 
 def test_changed_wal_directory_is_refused_while_its_disk_is_missing():

@@ -23,6 +23,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.run_lease
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
 
+from tests.next_steps import playbook_step
+
 ALICE = Holder(
     run_id="alice",
     host="ci-7",
@@ -85,8 +87,8 @@ def test_refusal_names_the_lease_holder(found, wanted, now, dead_run, way_out):
     assert isinstance(refused, Refusal)
     assert refused.code == "run_in_progress"
     assert str(found.holder) in refused.message
-    assert "etcd_cluster_wait_for_run" in refused.next_step
-    assert way_out in refused.next_step
+    assert "etcd_cluster_wait_for_run" in playbook_step(refused)
+    assert way_out in playbook_step(refused)
 
 
 def test_a_run_is_named_by_host_user_playbook_play_process_and_time():
@@ -122,7 +124,7 @@ def test_run_stops_after_losing_its_lease(found, now):
     assert isinstance(refused, Refusal)
     assert refused.code == "lease_lost"
     assert str(ALICE) in refused.message
-    assert "stopped before its next change" in refused.next_step
+    assert "stopped before its next change" in playbook_step(refused)
 
 
 @pytest.mark.parametrize(

@@ -15,6 +15,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts import DATA, DataDir, Host, Overrides
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Cluster
 
+from tests.next_steps import playbook_step
 from tests.unit.plugins.module_utils._core.clusters import CLUSTER_ID, cluster, downgrading, id_of, url, voters
 
 
@@ -42,7 +43,7 @@ def started(observed: Cluster, release: str) -> str:
 
 def outcome(found: Deployment | Refusal) -> str:
     if isinstance(found, Refusal):
-        return f"{found.code}: {found.message}. {found.next_step}"
+        return f"{found.code}: {found.message}. {playbook_step(found)}"
     return ", ".join(f"{move.action} {move.name}" for move in found.moves)
 
 
@@ -54,7 +55,7 @@ def test_restart_with_a_binary_older_than_the_data_is_refused():
     assert restarted(ALL_3_7, "3.6.16+vendor") == (
         "version_unsupported: cannot restart m3: its binary is etcd 3.6.16+vendor, but the cluster's data requires "
         "etcd 3.7. Reinstall etcd 3.7 on m3, or downgrade the "
-        "cluster first (quorum.etcd.downgrade with etcd_cluster_downgrade_to: 3.6.16)."
+        "cluster first (quorum.etcd.downgrade -e etcd_cluster_downgrade_to=3.6.16)."
     )
 
 
@@ -82,7 +83,7 @@ def test_older_binary_is_refused_until_storage_is_downgraded():
 def test_older_binary_is_refused_right_after_an_upgrade():
     found = restarted(on_data_of("3.6.0", "3.7.3", "3.7.3", "3.7.3"), "3.6.16")
     assert "requires etcd 3.7. " in found
-    assert "etcd_cluster_downgrade_to: 3.6.16" in found
+    assert "etcd_cluster_downgrade_to=3.6.16" in found
 
 
 def test_older_binary_is_accepted_on_downgraded_storage():
@@ -183,7 +184,7 @@ def test_stopped_cluster_cannot_skip_a_minor_version():
     found = deploy(None, hosts, Overrides())
     assert isinstance(found, Refusal)
     assert found.message.startswith("cannot start m2: its binary is etcd 3.6.16, but the cluster version is 3.4")
-    assert found.next_step.startswith("Reinstall etcd 3.4 on m2")
+    assert playbook_step(found).startswith("Reinstall etcd 3.4 on m2")
 
 
 @pytest.mark.parametrize(("release", "starts"), [("3.5.34", True), ("3.6.16", True), ("3.7.3", False)])

@@ -71,7 +71,7 @@ def test_unknown_concern_is_a_failure():
         (HealthInputs(unreachable=("n3",)), "The host n3 cannot be reached."),
         (
             HealthInputs(differences=(("add_learner", "n4"), ("start", "n4"))),
-            "n4 is in the inventory group but is not a member. Run quorum.etcd.deploy.",
+            "n4 is in the inventory group but is not a member. Add it (quorum.etcd.deploy).",
         ),
         (
             HealthInputs(differences=(("update_peer_urls", "n2"),)),

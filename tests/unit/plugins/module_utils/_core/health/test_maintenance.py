@@ -31,6 +31,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.steps impo
     Step,
 )
 
+from tests.next_steps import module_step
+
 from ..clusters import alarmed, cluster, dead, healthy, id_of, lagging, learner, refusal, unstarted, verdict, voters
 
 ALWAYS = Threshold(0, 0)
@@ -233,9 +235,9 @@ def test_unknown_quota_can_be_accepted():
 def test_space_refusal_has_a_next_step():
     full = refused(plan_disarming(sized(FULL, m2=(200, 180)), DisarmOptions()))
     assert "m2 has 200 bytes, 180 in use, 100% of a quota of 200" in full.message
-    assert "compact: true" in full.next_step
+    assert "compact: true" in module_step(full)
     of_learner = sized(cluster(alarmed("m1"), learner("m2")), m2=(200, 20))
-    assert "m2 is a learner" in refused(plan_disarming(of_learner, DisarmOptions(True))).next_step
+    assert "m2 is a learner" in module_step(refused(plan_disarming(of_learner, DisarmOptions(True))))
 
 
 def test_alarms_as_text():
@@ -282,4 +284,4 @@ def test_corrupt_with_matching_hashes_can_be_accepted():
 
 
 def test_refusal_names_the_corrupt_member():
-    assert "Remove m3" in refused(plan_disarming(sized(CORRUPT), DisarmOptions(), hashes(7, 7, 8))).next_step
+    assert "Remove m3" in module_step(refused(plan_disarming(sized(CORRUPT), DisarmOptions(), hashes(7, 7, 8))))

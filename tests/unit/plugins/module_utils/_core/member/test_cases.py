@@ -17,6 +17,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Alarm, Probe
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.quorum import Quorum
 
+from tests.next_steps import module_step
 from tests.unit.plugins.module_utils._core.clusters import (
     absent,
     alarmed,
@@ -56,7 +57,7 @@ def test_single_member_cluster_grows_through_a_learner():
 def test_adding_a_second_voter_directly_needs_accept():
     one = cluster(healthy("m1"))
     assert verdict(one, present("m2", [url(2)], learner=False)) == "would_lose_quorum"
-    assert "learner: true" in refusal(one, present("m2", [url(2)], learner=False)).next_step
+    assert "learner: true" in module_step(refusal(one, present("m2", [url(2)], learner=False)))
     assert verdict(one, present("m2", [url(2)], learner=False, accept=("would_lose_quorum",))) == "add_voter m2"
 
 
@@ -67,7 +68,7 @@ def test_add_to_three_healthy_voters():
 def test_add_with_one_of_three_down_names_the_dead_member():
     found = refusal(cluster(*voters(3, 1)), JOIN_M4)
     assert found.code == "would_lose_quorum"
-    assert "Remove m3 first" in found.next_step
+    assert f"0x{id_of('m3'):x}" in module_step(found)
     assert "m3 refuses connections" in found.message
     assert (found.before, found.after) == (Quorum(3, 2), Quorum(4, 2))
 
@@ -78,7 +79,7 @@ def test_add_with_one_of_four_down_depends_on_the_version(version, fixed):
     assert found.code == "remove_unhealthy_first"
     assert version in found.message
     assert "m4" in found.message
-    assert fixed in found.next_step
+    assert fixed in module_step(found)
     assert verdict(cluster(*voters(4, 1), version=fixed), present("m5", [url(5)])) == "add_learner m5"
 
 
@@ -89,7 +90,7 @@ def test_quorum_loss_refuses_every_goal_and_suggests_recovery(goal):
     found = refusal(cluster(healthy("m1"), dead("m2")), goal)
     assert found.code == "no_quorum"
     assert "1 of 2 voters respond, 2 are needed" in found.message
-    assert "recover" in found.next_step
+    assert "recover" in module_step(found)
     assert found.patience == ELECTION
 
 
@@ -97,7 +98,7 @@ def test_leaderless_majority_is_distinguished_from_quorum_loss():
     found = refusal(cluster(leaderless("m1"), leaderless("m2"), dead("m3")), JOIN_M4)
     assert found.code == "no_quorum"
     assert "2 of 3 voters respond" in found.message
-    assert "--force-new-cluster" not in found.next_step
+    assert "--force-new-cluster" not in module_step(found)
 
 
 def test_existing_member_is_unchanged():
@@ -184,7 +185,7 @@ def test_promoting_a_voter_or_an_unknown_member():
     assert verdict(cluster(*voters(3, 1)), promoted("m3")) == "nothing to do"
     found = refusal(cluster(*voters(3)), promoted("m9"))
     assert found.code == "member_not_found"
-    assert "m1" in found.next_step
+    assert "m1" in module_step(found)
 
 
 def test_a_voter_that_never_started_is_not_promoted_yet():
@@ -269,7 +270,7 @@ def test_only_the_dead_member_of_three_can_be_removed():
     assert verdict(cluster(*voters(3, 1)), absent("m3")) == "remove m3"
     found = refusal(cluster(*voters(3, 1)), absent("m2"))
     assert found.code == "would_lose_quorum"
-    assert "m3" in found.next_step
+    assert "m3" in module_step(found)
 
 
 def test_refusal_advises_against_removing_unreachable_live_voters():
@@ -277,19 +278,19 @@ def test_refusal_advises_against_removing_unreachable_live_voters():
     observed = cluster(healthy("m1"), dead("m2"), dead("m3"), has_quorum=True, leader_id=id_of("m2"))
     found = refusal(observed, JOIN_M4)
     assert found.code == "would_lose_quorum"
-    assert found.next_step.startswith("Do not remove m2 and m3: ")
+    assert module_step(found).startswith("Do not remove m2 and m3: ")
 
 
 @pytest.mark.parametrize("second", [alarmed("m2"), lagging("m2")])
 def test_refusal_advises_removing_the_dead_voter_despite_other_problems(second):
-    assert "Remove m3 first" in refusal(cluster(healthy("m1"), second, dead("m3")), JOIN_M4).next_step
+    assert f"0x{id_of('m3'):x}" in module_step(refusal(cluster(healthy("m1"), second, dead("m3")), JOIN_M4))
 
 
 def test_next_step_omits_the_removal_target():
     found = refusal(cluster(alarmed("m1", "CORRUPT"), dead("m2"), alarmed("m3", "CORRUPT")), absent("m2"))
     assert found.code == "would_lose_quorum"
-    assert found.next_step.startswith("Fix the cause of the alarm on m1 and m3 first")
-    assert "m2" not in found.next_step
+    assert module_step(found).startswith("Fix the cause of the alarm on m1 and m3 first")
+    assert "m2" not in module_step(found)
 
 
 @pytest.mark.parametrize(("of_another", "expected"), [("", "peer_url_unreachable"), ("so", "update_peer_urls m2")])
@@ -305,7 +306,7 @@ LOCAL = "http://localhost:2380"
 def test_loopback_url_is_refused_in_a_multi_host_cluster():
     found = refusal(cluster(*voters(3)), present("m4", [LOCAL]))
     assert found.code == "peer_url_unreachable"
-    assert found.next_step.startswith("Use peer_urls that m")
+    assert module_step(found).startswith("Use peer_urls that m")
     assert verdict(cluster(*voters(3), probes=reached(LOCAL)), present("m2", [LOCAL])) == "peer_url_unreachable"
     assert verdict(cluster(*voters(3)), present("m4", [LOCAL], accept=("peer_url_unreachable",))) == "add_learner m4"
 
@@ -317,7 +318,7 @@ def test_loopback_member_needs_a_routable_url_before_another_joins(local):
     alone = replace(alone, members=(replace(only, peer_urls=(local,)),), probes=reached(url(1)))
     found = refusal(alone, present("m2", [url(2)]))
     assert local in found.message
-    assert found.next_step.startswith("Change the peer URLs of m1 first")
+    assert module_step(found).startswith("Give m1 routable peer URLs first")
     assert verdict(alone, present("m1", [url(1)])) == "update_peer_urls m1"
     assert verdict(alone, present("m2", ["http://127.0.0.1:2381"])) == "add_learner m2"
 
@@ -460,8 +461,8 @@ def test_replaced_host_is_not_treated_as_a_url_update():
     """The new host has not joined and is not listening, so an update would leave an unreachable voting member."""
     found = refusal(cluster(*voters(3, 1), probes=unreached(url(9))), present("m3", [url(9)]))
     assert found.code == "peer_url_unreachable"
-    assert "remove the old member" in found.next_step
-    assert f"{id_of('m3'):x}" in found.next_step
+    assert "remove the old member" in module_step(found)
+    assert f"{id_of('m3'):x}" in module_step(found)
 
 
 def test_dead_voter_listening_at_a_new_address_is_updated():
@@ -541,7 +542,7 @@ def test_learner_update_is_refused_on_affected_versions():
         cluster(*voters(3), learner("m4"), version="3.5.30", probes=reached(url(44))), present("m4", [url(44)])
     )
     assert found.code == "version_bug"
-    assert "3.5.31 and 3.6.12" in found.next_step
+    assert "3.5.31 and 3.6.12" in module_step(found)
 
 
 def test_pending_join_blocks_an_update():
@@ -556,7 +557,9 @@ def test_pending_join_blocks_an_update():
 def test_single_alarmed_voter_is_advised_to_disarm(kind):
     found = refusal(cluster(alarmed("m1", kind)), present("m2", [url(2)]))
     assert found.code == "would_lose_quorum"
-    assert found.next_step == "Fix the cause of the alarm on m1 first, then disarm it (quorum.etcd.etcd_alarm)."
+    assert (
+        module_step(found) == "Fix the cause of the alarm on m1 first, then disarm it (etcd_alarm with state: absent)."
+    )
     assert found.patience == FINAL
 
 
@@ -571,7 +574,7 @@ def test_corrupt_alarm_blocks_removing_dead_members():
     observed = cluster(healthy("m1"), alarmed("m2", "CORRUPT"), dead("m3"))
     found = refusal(observed, absent("m3"))
     assert found.code == "would_lose_quorum"
-    assert "alarm on m2" in found.next_step
+    assert "alarm on m2" in module_step(found)
     assert verdict(observed, absent("m3", accept=("would_lose_quorum",))) == "remove m3"
 
 
@@ -579,7 +582,7 @@ def test_corrupt_alarm_blocks_adding():
     observed = cluster(*voters(4), alarmed("m5", "CORRUPT"))
     found = refusal(observed, present("m6", [url(6)]))
     assert found.code == "remove_unhealthy_first"
-    assert "Remove m5" in found.next_step
+    assert "etcd_alarm" in module_step(found)
     assert verdict(observed, present("m6", [url(6)], accept=("remove_unhealthy_first",))) == "add_learner m6"
     assert verdict(observed, absent("m5")) == "remove m5"
     assert verdict(cluster(*voters(4), alarmed("m5", "NOSPACE")), present("m6", [url(6)])) == "add_learner m6"
@@ -595,7 +598,7 @@ def test_a_voter_that_lags_counts_as_down_and_is_waited_for():
     assert found.code == "would_lose_quorum"
     assert found.patience == WAIT
     assert "m3 is 6000 raft entries behind" in found.message
-    assert found.next_step == "Wait until m3 has caught up."
+    assert module_step(found) == "Wait until m3 has caught up."
 
 
 def test_lag_is_awaited_only_if_catching_up_is_enough():

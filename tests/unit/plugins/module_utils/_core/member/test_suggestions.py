@@ -20,6 +20,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan impo
     Goal,
 )
 
+from tests.next_steps import module_step
+
 from ..clusters import absent, cluster, healthy, identity, refusal, unstarted_learner, url, verdict, warnings
 
 ID = 0x8E9E05C52164694D
@@ -81,9 +83,9 @@ def test_unstarted_member_is_suggested_by_address():
 @pytest.mark.parametrize("state", [PRESENT, PROMOTED, STOPPABLE, RUNNING, LEADER, FOLLOWER])
 def test_refusal_suggests_the_member(state):
     found = refusal(CLUSTER, Goal(state, identity("ETCD2")))
-    assert (found.code, suggested(found.next_step)) == ("member_not_found", ["etcd2"])
+    assert (found.code, suggested(module_step(found))) == ("member_not_found", ["etcd2"])
 
 
 def test_defragmentation_suggests_the_member():
     found = plan_defragmentation(CLUSTER, ["etcd1", f"{ID:x}"], Threshold())
-    assert (found.code, suggested(found.next_step)) == ("member_not_found", ["etcd2"])
+    assert (found.code, suggested(module_step(found))) == ("member_not_found", ["etcd2"])

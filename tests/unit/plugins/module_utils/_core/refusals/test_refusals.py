@@ -27,6 +27,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.quorum import Quorum
 
+from tests.next_steps import module_step
 from tests.unit.plugins.module_utils._core.clusters import (
     absent,
     cluster,
@@ -151,9 +152,9 @@ def test_refusal_has_a_message_and_a_next_step(code):
     found = refusal(*PRODUCED[code])
     assert found.code == code
     assert len(found.message) > 20
-    assert len(found.next_step) > 20
-    assert found.next_step.endswith((".", ")."))
-    assert "  " not in found.message + found.next_step
+    assert len(module_step(found)) > 20
+    assert module_step(found).endswith((".", ")."))
+    assert "  " not in found.message + module_step(found)
 
 
 @pytest.mark.parametrize(

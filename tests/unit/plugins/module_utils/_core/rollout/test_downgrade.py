@@ -34,6 +34,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts impo
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts import Host as FoundHost
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Cluster
 
+from tests.next_steps import playbook_step
 from tests.unit.plugins.module_utils._core.clusters import (
     Host,
     alarmed,
@@ -187,14 +188,14 @@ def test_failed_member_is_reported_with_counts_and_retried():
     assert refusal.patience == WAIT
     assert "m3 refuses connections; 2 of 3 voting members are healthy, and etcd needs all 3" in refusal.message
     assert refusal.before is not None
-    assert "cancel" not in refusal.next_step
+    assert "cancel" not in playbook_step(refusal)
 
 
 def test_failed_member_during_a_downgrade_suggests_cancelling():
     observed = running({"m1": "3.7.3", "m2": "3.7.3"}, *voters(3, dead_ones=1), target="3.6.0")
     refusal = check_preconditions(observed, V36)
     assert refusal is not None
-    assert "etcd_cluster_downgrade_cancel" in refusal.next_step
+    assert "etcd_cluster_downgrade_cancel" in playbook_step(refusal)
 
 
 def test_plan_text():
@@ -318,7 +319,7 @@ def test_check_mode_projection():
 def test_mixed_versions_suggest_next_steps():
     half_way = rules.outcome_text(of("3.7.3/3.6", "3.6.16"))
     assert "Members run 3.6 and 3.7." in half_way
-    assert "etcd_cluster_upgrade_to: 3.7.3" in half_way
+    assert "etcd_cluster_upgrade_to=3.7.3" in half_way
     assert rules.outcome_text(of("3.7.3", "3.7.3")) == diff_text(of("3.7.3", "3.7.3"))
 
 

@@ -27,6 +27,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.quorum imp
 from hypothesis import event, given, settings
 from hypothesis import strategies as st
 
+from tests.next_steps import playbook_step
 from tests.unit.plugins.module_utils._core.anything import clusters
 from tests.unit.plugins.module_utils._core.clusters import (
     CLUSTER_ID,
@@ -199,7 +200,7 @@ def test_unsupported_or_unsafe_target_is_refused(observed, release, code, words)
     ],
 )
 def test_refusal_names_the_upgrade_path(observed, release, next_step):
-    assert refusal(observed, release).next_step == next_step
+    assert playbook_step(refusal(observed, release)) == next_step
 
 
 @pytest.mark.parametrize(
@@ -310,7 +311,7 @@ def test_entries_that_3_7_cannot_read_are_refused_with_their_index():
     found = refusal(SIX, "3.7.3", files(OF_3_5, RaftFiles(snapshot_index=13), OF_3_5))
     assert (found.code, found.patience) == ("v2_requests_in_log", FINAL)
     assert "m1 (entry 8, snapshot none), m3 (entry 8, snapshot none)" in found.message
-    assert "etcd_cluster_upgrade_take_snapshots" in found.next_step
+    assert "etcd_cluster_upgrade_take_snapshots" in playbook_step(found)
 
 
 def test_snapshots_precede_all_upgrades_with_the_leader_last():
@@ -362,7 +363,7 @@ JUST_CHANGED = RaftFiles(last_change_index=3, last_index=11)
 def test_membership_changes_without_a_later_write_are_not_replayed_by_3_5():
     quiet = of("3.4.23", "3.4.23", "3.4.23")
     refused = refusal(quiet, "3.5.34", files(*[JUST_CHANGED] * 3))
-    assert (refused.code, "write any key" in refused.next_step) == ("members_not_stored", True)
+    assert (refused.code, "write any key" in playbook_step(refused)) == ("members_not_stored", True)
     found = upgrade(quiet, files(*[JUST_CHANGED] * 3), "3.5.34", takes_snapshots=True)
     assert isinstance(found, Deployment)
     assert [move.action for move in found.moves] == ["take_snapshot"] * 3 + ["upgrade"] * 3
@@ -379,7 +380,7 @@ def test_member_marked_as_removed_blocks_3_6():
     marking = RaftFiles(removed=(id_of("m2"), id_of("m9")))
     refused = refusal(FIVE, "3.6.16", files(marking, RaftFiles(), RaftFiles()))
     assert refused.code == "member_marked_removed"
-    assert "Replace m2 first" in refused.next_step
+    assert "Replace m2 first" in playbook_step(refused)
     only_former = RaftFiles(removed=(id_of("m9"),))
     assert isinstance(upgrade(FIVE, files(*[only_former] * 3), "3.6.16"), Deployment)
 

@@ -10,6 +10,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.server 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import EndpointHealth
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.quorum import Quorum
 
+from tests.next_steps import module_step
+
 GONE = EndpointHealth("http://n1:2379", silence="asking the status of http://n1:2379: Connection refused")
 LEADERLESS = EndpointHealth("http://n2:2379", "3.7.3", "3.7.0", "3.7.0", "RAFT NO LEADER", ("non_learner",), 5)
 UNKNOWN = EndpointHealth("http://n3:2379")
@@ -39,7 +41,7 @@ def test_healthy_majority_without_a_token_is_not_quorum_loss():
     refused = login_unavailable((GONE, *healthy))
     assert refused.code == "cluster_unsettled"
     assert "though 2 of 3 members are healthy and 2 are needed" in refused.message
-    assert "recover" not in refused.next_step
+    assert "recover" not in module_step(refused)
 
 
 def test_health_data():

@@ -1,0 +1,107 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The options and commands that advice refers to, as each context calls them."""
+
+from __future__ import annotations
+
+import shlex
+import typing as t
+
+from .advice import Advice, Text, advise
+
+if t.TYPE_CHECKING:
+    from ..state.model import Member
+
+_PREFIX = "etcd_cluster_"
+
+# The role variables that are not named after the module option.
+VARIABLES = {
+    "password": "root_password",
+    "name": "member_name",
+    "cluster_name": "name",
+    "max_size": "restore_max_size",
+    "skip_hash_check": "restore_skip_hash_check",
+    "survivor": "recover_from",
+    "database_only": "recover_database_only",
+    "take_snapshots": "upgrade_take_snapshots",
+}
+# On another tool's cluster, the TLS files are those on the hosts.
+FOREIGN_VARIABLES = {name: f"host_{name}" for name in ("ca_cert", "client_cert", "client_key")}
+
+
+def option(name: str) -> Advice:
+    """A module option, or the role variable that sets it."""
+    variable = VARIABLES.get(name, name)
+    return Advice(name, _PREFIX + variable, _PREFIX + FOREIGN_VARIABLES.get(name, variable))
+
+
+def setting(name: str, value: str) -> Advice:
+    """An option with its value, as it is written in a task or on the command line."""
+    return Advice(f"{name}: {value}", advise("-e {}={}", option(name), shlex.quote(value)))
+
+
+def accept(code: str) -> Advice:
+    return Advice(f"accept: [{code}]", setting("accept", code))
+
+
+def playbook(name: str, **variables: str) -> str:
+    """The arguments of ansible-playbook, apart from the inventory."""
+    values = (f"-e {_PREFIX}{variable}={shlex.quote(value)}" for variable, value in variables.items())
+    return " ".join((f"quorum.etcd.{name}", *values))
+
+
+def managed(command: Text) -> Advice:
+    """A command that changes what another tool would manage."""
+    return Advice(command, foreign="with the tool that manages the cluster")
+
+
+def removal(member: Member) -> Advice:
+    """An unstarted member has no name."""
+    number = f"0x{member.member_id:x}"
+    return Advice(
+        f'etcd_member with state: absent, member_id: "{number}"', playbook("remove", member=member.name or number)
+    )
+
+
+def promotion(member: Member) -> Advice:
+    return Advice(
+        "etcd_member with state: promoted",
+        f"{playbook('deploy')}, with its host in the group",
+        f"etcdctl member promote {member.member_id:x}",
+    )
+
+
+def rebuild(name: str) -> str:
+    return playbook("replace", member=name)
+
+
+def upgrade(version: str = "VERSION") -> Advice:
+    return managed(playbook("upgrade", upgrade_to=version))
+
+
+START = Advice("systemctl start", playbook("deploy"), playbook("restart"))
+ADD_MEMBER = managed(
+    Advice("etcd_member with state: present, then state: promoted", f"a new host in the group, {playbook('deploy')}")
+)
+DISARM = Advice("etcd_alarm with state: absent", playbook("maintain"))
+CANCEL_DOWNGRADE = Advice(
+    "etcd_downgrade with state: cancelled", playbook("downgrade", downgrade_cancel="true"), "etcdctl downgrade cancel"
+)
+COMPLETE_DOWNGRADE = managed(playbook("downgrade", downgrade_to="VERSION"))
+RESTORE_QUORUM = advise(
+    "Start the stopped members ({}). If they are permanently lost, recover the cluster ({}).",
+    START,
+    playbook("recover"),
+)
+LOG_IN = Advice(
+    "Set username and password to those of a user with the root role.",
+    advise("Set {} to the password of etcd's user root.", option("password")),
+)
+USE_HTTPS = Advice(
+    "Use https://.",
+    "Set etcd_cluster_tls to true, and use https:// in etcd_cluster_endpoints and the URLs.",
+    "Use https:// in etcd_cluster_endpoints and etcd_cluster_client_urls, or unset them.",
+)

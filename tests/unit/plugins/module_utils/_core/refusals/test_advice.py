@@ -1,0 +1,190 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Advice has one wording for each context, and names only what exists in that context."""
+
+from __future__ import annotations
+
+import ast
+import re
+from pathlib import Path
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options.parser import SECRETS, TYPES
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import advice, terms
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import Advice, advise, joined, worded
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.context import is_foreign
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.selection import OPERATIONS
+
+ROOT = Path(__file__).resolve().parents[6]
+SOURCE = ROOT / "plugins" / "module_utils"
+PLAYBOOKS = {path.stem for path in (ROOT / "playbooks").glob("*.yml")}
+DOCUMENTATION = "".join(
+    path.read_text() for kind in ("modules", "doc_fragments") for path in (ROOT / "plugins" / kind).glob("*.py")
+)
+OPTIONS = set(re.findall(r"(?m)^  (\w+):$", DOCUMENTATION))
+
+# Code that only the role runs, on the clusters that it manages.
+ROLE_ONLY = re.compile(
+    r"_core/(role|options|config|discovery|service|tls)/|_operations/(service|tls|clients)/|/member_\w+\.py"
+    r"|client_files|image_binary|scheduled_backups"
+)
+# Code that validates a module's options, or that the role never reaches.
+MODULE_ONLY = re.compile(
+    r"_core/access/|_module/(?!results)|_client/(addresses|grpc_tls|transport_grpc|gateway_errors)|lease_renewal"
+)
+# Planners of operations that another tool's cluster refuses at once.
+MANAGED_ONLY = re.compile(r"_core/rollout/(upgrade|downgrade|rolling)|upgrade_checks")
+
+ROLE_VARIABLE = re.compile(r"\betcd_cluster_(?!info\b|plan\b)\w+")
+MODULE_OPTION = re.compile(
+    r"\bstate: |\baccept: |(?<![\w-])(request_timeout|wait_timeout|ca_cert|client_cert|client_key|validate_certs"
+    r"|peer_urls|member_id|username|data_dir|wal_dir|max_size|skip_hash_check|database_only)\b|\b(force|learner): "
+)
+MANAGING_PLAYBOOK = re.compile(rf"quorum\.etcd\.({'|'.join(sorted(PLAYBOOKS - {*OPERATIONS, 'replace'}))})\b")
+
+
+def called(node):
+    return getattr(node.func, "attr", getattr(node.func, "id", "")) if isinstance(node, ast.Call) else ""
+
+
+def texts(node, contexts=advice.CONTEXTS):
+    """Each sentence or command in the code, with the contexts in which it is shown."""
+    if isinstance(node, ast.Expr) and isinstance(node.value, ast.Constant):
+        return
+    if called(node) == "Advice":
+        given = {**dict(zip(advice.CONTEXTS, node.args)), **{one.arg: one.value for one in node.keywords}}
+        source = None
+        for context in advice.CONTEXTS:
+            source = given.get(context, source)
+            yield from texts(source, [context] if context in contexts else [])
+    elif called(node) == "managed":
+        yield from texts(node.args[0], [one for one in contexts if one != advice.FOREIGN])
+    elif called(node) == "playbook" and isinstance(node.args[0], ast.Constant):
+        yield f"quorum.etcd.{node.args[0].value}", contexts
+    elif isinstance(node, ast.Constant):
+        yield from [(node.value, contexts)] if isinstance(node.value, str) and " " in node.value else ()
+    elif isinstance(node, ast.Name) and node.id.startswith("_") and node.id in node.constants:
+        yield from texts(node.constants[node.id], contexts)
+    elif not (isinstance(node, ast.Assign) and node.value in node.constants.values()):
+        for child in ast.iter_child_nodes(node):
+            yield from texts(child, contexts)
+
+
+def parse(path):
+    """A private constant counts where it is used."""
+    tree = ast.parse(path.read_text())
+    assignments = (one for one in tree.body if isinstance(one, ast.Assign) and isinstance(one.targets[0], ast.Name))
+    constants = {one.targets[0].id: one.value for one in assignments if one.targets[0].id.startswith("_")}
+    for node in ast.walk(tree):
+        node.constants = constants
+    return tree
+
+
+TREES = {str(path.relative_to(SOURCE)): parse(path) for path in sorted(SOURCE.rglob("*.py"))}
+CALLS = [node for tree in TREES.values() for node in ast.walk(tree) if called(node)]
+
+
+TEXTS = [(name, *one) for name, tree in TREES.items() for one in texts(tree)]
+
+
+def found(pattern, context, *exempt):
+    return sorted(
+        {
+            f"{name}: {text}"
+            for name, text, contexts in TEXTS
+            if context in contexts and pattern.search(text) and not any(one.search(name) for one in exempt)
+        }
+    )
+
+
+def test_modules_name_no_role_variable():
+    assert found(ROLE_VARIABLE, advice.MODULE, ROLE_ONLY) == []
+
+
+@pytest.mark.parametrize("context", [advice.PLAYBOOK, advice.FOREIGN])
+def test_playbooks_name_no_module_option(context):
+    assert found(MODULE_OPTION, context, ROLE_ONLY, MODULE_ONLY) == []
+
+
+def test_foreign_clusters_get_no_playbook_that_refuses_them():
+    assert found(MANAGING_PLAYBOOK, advice.FOREIGN, ROLE_ONLY, MODULE_ONLY, MANAGED_ONLY) == []
+
+
+def test_the_scan_sees_the_wording_of_each_context():
+    assert found(ROLE_VARIABLE, advice.PLAYBOOK, ROLE_ONLY)
+    assert found(MODULE_OPTION, advice.MODULE, ROLE_ONLY, MODULE_ONLY)
+    assert found(MANAGING_PLAYBOOK, advice.PLAYBOOK, ROLE_ONLY, MODULE_ONLY, MANAGED_ONLY)
+
+
+def literal_calls(*names):
+    return [one for one in CALLS if called(one) in names and one.args and isinstance(one.args[0], ast.Constant)]
+
+
+def test_options_in_advice_exist_for_modules_and_for_the_role():
+    names = {call.args[0].value for call in literal_calls("option", "setting") if "terms." in ast.unparse(call)}
+    assert len(names) > 10
+    assert names <= OPTIONS
+    wordings = [terms.option(name).wordings for name in names]
+    assert {one[context] for one in wordings for context in (advice.PLAYBOOK, advice.FOREIGN)} <= {*TYPES, *SECRETS}
+
+
+def test_playbooks_and_variables_in_advice_exist():
+    calls = literal_calls("playbook")
+    everywhere = [text for _name, text, _contexts in TEXTS]
+    named = {name for text in everywhere for name in re.findall(r"quorum\.etcd\.(?!etcd_)(\w+)", text)}
+    variables = {f"etcd_cluster_{one.arg}" for call in calls for one in call.keywords}
+    variables |= {name for text in everywhere for name in ROLE_VARIABLE.findall(text) if "__" not in name}
+    assert named <= PLAYBOOKS
+    assert variables <= {*TYPES, *SECRETS}
+
+
+def test_templates_are_literal():
+    """A member name or a path may contain braces."""
+    templates = [call.args[0] for call in CALLS if called(call) == "advise"]
+    assert [ast.unparse(one) for one in templates if not isinstance(one, (ast.Constant, ast.Name))] == []
+
+
+def test_missing_wording_is_that_of_the_previous_context():
+    assert Advice("m") == Advice("m", "m", "m")
+    assert Advice("m", "p") == Advice("m", "p", "p")
+    assert Advice("m", foreign="") == Advice("m", "m", "")
+    assert len({Advice("m"), Advice("m", "m"), Advice("m", "p"), "m"}) == 3
+
+
+def test_combined_text_keeps_every_wording():
+    one = Advice("m", "p", "")
+    assert "<" + one + ">" == Advice("<m>", "<p>", "<>")
+    assert advise("{} {}", "{x}", one) == Advice("{x} m", "{x} p", "{x} ")
+    assert joined(", ", ["a", one]) == Advice("a, m", "a, p", "a")
+
+
+def test_formatting_does_not_drop_a_wording_silently():
+    with pytest.raises(TypeError):
+        "{}".format(Advice("m", "p"))
+
+
+def test_result_is_worded_at_any_depth():
+    plain = {"members": ({"name": "n1"},)}
+    result = worded({"plain": plain, "warnings": ("w", Advice("m", "p")), "error": {"step": Advice("m")}}, "playbook")
+    assert result == {"plain": plain, "warnings": ["w", "p"], "error": {"step": "m"}}
+    assert result["plain"] is plain
+    assert worded(["a"], "module") == ["a"]
+
+
+def test_values_in_commands_are_quoted():
+    assert terms.rebuild("a;b") == "quorum.etcd.replace -e etcd_cluster_member='a;b'"
+
+
+@pytest.mark.parametrize(
+    ("options", "expected"),
+    [
+        ({}, False),
+        ({"desired": {"entry_point": "restart", "is_foreign": True}, "instance": {"running": True}}, True),
+        ({"desired": {"entry_point": "adopt", "is_foreign": False}, "instance": {"running": True}}, True),
+        ({"desired": {"entry_point": "adopt", "is_foreign": False}, "instance": {}}, False),
+        ({"desired": {"entry_point": "main", "is_foreign": False}, "instance": {"running": True}}, False),
+    ],
+)
+def test_cluster_is_foreign_until_it_is_adopted(options, expected):
+    assert is_foreign(options) is expected
