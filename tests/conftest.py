@@ -16,6 +16,7 @@ import pytest
 MARKS = (
     "differs(DIFFERENCE, ...): what etcd answers depends on its release; rows of tests.integration.differences",
     "expensive: an integration test that needs tens of seconds of CPU time; only `make test-all` runs it",
+    "follows(CODE, ..., foreign=False): causes these refusals or errors, does what they say, and succeeds",
     "several_releases: starts etcd releases that its marks and parameters do not name",
     "slow: takes seconds, for etcd's health interval, a time-out or a program; `make quick` leaves it out",
 )

@@ -1,10 +1,13 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The next step of a refusal or an error, in each context."""
+"""The next step of a refusal or an error, in each context, and the options and arguments that it names."""
 
 from __future__ import annotations
 
+import re
+
+import yaml
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import advice
 
 
@@ -18,3 +21,25 @@ def playbook_step(failure):
 
 def foreign_step(failure):
     return advice.wording(failure.next_step, advice.FOREIGN)
+
+
+def step_of(result):
+    """The next step in the result of a failed task."""
+    return (result.get("refusal") or result["error"])["next_step"]
+
+
+def options_in(step, start=""):
+    """The first options that a module's next step sets; with `start`, the first that begin so."""
+    pair = r"""\w+: (?:\[\w+\]|"\w+"|[\w-]+)"""
+    found = re.search(rf"(?={start})({pair}(?:, {pair})*)", step)
+    assert found, step
+    return yaml.safe_load(f"{{{found[1]}}}")
+
+
+def arguments_in(step, playbook=None):
+    """The arguments that a playbook's next step gives for `playbook`, or else for the same playbook."""
+    variable = r"-e etcd_cluster_\w+=[\w./-]*\w"
+    start = rf"quorum\.etcd\.{playbook}\b" if playbook else rf"(?<!\w ){variable}|(?:use|with) {variable}"
+    found = re.search(rf"(?:{start})(?: {variable})*", step)
+    assert found, step
+    return [word for one in re.findall(variable, found[0]) for word in one.split()]

@@ -819,6 +819,8 @@ argument_specs:
       etcd_cluster_member: &member
         description:
           - Name of the member.
+          - C(remove) also takes the ID of a member that has no name, such as V(0x8e9e05c52164694d). It then changes
+            no host.
         type: str
         required: true
 

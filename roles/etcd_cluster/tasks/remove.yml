@@ -39,7 +39,8 @@
 
     - name: Remove the member {{ etcd_cluster__options.member }}
       quorum.etcd.etcd_member:
-        name: "{{ etcd_cluster__options.member }}"
+        name: "{{ lookup('quorum.etcd.role_value', 'leaving_member').name or omit }}"
+        member_id: "{{ lookup('quorum.etcd.role_value', 'leaving_member').id or omit }}"
         state: absent
         accept: "{{ etcd_cluster__options.accept }}"
         wait_timeout: "{{ etcd_cluster__options.wait_timeout }}"

@@ -10,6 +10,7 @@ from __future__ import annotations
 import typing as t
 
 from ..refusals import terms
+from ..refusals.advice import PLAYBOOK, wording
 from ..refusals.refusal import FORMAT_TOO_NEW, RECORD_UNREADABLE
 from ..state.sizes import size_text
 
@@ -56,7 +57,8 @@ def _other_problems(one: HostBackups) -> t.Iterator[str]:
     if one.offsite_error:
         yield f"The last off-site copy from {one.host} failed: {one.offsite_error}"
     for member in one.damaged_members:
-        yield f"The last backup on {one.host} found the database of {member} damaged. Run {terms.rebuild(member)}."
+        command = wording(terms.rebuild(member), PLAYBOOK)
+        yield f"The last backup on {one.host} found the database of {member} damaged. Run {command}."
 
 
 def _problem(one: HostBackups) -> str:

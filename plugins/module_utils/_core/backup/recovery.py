@@ -210,7 +210,7 @@ def _no_survivor(survivor: str, with_data: t.Sequence[SurvivingData]) -> Refusal
         f"{subject} reachable host in the group with readable member data",
         f"Choose one of these hosts: {', '.join(host.name for host in with_data)}."
         if with_data
-        else f"Restore a snapshot ({terms.playbook('restore', restore_from='FILE')}).",
+        else advise("Restore a snapshot ({}).", terms.playbook("restore", restore_from="FILE")),
     )
 
 

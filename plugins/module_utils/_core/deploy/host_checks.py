@@ -127,8 +127,13 @@ def _wal_dir_changed(hosts: t.Sequence[Host]) -> Refusal | None:
 
 def _relocation_advice(host: Host, source: str, target: str) -> Advice:
     return Advice(
-        f" To move it, change one host at a time, and rebuild that member ({terms.rebuild(host.name)}). "
-        f"Alternatively, stop etcd on the host, move {source} to {target}, and run quorum.etcd.deploy.",
+        advise(
+            " To move it, change one host at a time, and rebuild that member ({}). Alternatively, stop etcd on "
+            "the host, move {} to {}, and run quorum.etcd.deploy.",
+            terms.rebuild(host.name),
+            source,
+            target,
+        ),
         foreign="",
     )
 
@@ -221,7 +226,7 @@ def _data_loss_advice(lost: t.Sequence[Host], is_bootstrap: bool, consents: Over
     mismatch = f", not {consents.forget}" if consents.forget else ""
     empty = advise(" For a new, empty cluster, use {}{}.", terms.setting("forget", consents.cluster_name), mismatch)
     restore = terms.playbook("restore", restore_from="FILE")
-    return f"If the cluster is permanently lost, restore a backup ({restore})." + Advice(empty, foreign="")
+    return advise("If the cluster is permanently lost, restore a backup ({}).", restore) + Advice(empty, foreign="")
 
 
 def stale_data(message: str, name: str = "") -> Refusal:

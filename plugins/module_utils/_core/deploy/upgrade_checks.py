@@ -258,7 +258,7 @@ def check_removed_marks(request: UpgradeRequest, members: t.Sequence[Member]) ->
     return request.refused(
         codes.MEMBER_MARKED_REMOVED,
         f"it would reject {names}, which a database marks as removed",
-        f"Replace {names} first, one at a time ({terms.rebuild(marked[0].name)}), to assign new member IDs.",
+        advise("Replace {} first, one at a time ({}), to assign new member IDs.", names, terms.rebuild(marked[0].name)),
     )
 
 

@@ -106,7 +106,7 @@ def _check_corruption(cluster: Cluster, hashes: t.Sequence[Hash]) -> Refusal | N
             names,
             joined("; ", map(terms.removal, wrong)),
             terms.accept(codes.CORRUPTION_PASSED),
-            terms.rebuild(wrong[0].name),
+            Advice("etcd_member with state: present", terms.rebuild(wrong[0].name)),
         ),
         before=quorum_of(cluster),
     )

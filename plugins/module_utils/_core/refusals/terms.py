@@ -47,10 +47,10 @@ def accept(code: str) -> Advice:
     return Advice(f"accept: [{code}]", setting("accept", code))
 
 
-def playbook(name: str, **variables: str) -> str:
-    """The arguments of ansible-playbook, apart from the inventory."""
+def playbook(name: str, **variables: str) -> Advice:
+    """The arguments of ansible-playbook, apart from the inventory. A module names only the playbook."""
     values = (f"-e {_PREFIX}{variable}={shlex.quote(value)}" for variable, value in variables.items())
-    return " ".join((f"quorum.etcd.{name}", *values))
+    return Advice(f"quorum.etcd.{name}", " ".join((f"quorum.etcd.{name}", *values)))
 
 
 def managed(command: Text) -> Advice:
@@ -69,13 +69,14 @@ def removal(member: Member) -> Advice:
 def promotion(member: Member) -> Advice:
     return Advice(
         "etcd_member with state: promoted",
-        f"{playbook('deploy')}, with its host in the group",
+        "quorum.etcd.deploy, with its host in the group",
         f"etcdctl member promote {member.member_id:x}",
     )
 
 
-def rebuild(name: str) -> str:
-    return playbook("replace", member=name)
+def rebuild(name: str) -> Advice:
+    by_module = "etcd_member with state: absent, then a join with an empty data directory"
+    return Advice(by_module, playbook("replace", member=name))
 
 
 def upgrade(version: str = "VERSION") -> Advice:
@@ -84,7 +85,7 @@ def upgrade(version: str = "VERSION") -> Advice:
 
 START = Advice("systemctl start", playbook("deploy"), playbook("restart"))
 ADD_MEMBER = managed(
-    Advice("etcd_member with state: present, then state: promoted", f"a new host in the group, {playbook('deploy')}")
+    Advice("etcd_member with state: present, then state: promoted", "quorum.etcd.deploy, with a new host in the group")
 )
 DISARM = Advice("etcd_alarm with state: absent", playbook("maintain"))
 CANCEL_DOWNGRADE = Advice(

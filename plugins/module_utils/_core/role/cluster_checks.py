@@ -204,7 +204,7 @@ def removed_member(context: Context) -> t.Iterator[str]:
             yield (
                 f"The cluster has no member {name}, but the host of that name belongs to the member "
                 f"{member['name'] or 'without a name'} ({member['id']}). Nothing was stopped. Correct "
-                "etcd_cluster_member_name, or remove the member by its ID with quorum.etcd.etcd_member."
+                f"etcd_cluster_member_name, or remove the member by its ID (-e etcd_cluster_member=0x{member['id']})."
             )
 
 

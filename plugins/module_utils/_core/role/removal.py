@@ -10,6 +10,7 @@ A member that is removed while it runs fails the requests that it is serving. On
 
 from __future__ import annotations
 
+import re
 import typing as t
 
 from .context import Context, Data, find_named
@@ -25,10 +26,13 @@ def can_stop_first(context: Context, members: t.Sequence[Data], leaving: Data) -
 
 
 def leaving_member(context: Context) -> Data:
-    """The member that `remove` is about to remove."""
-    members = context["status"].get("members", ())
-    member = find_named(members, context.options["member"])
+    """The member that `remove` is about to remove. An ID selects one that has no name, or shares it with others."""
+    given, members = context.options["member"], context["status"].get("members", ())
+    member = find_named(members, given)
+    is_id = not member and bool(re.fullmatch("0x[0-9a-fA-F]{1,16}", given))
     return {
+        "name": "" if is_id else given,
+        "id": given if is_id else "",
         "is_healthy": member.get("healthy", False),
         "stops_first": can_stop_first(context, members, member),
     }

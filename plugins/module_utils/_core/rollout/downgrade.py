@@ -202,8 +202,8 @@ def outcome_text(cluster: Cluster) -> str:
         return lines
     newest = max(cluster.versions, key=lambda version: versions.parse(version) or (0, 0, 0))
     return (
-        f"{lines}Members run {' and '.join(map(format_minor, minors))}. Run either "
-        f"{terms.playbook('upgrade', upgrade_to=newest)}, or quorum.etcd.downgrade.\n"
+        f"{lines}Members run {' and '.join(map(format_minor, minors))}. Either upgrade them all to {newest} "
+        "(quorum.etcd.upgrade), or downgrade them all (quorum.etcd.downgrade).\n"
     )
 
 

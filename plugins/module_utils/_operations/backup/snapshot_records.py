@@ -29,7 +29,7 @@ _TIME = "%Y-%m-%dT%H:%M:%SZ"
 _FORMAT = StoredFormat(
     "backup record",
     version=1,
-    if_newer="Upgrade the collection. This release can restore the snapshot, but does not replace or prune it.",
+    if_newer="Upgrade the collection, or use another path. This release restores the snapshot, but does not prune it.",
     if_unreadable=(
         "The snapshot can be restored without it, but is not pruned. Repair the record, or delete both files when you "
         "no longer need the snapshot."

@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts impo
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Cluster
 
-from tests.next_steps import module_step
+from tests.next_steps import playbook_step
 from tests.unit.plugins.module_utils._core.clusters import (
     CLUSTER_ID,
     cluster,
@@ -224,7 +224,7 @@ def test_restart_with_a_newer_minor_binary_suggests_the_upgrade():
     assert found.code == "version_unsupported"
     assert found.message.index("3.6.16") < found.message.index("3.7.3+vendor")
     # The variable takes the version without a vendor suffix.
-    assert "quorum.etcd.upgrade -e etcd_cluster_upgrade_to=3.7.3)" in module_step(found)
+    assert "quorum.etcd.upgrade -e etcd_cluster_upgrade_to=3.7.3)" in playbook_step(found)
 
 
 @pytest.mark.parametrize("release", ["3.6.16", "3.6.12", ""])

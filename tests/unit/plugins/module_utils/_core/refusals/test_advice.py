@@ -173,7 +173,7 @@ def test_result_is_worded_at_any_depth():
 
 
 def test_values_in_commands_are_quoted():
-    assert terms.rebuild("a;b") == "quorum.etcd.replace -e etcd_cluster_member='a;b'"
+    assert terms.rebuild("a;b").wordings["playbook"] == "quorum.etcd.replace -e etcd_cluster_member='a;b'"
 
 
 @pytest.mark.parametrize(

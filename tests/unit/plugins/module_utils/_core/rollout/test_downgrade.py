@@ -319,7 +319,7 @@ def test_check_mode_projection():
 def test_mixed_versions_suggest_next_steps():
     half_way = rules.outcome_text(of("3.7.3/3.6", "3.6.16"))
     assert "Members run 3.6 and 3.7." in half_way
-    assert "etcd_cluster_upgrade_to=3.7.3" in half_way
+    assert "upgrade them all to 3.7.3" in half_way
     assert rules.outcome_text(of("3.7.3", "3.7.3")) == diff_text(of("3.7.3", "3.7.3"))
 
 

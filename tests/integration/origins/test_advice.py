@@ -1,0 +1,225 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Each test causes a playbook's refusal or error, runs the command that it names, and ends with a healthy cluster.
+
+The tests share one of Debian's clusters, once as a foreign cluster and once after the role has adopted it.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from contextlib import closing
+
+import pytest
+
+from etcd_testbed import waiting
+from tests.ansible_playbook import PlaybookRun, TaskEnded
+from tests.integration.changes.deployment import codes
+from tests.integration.origins import day_two
+from tests.integration.origins.cluster import origin
+from tests.next_steps import arguments_in, step_of
+
+pytestmark = pytest.mark.expensive
+
+MODULE_WORDS = re.compile(r"state: |accept: |\b(username|ca_cert|wait_timeout|member_id|etcd_member)\b")
+LEASE = "/run/quorum-etcd/etcd.lease"
+MEMBER = "/var/lib/etcd/default/member"
+QUICK = {"wait_timeout": 3}
+
+
+@pytest.fixture(scope="module", params=["foreign", "managed"])
+def shared(request, tmp_path_factory):
+    with origin("debian", tmp_path_factory.mktemp("advice")) as cluster:
+        cluster.is_foreign = request.param == "foreign"
+        cluster.set_group(*cluster.names, etcd_cluster_backup_before_change=False)
+        if not cluster.is_foreign:
+            day_two.succeeds(cluster, "adopt")
+        yield cluster
+
+
+@pytest.fixture
+def cluster(shared):
+    shared.put("kept", "yes")
+    yield shared
+    day_two.reconnect(shared)
+    assert (sorted(shared.members()), shared.get("kept")) == (shared.names, "yes")
+
+
+def advice(cluster, code, playbook, *options, **variables):
+    failures = day_two.failures(cluster, playbook, *options, **variables)
+    assert codes(failures) == {code}, failures
+    step = step_of(failures[0])
+    assert not MODULE_WORDS.search(step), step
+    return step
+
+
+def run_advised(cluster, step, playbook):
+    day_two.succeeds(cluster, playbook, *arguments_in(step, playbook))
+
+
+def start_as_advised(cluster, step):
+    run_advised(cluster, step, "restart" if cluster.is_foreign else "deploy")
+
+
+def stop(cluster, *names):
+    for name in names:
+        cluster.shell(name, "systemctl stop etcd")
+
+
+def etcdctl(cluster, arguments):
+    """Waits while etcd rejects membership changes, as it does for 5 s after a member has connected."""
+    command = f"for try in $(seq 30); do etcdctl {arguments} 2>/dev/null && exit; sleep 1; done; exit 1"
+    return cluster.shell("node1", command)
+
+
+@pytest.mark.follows("member_unhealthy", "quorum_alive", "would_lose_quorum", foreign=True)
+def test_one_stopped_member_is_started(cluster):
+    stop(cluster, "node3")
+    steps = [
+        advice(cluster, "member_unhealthy", "maintain", defrag_threshold=0, defrag_min_size=0, **QUICK),
+        advice(cluster, "quorum_alive", "recover"),
+        advice(cluster, "would_lose_quorum", "remove", member="node2", **QUICK),
+    ]
+    playbook = "restart" if cluster.is_foreign else "deploy"
+    assert [arguments_in(step, playbook) for step in steps] == [[]] * 3
+    start_as_advised(cluster, steps[0])
+    day_two.succeeds(cluster, "maintain", defrag_threshold=0, defrag_min_size=0)
+
+
+@pytest.mark.follows("no_quorum", "quorum_can_return", "connection_refused", foreign=True)
+@pytest.mark.parametrize("running", [1, 0])
+def test_stopped_majority_is_started(cluster, running):
+    stop(cluster, *cluster.names[running:])
+    step = advice(cluster, "no_quorum" if running else "connection_refused", "remove", member="node3", **QUICK)
+    assert (
+        arguments_in(advice(cluster, "quorum_can_return", "recover"), "restart" if cluster.is_foreign else "deploy")
+        == []
+    )
+    start_as_advised(cluster, step)
+
+
+@pytest.mark.follows("another_learner", "member_unstarted", foreign=True)
+@pytest.mark.parametrize(("code", "flag"), [("another_learner", "--learner"), ("member_unstarted", "")])
+def test_abandoned_join_is_removed(cluster, code, flag):
+    etcdctl(cluster, f"member add gone {flag} --peer-urls=http://{cluster.hosts['node1'].address}:2390")
+    step = advice(cluster, code, "replace", member="node3", **QUICK)
+    run_advised(cluster, step, "remove")
+    day_two.succeeds(cluster, "check")
+
+
+@pytest.mark.follows("data_lost", foreign=True)
+def test_member_without_data_is_rebuilt(cluster):
+    cluster.shell("node3", f"systemctl stop etcd; rm -r {MEMBER}")
+    run_advised(cluster, advice(cluster, "data_lost", "restart"), "replace")
+
+
+@pytest.mark.follows("stale_data", foreign=True)
+def test_removed_member_joins_again(cluster):
+    etcdctl(cluster, f"member remove {int(cluster.members()['node3']):x}")
+    stop(cluster, "node3")
+    run_advised(cluster, advice(cluster, "stale_data", "restart"), "replace" if cluster.is_foreign else "deploy")
+
+
+@pytest.mark.follows("member_corrupt", "corruption_passed", foreign=True)
+def test_corrupt_member_is_rebuilt(cluster):
+    cluster.put("key", "as it was written")
+    cluster.shell("node3", "etcdctl get key; systemctl stop etcd")
+    cluster.shell("node3", f"sed -i 's/as it was written/as it was altered/g' {MEMBER}/snap/db; systemctl start etcd")
+    cluster.wait_healthy()
+    alarm = {"action": "ACTIVATE", "memberID": str(cluster.members()["node3"]), "alarm": "CORRUPT"}
+    request = f"urllib.request.urlopen('http://localhost:2379/v3/maintenance/alarm', b'''{json.dumps(alarm)}''')"
+    cluster.shell("node1", f"python3 - <<'END'\nimport urllib.request\n{request}\nEND")
+    step = advice(cluster, "member_corrupt", "maintain")
+    run_advised(cluster, step, "remove")
+    assert arguments_in(advice(cluster, "corruption_passed", "maintain")) == arguments_in(step)
+    day_two.succeeds(cluster, "maintain", *arguments_in(step))
+    run_advised(cluster, step, "replace")
+    assert cluster.shell("node3", "etcdctl get key --consistency=s --print-value-only") == "as it was written"
+
+
+@pytest.mark.follows("run_in_progress", "record_unreadable", "format_too_new", foreign=True)
+def test_lease_of_another_run_or_version(cluster):
+    with closing(iter(PlaybookRun(cluster.arguments("maintain"), cluster.folder))) as events:
+        next(one for one in events if isinstance(one, TaskEnded) and one.name.endswith("Show the database sizes"))
+        lease = json.loads(cluster.shell("node1", f"cat {LEASE}"))
+    theirs = {
+        **lease,
+        "ttl": 30,
+        "is_released": False,
+        "holder": {**lease["holder"], "host": "other", "run_id": "other"},
+    }
+
+    def write(content):
+        cluster.shell("node1", f"cat > {LEASE} <<'END'\n{content}\nEND")
+
+    for code, content in (("record_unreadable", "{"), ("format_too_new", json.dumps({**lease, "format_version": 99}))):
+        write(content)
+        assert "elete the file" in advice(cluster, code, "maintain")
+    cluster.shell("node1", f"rm {LEASE}")
+    day_two.succeeds(cluster, "maintain")
+    uptime = float(cluster.shell("node1", "cat /proc/uptime").split()[0])
+    write(json.dumps({**theirs, "renewed_at": {**lease["renewed_at"], "uptime": uptime}}))
+    day_two.succeeds(cluster, "maintain", *arguments_in(advice(cluster, "run_in_progress", "maintain")))
+
+
+@pytest.mark.follows("would_replace_data", "snapshot_damaged", "snapshot_missing", foreign=True)
+def test_restore_gets_its_consents(cluster, tmp_path):
+    copy, arguments = tmp_path / "db", []
+    assert "take a snapshot" in advice(cluster, "snapshot_missing", "restore", restore_from=str(copy))
+    with open(day_two.back_up(cluster), "rb") as snapshot:
+        copy.write_bytes(snapshot.read()[:-32])
+    cluster.put("kept", "later")
+    for code in ("snapshot_damaged", "would_replace_data"):
+        arguments += arguments_in(advice(cluster, code, "restore", *arguments, restore_from=str(copy)))
+    day_two.succeeds(cluster, "restore", *arguments, restore_from=str(copy))
+
+
+@pytest.mark.follows("recovery_unconfirmed", "no_survivor", foreign=True)
+def test_recovery_is_confirmed(cluster):
+    cluster.shell("node1", "etcdctl get kept")
+    for name in cluster.names[1:]:
+        cluster.shell(name, f"systemctl stop etcd; rm -r {MEMBER}")
+    assert advice(cluster, "no_survivor", "recover", recover_from="node2").endswith("node1.")
+    day_two.succeeds(cluster, "recover", *arguments_in(advice(cluster, "recovery_unconfirmed", "recover")))
+
+
+@pytest.mark.follows("data_dir_changed", "wal_dir_changed")
+@pytest.mark.parametrize("shared", ["managed"], indirect=True)
+def test_changed_directories_are_reverted(cluster):
+    step = advice(cluster, "data_dir_changed", "deploy", data_dir="/srv/etcd")
+    (data_dir,) = re.findall(r"Set etcd_cluster_data_dir to (\S+)\.", step)
+    step = advice(cluster, "wal_dir_changed", "deploy", data_dir=data_dir, wal_dir="/srv/wal")
+    assert step.startswith("Revert etcd_cluster_wal_dir")
+    day_two.succeeds(cluster, "deploy", data_dir=data_dir)
+
+
+@pytest.mark.follows("auth_required", "auth_failed", "would_stop_writes", "last_member", foreign=True)
+def test_foreign_cluster_with_authentication(tmp_path):
+    with origin("debian", tmp_path, size=1) as cluster:
+        password = "Sesame-open"
+        cluster.shell("node1", f"etcdctl user add root:{password} && etcdctl auth enable")
+        assert "etcd_cluster_root_password" in advice(cluster, "auth_required", "maintain")
+        assert "etcd_cluster_root_password" in advice(cluster, "auth_failed", "maintain", root_password="Wrong-one")
+        variables = {"root_password": password, "defrag_threshold": 0, "defrag_min_size": 0}
+        step = advice(cluster, "would_stop_writes", "maintain", **variables)
+        day_two.succeeds(cluster, "maintain", *arguments_in(step), **variables)
+        assert "deploy" not in advice(cluster, "last_member", "remove", member="node1", root_password=password)
+
+
+@pytest.mark.follows("tls_error", foreign=True)
+def test_foreign_cluster_with_auto_tls(tmp_path):
+    with origin("debian", tmp_path) as cluster:
+        for name in cluster.names:
+            edit = "sed -i '/CLIENT_URLS/s/http:/https:/g' /etc/default/etcd"
+            cluster.shell(name, f"{edit}; echo ETCD_AUTO_TLS=true >> /etc/default/etcd; systemctl restart etcd")
+        health = "etcdctl --endpoints https://localhost:2379 --insecure-skip-tls-verify endpoint health --cluster"
+        waiting.until(
+            "the members", lambda: cluster.shell("node1", f"{health} >/dev/null 2>&1 || echo unhealthy") or None
+        )
+        arguments = arguments_in(advice(cluster, "tls_error", "status"))
+        status = day_two.result_of(day_two.succeeds(cluster, "status", *arguments), "Query the cluster")
+        assert [member["healthy"] for member in status["members"]] == [True] * 3
+        for playbook in ("check", "backup", "restart"):
+            day_two.succeeds(cluster, playbook, *arguments)
