@@ -389,7 +389,7 @@ refusal:
       description: The recommended action.
       type: str
       returned: always
-      sample: Remove n3 first, or start it again.
+      sample: Wait until n3 has caught up.
 error:
   description: Details of a connection or server error.
   type: dict
@@ -415,7 +415,7 @@ error:
       description: The recommended action.
       type: str
       returned: always
-      sample: Check that etcd runs there and that the endpoints are its client URLs.
+      sample: Start etcd there (systemctl start), or correct endpoints.
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import (

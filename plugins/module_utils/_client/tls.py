@@ -18,7 +18,7 @@ import time
 import typing as t
 
 from .._core.refusals import terms
-from .._core.refusals.advice import Advice, Text, advise
+from .._core.refusals.advice import FOREIGN, Advice, Text, advise, wording
 from .._formats import pem
 from .._formats.tls_files import BUNDLE, CERTIFICATE, KEY, contents
 from .._formats.x509 import Certificate, NoCertificate, read_certificates
@@ -67,19 +67,14 @@ def read_pem(path: str, option: str, kind: str) -> list[pem.Block]:
 
 _FILES = {"ca_cert": "the CA bundle", "client_cert": "the client certificate", "client_key": "the client key"}
 _PEM_CERTIFICATES = "a file of PEM certificates"
+_OR_DEPLOY = " If the role installs the certificates, leave it unset and run quorum.etcd.deploy."
 _PEM_KEY = "a PEM key without a passphrase"
 
 
 def _replace(option: str, wanted: str) -> Advice:
-    """On the role's own hosts, `deploy` writes these files."""
+    """On the role's own hosts, `deploy` writes these files unless a variable names others."""
     step = advise("Set {} to {}.", terms.option(option), wanted)
-    return Advice(step, _DEPLOY_FILES, step)
-
-
-_DEPLOY_FILES = (
-    "Run quorum.etcd.deploy, which checks and replaces the hosts' certificates. If it reports this too, check that "
-    "etcd_cluster_endpoints and the group have only this cluster's members."
-)
+    return Advice(step, wording(step, FOREIGN) + _OR_DEPLOY, step)
 
 
 def client_context(connection: Connection) -> ssl.SSLContext:

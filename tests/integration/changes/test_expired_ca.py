@@ -122,6 +122,7 @@ def site(deployment):
     assert [task.name for task in deployment.run("deploy") if task.changed or task.outcome == "failed"] == []
 
 
+@pytest.mark.follows("unusable_certificate")
 def test_running_members_recover_from_both_cas(site):
     site.expire(*CAS)
     state = site.state

@@ -181,6 +181,7 @@ def test_a_corrected_address_replaces_a_started_learner(site, has_tls):
     assert (site.members(), site.listeners("n2")) == (site.on_private_network("n1", "n2"), {site.private["n2"]})
 
 
+@pytest.mark.follows("address_unusable")
 def test_a_floating_ip_is_advertised_only_with_listen_urls(site):
     """n2 plays the router: it has the floating IP, and forwards its ports to n1."""
     site.variables = {**PLAINTEXT, "backup_before_change": False}

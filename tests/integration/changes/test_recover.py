@@ -69,6 +69,7 @@ def test_a_bad_configuration_is_found_before_the_stop(site):
     assert (codes(failures), site.pids) == ({"preflight_failed"}, pids)
 
 
+@pytest.mark.follows("data_damaged")
 def test_the_database_alone_is_recovered_with_consent_and_after_kills(site, tmp_path):
     site.shell(f"dd if=/dev/zero of=$(ls {MEMBER}/wal/*.wal) bs=4096 seek=3 count=1 conv=notrunc", ["n1"])
     pids = site.pids

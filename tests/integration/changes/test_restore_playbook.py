@@ -54,6 +54,7 @@ def test_failed_rehearsal_on_one_host_stops_no_member(site, snapshot):
     assert site.failures("deploy") == []
 
 
+@pytest.mark.follows("restore_interrupted")
 def test_compressed_database_copy_and_power_cut_between_renames(site, snapshot, tmp_path):
     archive = tmp_path / "db copy.gz"
     archive.write_bytes(gzip.compress(snapshot.read_bytes()[:-32]))

@@ -45,6 +45,7 @@ def test_check_mode_finds_a_bad_change(site):
     assert codes(failures) == {"preflight_failed"}
 
 
+@pytest.mark.follows("restart_failed")
 @pytest.mark.parametrize("becomes_ready", [True, False])
 def test_a_slow_member_is_not_rolled_back(site, becomes_ready):
     slow = {"ExecStartPre": WAITS}
@@ -105,4 +106,13 @@ def test_a_schedule_that_systemd_rejects_can_be_removed(site):
         "systemctl stop etcd-backup.timer; sed -i 's/Mon-Fri/never/' /etc/systemd/system/etcd-backup.timer;"
         "systemctl daemon-reload"
     )
+    assert site.failures("deploy") == []
+
+
+@pytest.mark.follows("rollback_failed")
+def test_deploy_finishes_a_failed_rollback_once_its_cause_is_fixed(site):
+    member = "/var/lib/etcd/data/member"
+    locks_out = {"ExecStartPre": f"/bin/sh -c 'chmod 0 {member}; exit 1'"}
+    assert codes(site.failures("deploy", unit_settings=locks_out)) == {"rollback_failed"}
+    site.shell(f"chmod 0700 {member}")
     assert site.failures("deploy") == []

@@ -19,6 +19,7 @@ from tests.next_steps import options_in, step_of
 
 from .driver import ensure, join, listed, run_main, voters, wait_listening, writable
 from .test_maintenance import defrag, disarm, leader, raise_corrupt, run, small_quota
+from .test_member_promote import write
 
 follows = pytest.mark.follows
 
@@ -332,3 +333,17 @@ def test_restore_is_corrected_option_by_option(cluster, tmp_path, monkeypatch):
     assert remedies == {}
     member.restart()
     assert cluster.get("key") == "saved"
+
+
+@follows("learner_not_ready", "server_error")
+@pytest.mark.expensive
+@pytest.mark.etcd(size=1, learners=1, partitionable=True, timing="default")
+def test_promotion_waits_longer_and_uses_a_voter(cluster):
+    (learner,) = cluster.learners
+    assert "voting member" in step(ensure(cluster, learner, endpoints=[learner.client_url]), "server_error")
+    learner.cut_off()
+    write(cluster, 1500)
+    assert "wait_timeout" in step(ensure(cluster, learner, state="promoted", wait_timeout=0), "learner_not_ready")
+    learner.heal()
+    assert ensure(cluster, learner, state="promoted").changed
+    assert_healthy(cluster)

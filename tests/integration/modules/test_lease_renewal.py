@@ -50,7 +50,9 @@ def test_lease_outlasts_a_long_defragmentation(etcd_cluster, lease, monkeypatch,
     assert (len(run["done"]), run.refusal) == (1, "lease_lost" if taken_over else None)
 
 
+@pytest.mark.follows("lease_lost")
 def test_nothing_starts_without_the_lease(etcd_cluster, lease):
     for other in ({"run_id": "theirs"}, {"name": "missing"}):
         options = {"endpoints": etcd_cluster.endpoints, "state": "absent", "lease": {**lease, **other}}
         assert run_main("etcd_alarm", options).refusal == "lease_lost"
+    assert run_main("etcd_alarm", {**options, "lease": lease}).ok

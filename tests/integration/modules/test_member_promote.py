@@ -209,6 +209,7 @@ def test_a_learner_that_is_cut_off_is_not_promoted_on_an_idle_cluster(cluster: C
     assert ensure(cluster, learner, state="promoted").done == ["promote"]
 
 
+@pytest.mark.follows("learner_stalled")
 @pytest.mark.slow
 @pytest.mark.etcd(size=1, learners=1, partitionable=True, timing="default")
 def test_a_learner_that_stands_still_is_reported_as_stalled(cluster: Cluster):

@@ -21,6 +21,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.service im
 from etcd_testbed import waiting
 from etcd_testbed.releases import numbers
 from tests.integration.inventory_plugin.listing import InventoryFile
+from tests.next_steps import options_in, step_of
 
 from .driver import PATIENCE, UNHURRIED, Run, run_main
 from .grpc_layouts import LAYOUTS, Site, site_of
@@ -205,3 +206,18 @@ def test_without_quorum_a_running_member_is_reported_as_responding(start: Start)
         return None if (info.refusal, found) == ("no_quorum", expected) else repr(info.json)
 
     waiting.until("the loss of quorum to be reported", look)
+
+
+@pytest.mark.follows("quota_unknown")
+@pytest.mark.expensive
+@pytest.mark.parametrize(("layout", "version"), [("grpc_only", "3.5.34")])
+def test_unknown_quota_is_accepted(start: Start):
+    def raise_alarm(cluster):
+        request = {"action": "ACTIVATE", "memberID": cluster.leader.member_id, "alarm": "NOSPACE"}
+        cluster.leader.gateway.call("/maintenance/alarm", request)
+
+    site = start(prepare=raise_alarm)
+    refused = run(site, "etcd_alarm", state="absent")
+    assert refused.refusal == "quota_unknown", refused
+    assert succeeds(site, "etcd_alarm", state="absent", **options_in(step_of(refused.json))).changed
+    assert site.etcdctl("put", "key", "value")

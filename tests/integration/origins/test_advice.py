@@ -26,6 +26,7 @@ pytestmark = pytest.mark.expensive
 MODULE_WORDS = re.compile(r"state: |accept: |\b(username|ca_cert|wait_timeout|member_id|etcd_member)\b")
 LEASE = "/run/quorum-etcd/etcd.lease"
 MEMBER = "/var/lib/etcd/default/member"
+QUOTA = 32 * 2**20
 QUICK = {"wait_timeout": 3}
 
 
@@ -185,6 +186,20 @@ def test_recovery_is_confirmed(cluster):
     day_two.succeeds(cluster, "recover", *arguments_in(advice(cluster, "recovery_unconfirmed", "recover")))
 
 
+@pytest.mark.follows("space_not_freed", foreign=True)
+def test_key_history_is_discarded(cluster):
+    cluster.shell("node1", "mkdir -p /run/fill; head -c 1000000 /dev/zero | tr '\\0' x > /run/fill/value")
+    settings = "/etc/default/etcd"
+    if cluster.is_foreign:
+        for name in cluster.names:
+            cluster.shell(name, f"echo ETCD_QUOTA_BACKEND_BYTES={QUOTA} >> {settings}; systemctl restart etcd")
+    else:
+        day_two.succeeds(cluster, "deploy", settings={"quota-backend-bytes": QUOTA})
+    cluster.shell("node1", "for try in $(seq 100); do etcdctl put big < /run/fill/value || break; done; true")
+    day_two.succeeds(cluster, "maintain", *arguments_in(advice(cluster, "space_not_freed", "maintain", compact=False)))
+    cluster.put("writable", "again")
+
+
 @pytest.mark.follows("data_dir_changed", "wal_dir_changed")
 @pytest.mark.parametrize("shared", ["managed"], indirect=True)
 def test_changed_directories_are_reverted(cluster):
@@ -206,6 +221,21 @@ def test_foreign_cluster_with_authentication(tmp_path):
         step = advice(cluster, "would_stop_writes", "maintain", **variables)
         day_two.succeeds(cluster, "maintain", *arguments_in(step), **variables)
         assert "deploy" not in advice(cluster, "last_member", "remove", member="node1", root_password=password)
+
+
+@pytest.mark.follows("unclaimed_data", foreign=True)
+def test_data_of_a_disabled_unit_is_adopted(tmp_path):
+    with origin("debian", tmp_path) as cluster:
+        cluster.put("kept", "yes")
+        for name in cluster.names:
+            cluster.shell(name, "systemctl disable --now etcd")
+        new = {"service": "store", "data_dir": "/srv/store", "tls": False, "allow_plaintext": True}
+        step = advice(cluster, "unclaimed_data", "deploy", install_from="present", program_dir="/usr/bin", **new)
+        for name in cluster.names:
+            cluster.shell(name, "systemctl enable --now --no-block etcd")
+        day_two.reconnect(cluster)
+        run_advised(cluster, step, "adopt")
+        assert cluster.get("kept") == "yes"
 
 
 @pytest.mark.follows("tls_error", foreign=True)

@@ -74,6 +74,7 @@ def test_a_managed_client_gets_the_ca_of_the_hosts(cluster):
     assert cluster.shell("node1", "cat /etc/app/ca.crt") == cluster.layout.ca.cert.strip()
 
 
+@pytest.mark.follows("preflight_failed")
 def test_a_new_host_joins_only_with_files_that_the_members_accept(cluster):
     host, members, ca = cluster.hosts["node4"], cluster.members(), cluster.layout.ca
     cluster.install_programs("node4")
@@ -92,6 +93,7 @@ def test_a_new_host_joins_only_with_files_that_the_members_accept(cluster):
     assert set(cluster.members()) == {*members, "node4"}
 
 
+@pytest.mark.follows("ca_lost")
 def test_the_move_to_a_private_ca(cluster):
     """The steps of the TLS guide."""
     private, old, new = {"certificates": "private_ca", "settings": {}}, cluster.layout.ca, Authority("private")

@@ -17,6 +17,7 @@ from tests.integration.origins.cluster import origin
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
 
+@pytest.mark.follows("ambiguous_identity", foreign=True)
 def test_one_of_two_instances_is_selected_and_the_other_is_left_alone(tmp_path):
     with origin("kubespray", tmp_path, events=True) as cluster:
         assert day_two.refusals(cluster, "status") == {"ambiguous_identity"}
@@ -50,11 +51,14 @@ def test_the_first_host_is_dead(tmp_path):
         assert cluster.shell("node2", "ls /run/quorum-etcd | grep lease") == "kvstore.lease"
 
 
+@pytest.mark.follows("managed_elsewhere", foreign=True)
 def test_a_member_with_force_new_cluster_in_its_configuration_is_not_restarted(tmp_path):
     with origin("debian", tmp_path) as cluster:
         cluster.shell("node2", "echo ETCD_FORCE_NEW_CLUSTER=true >> /etc/default/etcd")
         with day_two.undisturbed(cluster):
             assert day_two.refusals(cluster, "restart") == {"managed_elsewhere"}
+        cluster.shell("node2", "sed -i /FORCE_NEW_CLUSTER/d /etc/default/etcd")
+        day_two.restart(cluster)
 
 
 def test_the_single_member_of_the_debian_package(tmp_path):
@@ -64,6 +68,7 @@ def test_the_single_member_of_the_debian_package(tmp_path):
         day_two.adopt(cluster)
 
 
+@pytest.mark.follows("would_drop_settings", foreign=True)
 def test_a_complete_inventory_deploys_without_adopt(tmp_path):
     with origin("debian", tmp_path) as cluster:
         described = {

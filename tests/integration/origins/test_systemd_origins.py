@@ -56,6 +56,7 @@ def test_recover(cluster):
     day_two.recover(cluster, f"systemctl stop {cluster.layout.unit}")
 
 
+@pytest.mark.follows("not_adoptable", foreign=True)
 def test_adopt_and_join(cluster, name):
     password = {"root_password": cluster.layout.password} if cluster.layout.password else {}
     # No host of these has the key of the CA. The handmade cluster gets it, and Pigsty keeps its certificates.

@@ -43,6 +43,7 @@ def states(cluster, *units):
     return set(cluster.shell("node1", f"systemctl is-active {' '.join(units)}; true").split())
 
 
+@pytest.mark.follows("not_understood", foreign=True)
 def test_a_stopped_script_is_restored_once_its_variables_are_set(tmp_path):
     with single(tmp_path, style="opaque", unit="store") as cluster:
         cluster.put("key", "saved")
@@ -129,6 +130,7 @@ def test_adoption_keeps_directives_lifetimes_timers_and_a_copy_of_the_unit(tmp_p
         assert (issued.not_valid_after_utc - issued.not_valid_before_utc).days == 3650
 
 
+@pytest.mark.follows("settings_overridden", "rolled_back", foreign=True)
 def test_settings_that_a_drop_in_overrides_are_refused_or_rolled_back(tmp_path):
     drop_in, quota = f"{UNITS}/etcd.service.d/a.conf", {"settings": {"quota-backend-bytes": 2**30}}
     with single(tmp_path, style="config", drop_in=(f"Environment=ETCD_CONFIG_FILE={HOME}/store.yml",)) as cluster:

@@ -16,6 +16,7 @@ from etcd_testbed import Cluster, Member, releases
 from tests.ansible_playbook import run
 from tests.integration.differences import oldest_and_newest, one_of_each_minor
 from tests.integration.modules.driver import Run, run_main
+from tests.next_steps import options_in, step_of
 
 
 def remains(member: Member) -> dict[str, Any]:
@@ -167,3 +168,23 @@ def test_where_no_host_can_be_reached_the_playbook_fails(tmp_path):
         if task.outcome == "failed"
     ]
     assert [words.partition(".")[0] for words in failed] == ["No host in the group is reachable"]
+
+
+@pytest.mark.follows("survivor_behind")
+@pytest.mark.expensive
+@pytest.mark.etcd(size=5, timing="default")
+def test_the_survivor_with_the_newest_log_is_named(etcd_cluster, tmp_path):
+    behind, newest = etcd_cluster.followers[:2]
+    behind.kill()
+    etcd_cluster.put("key", "value")
+    assert newest.gateway.range("key")[1]
+    for member in etcd_cluster.members:
+        member.kill()
+    refused = plan(etcd_cluster, [behind, newest], survivor=behind.name)
+    assert refused.refusal == "survivor_behind", refused
+    chosen = plan(etcd_cluster, [behind, newest], **options_in(step_of(refused.json), "survivor"))["survivor"]
+    assert save(etcd_cluster, etcd_cluster[chosen], tmp_path / "etcd.db").changed
+    restore([behind, newest], [behind, newest], tmp_path / "etcd.db")
+    start([behind, newest])
+    behind.wait_ready()
+    assert behind.gateway.range("key")[1]["key"][0] == "value"

@@ -226,6 +226,7 @@ def wait_for_due_snapshots(cluster: Cluster, expected: set[str], release: str = 
     waiting.until(f"only {expected} to be due", look)
 
 
+@pytest.mark.follows("v2_requests_in_log")
 @pytest.mark.etcd(size=3, version="3.5.34", timing="default")
 def test_a_quiet_cluster_that_began_with_3_5_takes_snapshots_before_3_7_and_then_starts(etcd_cluster):
     """etcd 3.7.3 panics at the entries that 3.5 has written; a member of 3.6 that was started once with the
@@ -315,6 +316,7 @@ def marked_removed(cluster: Cluster) -> set[str]:
     return {member.name for member in cluster.members if member.member_id in marks}
 
 
+@pytest.mark.follows("members_not_stored")
 @pytest.mark.etcd(size=3, version="3.4.23")
 def test_a_cluster_of_3_4_that_nobody_wrote_to_takes_snapshots_and_3_5_marks_nobody_as_removed(etcd_cluster):
     with untouched(etcd_cluster):
@@ -323,6 +325,7 @@ def test_a_cluster_of_3_4_that_nobody_wrote_to_takes_snapshots_and_3_5_marks_nob
     assert marked_removed(etcd_cluster) == set()
 
 
+@pytest.mark.follows("member_marked_removed")
 @pytest.mark.etcd(size=3, version="3.4.23", strict=False)
 def test_members_that_3_5_has_marked_as_removed_are_replaced_before_3_6_would_shut_them_out(etcd_cluster):
     rolled(etcd_cluster, "3.5.34")

@@ -228,6 +228,7 @@ def test_packages_go_up_and_down(deployed):
     restarts_a_program_that_was_replaced_by_hand(deployed)
 
 
+@pytest.mark.follows("rollback_unsafe")
 @pytest.mark.slow
 @pytest.mark.timeout(1800)
 def test_a_release_that_fails_is_rolled_back_unless_it_has_migrated_the_data(deployed):

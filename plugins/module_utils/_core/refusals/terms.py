@@ -75,8 +75,9 @@ def promotion(member: Member) -> Advice:
 
 
 def rebuild(name: str) -> Advice:
-    by_module = "etcd_member with state: absent, then a join with an empty data directory"
-    return Advice(by_module, playbook("replace", member=name))
+    return Advice(
+        "etcd_member with state: absent, then a join with an empty data directory", playbook("replace", member=name)
+    )
 
 
 def upgrade(version: str = "VERSION") -> Advice:

@@ -475,7 +475,7 @@ def _lost_ca_advice(places: t.Sequence[str]) -> str:
 
 
 _CA_DIRECTORY = "the private CAs"
-_REPLACE_PRIVATE_CA = "Run quorum.etcd.rotate_certificates with etcd_cluster_rotate_ca."
+_REPLACE_PRIVATE_CA = "Run quorum.etcd.rotate_certificates -e etcd_cluster_rotate_ca=true."
 _PROVIDE_NEW = "Provide a new one."
 _CREATE = "new CAs would be created"
 _TRUST_BOTH = "every member would be restarted, one at a time, to trust both the old and the new CAs"

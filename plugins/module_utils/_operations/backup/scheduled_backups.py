@@ -26,7 +26,7 @@ _ERRORS = ("error", "rehearsal_error", "offsite_error")
 _FORMAT = StoredFormat(
     "backup status file",
     version=1,
-    if_newer="Upgrade the collection and run quorum.etcd.deploy. To stay on this release, delete the file.",
+    if_newer="Upgrade the collection, and install the schedule again. To stay on this release, delete the file.",
     if_unreadable="Check the log of the backup service. The next backup replaces the file.",
 )
 

@@ -12,6 +12,7 @@ import threading
 
 from ..._core.deploy import run_lease
 from ..._core.deploy.run_lease import Instant, Lease
+from ..._core.refusals.advice import Advice
 from ..._core.refusals.refusal import LEASE_LOST, Refusal
 from ..cluster.exceptions import Refused
 from .lease_file import Decision, LeaseProblem, change
@@ -44,7 +45,8 @@ class LeaseRenewal:
         if isinstance(decision, Lease):
             return decision
         message = f"this run does not hold the lease {self._name} on this host"
-        raise Refused(decision or Refusal(LEASE_LOST, message, "Take it first with quorum.etcd.etcd_host_lease."))
+        next_step = Advice("Take it first with quorum.etcd.etcd_host_lease.", "Run the playbook again.")
+        raise Refused(decision or Refusal(LEASE_LOST, message, next_step))
 
     def _decide(self, found: Lease | None, now: Instant) -> Decision:
         lost = run_lease.check_still_held(found, self._run_id)

@@ -10,6 +10,8 @@ from __future__ import annotations
 import time
 
 from ..._client.errors import RESTART_FAILED, EtcdError
+from ..._core.refusals import terms
+from ..._core.refusals.advice import advise
 from ..._core.service.etcd_log import failure_cause
 from ..host.service import Runner, find_service
 
@@ -54,9 +56,9 @@ def run_job(run: Runner, verb: str, unit: str, seconds: float, since: float) -> 
     raise EtcdError(RESTART_FAILED, f"{verb} {unit}: {cause.rstrip('.')}", next_step=next_step)
 
 
-_REMOVED = (
-    "This member was removed from a cluster that runs on other hosts. Set etcd_cluster_endpoints to client URLs of "
-    "that cluster."
+_REMOVED = advise(
+    "This member was removed from a cluster that runs on other hosts. Set {} to client URLs of that cluster.",
+    terms.option("endpoints"),
 )
 
 

@@ -104,3 +104,10 @@ def test_unlisted_member_is_a_warning():
 def test_member_on_an_unreachable_host_is_not_reported_as_unlisted():
     seen = HealthInputs(differences=(("remove", "n3"),), unreachable=("n3",))
     assert findings_of(seen) == Findings(("The host n3 cannot be reached.",), ())
+
+
+@pytest.mark.parametrize("action", ["add_learner", "update_peer_urls"])
+def test_foreign_cluster_is_not_sent_to_deploy(action):
+    for is_foreign in (False, True):
+        (failure,) = findings_of(HealthInputs(differences=((action, "n4"),), is_foreign=is_foreign)).failures
+        assert ("quorum.etcd.deploy" in failure) is not is_foreign

@@ -32,6 +32,8 @@ def value(name, raw):
         ("certificates", "private_ca", ["Private-CA", " PRIVATE_CA"]),
         ("upgrade_to", "3.6.16", ["v3.6.16", " V3.6.16\n"]),
         ("members", ["a", "b"], ["a,b", " a, b, ", '["a", "b"]', "['a','b']", "[a,b]", ("a ", "b")]),
+        ("members", ["a", "b"], ["a\nb\n", "[ a, b ]", "['a', \"b\",]"]),
+        ("certificate_names", ["::1", "::2"], ["[::1],[::2]", "[[::1],[::2]]"]),
         ("members", ["1"], [1, "1", [1]]),
         ("members", ["010", "1.10"], ["010,1.10"]),
         ("members", [], [None, "", "[]"]),
@@ -57,6 +59,7 @@ def test_all_forms_give_the_clean_value(name, clean, forms):
     ("name", "forms"),
     [
         ("tls", ["maybe", "", None, 2]),
+        ("members", ['["a", b]', '{"a": 1}']),
         ("peer_port", [True, 1.5, "", None]),
         ("defrag_min_size", ["8G", "many"]),
         ("preset", ["sdd", "smal", None]),
@@ -88,6 +91,11 @@ def test_an_invalid_or_ambiguous_form_is_an_error(name, forms):
         ("pre-vote", "off", "false"),
         ("feature-gates", "compacthashcheck=yes", "CompactHashCheck=true"),
         ("feature-gates", {"CompactHashCheck": False}, "CompactHashCheck=false"),
+        ("cipher-suites", "A, B\n", "A,B"),
+        ("cipher-suites", ["A ", "B, C"], "A,B,C"),
+        ("log-outputs", "[stderr, /var/log/etcd.log]", "stderr,/var/log/etcd.log"),
+        ("cors", ["*", 1], "*,1"),
+        ("peer-cert-allowed-cn", "Acme, Inc.", "Acme, Inc."),
         # etcd accepts these, so another spelling would restart the members for nothing.
         ("pre-vote", "True", "True"),
         ("pre-vote", 1, "1"),

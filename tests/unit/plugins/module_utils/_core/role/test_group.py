@@ -75,6 +75,7 @@ def test_unlisted_members_are_endpoints_only_while_moves_are_applied():
 
 def test_the_connection_has_only_the_configured_credentials():
     assert set(connection(Run(tls=False).context())) == {"endpoints", "request_timeout"}
+    assert connection(Run(validate_certs=False).context())["validate_certs"] is False
     found = connection(Run().context(root_password="123456"))
     assert (found["username"], found["password"], found["client_key"]) == ("root", "123456", "/etc/etcd/pki/client.key")
 

@@ -158,3 +158,9 @@ def test_an_unfinished_rollout_creates_no_further_cas():
     run = Run("rotate_certificates", rotate_ca=True)
     run.certificates["has_arrived"] = False
     assert rotation_steps(run.context()) == ["roll_out"]
+
+
+@pytest.mark.parametrize(("given", "name", "number"), [("n3", "n3", ""), ("0x1F", "", "0x1F"), ("beef", "beef", "")])
+def test_remove_selects_by_id_only_with_the_prefix(given, name, number):
+    found = leaving_member(Run("remove", member=given).context(status={"members": []}))
+    assert (found["name"], found["id"]) == (name, number)
