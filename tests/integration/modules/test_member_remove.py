@@ -180,7 +180,7 @@ def test_with_one_of_three_dead_only_the_dead_one_can_go(cluster: Cluster):
         run = ensure(cluster, cluster.followers[0], state="absent")
     assert run.refusal == "would_lose_quorum"
     assert run.arithmetic == ((2, 2), (1, 2))
-    assert f"Remove {dead.name} first" in run["refusal"]["next_step"]
+    assert f"Start {dead.name} again" in run["refusal"]["next_step"]
 
     assert ensure(cluster, dead, state="absent").done == ["remove"]
 

@@ -151,7 +151,7 @@ def test_a_member_without_its_disk_is_not_rebuilt_in_silence(etcd_cluster, tmp_p
         )
     assert run.refusal == "data_lost"
     assert f"{dead.name} was a member before ({tmp_path}/{dead.name}.env exists)" in run.message
-    assert f"quorum.etcd.replace with etcd_cluster_member={dead.name}" in run.message
+    assert f"rebuild: {dead.name}" in run.message
 
 
 @pytest.mark.etcd(size=3, dead=1)
@@ -194,7 +194,7 @@ def test_a_new_cluster_begins_without_the_disks_of_the_old_one_only_if_that_is_n
         assert moves(run) == [f"bootstrap {member.name}" for member in etcd_cluster.members]
     else:
         assert run.refusal == "data_lost"
-        assert "etcd_cluster_forget=etcd" in run.message
+        assert "forget: etcd" in run.message
 
 
 @pytest.mark.etcd(size=3)
@@ -212,7 +212,7 @@ def test_a_member_whose_data_lie_elsewhere_is_not_started_with_an_empty_memory(
         host["data_dir"] = {"path": other, "state": "absent"}
     run = plan(etcd_cluster, *hosts, cluster_name="etcd", **options)
     assert run.refusal == "data_dir_changed"
-    assert f"{etcd_cluster.members[0].data_dir}, but etcd_cluster_data_dir is {other}" in run.message
+    assert f"{etcd_cluster.members[0].data_dir}, but the desired one is {other}" in run.message
 
 
 @pytest.mark.etcd(size=2, learners=1)

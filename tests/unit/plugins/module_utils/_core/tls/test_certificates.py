@@ -300,8 +300,8 @@ def test_expiring_certificate_warns_unless_renewed():
     found = host(AT_REST, due={"server": "it expires in 9 days"}, expiring=expiring[:2])
     assert plan(AT_REST, found).warnings == (
         (
-            "The CA old in ca.crt on n1 expires in 9 days. Run quorum.etcd.rotate_certificates with "
-            "etcd_cluster_rotate_ca."
+            "The CA old in ca.crt on n1 expires in 9 days. Run quorum.etcd.rotate_certificates -e "
+            "etcd_cluster_rotate_ca=true."
         ),
     )
     given = given_cas(OLD)
