@@ -145,24 +145,24 @@ def test_lease_of_another_run_or_version(cluster):
     with closing(iter(PlaybookRun(cluster.arguments("maintain"), cluster.folder))) as events:
         next(one for one in events if isinstance(one, TaskEnded) and one.name.endswith("Show the database sizes"))
         lease = json.loads(cluster.shell("node1", f"cat {LEASE}"))
-    theirs = {
-        **lease,
-        "ttl": 30,
-        "is_released": False,
-        "holder": {**lease["holder"], "host": "other", "run_id": "other"},
-    }
 
     def write(content):
         cluster.shell("node1", f"cat > {LEASE} <<'END'\n{content}\nEND")
+
+    def write_theirs(ttl):
+        now = {**lease["renewed_at"], "uptime": float(cluster.shell("node1", "cat /proc/uptime").split()[0])}
+        holder = {**lease["holder"], "host": "other", "run_id": "other", "boot_id": "other"}
+        write(json.dumps({**lease, "ttl": ttl, "is_released": False, "holder": holder, "renewed_at": now}))
 
     for code, content in (("record_unreadable", "{"), ("format_too_new", json.dumps({**lease, "format_version": 99}))):
         write(content)
         assert "elete the file" in advice(cluster, code, "maintain")
     cluster.shell("node1", f"rm {LEASE}")
     day_two.succeeds(cluster, "maintain")
-    uptime = float(cluster.shell("node1", "cat /proc/uptime").split()[0])
-    write(json.dumps({**theirs, "renewed_at": {**lease["renewed_at"], "uptime": uptime}}))
-    day_two.succeeds(cluster, "maintain", *arguments_in(advice(cluster, "run_in_progress", "maintain")))
+    write_theirs(ttl=10_000)
+    arguments = arguments_in(advice(cluster, "run_in_progress", "maintain"))
+    write_theirs(ttl=20)
+    day_two.succeeds(cluster, "maintain", *arguments)
 
 
 @pytest.mark.follows("would_replace_data", "snapshot_damaged", "snapshot_missing", foreign=True)
