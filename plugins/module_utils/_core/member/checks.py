@@ -267,7 +267,8 @@ def new_peer_urls_reachable(cluster: Cluster, step: Step, target: Member) -> May
         advise(
             "{} If its host was replaced, remove the old member first ({}), and add the new one.",
             Advice(
-                f"Configure {target.label} to listen on the new address as well (listen-peer-urls), then update it.",
+                "To add another member, give it a unique name. "
+                f"To move {target.label}, configure it to listen on the new address as well (listen-peer-urls).",
                 f"Check etcd_cluster_address of {target.label}, and that the other hosts can reach its peer port.",
             ),
             terms.removal(target),

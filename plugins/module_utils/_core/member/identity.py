@@ -22,6 +22,11 @@ from ..state.peer_urls import addresses, comparable
 
 _HEXADECIMAL = re.compile(r"(0x)?[0-9a-f]{1,16}", re.IGNORECASE)
 _DECIMAL = re.compile(r"[0-9]{1,20}")
+_DEFAULT_NAME = "default"
+_UNIQUE_NAME = Advice(
+    "To add a member, give it a unique name. To change the peer URLs of an existing one, set member_id.",
+    "Give each host a unique etcd_cluster_member_name.",
+)
 
 
 class InvalidMemberIDError(ValueError):
@@ -77,13 +82,21 @@ def find(cluster: Cluster, identity: Identity, updates_urls: bool) -> Member | R
         return by_id
     if isinstance(by_urls, Refusal):
         return by_urls
-    if isinstance(by_name, Refusal):
-        # A duplicate name neither selects a member nor contradicts the ID or peer URLs.
-        if by_id is None and by_urls is None:
-            return by_name
+    if by_id or by_urls:
+        # A name that any member may have neither selects one nor contradicts the ID or peer URLs.
+        by_name = None if isinstance(by_name, Refusal) or identity.name == _DEFAULT_NAME else by_name
+    elif (identity.member_ids or (identity.peer_urls and not updates_urls)) and _is_common(cluster, identity.name):
         by_name = None
+    if isinstance(by_name, Refusal):
+        return by_name._replace(next_step=_UNIQUE_NAME) if identity.peer_urls else by_name
     found = _reconcile(identity, by_id, by_name, by_urls, updates_urls)
     return found if found is not None or updates_urls else _check_partial_url_match(cluster, identity)
+
+
+def _is_common(cluster: Cluster, name: str) -> bool:
+    """Whether a member that has left may have had this name too: the default, a shared one, or the only one."""
+    names = [member.name for member in cluster.members if member.is_started]
+    return name == _DEFAULT_NAME or names.count(name) > 1 or names == [name]
 
 
 def _check_partial_url_match(cluster: Cluster, identity: Identity) -> Refusal | None:
