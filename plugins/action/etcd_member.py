@@ -11,6 +11,14 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._action import ROLE, A
 from ansible_collections.quorum.etcd.plugins.plugin_utils._progress import INTERVAL_SECONDS, progress, report
 
 
+def _describe(position: Result) -> str:
+    if not position:
+        return "The learner is not ready"
+    if position["raft_index"] is None:
+        return "The learner does not respond yet"
+    return "The learner has {raft_index} of {leader_raft_index} raft entries ({percent}%)".format(**position)
+
+
 class ActionModule(Action):
     """Runs a module as Ansible would, and shows its progress inside the role.
 
@@ -40,17 +48,16 @@ class ActionModule(Action):
         """
         began, limit = time.monotonic(), float(self._task.args.get("wait_timeout") or 0)
         changed = False
-        positions: list[str] = []
+        positions: list[int | None] = []
         while limit - (time.monotonic() - began) > 2 * INTERVAL_SECONDS and len(positions) == len(set(positions)):
             started, arguments = time.monotonic(), {**self._task.args, "wait_timeout": INTERVAL_SECONDS}
             result: Result = self._execute_module(module_args=arguments, task_vars=task_vars)
             changed = changed or result.get("changed", False)
             if not result.get("failed") or time.monotonic() - started < INTERVAL_SECONDS:
                 return {**result, "changed": changed}
-            # For example "cannot promote n4: it is catching up, 500 of 900 raft entries (55%); waited 10 s".
-            state = result.get("refusal", {}).get("message", "").partition("; waited")[0].rpartition(": it ")[2]
-            report(f"The learner {state or 'is not ready'}", time.monotonic() - began)
-            positions.append(state.partition(" of ")[0])
+            position = result.get("refusal", {}).get("progress", {})
+            report(_describe(position), time.monotonic() - began)
+            positions.append(position.get("raft_index"))
         remaining = {"wait_timeout": max(limit - (time.monotonic() - began), 1)} if positions else {}
         result = self._run_with_progress({**self._task.args, **remaining}, task_vars)
         return {**result, "changed": changed or result.get("changed", False)}

@@ -59,6 +59,7 @@ options:
       - The member name.
       - etcd does not enforce unique names, and a member has no name until its first start. Also specify O(peer_urls) or
         O(member_id) to identify a member whose name is duplicated or not yet set.
+      - If several members have this name, a new member needs another one, and an update needs O(member_id).
     type: str
   peer_urls:
     description:
@@ -390,6 +391,14 @@ refusal:
       type: str
       returned: always
       sample: Wait until n3 has caught up.
+    progress:
+      description:
+        - How far the learner has caught up, as its C(raft_index), the C(leader_raft_index) and their ratio in
+          C(percent).
+        - C(raft_index) and C(percent) are V(null) if the learner does not respond.
+      type: dict
+      returned: when the promotion of a learner is refused
+      sample: {raft_index: 500, leader_raft_index: 9000, percent: 5}
 error:
   description: Details of a connection or server error.
   type: dict

@@ -11,7 +11,7 @@ import typing as t
 
 from ..refusals.refusal import Check, Refusal, run_checks
 from ..state.model import Cluster, Member
-from ..state.quorum import most_caught_up
+from ..state.quorum import most_caught_up, progress_of
 from ..state.steps import ADD_LEARNER, ADD_VOTER, MOVE_LEADER, PROMOTE, REMOVE, UPDATE_PEER_URLS, Step
 from . import checks, gate, join_version, plan_warnings
 from .identity import Identity
@@ -74,7 +74,7 @@ def _plan_promoted(cluster: Cluster, goal: Goal, target: Member | None) -> Verdi
     if target.is_voter:
         return _checked_plan(goal, Plan(target=target), (lambda: checks.voter_started(cluster, target),))
     step = Step(PROMOTE, target.member_id, target.name or goal.identity.name, target.peer_urls)
-    return _checked_plan(
+    verdict = _checked_plan(
         goal,
         Plan((step,), target, plan_warnings.promotion_warnings(cluster.versions)),
         (
@@ -86,6 +86,7 @@ def _plan_promoted(cluster: Cluster, goal: Goal, target: Member | None) -> Verdi
             lambda: checks.promotion_keeps_quorum(cluster, step, target),
         ),
     )
+    return verdict._replace(progress=progress_of(cluster, target)) if isinstance(verdict, Refusal) else verdict
 
 
 def _plan_absent(cluster: Cluster, goal: Goal, target: Member | None) -> Verdict:

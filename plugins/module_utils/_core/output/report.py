@@ -12,7 +12,7 @@ import typing as t
 from ..member.join import EXISTING, environment, initial_cluster, initial_cluster_names
 from ..refusals.refusal import Refusal
 from ..state.model import Cluster, EndpointHealth, Member, Status, hex_id
-from ..state.quorum import Quorum, alarms_of, lag_of, quorum_of, unhealthy_reason
+from ..state.quorum import Quorum, alarms_of, lag_of, progress_of, quorum_of, unhealthy_reason
 from ..state.steps import Step
 
 if t.TYPE_CHECKING:
@@ -67,7 +67,7 @@ def member_status_data(cluster: Cluster, member: Member) -> Data:
         raft_index=status.raft_index if status else None,
         raft_applied_index=status.raft_applied_index if status else None,
         raft_lag=lag_of(cluster, status) if status else None,
-        progress=_progress(cluster, member),
+        progress=progress_of(cluster, member).percent if member.is_learner else None,
         revision=status.revision if status else None,
         db_size=status.db_size if status else None,
         db_size_in_use=status.db_size_in_use if status else None,
@@ -98,15 +98,6 @@ def health_data(health: EndpointHealth) -> Data:
         "reason": health.silence or health.trouble,
         "failed_checks": list(health.failed_checks),
     }
-
-
-def _progress(cluster: Cluster, member: Member) -> int | None:
-    """A learner's raft index as a percentage of the leader's."""
-    status = cluster.status_of(member.member_id)
-    if status is None or not member.is_learner:
-        return None
-    newest = status.raft_index + lag_of(cluster, status)
-    return 100 * status.raft_index // newest if newest else 0
 
 
 def step_data(step: Step) -> Data:
@@ -143,6 +134,7 @@ def refusal_result(refusal: Refusal) -> dict[str, t.Any]:
 
 
 def refusal_data(refusal: Refusal) -> Data:
+    progress = refusal.progress
     return {
         "code": refusal.code,
         "message": refusal.message,
@@ -151,6 +143,7 @@ def refusal_data(refusal: Refusal) -> Data:
             "after": quorum_data(refusal.after) if refusal.after else None,
         },
         "next_step": refusal.next_step,
+        **({"progress": {**progress._asdict(), "percent": progress.percent}} if progress else {}),
     }
 
 

@@ -12,7 +12,7 @@ import typing as t
 from .advice import Text
 
 if t.TYPE_CHECKING:
-    from ..state.quorum import Quorum
+    from ..state.quorum import Progress, Quorum
     from .check_table import Finding
 
 WOULD_LOSE_QUORUM = "would_lose_quorum"
@@ -198,6 +198,7 @@ class Refusal(t.NamedTuple):
     final, passing: override the code's wait policy, for a permanent or a transient cause.
     binding: `accept` cannot override this refusal, even if its code is acceptable.
     findings: the results of all related checks, including those that passed.
+    progress: how far the learner to be promoted has caught up.
     """
 
     code: str
@@ -209,6 +210,7 @@ class Refusal(t.NamedTuple):
     passing: bool = False
     binding: bool = False
     findings: tuple[Finding, ...] = ()
+    progress: Progress | None = None
 
     @property
     def patience(self) -> str:

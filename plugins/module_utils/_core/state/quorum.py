@@ -158,6 +158,24 @@ def lag_of(cluster: Cluster, status: Status) -> int:
     return max(leader_raft_index(cluster) - status.raft_index, 0)
 
 
+class Progress(t.NamedTuple):
+    """A member's raft index, which is None if it does not respond, and the leader's."""
+
+    raft_index: int | None
+    leader_raft_index: int
+
+    @property
+    def percent(self) -> int | None:
+        if self.raft_index is None:
+            return None
+        return 100 * self.raft_index // max(self.raft_index, self.leader_raft_index, 1)
+
+
+def progress_of(cluster: Cluster, member: Member) -> Progress:
+    status = cluster.status_of(member.member_id)
+    return Progress(status.raft_index if status else None, leader_raft_index(cluster))
+
+
 def most_caught_up(cluster: Cluster, candidates: tuple[Member, ...]) -> Member | None:
     """The healthy voting member in `candidates` with the highest applied index. The lower ID wins a tie."""
     eligible = [voter for voter in candidates if voter.is_voter and is_healthy(cluster, voter)]

@@ -27,8 +27,8 @@ def test_a_step_is_described_at_intervals_and_a_short_one_not_at_all(monkeypatch
 
 
 def behind(index):
-    message = f"cannot promote n4: it is catching up, {index} of 900 raft entries; waited 10 s for that to change"
-    return {"failed": True, "refusal": {"code": "learner_not_ready", "message": message}}
+    progress = {"raft_index": index, "leader_raft_index": 900, "percent": index // 9}
+    return {"failed": True, "refusal": {"code": "learner_not_ready", "progress": progress}}
 
 
 @pytest.mark.parametrize(

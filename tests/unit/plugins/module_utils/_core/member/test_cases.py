@@ -13,6 +13,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.member.decision 
     learner_to_verify,
     peer_urls_to_probe,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.output.report import refusal_data
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import ELECTION, FINAL, WAIT
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Alarm, Probe
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.quorum import Quorum
@@ -690,3 +691,11 @@ def test_promotion_warns_on_versions_that_do_not_store_it(version):
 @pytest.mark.parametrize("version", ["3.4.45", "3.5.0", "3.5.20", "3.6.0", "3.7.0"])
 def test_promotion_does_not_warn_on_other_versions(version):
     assert warnings(cluster(*voters(1), learner("m2"), version=version), promoted("m2")) == ()
+
+
+@pytest.mark.parametrize(("host", "is_known"), [(learner("m4", lag=2000), True), (dead_learner("m4"), False)])
+def test_a_refused_promotion_has_the_progress(host, is_known):
+    progress = refusal_data(refusal(cluster(*voters(3), host), promoted("m4")))["progress"]
+    newest = progress["leader_raft_index"]
+    expected = (newest - 2000, 100 * (newest - 2000) // newest) if is_known else (None, None)
+    assert (progress["raft_index"], progress["percent"]) == expected
