@@ -84,7 +84,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 healthy:
-  description: Whether there is a quorum and every member is healthy.
+  description: Whether there is a quorum, the cluster is not split, and every member is healthy.
   type: bool
   returned: success
   sample: true

@@ -15,7 +15,7 @@ import re
 import time
 import typing as t
 
-from .._core.state.model import EndpointHealth, EndpointMetrics
+from .._core.state.model import EndpointHealth, EndpointMetrics, Reading
 from .._formats.prometheus_text import samples
 from . import errors
 from .addresses import parse_endpoint
@@ -37,6 +37,9 @@ _FAILED_CHECK = re.compile(r"^\[-\](\w+)", re.MULTILINE)
 _FEATURE = "etcd_server_feature_enabled"
 _QUOTA = "etcd_server_quota_backend_bytes"
 _KNOWN_PEERS = "etcd_network_known_peers"
+_SERVER_ID = "etcd_server_id"
+_STARTED = "process_start_time_seconds"
+_ALLOCATIONS = "go_memstats_mallocs_total"
 # etcd's own words for a cluster version that the leader has not yet set (etcdhttp/version.go).
 _UNDECIDED = ("not_decided", "unknown")
 
@@ -70,6 +73,18 @@ def open_figures(url: str, connection: Connection, timeout: float) -> EndpointMe
         cluster_version=cluster_version,
         quota=next((int(one.value) for one in found if one.name == _QUOTA and 0 <= one.value < 1 << 63), 0),
         feature_gates=tuple(sorted(one.label("name") for one in features if one.value)) if features else None,
+    )
+
+
+def open_process(url: str, connection: Connection, timeout: float) -> Reading:
+    """The member ID, start time and allocation count of the process. Raises EtcdError; the ID is 0 if unknown."""
+    with _Pages(url, connection, timeout) as pages:
+        found = {one.name: one for one in samples(pages.read("/metrics"), (_SERVER_ID, _STARTED, _ALLOCATIONS))}
+    member_id = found[_SERVER_ID].label("server_id") if _SERVER_ID in found else ""
+    return Reading(
+        int(member_id, 16) if re.fullmatch(r"[0-9a-f]{1,16}", member_id) else 0,
+        found[_STARTED].value if _STARTED in found else None,
+        (found[_ALLOCATIONS].value,) if _ALLOCATIONS in found else (),
     )
 
 

@@ -9,12 +9,13 @@ the next failure.
 
 from __future__ import annotations
 
+import json
 import time
 import typing as t
 
-from .._core.state.model import Probe, hex_id
+from .._core.state.model import Member, Probe, hex_id
 from .addresses import Address, InvalidEndpoint, parse_endpoint
-from .http1 import HttpConnection, NotHttp
+from .http1 import HttpConnection, NotHttp, Response
 from .tcp import TIMED_OUT, open_tcp, remaining, unconnected_words, words_of
 
 if t.TYPE_CHECKING:
@@ -23,6 +24,7 @@ if t.TYPE_CHECKING:
     from .endpoint import Connection
 
 _CLUSTER_ID = "x-etcd-cluster-id"
+_LARGEST_LIST = 1024 * 1024
 
 
 class _Unreachable(Exception):
@@ -56,6 +58,21 @@ def probe_peer_url(
     return Probe(url, True)
 
 
+def members_at_peer_url(url: str, connection: Connection, cluster_id: int, timeout: float) -> tuple[Member, ...] | None:
+    """The member list of the process at a peer URL. None unless it responds, and does so with this cluster ID."""
+    deadline = time.monotonic() + timeout
+    try:
+        address = parse_endpoint(url)
+        with _connected(address, deadline) as plain, _secured(plain, address, connection, deadline) as sock:
+            records = json.loads(_check_cluster(sock, address, cluster_id, deadline).read(_LARGEST_LIST))
+        return tuple(
+            Member(one["id"], one.get("name", ""), tuple(one["peerURLs"]), tuple(one.get("clientURLs", ())))
+            for one in records
+        )
+    except (_Unreachable, _Unproven, InvalidEndpoint, NotHttp, OSError, ValueError, LookupError, TypeError):
+        return None
+
+
 def _connected(address: Address, deadline: float) -> socket.socket:
     try:
         return open_tcp(address.host, address.port, deadline)
@@ -85,7 +102,7 @@ def _secured(sock: socket.socket, address: Address, connection: Connection, dead
         raise _Unreachable(tls.explain(error, connection)[0]) from error
 
 
-def _check_cluster(sock: socket.socket, address: Address, expected: int | None, deadline: float) -> None:
+def _check_cluster(sock: socket.socket, address: Address, expected: int | None, deadline: float) -> Response:
     try:
         response = HttpConnection(sock, address.host_and_port, deadline).exchange(
             "GET", "/members", {"Accept": "application/json"}
@@ -99,6 +116,7 @@ def _check_cluster(sock: socket.socket, address: Address, expected: int | None, 
         raise _Unreachable(f"it responds with HTTP {response.status} {response.reason:.100}, not as an etcd peer")
     if expected is not None and found.lower() != hex_id(expected):
         raise _Unreachable(f"it belongs to a member of another cluster: cluster ID {found:.16}, not {hex_id(expected)}")
+    return response
 
 
 def _no_answer(address: Address, error: OSError) -> Exception:

@@ -16,6 +16,7 @@ from .._core.member.leadership import without_nospace
 from .._core.member.masking import is_masked, masked_result
 from .._core.output.deployment_text import DueCertificate, plan_text
 from .._core.output.report import cluster_data, finding_data, member_data, move_data
+from .._core.refusals.duplicates import check_endpoints_distinct, check_hosts_distinct
 from .._core.refusals.refusal import Refusal
 from .._core.rollout.downgrade_plan import downgrade
 from .._core.rollout.upgrade import UPGRADE, upgrade
@@ -98,7 +99,11 @@ CERTIFICATES: dict[str, dict[str, t.Any]] = {
 def plan_deployment(params: t.Mapping[str, t.Any]) -> Result:
     """What makes the hosts the cluster. Raises Refused, EtcdError, InvalidEndpoint."""
     hosts = tuple(host_of(one) for one in params["hosts"])
-    decision = _decide(params, planner_of(params, hosts))
+    duplicated = check_hosts_distinct((one["name"], one) for one in params["hosts"])
+    if duplicated:
+        raise Refused(duplicated)
+    planner = planner_of(params, hosts)
+    decision = _decide(params, lambda cluster: check_endpoints_distinct(cluster) or planner(cluster))
     result = result_of(decision, hosts, [DueCertificate(**one) for one in params["certificates"]])
     names = [host.name for host in hosts]
     if params["rebuild"] and params["rebuild"] not in names:

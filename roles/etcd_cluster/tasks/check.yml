@@ -10,7 +10,7 @@
     group/quorum.etcd.etcd: "{{ etcd_cluster__connection }}"
   vars:
     etcd_cluster__findings: >-
-      {{ etcd_cluster__status | quorum.etcd.cluster_findings(
+      {{ lookup('quorum.etcd.role_value', 'cluster_status') | quorum.etcd.cluster_findings(
            lookup('quorum.etcd.role_value', 'host_results'),
            etcd_cluster__group.unreachable,
            etcd_cluster__group.host_of.values() | map('extract', hostvars, 'etcd_cluster__handshakes')

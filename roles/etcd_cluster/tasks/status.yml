@@ -27,6 +27,6 @@
     - name: Show the members
       quorum.etcd.show:
         text: >-
-          {{ etcd_cluster__status | quorum.etcd.status_table(
+          {{ lookup('quorum.etcd.role_value', 'cluster_status') | quorum.etcd.status_table(
                lookup('quorum.etcd.role_value', 'host_results'), etcd_cluster__options.backup_dir | default('')) }}
       run_once: true

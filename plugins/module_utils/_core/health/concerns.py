@@ -10,6 +10,9 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass
 
+from ..refusals.advice import MODULE, wording
+from ..refusals.duplicates import check_endpoints_distinct
+from ..refusals.refusal import Refusal
 from ..state.model import Cluster, hex_id
 from ..state.quorum import ALARMED, LAG_LIMIT, alarms_of, diagnosis, has_unreachable_live_voters, lag_of, quorum_of
 from ..state.version_skew import describe_skew, minor_text
@@ -33,6 +36,10 @@ def concerns(cluster: Cluster, expiring: t.Iterable[Expiring] = ()) -> tuple[Con
     return (*found, *(Concern("certificate_expires", line) for line in expiry_lines(expiring)))
 
 
+def split_concern(refusal: Refusal, context: str = MODULE) -> Concern:
+    return Concern(refusal.code, f"The cluster is split: {refusal.message}. {wording(refusal.next_step, context)}")
+
+
 def _identity(cluster: Cluster) -> t.Iterator[Concern]:
     if cluster.foreign_cluster_ids:
         ids = ", ".join(hex_id(number) for number in cluster.foreign_cluster_ids)
@@ -43,6 +50,9 @@ def _identity(cluster: Cluster) -> t.Iterator[Concern]:
     if cluster.rival_leader_ids:
         ids = ", ".join(hex_id(number) for number in cluster.rival_leader_ids)
         yield Concern("split_brain", f"The cluster is split; both halves accept writes. Their leaders are {ids}.")
+    duplicated = check_endpoints_distinct(cluster)
+    if duplicated:
+        yield split_concern(duplicated)
     for number in cluster.removed_ids:
         yield Concern(
             "removed_member_answers",

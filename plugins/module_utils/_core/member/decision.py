@@ -79,6 +79,17 @@ def peer_urls_to_probe(cluster: Cluster, goal: Goal) -> tuple[str, ...]:
     return () if has_peer_urls(target, goal) else goal.identity.peer_urls
 
 
+def peer_urls_to_view(cluster: Cluster, goal: Goal) -> tuple[str, ...]:
+    """The peer URLs at which a second process of a member may run: those of a new member, or both old and new."""
+    if goal.state != PRESENT:
+        return ()
+    target = find(cluster, goal.identity, updates_urls=True)
+    if target is None:
+        return goal.identity.peer_urls
+    new = peer_urls_to_probe(cluster, goal)
+    return (*target.peer_urls, *new) if new and isinstance(target, Member) else ()
+
+
 def baseline_peer_url(cluster: Cluster, member_id: int, peer_urls: tuple[str, ...]) -> str:
     """A peer URL with the same scheme on another responding voting member; empty if there is none.
 

@@ -13,7 +13,7 @@ from ..refusals.refusal import Check, Refusal, run_checks
 from ..state.model import Cluster, Member
 from ..state.quorum import most_caught_up, progress_of
 from ..state.steps import ADD_LEARNER, ADD_VOTER, MOVE_LEADER, PROMOTE, REMOVE, UPDATE_PEER_URLS, Step
-from . import checks, gate, join_version, plan_warnings
+from . import checks, copies, gate, join_version, plan_warnings
 from .identity import Identity
 from .leadership import plan_follower, plan_leader, without_nospace
 from .plan import ABSENT, FOLLOWER, LEADER, PRESENT, PROMOTED, RUNNING, STARTED, STOPPABLE, Goal, Plan, Verdict
@@ -29,6 +29,8 @@ def _plan_present(cluster: Cluster, goal: Goal, target: Member | None) -> Verdic
         Plan((step,), target),
         (
             lambda: checks.peer_url_free(cluster, step),
+            lambda: copies.one_process_at_peer_urls(cluster, target),
+            lambda: copies.old_host_not_expected(cluster, goal.identity, target),
             lambda: checks.peer_urls_routable(cluster, step),
             lambda: checks.update_keeps_learner(cluster, target),
             lambda: checks.no_pending_join(cluster, step, target),
@@ -48,6 +50,7 @@ def _plan_add(cluster: Cluster, goal: Goal) -> Verdict:
         (
             *joiner_checks(cluster, step, goal),
             lambda: checks.peer_url_free(cluster, step),
+            lambda: copies.no_process_at_new_urls(cluster, step),
             lambda: checks.peer_urls_routable(cluster, step),
             lambda: checks.learners_supported(cluster, step),
             lambda: checks.no_pending_join(cluster, step, None),

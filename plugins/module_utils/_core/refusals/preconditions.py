@@ -37,7 +37,12 @@ def check_single_cluster(cluster: Cluster) -> Refusal | None:
             "Choose the half to discard, stop it, delete its data directories, and add its members again one at a "
             "time.",
         )
-    return None
+    if not cluster.duplicates:
+        return None
+    # Imported lazily: rarely needed.
+    from .duplicates import check_endpoints_distinct  # pylint: disable=import-outside-toplevel
+
+    return check_endpoints_distinct(cluster)
 
 
 def _check_quorum(cluster: Cluster) -> Refusal | None:

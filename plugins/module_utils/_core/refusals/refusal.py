@@ -195,7 +195,7 @@ class Refusal(t.NamedTuple):
     message: the attempted change and the cause of the refusal.
     next_step: how to resolve it, as an imperative. An Advice, if modules and playbooks need different words.
     before, after: the current quorum, and the quorum that the change would leave.
-    final, passing: override the code's wait policy, for a permanent or a transient cause.
+    final, passing, brief: override the code's wait policy with FINAL, WAIT or ELECTION.
     binding: `accept` cannot override this refusal, even if its code is acceptable.
     findings: the results of all related checks, including those that passed.
     progress: how far the learner to be promoted has caught up.
@@ -210,12 +210,15 @@ class Refusal(t.NamedTuple):
     passing: bool = False
     binding: bool = False
     findings: tuple[Finding, ...] = ()
+    brief: bool = False
     progress: Progress | None = None
 
     @property
     def patience(self) -> str:
         if self.final:
             return FINAL
+        if self.brief:
+            return ELECTION
         return WAIT if self.passing else CODES[self.code].patience
 
 

@@ -15,6 +15,7 @@ from ..refusals.refusal import Refusal
 from .certificates import keys_to_encrypt
 from .client_checks import unattended_clients
 from .context import Context, find_named
+from .duplicates import duplicated_member
 from .group import query_host
 from .host_checks import client_certificate, host_preflight
 
@@ -55,7 +56,10 @@ def monitoring_targets(context: Context) -> t.Iterator[str]:
         )
 
 
-def reachable_hosts(context: Context) -> t.Iterator[str]:
+def reachable_hosts(context: Context) -> t.Iterator[str | Refusal]:
+    duplicated = duplicated_member(context)
+    if duplicated and context.entry_point not in ("status", "check"):
+        yield duplicated
     if not context.hosts:
         yield f"No host in the group {context.options['group']} is reachable. Check the network and Ansible's login."
     else:
@@ -64,9 +68,10 @@ def reachable_hosts(context: Context) -> t.Iterator[str]:
 
 def preflight(context: Context) -> list[str | Refusal]:
     """The first host reports the problems of the cluster. Those of the hosts may only be their consequences."""
-    problems = list(cluster_preflight(context))
+    duplicated = duplicated_member(context)
+    problems: list[str | Refusal] = [duplicated] if duplicated else list(cluster_preflight(context))
     if problems:
-        return list(problems) if context.host == next(iter(context.reachable)) else []
+        return problems if context.host == next(iter(context.reachable)) else []
     return list(host_preflight(context))
 
 

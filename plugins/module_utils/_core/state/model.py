@@ -153,6 +153,28 @@ class Probe(t.NamedTuple):
     reason: str = ""
 
 
+class PeerView(t.NamedTuple):
+    """The member list that a process of the cluster serves at a peer URL."""
+
+    url: str
+    members: tuple[Member, ...]
+
+
+class Reading(t.NamedTuple):
+    """One response of a member. `state` is compared for equality, and `counters` for order."""
+
+    member_id: int
+    state: object = None
+    counters: tuple[float, ...] = ()
+
+
+class Duplicate(t.NamedTuple):
+    """A member ID that several processes use, and their URLs or hosts."""
+
+    member_id: int
+    places: tuple[str, ...]
+
+
 @dataclass(frozen=True)
 class Cluster:
     """A point-in-time observation of a cluster.
@@ -162,6 +184,9 @@ class Cluster:
     has_quorum: whether a linearizable read confirmed the member list.
     foreign_cluster_ids: other clusters that some of the endpoints belong to.
     rival_leader_ids: leaders that each have a verified quorum of their own (split brain).
+    duplicates: members that run as several processes.
+    unclaimed_endpoints: given endpoints that do not respond, and that no member advertises.
+    peer_views: empty unless a member is added or its peer URLs change.
     live_learner_ids: learners that replicated a raft entry written during the liveness check.
     one_way_partitioned_ids: voting members that follow the leader but whose own requests do not reach it.
     removed_ids: members that respond but are no longer in the member list.
@@ -178,12 +203,19 @@ class Cluster:
     probes: tuple[Probe, ...] = ()
     foreign_cluster_ids: tuple[int, ...] = ()
     rival_leader_ids: tuple[int, ...] = ()
+    duplicates: tuple[Duplicate, ...] = ()
+    unclaimed_endpoints: tuple[str, ...] = ()
+    peer_views: tuple[PeerView, ...] = ()
     live_learner_ids: tuple[int, ...] = ()
     one_way_partitioned_ids: tuple[int, ...] = ()
     removed_ids: tuple[int, ...] = ()
     authenticated: bool = False
     cluster_version: str = ""
     feature_gates: tuple[FeatureGates, ...] = ()
+
+    @property
+    def is_split(self) -> bool:
+        return bool(self.rival_leader_ids or self.duplicates)
 
     @property
     def voters(self) -> tuple[Member, ...]:

@@ -56,9 +56,10 @@ def is_healthy(cluster: Cluster, member: Member) -> bool:
 
 
 def is_healthy_cluster(cluster: Cluster) -> bool:
-    """Whether the cluster has quorum and every member, including learners, is healthy."""
+    """Whether the cluster has quorum, is not split, and every member, including learners, is healthy."""
     return (
         cluster.has_quorum
+        and not cluster.is_split
         and quorum_of(cluster).holds
         and all(is_healthy(cluster, member) for member in cluster.members)
     )

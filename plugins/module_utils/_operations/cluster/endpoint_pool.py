@@ -7,6 +7,7 @@
 
 from __future__ import annotations
 
+import math
 import queue
 import threading
 import time
@@ -20,7 +21,7 @@ from ..._client.open_endpoint import open_endpoint
 
 if t.TYPE_CHECKING:
     from ..._client.endpoint import Connection, Endpoint
-    from ..._core.state.model import Cluster, Status
+    from ..._core.state.model import Cluster, Member, Status
 
 # The shorter timeout for an endpoint that has already timed out.
 SHORT_TIMEOUT_SECONDS = 1.0
@@ -82,6 +83,15 @@ class EndpointPool:
         ranked = sorted(cluster.voters, key=lambda voter: voter.member_id != cluster.leader_id)
         return next((self.member(voter.member_id) for voter in ranked if voter.member_id in self.url_of), None)
 
+    def members_at_peer_url(self, url: str, cluster_id: int, timeout: float) -> tuple[Member, ...] | None:
+        # Imported lazily: only needed to add or update a member.
+        from ..._client.peer_probe import members_at_peer_url  # pylint: disable=import-outside-toplevel
+
+        return members_at_peer_url(url, self.connection, cluster_id, timeout)
+
+    def has_timed_out(self, url: str) -> bool:
+        return url in self._timed_out
+
     def timeout_for(self, url: str) -> float:
         limit = self.connection.request_timeout
         return min(limit, SHORT_TIMEOUT_SECONDS) if url in self._timed_out else limit
@@ -127,11 +137,11 @@ class StatusQuery:
         self.statuses: dict[str, Status] = {}
         self.errors: dict[str, EtcdError] = {}
 
-    def send(self, url: str) -> None:
-        """Sends a status request, unless the endpoint was already queried."""
+    def send(self, url: str, limit: float = math.inf) -> None:
+        """Sends a status request, unless the endpoint was already queried. `limit` shortens the timeout."""
         if url in self._pending or url in self.statuses or url in self.errors:
             return
-        timeout = self._pool.timeout_for(url)
+        timeout = min(self._pool.timeout_for(url), limit)
         try:
             # Open the endpoint before the timeout starts: importing a transport can take seconds on a busy host.
             endpoint = self._pool.at(url)

@@ -13,8 +13,8 @@ from dataclasses import replace
 
 from ..._client.addresses import InvalidEndpoint, parse_endpoint
 from ..._client.errors import EtcdError
-from ..._core.state.model import Cluster, Member, Probe, Status
-from .endpoint_pool import EndpointPool
+from ..._core.state.model import Cluster, Member, PeerView, Probe, Status
+from .endpoint_pool import SHORT_TIMEOUT_SECONDS, EndpointPool
 from .parallel import in_parallel
 
 # A live learner applies an entry within one or two heartbeats; a partitioned one never does.
@@ -47,6 +47,13 @@ def with_probes(
         cluster,
         probes=tuple(probes.get(url, Probe(url, False, f"did not respond within {limit:g} s")) for url in urls),
     )
+
+
+def with_peer_views(pool: EndpointPool, cluster: Cluster, peer_urls: tuple[str, ...]) -> Cluster:
+    """Adds the member lists served at these peer URLs. The timeout is short, because most have no process yet."""
+    limit = min(pool.connection.request_timeout, SHORT_TIMEOUT_SECONDS)
+    lists = in_parallel(peer_urls, lambda url: pool.members_at_peer_url(url, cluster.cluster_id, limit), limit)
+    return replace(cluster, peer_views=tuple(PeerView(url, found) for url, found in sorted(lists.items()) if found))
 
 
 def _other_member_at(url: str, cluster: Cluster, member_id: int) -> Member | None:

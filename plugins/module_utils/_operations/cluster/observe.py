@@ -13,7 +13,7 @@ from dataclasses import replace
 from ..._client import errors
 from ..._client.addresses import InvalidEndpoint, parse_endpoint
 from ..._client.errors import EtcdError
-from ..._core.state.model import Cluster, Member, MemberList, Status, StatusError
+from ..._core.state.model import Cluster, Duplicate, Member, MemberList, Status, StatusError
 from ..._core.state.quorum import is_healthy
 from .endpoint_pool import SHORT_TIMEOUT_SECONDS, EndpointPool, StatusQuery
 from .exceptions import Refused
@@ -60,7 +60,8 @@ def _is_stale(pool: EndpointPool, cluster: Cluster) -> bool:
     and after a change look like a split brain.
     """
     healthy = [member for member in cluster.members if is_healthy(cluster, member)]
-    if not cluster.has_quorum or (len(healthy) == len(cluster.members) and not cluster.rival_leader_ids):
+    is_whole = len(healthy) == len(cluster.members) and not cluster.rival_leader_ids
+    if is_whole or cluster.duplicates or not cluster.has_quorum:
         return False
     for url in (pool.url_of[member.member_id] for member in healthy if member.is_voter):
         try:
@@ -206,6 +207,7 @@ def _build_cluster(pool: EndpointPool, query: StatusQuery, reader: _MemberListRe
     own = {status.member_id: status for status in query.statuses.values() if status.cluster_id == listed.cluster_id}
     given = [query.statuses[url] for url in pool.given if url in query.statuses]
     ids = {member.member_id for member in members}
+    advertised = {url for member in members for url in _client_urls(member)}
     cluster = Cluster(
         cluster_id=listed.cluster_id,
         members=members,
@@ -218,12 +220,46 @@ def _build_cluster(pool: EndpointPool, query: StatusQuery, reader: _MemberListRe
         foreign_cluster_ids=tuple(sorted({status.cluster_id for status in given} - {listed.cluster_id})),
         removed_ids=tuple(sorted(set(own) - ids)),
         authenticated=pool.connection.username is not None,
+        duplicates=_duplicates(pool, query, listed),
+        unclaimed_endpoints=tuple(url for url in pool.given if url in query.errors and url not in advertised),
     )
+    if cluster.duplicates:
+        # The remaining checks may write a raft entry, which can crash a member that has a copy.
+        return cluster
     return replace(
         cluster,
         rival_leader_ids=_rival_leaders(pool, query, cluster),
         one_way_partitioned_ids=_one_way_partitioned(pool, cluster, reader.source) if cluster.has_quorum else (),
     )
+
+
+def _duplicates(pool: EndpointPool, query: StatusQuery, listed: MemberList) -> tuple[Duplicate, ...]:
+    urls: dict[int, list[str]] = {}
+    for url, status in {**query.statuses, **_advertised_statuses(pool, query, listed)}.items():
+        if status.cluster_id == listed.cluster_id:
+            urls.setdefault(status.member_id, []).append(url)
+    if all(len(some) == 1 for some in urls.values()):
+        return ()
+    # Imported lazily: most clusters respond at one URL for each member.
+    from .duplicates import find_duplicates  # pylint: disable=import-outside-toplevel
+
+    return find_duplicates(pool, urls)
+
+
+def _advertised_statuses(pool: EndpointPool, query: StatusQuery, listed: MemberList) -> dict[str, Status]:
+    """Queries members that have responded only at URLs that they do not advertise, because a copy advertises its own.
+
+    A copy of a single member cannot change the original's list, and its default URL, localhost, may be any etcd.
+    """
+    extra = StatusQuery(pool)
+    for member in listed.members if len(listed.members) > 1 else ():
+        urls = list(_client_urls(member))
+        if not any(query.was_queried(url) or pool.has_timed_out(url) for url in urls):
+            for url in urls:
+                extra.send(url, SHORT_TIMEOUT_SECONDS)
+    while extra.next_response():
+        pass
+    return extra.statuses
 
 
 def _leader(reader: _MemberListReader, own: dict[int, Status]) -> int:
@@ -304,15 +340,13 @@ def _rival_leaders(pool: EndpointPool, query: StatusQuery, cluster: Cluster) -> 
     """The leaders in a split brain, each verified by a linearizable member list; empty otherwise.
 
     Two halves that were both started with --force-new-cluster keep the same cluster ID. A deposed leader, or a status
-    from just before an election, cannot confirm a different list and does not count.
+    from just before an election, cannot confirm a different list and does not count. Clusters that grew from etcd's
+    defaults can also have the same leader ID, so unlisted members are asked too.
     """
     rivals: set[int] = set()
     for url, status in query.statuses.items():
-        if (
-            status.cluster_id != cluster.cluster_id
-            or status.is_learner
-            or status.leader_id in (0, cluster.leader_id, *rivals)
-        ):
+        agrees = status.leader_id == cluster.leader_id and cluster.member(status.member_id) is not None
+        if status.cluster_id != cluster.cluster_id or status.is_learner or agrees or status.leader_id in (0, *rivals):
             continue
         try:
             other = pool.at(url).member_list(linearizable=True)

@@ -17,7 +17,7 @@ from dataclasses import replace
 
 from ..._client import errors
 from ..._client.errors import EtcdError
-from ..._core.member.decision import baseline_peer_url, learner_to_verify, peer_urls_to_probe, plan
+from ..._core.member.decision import baseline_peer_url, learner_to_verify, peer_urls_to_probe, peer_urls_to_view, plan
 from ..._core.member.identity import Identity, find
 from ..._core.member.plan import ABSENT, PRESENT, Goal, Plan
 from ..._core.refusals import refusal as codes
@@ -30,7 +30,7 @@ from ..._core.state.projection import project_all
 from ..._core.state.steps import Step
 from ..cluster.endpoint_pool import EndpointPool
 from ..cluster.exceptions import ApplyFailed, Refused, Wait
-from ..cluster.liveness import with_live_learner, with_probes
+from ..cluster.liveness import with_live_learner, with_peer_views, with_probes
 from ..cluster.observe import observe
 from ..cluster.waiting import ELECTION_WAIT_SECONDS, UNKNOWN_CLUSTER, Clock, Waiter
 
@@ -163,6 +163,9 @@ class _Loop:
 
     def _with_liveness(self, cluster: Cluster) -> Cluster:
         """Adds peer URL probes and learner liveness if the goal depends on them."""
+        if cluster.is_split:
+            return cluster
+        cluster = with_peer_views(self._pool, cluster, peer_urls_to_view(cluster, self._goal))
         peer_urls, learner = peer_urls_to_probe(cluster, self._goal), learner_to_verify(cluster, self._goal)
         if not peer_urls and learner is None:
             return cluster

@@ -49,6 +49,11 @@ class Clock:
         self.on_sleep.clear()
 
 
+class ScriptedPool(EndpointPool):
+    def members_at_peer_url(self, url: str, cluster_id: int, timeout: float) -> None:
+        """Nothing responds at a peer URL."""
+
+
 class ScriptedCluster:
     """Voting members m1, m2, …, led by m1. ``script`` maps a call to its responses; later calls succeed.
 
@@ -87,7 +92,7 @@ class ScriptedCluster:
 
     def pool(self, username: str | None = None, password: str | None = None) -> EndpointPool:
         connection = Connection(endpoints=(client_url(1),), username=username, password=password, request_timeout=5.0)
-        return EndpointPool(connection, lambda url, _connection, _login: ScriptedEndpoint(self, url))
+        return ScriptedPool(connection, lambda url, _connection, _login: ScriptedEndpoint(self, url))
 
     def script(self, call: str, *responses: Any) -> None:
         self._script.setdefault(call, []).extend(responses)

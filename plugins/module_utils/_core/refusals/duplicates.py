@@ -1,0 +1,71 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Refuses several processes that use one member ID, whether endpoints or hosts show them."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..state.model import Cluster, Duplicate, hex_id
+from . import refusal as codes
+from . import terms
+from .advice import Advice, advise
+from .refusal import Refusal
+
+# etcd derives this ID from its default peer URL and cluster token.
+_DEFAULT_MEMBER_ID = 0x8E9E05C52164694D
+
+_ONE_CLUSTER = "Each is a separate cluster with its own data. " + Advice(
+    "Stop etcd and delete its data directory on all hosts but the one whose data you keep, then add the others one at "
+    "a time.",
+    "To keep the data of one, run quorum.etcd.backup with only that host in the group. Stop etcd and delete its data "
+    "directory on all of them. Then start them with the same initial-cluster, or run the deploy playbook, and load the "
+    "backup with quorum.etcd.restore.",
+)
+_STOP_COPY = "Stop etcd on the copy, and delete its data directory. If the original has crashed, " + Advice(
+    "remove the member, and add it again with an empty data directory.",
+    advise("rebuild it ({}).", terms.rebuild("NAME")),
+)
+
+
+def check_endpoints_distinct(cluster: Cluster | None) -> Refusal | None:
+    if cluster is None or not cluster.duplicates:
+        return None
+    return duplicate_member(cluster.duplicates[0], len(cluster.members) == 1)
+
+
+def check_hosts_distinct(hosts: t.Iterable[tuple[str, t.Mapping[str, t.Any]]]) -> Refusal | None:
+    """Finds processes that no endpoint leads to, such as those that listen on localhost only.
+
+    `hosts` pairs a label with the `host` that etcd_host_info returns.
+    """
+    running: dict[tuple[str, str], list[str]] = {}
+    for label, host in hosts:
+        data = host["data_dir"]
+        if host["running"] and data.get("cluster_id") and data["member_id"]:
+            running.setdefault((data["cluster_id"], data["member_id"]), []).append(label)
+    for (cluster_id, member_id), labels in running.items():
+        if len(labels) > 1:
+            number = int(member_id, 16)
+            # The other members of any other cluster may be stopped, or have no host in the group.
+            is_alone = number == _DEFAULT_MEMBER_ID and [key[0] for key in running].count(cluster_id) == 1
+            return duplicate_member(Duplicate(number, tuple(labels)), is_alone)
+    return None
+
+
+def duplicate_member(duplicate: Duplicate, is_alone: bool) -> Refusal:
+    """`is_alone`: the member is the only one in its cluster, so each process is a cluster of its own."""
+    cause = (
+        "they were first started with etcd's defaults, and etcd ignores initial-cluster once it has data"
+        if duplicate.member_id == _DEFAULT_MEMBER_ID
+        else "one has a copy of another's data directory, or they were first started with the same settings"
+    )
+    return Refusal(
+        codes.SPLIT_BRAIN,
+        f"separate etcd processes run as member {hex_id(duplicate.member_id)} ({', '.join(duplicate.places)}): {cause}",
+        _ONE_CLUSTER if is_alone else _STOP_COPY,
+        final=True,
+    )
