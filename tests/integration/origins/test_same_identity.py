@@ -46,6 +46,7 @@ def assert_split(cluster, *playbooks):
     assert not list(cluster.inventory.parent.rglob("*.db"))
 
 
+@pytest.mark.follows("split_brain", foreign=True)
 def test_hosts_on_localhost_are_refused_and_the_next_step_keeps_the_data_of_one(tmp_path):
     plaintext = {"tls": False, "allow_plaintext": True, "install_from": "present"}
     with default_hosts(tmp_path, 2) as cluster:
@@ -73,6 +74,7 @@ def test_hosts_on_localhost_are_refused_and_the_next_step_keeps_the_data_of_one(
         assert cluster.starts("node1") == starts
 
 
+@pytest.mark.follows("split_brain", foreign=True)
 def test_hosts_that_were_configured_too_late_are_refused_and_the_next_step_makes_one_cluster(tmp_path):
     with default_hosts(tmp_path, 3) as cluster:
         for host in cluster.hosts.values():
