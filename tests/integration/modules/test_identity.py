@@ -149,6 +149,19 @@ def test_a_cluster_that_grew_from_one_of_the_hosts_is_told_from_the_other(cluste
         assert info(list(endpoints)) == (False, True)
 
 
+@pytest.mark.follows("cluster_id_mismatch")
+@pytest.mark.etcd(size=1)
+def test_a_default_host_among_the_endpoints_is_left_out(cluster: Cluster):
+    endpoints = cluster.endpoints
+    stray, new = start_alone(cluster.spare()), cluster.spare()
+    assert ensure(cluster, new, endpoints=[*endpoints, stray.client_url]).refusal == "cluster_id_mismatch"
+
+    new.start(ensure(cluster, new, endpoints=endpoints)["environment"], wait=False)
+
+    assert ensure(cluster, new, state="promoted", endpoints=endpoints).done == ["promote"]
+    assert info(endpoints) == (True, False)
+
+
 # -- a copy of a member's data -----------------------------------------------------------------------------------------
 
 

@@ -85,7 +85,8 @@ def test_hosts_that_were_configured_too_late_are_refused_and_the_next_step_makes
 
         for name in cluster.names:
             cluster.shell(name, DELETE_DATA)
-        for name in cluster.names:
-            cluster.shell(name, "systemctl start --no-block etcd")
+        for command in ("systemctl start --no-block etcd", "systemctl start etcd"):
+            for name in cluster.names:
+                cluster.shell(name, command)
         cluster.wait_healthy(3)
         day_two.succeeds(cluster, "check")
