@@ -116,11 +116,16 @@ def test_member_without_data_is_rebuilt(cluster):
     run_advised(cluster, advice(cluster, "data_lost", "restart"), "replace")
 
 
-@pytest.mark.follows("stale_data", foreign=True)
-def test_removed_member_joins_again(cluster):
+@pytest.mark.follows("stale_data", "cluster_id_mismatch", foreign=True)
+@pytest.mark.parametrize("code", ["stale_data", "cluster_id_mismatch"])
+def test_removed_member_joins_again(cluster, code):
     etcdctl(cluster, f"member remove {int(cluster.members()['node3']):x}")
     stop(cluster, "node3")
-    run_advised(cluster, advice(cluster, "stale_data", "restart"), "replace" if cluster.is_foreign else "deploy")
+    if code == "cluster_id_mismatch":
+        alone = f"setpriv --reuid etcd etcd --data-dir {cluster.layout.data_dir} 2>/dev/null"
+        write = "etcdctl --dial-timeout 60s --command-timeout 60s put a b"
+        cluster.shell("node3", f"rm -r {MEMBER}; {alone} & {write}; kill $!; wait; true")
+    run_advised(cluster, advice(cluster, code, "restart"), "replace" if cluster.is_foreign else "deploy")
 
 
 @pytest.mark.follows("member_corrupt", "corruption_passed", foreign=True)

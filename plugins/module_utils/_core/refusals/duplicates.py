@@ -22,8 +22,8 @@ _ONE_CLUSTER = "Each is a separate cluster with its own data. " + Advice(
     "Stop etcd and delete its data directory on all hosts but the one whose data you keep, then add the others one at "
     "a time.",
     "To keep the data of one, run quorum.etcd.backup with only that host in the group. Stop etcd and delete its data "
-    "directory on all of them. Then start them with the same initial-cluster, or run the deploy playbook, and load the "
-    "backup with quorum.etcd.restore.",
+    "directory on all of them. Then start them with the same initial-cluster, or run quorum.etcd.deploy, and load "
+    "the backup with quorum.etcd.restore.",
 )
 _STOP_COPY = "Stop etcd on the copy, and delete its data directory. If the original has crashed, " + Advice(
     "remove the member, and add it again with an empty data directory.",

@@ -33,8 +33,8 @@ ROLE_ONLY = re.compile(
 MODULE_ONLY = re.compile(
     r"_core/access/|_module/(?!results)|_client/(addresses|grpc_tls|transport_grpc|gateway_errors)|lease_renewal"
 )
-# Planners of operations that another tool's cluster refuses at once.
-MANAGED_ONLY = re.compile(r"_core/rollout/(upgrade|downgrade|rolling)|upgrade_checks")
+# Planners of operations that another tool's cluster refuses at once, and advice that empties the hosts first.
+MANAGED_ONLY = re.compile(r"_core/rollout/(upgrade|downgrade|rolling)|upgrade_checks|refusals/duplicates")
 
 ROLE_VARIABLE = re.compile(r"\betcd_cluster_(?!info\b|plan\b)\w+")
 MODULE_OPTION = re.compile(
