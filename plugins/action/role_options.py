@@ -26,9 +26,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.installatio
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.ownership import check_ownership, unclaimed_data
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.selection import (
     ADOPT,
-    OPERATIONS,
     discovered_variables,
     host_facts,
+    operates,
     select_instance,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.takeover import replaces_unit, takeover_notes
@@ -95,7 +95,7 @@ class ActionModule(Action):
         instance = select_instance(instances, _options(parsed), explicit, entry_point, found.get("unknown", []))
         if isinstance(instance, Refusal):
             raise Refused(instance)
-        host = host_facts(found, _options(parsed).get("service", ""))
+        host = host_facts(found, _options(parsed).get("service", ""), instance)
         adoptable = adopted_variables(instance, _options(parsed)) if instance and entry_point == ADOPT else {}
         discovered = {
             **host_defaults({**_options(parsed), **host}, entry_point),
@@ -105,7 +105,7 @@ class ActionModule(Action):
         self._variables.discovered = {
             parser.PREFIX + name: value for name, value in discovered.items() if name not in explicit
         }
-        if instance and entry_point in OPERATIONS:
+        if operates(instance, entry_point):
             scope = entry_points.foreign_scope(entry_point, self._variables.discovered)
         kept = discovered.get("address") or found.get("address") or addresses.replaced_address(instance, found)
         network = self._host_network(found, needs_address and not kept)

@@ -35,6 +35,13 @@ options:
         results recorded there are included in the report.
     type: str
     default: ""
+  findings:
+    description:
+      - Further messages to show below the table.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.2.0
 """
 
 EXAMPLES = r"""
@@ -74,7 +81,9 @@ Found = t.Mapping[str, t.Any]
 Row = t.Tuple[str, ...]
 
 
-def status_table(cluster: t.Any, hosts: t.Sequence[Found] = (), backup_dir: str = "") -> str:
+def status_table(
+    cluster: t.Any, hosts: t.Sequence[Found] = (), backup_dir: str = "", findings: t.Sequence[str] = ()
+) -> str:
     """See DOCUMENTATION. Raises AnsibleFilterError unless the input is a result of etcd_cluster_info."""
     # Imported lazily, because an Ansible worker that uses one filter loads all filters in the collection.
     from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.backups import (
@@ -90,7 +99,7 @@ def status_table(cluster: t.Any, hosts: t.Sequence[Found] = (), backup_dir: str 
     try:
         if "endpoints" in cluster:
             return "\n".join(_endpoints(cluster)) + "\n"
-        messages = [concern["message"] for concern in cluster["concerns"]]
+        messages = [*findings, *(concern["message"] for concern in cluster["concerns"])]
         messages += expiry_lines(one for host in hosts for one in expiring_on(host))
         backups = [one for host in hosts for one in backups_on(host)] + controller_backups(backup_dir)
         summary = backup_summary(backups)

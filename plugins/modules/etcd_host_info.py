@@ -607,6 +607,13 @@ version:
   type: str
   returned: success
   sample: 3.5.16
+set_aside:
+  description: The directories in which restores have kept the previous data.
+  type: list
+  elements: str
+  returned: success
+  sample: [/var/lib/etcd/member-before-restore-20260101T000000Z]
+  version_added: 0.2.0
 files:
   description: The SHA-256 checksums of O(files), by path. V(null) for a file that does not exist.
   type: dict

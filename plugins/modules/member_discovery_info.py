@@ -115,6 +115,12 @@ instances:
       type: dict
       returned: always
       sample: {name: etcd1, data-dir: /var/lib/etcd}
+    detached:
+      description: The database and WAL files that were deleted, moved or replaced while the process has them open.
+      type: list
+      elements: str
+      returned: always
+      sample: [/var/lib/etcd/member/snap/db]
     unit_binary:
       description: The program that the unit starts. Empty without a unit.
       type: str

@@ -33,9 +33,13 @@ options:
       - A unit or manifest that does not exist counts as stopped.
       - Stopping a unit records the active units that systemd stops with it. V(dependents_recorded) only records them,
         for example before a reboot. V(dependents_started) starts them again if the unit is active.
+      - V(fenced) keeps an etcd that has no WAL from starting, so that it cannot bootstrap a cluster. It stops nothing.
+      - V(joined) starts etcd as the member O(member_id), whatever its initial cluster settings are. Unless the data
+        already belongs to that member, it stops etcd and B(deletes the data) first. The member must be registered, and
+        must never have started.
     type: str
     required: true
-    choices: [started, stopped, disabled, dependents_recorded, dependents_started]
+    choices: [started, stopped, disabled, dependents_recorded, dependents_started, fenced, joined]
   service:
     description:
       - The name of the systemd unit.
@@ -49,7 +53,25 @@ options:
     description:
       - The data directory that identifies the pod's etcd process. Without it, the pod is an API server.
       - For a unit, a stop waits until no process uses this directory.
+      - Required for V(fenced) and V(joined).
     type: path
+  wal_dir:
+    description:
+      - The WAL directory, if it is separate.
+    type: path
+  user:
+    description:
+      - The owner of new files and directories, unless O(data_dir) exists and belongs to another user than root.
+    type: str
+    default: root
+  member_id:
+    description:
+      - The hexadecimal ID of the member. Required for V(joined).
+    type: str
+  cluster_id:
+    description:
+      - The hexadecimal ID of the cluster. Required for V(joined).
+    type: str
   wait_timeout:
     description:
       - Seconds to wait for the process to start or to exit.
@@ -75,7 +97,11 @@ diff:
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module.commands import runner_of
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
-from ansible_collections.quorum.etcd.plugins.module_utils._module.member_service import STATES, control_service
+from ansible_collections.quorum.etcd.plugins.module_utils._module.member_service import (
+    REQUIRED_IF,
+    STATES,
+    control_service,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
 
 
@@ -86,8 +112,13 @@ def main() -> None:
             "service": {"type": "str", "default": "etcd"},
             "manifest": {"type": "path"},
             "data_dir": {"type": "path"},
+            "wal_dir": {"type": "path"},
+            "user": {"type": "str", "default": "root"},
+            "member_id": {"type": "str", "context": {"form": "hex_id"}},
+            "cluster_id": {"type": "str", "context": {"form": "hex_id"}},
             "wait_timeout": {"type": "float", "default": 120.0},
         },
+        required_if=REQUIRED_IF,
         supports_check_mode=True,
     )
     run_module(module, lambda: control_service(module.params, runner_of(module), module.check_mode))

@@ -84,12 +84,20 @@ def first_log(cluster: NewCluster, name: str) -> bytes:
     """The write-ahead log of a member: its identity, and all members as committed entries."""
     last = len(cluster.members)
     records = [
-        (_CHECKSUM, b""),
-        (_METADATA, encode("Metadata", {"NodeID": cluster.member(name).member_id, "ClusterID": cluster.cluster_id})),
-        (_SNAPSHOT, encode("SnapshotRecord", {"index": 0, "term": 0})),
         *((_ENTRY, _added(index, member)) for index, member in enumerate(cluster.members, 1)),
         (_STATE, encode("HardState", {"term": _TERM, "vote": cluster.voters[0], "commit": last})),
         (_SNAPSHOT, encode("SnapshotRecord", {"index": last, "term": _TERM, "conf_state": _conf_state(cluster)})),
+    ]
+    return new_log(cluster.member(name).member_id, cluster.cluster_id, records)
+
+
+def new_log(member_id: int, cluster_id: int, content: t.Iterable[tuple[int, bytes]] = ()) -> bytes:
+    """Without content, the WAL that etcd creates when it joins a cluster (server/storage/wal/wal.go Create)."""
+    records = [
+        (_CHECKSUM, b""),
+        (_METADATA, encode("Metadata", {"NodeID": member_id, "ClusterID": cluster_id})),
+        (_SNAPSHOT, encode("SnapshotRecord", {"index": 0, "term": 0})),
+        *content,
     ]
     checksum, log = 0, b""
     for kind, data in records:

@@ -22,7 +22,7 @@ from .._core.tls.trust import TRUST_MARK, bundle_digest
 from .._formats.pem import certificates_only
 from .._operations.cluster.exceptions import Refused
 from .._operations.discovery.host_files import read_text
-from .._operations.host.data_dir import has_wal, inspect_data_dir, is_in_use, wal_directory
+from .._operations.host.data_dir import has_wal, inspect_data_dir, is_in_use, set_aside, wal_directory
 from .._operations.host.file_facts import CertificateSpec, certificate_due, checksum, expiring, is_usable, text_of
 from .._operations.host.host_files import access_of
 from .._operations.host.raft_files import examine_raft_files
@@ -121,6 +121,7 @@ def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
             "python": sys.executable,
         },
         "version": release or None,
+        "set_aside": set_aside(params["data_dir"], params["wal_dir"] or ""),
         "files": {path: checksum(path) for path in params["files"]},
         "access": {
             **{path: access_of(path, follow=False) for path in params["files"]},

@@ -13,11 +13,13 @@ import typing as t
 from .._core.config.member_address import kept_address
 from .._core.deploy.run_lease import Lease
 from .._core.discovery.instance import SYSTEMD, Instance, find_instances
+from .._core.discovery.launch import is_within
 from .._core.discovery.overrides import overrides_of
 from .._formats.pem import certificates_only
 from .._formats.x509 import NoCertificate, read_certificate
 from .._operations.discovery.host_files import HostFiles, read_text
 from .._operations.discovery.observation import observe_host
+from .._operations.discovery.open_data import detached_files
 from .._operations.discovery.schedule import foreign_backup_units
 from .._operations.host.data_dir import has_stored_keys
 from .._operations.host.interfaces import describe_interfaces
@@ -78,6 +80,7 @@ def _instance(instance: Instance, params: t.Mapping[str, t.Any], run: Runner, fi
         "running": instance.is_running,
         "enabled": instance.is_enabled,
         "settings": instance.settings,
+        "detached": _detached(instance),
         "problem": instance.problem,
         "image": instance.image,
         "unit_binary": instance.start.binary if instance.start else unit.program if unit and unit.is_managed else "",
@@ -94,6 +97,15 @@ def _instance(instance: Instance, params: t.Mapping[str, t.Any], run: Runner, fi
     from .._operations.discovery.details import describe  # pylint: disable=import-outside-toplevel
 
     return {**found, **describe(instance, params["pki_dir"] or "", run, files)}
+
+
+def _detached(instance: Instance) -> list[str]:
+    if not instance.pid or instance.problem:
+        return []
+    # The host cannot see data that is in the container itself.
+    if instance.image and not any(is_within(instance.data_dir, one) for one in instance.launch.mounts.values()):
+        return []
+    return detached_files(instance.pid, instance.data_dir, instance.settings.get("wal-dir", ""))
 
 
 def find_address(params: t.Mapping[str, t.Any]) -> str | None:

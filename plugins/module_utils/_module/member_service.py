@@ -10,20 +10,27 @@ from __future__ import annotations
 import typing as t
 
 from .._client.errors import RESTART_FAILED, EtcdError
+from .._core.refusals.refusal import PATH_UNUSABLE, Refusal
+from .._operations.cluster.exceptions import Refused
+from .._operations.host.rejoin import MemberData
 from .._operations.host.service import Runner
 from .._operations.service.dependents import record_dependents, start_dependents, stopped_dependents
 from .._operations.service.supervisor import supervisor_of
 from .results import Result
 
 _RECORDED, _RESUMED = "dependents_recorded", "dependents_started"
-STATES = ["started", "stopped", "disabled", _RECORDED, _RESUMED]
+_FENCED, _JOINED = "fenced", "joined"
+STATES = ["started", "stopped", "disabled", _RECORDED, _RESUMED, _FENCED, _JOINED]
+REQUIRED_IF = [("state", _FENCED, ["data_dir"]), ("state", _JOINED, ["data_dir", "member_id", "cluster_id"])]
 
 
 def control_service(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Result:
-    """Raises EtcdError."""
+    """Raises EtcdError, Refused."""
     name, state, seconds = params["manifest"] or params["service"], params["state"], params["wait_timeout"]
     if state in (_RECORDED, _RESUMED):
         return _dependents(params, run, check_mode)
+    if state in (_FENCED, _JOINED):
+        return _rejoin(params, run, check_mode)
     supervisor = supervisor_of(run, params["service"], params["manifest"], params["data_dir"])
     found = supervisor.find()
     # A unit between two attempts has no process, and neither has a pod.
@@ -41,6 +48,24 @@ def control_service(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool
         raise EtcdError(RESTART_FAILED, message, next_step="Check the path, and run the task with become.") from error
     before = state if not changed else "started" if is_active else "stopped"
     return {"changed": changed, "diff": {"before": f"{name}: {before}\n", "after": f"{name}: {state}\n"}}
+
+
+def _rejoin(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Result:
+    data, state = MemberData(params["data_dir"], params["wal_dir"] or "", params["user"]), params["state"]
+    identity = [int(params[name], 16) for name in ("member_id", "cluster_id") if state == _JOINED]
+    try:
+        changed = not data.belongs_to(*identity) if identity else data.can_bootstrap
+        if changed and not check_mode and identity:
+            control_service({**params, "state": "stopped"}, run, check_mode)
+            data.join(*identity)
+        elif changed and not check_mode:
+            data.fence()
+    except OSError as error:
+        message = f"cannot prepare {error.filename or data.data_dir}: {error.strerror}"
+        raise Refused(Refusal(PATH_UNUSABLE, message, "Repair the disk or the path, then run this again.")) from error
+    started = control_service({**params, "state": "started"}, run, check_mode) if identity else {"changed": False}
+    diff = {"before": "", "after": f"{data.data_dir}: {state}\n" if changed else ""}
+    return {"changed": changed or started["changed"], "diff": diff}
 
 
 def _dependents(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Result:

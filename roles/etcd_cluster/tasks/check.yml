@@ -16,7 +16,8 @@
            etcd_cluster__group.host_of.values() | map('extract', hostvars, 'etcd_cluster__handshakes')
              | select('defined') | list,
            etcd_cluster__options.backup_dir | default(''),
-           lookup('quorum.etcd.role_value', 'client_findings')
+           lookup('quorum.etcd.role_value', 'data_findings')
+             + lookup('quorum.etcd.role_value', 'client_findings')
              + lookup('quorum.etcd.role_value', 'dependent_findings'),
            foreign=etcd_cluster__group.is_foreign) }}
   block:

@@ -28,5 +28,6 @@
       quorum.etcd.show:
         text: >-
           {{ lookup('quorum.etcd.role_value', 'cluster_status') | quorum.etcd.status_table(
-               lookup('quorum.etcd.role_value', 'host_results'), etcd_cluster__options.backup_dir | default('')) }}
+               lookup('quorum.etcd.role_value', 'host_results'), etcd_cluster__options.backup_dir | default(''),
+               lookup('quorum.etcd.role_value', 'data_findings')) }}
       run_once: true

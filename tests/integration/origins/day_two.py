@@ -147,6 +147,21 @@ def recover(cluster, stop):
     assert (cluster.get("recovered"), cluster.configuration()) == ("yes", files)
 
 
+def rebuild(cluster, host, **variables):
+    """Only this host's member changes, and it runs from the other tool's unit. Returns the tasks."""
+    name, others = cluster.layout.member_name(cluster.hosts[host]), [one for one in cluster.names if one != host]
+    (cluster_id, members, files), starts = state(cluster), cluster.starts(*others)
+    cluster.put("rebuilt", name)
+    with cluster.writing():
+        tasks = succeeds(cluster, "replace", member=name, **variables)
+    # A token is not valid at a member that has received it in a snapshot.
+    reconnect(cluster)
+    assert (cluster.cluster_id(), cluster.configuration(), cluster.starts(*others)) == (cluster_id, files, starts)
+    assert {one for one, number in cluster.members().items() if number != members.get(one)} == {name}
+    assert cluster.shell(host, f"systemctl is-active {cluster.layout.unit}") == "active"
+    return tasks
+
+
 def remove_last(cluster):
     *others, last = cluster.names
     name, members, starts = cluster.layout.member_name(cluster.hosts[last]), cluster.members(), cluster.starts(*others)

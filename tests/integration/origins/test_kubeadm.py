@@ -39,6 +39,7 @@ def test_status_check_maintain_and_monitor(cluster):
         ("deploy", {}, "managed_elsewhere"),
         ("plan", {"data_dir": "/data/etcd", "client_port": 3379, "peer_port": 3380}, "managed_elsewhere"),
         ("adopt", {}, "not_adoptable"),
+        ("replace", {"member": "node3"}, "managed_elsewhere"),
     ],
 )
 def test_a_second_supervisor_is_refused(cluster, playbook, variables, code):

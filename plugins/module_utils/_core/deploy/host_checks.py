@@ -217,6 +217,8 @@ def _describe_dirs(host: Host) -> str:
 
 
 def _data_loss_advice(lost: t.Sequence[Host], is_bootstrap: bool, consents: Overrides) -> Advice:
+    if not is_bootstrap and consents.rebuild:
+        return advise("If the data is lost, add {} to rebuild {} too.", terms.accept(codes.DATA_LOST), host_names(lost))
     if not is_bootstrap:
         return advise(
             "If the data is lost, rebuild the member ({}). If the host is no longer a member, {}.",

@@ -65,6 +65,7 @@ class Instance(t.NamedTuple):
     start_problem: str = ""
     start: Start | None = None
     companions: tuple[str, ...] = ()
+    pid: int = 0
 
     @property
     def data_dir(self) -> str:
@@ -154,7 +155,9 @@ def _of_distribution(name: str, is_running: bool, files: Files) -> Instance:
 
 
 def _of_process(process: Process, files: Files) -> Instance:
-    instance = Instance({}, is_running=True, launch=process.launch, uid=process.uid, problem=process.problem)
+    instance = Instance(
+        {}, is_running=True, launch=process.launch, uid=process.uid, problem=process.problem, pid=process.pid
+    )
     found = instance if process.problem else _with_settings(instance, files)._replace(next_settings={})
     # Unlike the arguments and the environment, the configuration file may have been edited since the start.
     if "config-file" in found.settings and process.data_dir not in ("", files.real_path(found.data_dir)):
@@ -186,7 +189,12 @@ def _supervisor_of(
 def _joined(configured: Instance, running: Instance, process: Process, host: Host, files: Files) -> Instance:
     unit = configured.unit
     joined = configured._replace(
-        settings=running.settings, is_running=True, launch=running.launch, uid=running.uid, problem=running.problem
+        settings=running.settings,
+        is_running=True,
+        launch=running.launch,
+        uid=running.uid,
+        problem=running.problem,
+        pid=running.pid,
     )
     if not (unit and runs(unit, process, host.neighbors, host.own_group)):
         # A binary is later run as root, so it is never taken from a process that any user could have started.

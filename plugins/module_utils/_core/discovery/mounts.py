@@ -35,5 +35,6 @@ def host_directories(container: str, host: str) -> dict[str, str]:
 
 
 def _mounts(mountinfo: str) -> list[_Mount]:
-    rows = (line.split(" ")[2:5] for line in mountinfo.splitlines())
+    # The kernel marks the root of a bind mount whose source was deleted.
+    rows = (line.replace("//deleted ", " ").split(" ")[2:5] for line in mountinfo.splitlines())
     return [_Mount(*(re.sub(r"\\([0-7]{3})", lambda code: chr(int(code[1], 8)), one) for one in row)) for row in rows]

@@ -40,7 +40,8 @@ class Distribution(t.NamedTuple):
         return {
             "restart": f"Run systemctl restart {self.unit} on one server at a time.",
             "remove": "Run kubectl delete node NAME, which also removes the member.",
-            "replace": f"Run kubectl delete node NAME, then join the new host with {self.command} server.",
+            "replace": f"Run kubectl delete node NAME. To use the same host again, stop {self.unit} first, and delete "
+            f"{self.data_dir}. Then join the host with {self.command} server --server URL, without --cluster-init.",
             "restore": f"{restore} --cluster-reset-restore-path=SNAPSHOT.",
             "recover": f"{restore} on the server whose data you want to keep.",
             "rotate_certificates": f"Run {self.command} certificate rotate --service etcd.",

@@ -65,6 +65,9 @@ _REBOOT = (*REBOOT_HOOKS, *variables("reboot_options"))
 _FOREIGN_SCOPES = {
     "backup": Scope(_QUERY, _BACKUP + _SCHEDULE),
     "reboot": Scope(_LEASE, _REBOOT + variables("group members accept wait_timeout"), needs_all_hosts=True),
+    "replace": Scope(
+        _LEASE, variables("group name member wipe_stale_data accept wait_timeout stall_timeout"), needs_all_hosts=True
+    ),
     **dict.fromkeys(
         ("restart", "restore", "recover"),
         Scope(_LEASE, _BACKUP + _RESTORE + variables("group members accept wait_timeout"), needs_all_hosts=True),

@@ -18,6 +18,7 @@ from .context import Context, find_named
 from .duplicates import duplicated_member
 from .group import query_host
 from .host_checks import client_certificate, host_preflight
+from .rebuild import check_same_host, mixed_group_steps, rebuilds_foreign
 
 _DEPLOY_PLAINTEXT = "Run quorum.etcd.deploy with -e etcd_cluster_tls=false -e etcd_cluster_allow_plaintext=true first."
 
@@ -75,7 +76,7 @@ def preflight(context: Context) -> list[str | Refusal]:
     return list(host_preflight(context))
 
 
-def cluster_preflight(context: Context) -> t.Iterator[str]:
+def cluster_preflight(context: Context) -> t.Iterator[str | Refusal]:
     desired, ca, certificates = context.desired, context["ca"], context["certificate_plan"]
     foreign = [host for host in context.reachable if context.results("options")[host]["desired"]["is_foreign"]]
     others = [host for host in context.reachable if host not in foreign]
@@ -84,7 +85,9 @@ def cluster_preflight(context: Context) -> t.Iterator[str]:
             f"Another tool manages etcd on {', '.join(foreign)}, but not on {', '.join(others)}. Finish an interrupted "
             "quorum.etcd.adopt, install etcd on new hosts with that tool, or remove them from the group."
         )
+        yield from mixed_group_steps(context, others)
         return
+    yield from check_same_host(context)
     if desired["manages_certificates"] and desired["private_ca"]:
         # A run that signs nothing does not need the keys.
         if not ca["exists"] or keys_to_encrypt(context) or certificates["renews"] or desired["renew"] != "due":
@@ -173,19 +176,30 @@ def _only_existing_members(context: Context) -> t.Iterator[str]:
     ]
     if other or plan["bootstrap"]:
         names = sorted({move["member"]["name"] or move["member"]["id"] for move in other} | {*plan["bootstrap"]})
-        yield (
-            f"The member list does not match the hosts of the group: {', '.join(names)}. Add, remove or update these "
-            "members with the tool that manages the cluster or with quorum.etcd.etcd_member, or correct the group."
-        )
+        yield _mismatch(names)
 
 
-def _replacement(context: Context) -> t.Iterator[str]:
+def _mismatch(names: t.Iterable[str]) -> str:
+    return (
+        f"The member list does not match the hosts of the group: {', '.join(names)}. Add, remove or update these "
+        "members with the tool that manages the cluster or with quorum.etcd.etcd_member, or correct the group."
+    )
+
+
+def _replacement(context: Context) -> t.Iterator[str | Refusal]:
     plan, name = context.plan, context.options["member"]
-    # A new host whose address was corrected leaves as a learner, and joins again.
-    learners = {member["id"] for member in plan["members"] if member["is_learner"]}
+    # A member with a host joins again: its data is lost, which the user has accepted, or it is a misplaced learner.
     removed = [move["member"] for move in plan["plan"] if move["action"] == "remove"]
-    removed = [member for member in removed if not (member["id"] in learners and member["name"] in context.host_of)]
-    others = [member["name"] or member["id"] for member in removed if member["name"] != name]
+    others = [member["name"] or member["id"] for member in removed if member["name"] not in (name, *context.host_of)]
+    moved = [move["member"]["name"] for move in plan["plan"] if move["action"] == "update_peer_urls"]
+    if rebuilds_foreign(context) and moved:
+        yield _mismatch(moved)
+    if rebuilds_foreign(context) and plan["bootstrap"]:
+        yield Refusal(
+            codes.DATA_LOST,
+            f"no member has data from which {name} could be rebuilt",
+            "Mount the disk if it is not mounted. Otherwise restore a snapshot with quorum.etcd.restore.",
+        )
     if others:
         yield (
             f"This would also remove {', '.join(others)}. Add the hosts of all other members to the group, or remove "

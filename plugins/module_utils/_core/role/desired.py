@@ -18,7 +18,7 @@ from .context import Data, unique
 from .foreign import foreign_state
 from .host_certificates import HOST, host_tls_state
 from .installation import installation_state
-from .selection import ADOPT, OPERATIONS
+from .selection import ADOPT, operates
 
 _HOURLY_COMPACTION = {"auto-compaction-mode": "periodic", "auto-compaction-retention": "1h"}
 PRESETS: dict[str, Data] = {
@@ -57,7 +57,7 @@ def desired_state(parsed: t.Mapping[str, t.Any], entry_point: str, check_mode: b
         "image": "",
         "member_files": [paths["settings_file"], paths["unit_file"], f"{paths['pki']}/server.crt"],
     }
-    if options["instance"] and entry_point in OPERATIONS:
+    if operates(options["instance"], entry_point):
         desired.update(foreign_state(options, desired))
     return {**desired, "backup": _backup(options, entry_point, desired["binary"])}
 

@@ -26,6 +26,7 @@ def foreign_state(options: Data, desired: Data) -> Data:
     return {
         "is_foreign": True,
         "deploys": False,
+        "manages_authentication": False,
         "manages_certificates": False,
         "manages_tls": False,
         "private_ca": False,

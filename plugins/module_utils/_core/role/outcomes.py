@@ -16,6 +16,7 @@ from .client_checks import client_notes
 from .clients import has_clients
 from .context import Context
 from .installation import version_difference
+from .rebuild import data_location, rebuilds_foreign
 
 CHANGE, NEXT_STEP = "changes", "next_steps"
 Notes = t.Iterator[t.Tuple[str, str]]
@@ -35,9 +36,48 @@ def _new_endpoints(context: Context) -> tuple[str, str]:
 
 
 def _deploy(context: Context) -> Notes:
-    if any(action in ("promote", "remove") for action, _name in context["history"].get("applied", ())):
+    applied = context["history"].get("applied", ())
+    added = {name for action, name in applied if action == "promote"}
+    yield from _remaining_data(context, [name for name in context.host_of if name in added])
+    if rebuilds_foreign(context):
+        yield from _disabled_units(context, added)
+    elif any(action in ("promote", "remove") for action, _name in applied):
         yield _new_endpoints(context)
     yield from map(_next, version_difference(context))
+
+
+def _disabled_units(context: Context, names: t.Container[str]) -> Notes:
+    for name, host in context.host_of.items():
+        if name in names and not context.reachable[host]["service"]["enabled"]:
+            unit = context.results("options")[host]["service"]
+            yield _next(f"{name} does not start at boot. Run systemctl enable {unit} on {host}.")
+
+
+def _remaining_data(context: Context, names: t.Iterable[str]) -> Notes:
+    """The copies that this run or an earlier restore has set aside on these members' hosts."""
+    restored = context.results("restored")
+    for host in (context.host_of[name] for name in names):
+        paths = sorted({*context.reachable[host]["set_aside"], *restored[host].get("kept", ())})
+        if paths:
+            yield _next(f"Earlier data remains on {host} in {', '.join(paths)}. Delete it when it is no longer needed.")
+
+
+def _removed_data(context: Context, name: str) -> Notes:
+    """What `remove` has deleted on the member's host, and what it has left there."""
+    host = context.host_of[name]
+    options, observed = context.results("options")[host], context.reachable[host]
+    deleted = [one["path"] for one in context.results("wiped")[host].get("results", ()) if one["changed"]]
+    if deleted:
+        yield _change(f"Deleted the data of {name}: {', '.join(deleted)} on {host}.")
+    paths = data_location(options["desired"])
+    has_data = observed["host"]["data_dir"]["state"] not in ("absent", "empty")
+    if has_data and not options["wipe_stale_data"]:
+        yield _next(f"The data of {name} remains on {host} in {paths}. To delete it, set etcd_cluster_wipe_stale_data.")
+    elif has_data and context.check_mode:
+        yield _next(f"A real run deletes the data of {name}: {paths} on {host}.")
+    yield from _remaining_data(context, [name])
+    if observed["backups"]:
+        yield _next(f"The scheduled backups of {name} remain on {host} in {options['backup_host_dir']}.")
 
 
 def _backup(context: Context) -> Notes:
@@ -54,6 +94,7 @@ def _restore(context: Context) -> Notes:
             f"The cluster {restored['cluster_id']} was restored from {context.options['restore_from']}, which ends at "
             f"revision {restored['snapshot_revision']}."
         )
+        yield from _remaining_data(context, context.host_of)
     else:
         yield _next(
             "The cluster was already restored from this snapshot and is unchanged. To restore it again and lose all "
@@ -72,6 +113,7 @@ def _recover(context: Context) -> Notes:
         f"The cluster {context['restored']['cluster_id']} was recovered from the {source} of {recovery['survivor']}, "
         f"up to revision {snapshot['revision']}. The same data is saved in {snapshot['path']}."
     )
+    yield from _remaining_data(context, context.host_of)
     if context["unreachable"]:
         hosts = ", ".join(context["unreachable"])
         yield _next(f"Prevent etcd from starting on {hosts}: it may have the old cluster's data.")
@@ -83,11 +125,12 @@ def _remove(context: Context) -> Notes:
     meant = context.results("options").get(name, {}).get("member_name", name)
     if meant != name and not is_removed:
         yield _next(f"Nothing was removed: {name} is an inventory hostname. Did you mean the member {meant}?")
-    if context.check_mode:
-        return
-    if is_removed:
+    if is_removed and not context.check_mode:
         yield _change(f"Removed {name}.")
         yield _new_endpoints(context)
+    yield from _removed_data(context, name) if name in context.host_of else ()
+    if context.check_mode:
+        return
     if desired.get("is_foreign"):
         pod = f" Its manifest is now {parked_path(desired['manifest'])}." if desired["manifest"] else ""
         yield _next(
@@ -169,6 +212,8 @@ def notes(context: Context) -> Notes:
     yield from _BY_ENTRY_POINT.get(context.entry_point, lambda _context: ())(context)
     if is_new(context, "backup_run") and not context.desired["backup"]["src"]:
         yield _change(f"This run has backed up the cluster to {context['backup']['path']}.")
+    if is_new(context, "backup_run") and context["backup_run"].get("removed"):
+        yield _change(f"Deleted the backups beyond the retention: {', '.join(context['backup_run']['removed'])}.")
     if context.desired["host_certificates"]:
         expiring = (one for found in context.reachable.values() for one in expiring_on(found))
         yield from map(_next, expiry_lines(expiring, "Renew it with the tool that maintains it."))

@@ -10,7 +10,7 @@ from __future__ import annotations
 import typing as t
 
 from ..config.environment import is_on
-from ..discovery.instance import NONE, SYSTEMD, host_of, urls_of
+from ..discovery.instance import NONE, STATIC_POD, SYSTEMD, host_of, urls_of
 from ..discovery.launch import is_within, normal_path
 from ..discovery.origins import DISTRIBUTIONS
 from ..refusals import refusal as codes
@@ -23,7 +23,7 @@ from .takeover import check_losses, has_member, replaces_unit
 from .unknown import check_understood, unknown_warnings
 
 _DISTRIBUTION_OPERATIONS = ("status", "check", "backup", "maintain", "reboot")
-_STARTS_MEMBERS = ("restart", "reboot", "restore", "recover")
+_STARTS_MEMBERS = ("restart", "reboot", "replace", "restore", "recover")
 _STOPS_MEMBERS = (*_STARTS_MEMBERS, "remove")
 
 
@@ -56,7 +56,8 @@ def check_ownership(options: Data, found: Data, has_password: bool, unit: str = 
 def _warnings(options: Data, instances: t.Sequence[Data]) -> t.Iterator[str]:
     instance, entry_point = options["instance"], options["desired"]["entry_point"]
     running = [describe(one) for one in instances if one["running"] and one["supervisor"]["kind"] != NONE]
-    if running and entry_point in OPERATIONS and not (instance or options["is_deployed"]):
+    uses_defaults = entry_point in OPERATIONS and entry_point != "replace" and not (instance or options["is_deployed"])
+    if running and uses_defaults:
         yield (
             f"No etcd on the host matches the inventory, so the role's defaults apply. It runs {'; '.join(running)}. "
             "Check etcd_cluster_service, etcd_cluster_data_dir and the ports."
@@ -117,6 +118,13 @@ def _refuse_distribution(instance: Data, entry_point: str) -> Refusal:
 def _check_operation(instance: Data, entry_point: str) -> Refusal | None:
     if instance["distribution"]:
         return None if entry_point in _DISTRIBUTION_OPERATIONS else _refuse_distribution(instance, entry_point)
+    if entry_point == "replace" and instance["supervisor"]["kind"] == STATIC_POD:
+        return Refusal(
+            codes.MANAGED_ELSEWHERE,
+            f"cannot rebuild a member that runs as {describe(instance)}",
+            "Run quorum.etcd.remove -e etcd_cluster_member=NAME -e etcd_cluster_wipe_stale_data=true. Then join the "
+            "node again: run kubectl delete node NAME, and on the node kubeadm reset and kubeadm join --control-plane.",
+        )
     problems = _start_problems(instance) if entry_point in _STARTS_MEMBERS else ()
     subject = f"cannot safely start {describe(instance)} again"
     return next((Refusal(codes.MANAGED_ELSEWHERE, f"{subject}: {cause}", step) for cause, step in problems), None)

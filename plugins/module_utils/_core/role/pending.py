@@ -14,6 +14,7 @@ from .addresses import needs_address
 from .certificates import TRUST_MARK, keys_to_encrypt, planned_certificates
 from .context import Context, Data
 from .group import group
+from .rebuild import rebuilds_foreign
 
 
 def _is_configured(context: Context) -> bool:
@@ -62,12 +63,13 @@ def _installation(context: Context) -> Data:
     has_leftovers = bool(observed["access"][desired["staging_dir"]])
     # On a new host, check mode shows only the plan.
     manages_accounts = (applies or _is_configured(context)) and not desired["is_foreign"]
+    is_vacant = observed["host"]["data_dir"]["state"] in ("absent", "empty")
     issues = applies and desired["private_ca"]
     return {
         "resume_installation": bool(unheld) or has_leftovers,
         "protect_ca": desired["private_ca"] and bool(context["ca"]["exposed"] or keys_to_encrypt(context)),
         "create_account": manages_accounts and not (observed["system"]["user"] and observed["system"]["group"]),
-        "create_directories": applies and observed["host"]["data_dir"]["state"] in ("absent", "empty"),
+        "create_directories": applies and is_vacant and not rebuilds_foreign(context),
         "create_ca": issues and not context["ca"]["exists"] and _certificates_are_due(context),
         "issue_certificates": issues and planned_certificates(context).get("renews", False),
     }

@@ -11,6 +11,7 @@ import re
 
 from ..config.sources import changed_settings
 from .context import Context, Data, find_named, unique
+from .rebuild import rebuild_notes, usable_data
 
 
 def plan_request(context: Context) -> Data:
@@ -33,8 +34,8 @@ def plan_request(context: Context) -> Data:
 def planned_hosts(context: Context) -> list[Data]:
     """The hosts, with the restarts that the entry point requests and the settings that it changes."""
     if context["whole_rotation"]:
-        return [{**host, "notes": _notes(context, host)} for host in context["certificate_plan"]["planned_hosts"]]
-    hosts = [{**host, "changes": _changes(context, host), "notes": _notes(context, host)} for host in context.hosts]
+        return [_with_notes(context, host) for host in context["certificate_plan"]["planned_hosts"]]
+    hosts = [{**_with_notes(context, host), "changes": _changes(context, host)} for host in context.hosts]
     if context.entry_point not in ("restart", "reboot"):
         return hosts
     reason = "reboot" if context.entry_point == "reboot" else "requested"
@@ -45,12 +46,14 @@ def planned_hosts(context: Context) -> list[Data]:
     ]
 
 
-def _notes(context: Context, host: Data) -> list[str]:
-    """What else changes on a host whose member is stopped or started."""
+def _with_notes(context: Context, host: Data) -> Data:
+    """Adds what discovery knows about its data, and what else changes when its member is stopped or started."""
     name = context.host_of[host["name"]]
     options = context.results("options")[name]
     units = (*context.reachable[name]["service"]["dependents"], *options["instance"].get("companions", ()))
-    return [*(f"~ {unit} stops with etcd, and is started again" for unit in units), *options["takeover"]]
+    stops = (f"~ {unit} stops with etcd, and is started again" for unit in units)
+    notes = [*rebuild_notes(context, host["name"]), *stops, *options["takeover"]]
+    return {**host, "data_dir": usable_data(context, host), "notes": notes}
 
 
 def _changes(context: Context, host: Data) -> Data:

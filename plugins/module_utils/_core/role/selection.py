@@ -18,7 +18,10 @@ from ..state.peer_urls import are_loopback
 from .context import Data
 
 # The entry points that work on another tool's cluster, and leave its configuration as it is.
-OPERATIONS = ("status", "check", "monitor", "backup", "maintain", "restart", "reboot", "remove", "restore", "recover")
+OPERATIONS = (
+    *("status", "check", "monitor", "backup", "maintain"),
+    *("restart", "reboot", "remove", "replace", "restore", "recover"),
+)
 ADOPT = "adopt"
 _FIRST_LOGIN_UID = 1000
 _CONFIG_DIR = "/etc/quorum-etcd"
@@ -45,6 +48,7 @@ def select_instance(
     is_damaged = any(one["managed"] and is_unit(one, options.get("service", "")) for one in unknown)
     if is_damaged or any(one["managed"] and _matches(one, given) for one in named):
         return {}
+    candidates = [one for one in candidates if not _is_new_host(one, entry_point)]
     candidates = [one for one in candidates if "data_dir" in given or _is_expected(one, options)]
     candidates = [one for one in candidates if not _is_retired(one)] or candidates
     # A URL may lead through a proxy, so it rules out an instance only if there are several.
@@ -57,10 +61,20 @@ def select_instance(
             "Select one with etcd_cluster_service or etcd_cluster_data_dir.",
         )
     described = (one for one in unknown if one["settings"] and entry_point != ADOPT)
-    return next(iter((*candidates, *described)), {})
+    return next(iter((*candidates, *described, *(one for one in named if _is_new_host(one, entry_point)))), {})
 
 
-def host_facts(found: Data, service: str) -> Data:
+def operates(instance: Data, entry_point: str) -> bool:
+    """Whether the run leaves the selected instance to its tool, and does not replace its unit."""
+    return bool(instance) and entry_point in OPERATIONS and not _is_new_host(instance, entry_point)
+
+
+def _is_new_host(instance: Data, entry_point: str) -> bool:
+    """The host that takes a member's place may have the default member of a package."""
+    return entry_point == "replace" and not instance["managed"] and is_unconfigured(instance)
+
+
+def host_facts(found: Data, service: str, instance: Data) -> Data:
     """What discovery has found about the host and the role's own member. `found` is empty for an unreachable host."""
     units = (one for one in (*found.get("instances", ()), *found.get("unknown", ())) if is_unit(one, service))
     own = [one for one in units if one["managed"]]
@@ -68,6 +82,7 @@ def host_facts(found: Data, service: str) -> Data:
         "is_deployed": bool(own),
         "unit_binary": own[0]["unit_binary"] if own else "",
         "own": {name: own[0][name] for name in ("overrides", "trusted")} if own else {},
+        "detached": (own[0] if own else instance).get("detached", []),
         "timers": found.get("timers", []),
         "backup_units": found.get("backup_units", []),
         "system": found.get("system", {}),
@@ -144,7 +159,8 @@ def discovered_variables(instance: Data, entry_point: str) -> Data:
     if not instance:
         return {}
     credentials = {f"host_{name}": path for name, path in instance["client"].items()}
-    return {**credentials, **layout_of(instance)} if entry_point in (*OPERATIONS, ADOPT) else credentials
+    keeps_layout = entry_point == ADOPT or operates(instance, entry_point)
+    return {**credentials, **layout_of(instance)} if keeps_layout else credentials
 
 
 def layout_of(instance: Data) -> Data:

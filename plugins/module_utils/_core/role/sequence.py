@@ -13,6 +13,7 @@ from .clients import has_clients
 from .context import Context, Data, find_named
 from .endpoints import endpoints_after
 from .pending import rolling_renewals
+from .rebuild import joining_members, rebuilds_foreign
 from .removal import can_stop_first
 
 _TASK_FILES = {"start": "join", "downgrade": "upgrade"}
@@ -43,7 +44,12 @@ def _sequence(context: Context) -> t.Iterator[Data]:
     """Clients stop using a running member before it is removed, which would fail their open requests."""
     sequence = context.plan["sequence"]
     healthy = [member["id"] for member in context.plan["members"] if member["healthy"]]
+    is_foreign = rebuilds_foreign(context)
+    yield from (_step(context, "fence", name) for name in joining_members(context) if is_foreign)
     for index, move in enumerate(sequence):
+        # Another tool's member keeps its data until the join replaces it.
+        if move["action"] == "wipe" and is_foreign:
+            continue
         if move["action"] == "remove" and move["member"]["id"] in healthy and has_clients(context):
             yield {**_step(context, "update_clients"), "endpoints": endpoints_after(context, sequence[: index + 1])}
         yield _member_move(context, move["action"], move["member"])

@@ -8,6 +8,7 @@
 from __future__ import annotations
 
 import fcntl
+import glob
 import os
 
 from ..._core.state.hosts import ABSENT, DATA, EMPTY, INCOMPLETE, STAGED, UNREADABLE, DataDir
@@ -20,6 +21,9 @@ _FRESH_DATABASE_PAGES = 16
 _BLOCK_BYTES = 512
 
 STAGED_SUFFIX = ".new"
+KEPT_INFIX = "-before-restore-"
+# etcd takes this file for a WAL, so it does not bootstrap, but it cannot start from it.
+FENCE = "replace-unfinished.wal"
 
 
 def inspect_data_dir(data_dir: str, wal_dir: str = "") -> DataDir:
@@ -32,6 +36,8 @@ def inspect_data_dir(data_dir: str, wal_dir: str = "") -> DataDir:
         staged = [] if segments and has_database else _staged(data_dir, wal_dir)
         if staged:
             return DataDir(STAGED, reason=f"an interrupted restore left its data in {' and '.join(staged)}")
+        if segments == [FENCE]:
+            return DataDir(INCOMPLETE, reason=f"there is no WAL in {log}, and the member's rebuild is unfinished")
         # etcd creates the database first (server/etcdserver/bootstrap.go), so only a WAL on a separate disk can exist
         # without it.
         if segments and wal_dir and not has_database:
@@ -85,6 +91,12 @@ def real_directories(data_dir: str, wal_dir: str) -> tuple[str, str]:
     # Between the renames of a restore, a link at member/wal exists only in the staged directory.
     link = os.path.join(member + STAGED_SUFFIX, "wal")
     return member, os.path.realpath(link) if wal == default and os.path.islink(link) else wal
+
+
+def set_aside(data_dir: str, wal_dir: str) -> list[str]:
+    """The directories in which restores have kept the previous data."""
+    prefixes = (glob.escape(path + KEPT_INFIX) for path in real_directories(data_dir, wal_dir))
+    return [path for prefix in prefixes for path in sorted(glob.glob(f"{prefix}*"))]
 
 
 def _staged(data_dir: str, wal_dir: str) -> list[str]:

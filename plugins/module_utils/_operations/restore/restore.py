@@ -25,13 +25,11 @@ from ..._core.state.model import hex_id
 from ..._formats.first_files import LOG_NAME
 from ..._formats.write_ahead_log import HEAD_BYTES, NoIdentity, identity_of
 from ..cluster.exceptions import Refused
-from ..host.data_dir import STAGED_SUFFIX, inspect_data_dir, is_locked
+from ..host.data_dir import KEPT_INFIX, STAGED_SUFFIX, inspect_data_dir, is_locked
 from ..host.host_files import sync_directory
 from .paths import Layout, nearest_existing
 from .rehearsal import rehearse
 from .writer import WAL_SEGMENT_BYTES, NewMember, write_member
-
-_KEPT = "-before-restore-"
 
 
 class RestoreRequest(t.NamedTuple):
@@ -90,7 +88,7 @@ def restore(wanted: RestoreRequest, check: bool = False) -> RestoreResult:
     _require_stopped(layout)
     due = [target for target in layout.replaced if staged.changed or os.path.isdir(target + STAGED_SUFFIX)]
     when = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime())
-    old_paths = {target: _unused_path(target + _KEPT + when) for target in due if os.path.lexists(target)}
+    old_paths = {target: _unused_path(target + KEPT_INFIX + when) for target in due if os.path.lexists(target)}
     if not check:
         for target in due:
             _set_owner(layout, target + STAGED_SUFFIX)

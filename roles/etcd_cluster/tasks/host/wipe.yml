@@ -14,3 +14,4 @@
   loop: "{{ etcd_cluster__desired.data_paths }}"
   loop_control:
     loop_var: etcd_cluster__item
+  register: etcd_cluster__wiped

@@ -118,6 +118,7 @@ def test_container_paths_are_resolved_through_the_mount_tables():
     assert launch.host_path("/var/lib/etcd/../etcd/member") == "/my disk/etcd/member"
     assert launch.host_path("/etc/pki/ca.crt") == "/etc/pki/ca.crt"
     assert launch.host_path("/var/lib/etcd-events") == "/var/lib/etcd-events"
+    assert host_directories("5 4 8:2 /etcd//deleted /data rw\n", host) == {"/data": "/my disk/etcd"}
 
 
 def test_a_stopped_unit_gives_the_settings_of_its_next_start():

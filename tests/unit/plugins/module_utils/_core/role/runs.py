@@ -150,7 +150,7 @@ def _host(number, entry_point, check_mode, overrides):
         "addressing": describe_addressing({}, entry_point, HostNetwork(None), "", ""),
         "adopted": {},
         "own": {"overrides": [], "trusted": {}},
-        **{name: [] for name in ("timers", "backup_units", "takeover")},
+        **{name: [] for name in ("timers", "backup_units", "takeover", "detached")},
         "evaluated": {f"{PREFIX}unit_mark": "1234"},
         **overrides,
     }
@@ -178,5 +178,6 @@ def _host(number, entry_point, check_mode, overrides):
         "certificates": [],
         "expiring": [],
         "backups": None,
+        "set_aside": [],
     }
     return {"options": options, "observed": observed}

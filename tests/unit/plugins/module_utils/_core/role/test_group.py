@@ -131,7 +131,7 @@ def test_restart_plans_only_the_requested_members(names, restarted):
 
 def test_a_rotation_is_first_planned_with_all_its_restarts():
     run = Run("rotate_certificates")
-    run.certificates["planned_hosts"] = [{"name": "n1", "outdated": ["trust"], "notes": []}]
+    run.certificates["planned_hosts"] = [{"name": "n1", "outdated": ["trust"], "notes": [], "data_dir": {}}]
     assert requests.planned_hosts(run.context(whole_rotation=True)) == run.certificates["planned_hosts"]
     assert requests.planned_hosts(run.context()) == [{**run.host(host), "notes": []} for host in HOSTS]
 

@@ -80,7 +80,7 @@ def test_only_the_unit_of_the_role_gives_the_current_directory():
         "overrides": [],
         "trusted": {},
     }
-    found = [host_facts({"instances": [{**unit, "managed": managed}]}, "etcd") for managed in (True, False)]
+    found = [host_facts({"instances": [{**unit, "managed": managed}]}, "etcd", {}) for managed in (True, False)]
     assert [(one["is_deployed"], one["unit_binary"]) for one in found] == [(True, "/opt/etcd"), (False, "")]
 
 

@@ -102,7 +102,14 @@ def test_a_takeover_keeps_the_directories():
 def test_only_the_unused_default_of_a_package_is_replaced_without_a_comparison():
     assert verdict("main", packaged(has_keys=False, **STOPPED)) == verdict("replace", packaged(), member="n1") == ()
     assert verdict("main", instance(has_keys=False, **STOPPED)) == "would_drop_settings"
-    assert verdict("replace", instance(), member="n1") == "would_drop_settings"
+
+
+def test_only_the_member_of_a_unit_is_rebuilt():
+    assert (
+        verdict("replace", instance(), member="n1") == verdict("replace", instance(image="etcd:3"), member="n1") == ()
+    )
+    for found in (instance(supervisor=POD), instance(supervisor=NO_SUPERVISOR), K3S):
+        assert verdict("replace", found, member="n1") == "managed_elsewhere"
 
 
 @pytest.mark.parametrize("fields", [{"image": "etcd:3"}, {"overriding_drop_ins": ["/etc/override.conf"]}])
@@ -111,7 +118,7 @@ def test_a_takeover_cannot_accept_a_container_or_another_command(fields):
     assert verdict("main", instance(**fields), **accepted) == "managed_elsewhere"
 
 
-@pytest.mark.parametrize("entry_point", ["restart", "remove", "restore", "recover", "adopt"])
+@pytest.mark.parametrize("entry_point", ["restart", "remove", "replace", "restore", "recover", "adopt"])
 def test_another_tools_unit_is_not_taken_for_the_roles_when_no_variable_matches_it(entry_point):
     assert beside(instance(), entry_point=entry_point) == "managed_elsewhere"
     assert beside(packaged(has_keys=False, **STOPPED), entry_point=entry_point) == ()

@@ -42,7 +42,7 @@ def test_every_move_has_a_task_file_and_every_file_a_move():
     run.certificates["rolling"] = ["n1"]
     found = moves(run.context())
     # The others have tests of their own.
-    assert {*files(found["first_pass"] + found["final_pass"]), "reboot", "update_clients", "upgrade"} == {
+    assert {*files(found["first_pass"] + found["final_pass"]), "fence", "reboot", "update_clients", "upgrade"} == {
         path.stem for path in (ROLE / "tasks" / "moves").iterdir()
     }
     assert [moves(run.context(host)) for host in HOSTS] == [found] * 3

@@ -67,7 +67,7 @@ def test_another_unit_can_be_installed_only_beside_one_that_stays_stopped():
 
 def test_the_roles_own_unit_is_repaired_even_if_its_files_are_missing():
     own = unknown(managed=True, unit_binary="/usr/bin/etcd", overrides=[], trusted={})
-    assert (host_facts({"unknown": [own]}, "etcd")["is_deployed"], verdict("main", own)) == (True, ())
+    assert (host_facts({"unknown": [own]}, "etcd", {})["is_deployed"], verdict("main", own)) == (True, ())
 
 
 def test_variables_supply_what_the_database_does_not():

@@ -1,0 +1,159 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Members with lost data: what is reported, and how `replace` treats another tool's cluster."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.changes import history
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.cluster_checks import cluster_preflight, plan_scope
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.pending import pending
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.rebuild import data_findings
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.requests import planned_hosts
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.selection import (
+    host_facts,
+    operates,
+    select_instance,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.sequence import moves
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.summary import summary
+
+from tests.unit.plugins.module_utils._core.role.instances import instance, packaged
+from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, member, move
+
+DATABASE = "/var/lib/etcd/member/snap/db"
+KEPT = "/var/lib/etcd/member-before-restore-1"
+STATUS = {"members": [member(1), member(2), member(3)]}
+REBUILD = [move(action, 2) for action in ("remove", "wipe", "start", "promote")]
+
+
+def foreign(entry_point="replace", name="n2", hosts=HOSTS):
+    run = Run(entry_point, member=name)
+    for host in hosts:
+        run.discover(instance(flags={"initial-advertise-peer-urls": run.host(host)["peer_urls"][0]}), host)
+    return run
+
+
+def codes(problems):
+    return [getattr(problem, "code", "") for problem in problems]
+
+
+def test_files_that_the_process_does_not_use_are_not_its_data():
+    run = Run("restart")
+    run.of["h2"]["options"]["detached"] = [DATABASE]
+    assert [host["data_dir"]["state"] for host in planned_hosts(run.context())] == ["data", "incomplete", "data"]
+    (finding,) = data_findings(run.context(status=STATUS))
+    assert all(word in finding for word in (DATABASE, "etcd_cluster_member=n2"))
+
+
+def test_the_files_are_those_of_the_roles_member_or_else_of_the_selected_instance():
+    own = instance(managed=True, unit_binary="/opt/etcd", detached=[DATABASE])
+    assert host_facts({"instances": [own]}, "etcd", {})["detached"] == [DATABASE]
+    assert host_facts({}, "etcd", instance(detached=[DATABASE]))["detached"] == [DATABASE]
+    assert host_facts({}, "etcd", {})["detached"] == []
+
+
+@pytest.mark.parametrize(("state", "count"), [("absent", 1), ("empty", 1), ("data", 0), ("unreadable", 0)])
+def test_only_a_known_member_is_reported_for_missing_data(state, count):
+    for run, expected in ((Run("check"), count), (foreign("check"), count), (Run("check", is_deployed=False), 0)):
+        run.host("h2")["data_dir"].update(state=state, reason=None, path="/data")
+        assert len(data_findings(run.context(status=STATUS))) == expected
+        assert data_findings(run.context(status={"members": [member(1)]})) == []
+
+
+def test_the_default_member_of_a_package_marks_a_new_host_unless_there_is_another_instance():
+    def selected(*instances):
+        return select_instance(instances, {"service": "etcd"}, (), "replace")
+
+    assert (selected(packaged()), operates(packaged(), "replace")) == (packaged(), False)
+    assert (selected(packaged(), instance("kv")), operates(instance("kv"), "replace")) == (instance("kv"), True)
+    assert operates(packaged(), "restart")
+
+
+def test_the_member_is_fenced_before_its_removal_and_keeps_its_data_until_it_joins():
+    run = foreign()
+    run.moves(*REBUILD)
+    assert [step["file"] for step in moves(run.context())["final_pass"]] == ["fence", "remove", "join", "promote"]
+    assert list(plan_scope(run.context())) == []
+
+
+def test_nothing_of_the_role_is_installed():
+    run = foreign()
+    run.host("h2")["data_dir"]["state"] = "absent"
+    work = pending(run.context("h2"))
+    assert not any(work[name] for name in ("create_directories", "create_account", "stage", "enable_unit"))
+    assert not run.context().desired["manages_authentication"]
+
+
+def test_the_plan_names_the_data_and_a_member_that_advertises_another_address():
+    run = foreign()
+    assert [len(host["notes"]) for host in planned_hosts(run.context())] == [0, 1, 0]
+    del run.of["h3"]["options"]["instance"]["settings"]["initial-advertise-peer-urls"]
+    deleted, unreachable = planned_hosts(run.context())[1]["notes"]
+    assert ("/var/lib/etcd/member" in deleted, "localhost:2380" in unreachable) == (True, True)
+
+
+@pytest.mark.parametrize("name", ["h2", "n4"])
+def test_the_member_needs_its_own_host(name):
+    assert codes(cluster_preflight(foreign(name=name).context())) == ["managed_elsewhere"]
+    assert codes(cluster_preflight(foreign().context())) == []
+
+
+@pytest.mark.parametrize(("is_adopted", "playbook"), [(True, "quorum.etcd.deploy"), (False, "quorum.etcd.remove")])
+def test_a_group_that_another_tool_manages_in_part(is_adopted, playbook):
+    run = foreign(hosts=("h1", "h2"))
+    run.of["h3"]["options"]["is_deployed"] = is_adopted
+    assert playbook in list(cluster_preflight(run.context()))[-1]
+
+
+def test_no_cluster_is_created_and_no_member_is_moved():
+    run = foreign()
+    run.moves(*REBUILD, move("update_peer_urls", 3))
+    assert len(list(plan_scope(run.context()))) == 1
+    run.moves(move("bootstrap", 2))
+    run.plan["bootstrap"] = ["n2"]
+    assert codes(plan_scope(run.context())) == ["data_lost"]
+
+
+def test_several_members_of_the_group_may_be_rebuilt_together():
+    run = Run("replace", member="n2")
+    run.moves(move("remove", 3), *REBUILD, move("start", 3), move("promote", 3))
+    assert list(plan_scope(run.context())) == []
+
+
+def test_the_summary_names_a_disabled_unit_and_earlier_data():
+    run = foreign()
+    run.moves(*REBUILD)
+    run.shared.update(history=history(run.context()), status={**STATUS, "quorum": run.plan["quorum"]})
+    assert summary(run.context())["next_steps"] == []
+    run.observed("h2")["service"]["enabled"] = False
+    run.observed("h2")["set_aside"] = run.observed("h3")["set_aside"] = [KEPT]
+    remains, disabled = summary(run.context())["next_steps"]
+    assert (KEPT in remains, "systemctl enable etcd" in disabled) == (True, True)
+
+
+def test_a_repeated_removal_reports_what_it_deletes_and_what_remains():
+    run = Run("remove", member="n2", wipe_stale_data=True)
+    run.observed("h2").update(set_aside=[KEPT], backups={"active": False})
+    run.of["h2"]["wiped"] = {"results": [{"path": "/staged", "changed": False}, {"path": "/member", "changed": True}]}
+    data = summary(run.context(removal={"changed": False}))
+    (change,) = data["changes"]
+    assert ("/member" in change, "/staged" in change) == (True, False)
+    assert all(path in str(data["next_steps"]) for path in (KEPT, run.context().options["backup_host_dir"]))
+
+
+@pytest.mark.parametrize(("check_mode", "wipes", "named"), [(False, False, 1), (True, True, 1), (False, True, 0)])
+def test_a_removal_names_the_data_that_it_has_not_deleted(check_mode, wipes, named):
+    run = Run("remove", check_mode, member="n2", wipe_stale_data=wipes)
+    assert str(summary(run.context(removal={"changed": True}))["next_steps"]).count("data/member") == named
+
+
+def test_a_restore_names_the_previous_data_and_a_backup_the_files_that_it_deletes():
+    run = Run("restore", restore_from="/old.db")
+    run.plan["restore"] = ["n1", "n2", "n3"]
+    run.of["h2"]["restored"] = {"kept": [KEPT]}
+    assert KEPT in str(summary(run.context(restored={"cluster_id": "c2", "snapshot_revision": 7}))["next_steps"])
+    run = Run("backup")
+    run.shared.update(backup={"path": "/2.db"}, backup_run={"changed": True, "rehearsed": False, "removed": ["/1.db"]})
+    assert "/1.db" in summary(run.context())["changes"][-1]
