@@ -117,7 +117,7 @@ def test_two_of_five_members_are_rebuilt_together(tmp_path):
 def test_data_that_is_lost_during_an_adoption(tmp_path):
     with origin("debian", tmp_path) as cluster:
         kill_after(cluster, "adopt", "Restart ")
-        adopted = "grep -l quorum /etc/systemd/system/etcd.service; true"
+        adopted = "grep -ls quorum /etc/systemd/system/etcd.service; true"
         host = next(name for name in cluster.names if not cluster.shell(name, adopted))
         damage(cluster, host, "systemctl stop etcd; rm -r {data}/member")
         assert day_two.refusals(cluster, "adopt") == {"data_lost"}
