@@ -37,6 +37,11 @@ def test_restart(cluster):
     day_two.restart(cluster)
 
 
+def test_replace(cluster):
+    cluster.shell("node2", "systemctl stop etcd; rm -r /var/lib/etcd/member")
+    day_two.rebuild(cluster, "node2")
+
+
 @pytest.mark.expensive
 def test_scheduled_backups(cluster):
     day_two.schedule_backups(cluster, backup_rehearse=True)

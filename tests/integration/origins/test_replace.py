@@ -106,11 +106,13 @@ def reboot(cluster, host):
 
 def test_two_of_five_members_are_rebuilt_together(tmp_path):
     with origin("debian", tmp_path, size=5) as cluster:
+        cluster.put("before", "the damage")
         for host in ("node1", "node4"):
-            damage(cluster, host, "systemctl stop etcd; rm -r {data}/member")
+            damage(cluster, host, "systemctl stop etcd; rm -r {data}/member/wal")
         assert day_two.refusals(cluster, "replace", member="node1") == {"data_lost"}
+        assert day_two.refusals(cluster, "replace", member="node1", accept="data_lost") == {"stale_data"}
         with cluster.writing():
-            day_two.succeeds(cluster, "replace", member="node1", accept="data_lost")
+            day_two.succeeds(cluster, "replace", member="node1", accept="data_lost", wipe_stale_data=True)
         cluster.wait_healthy(5)
 
 

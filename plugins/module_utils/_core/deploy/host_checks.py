@@ -231,16 +231,20 @@ def _data_loss_advice(lost: t.Sequence[Host], is_bootstrap: bool, consents: Over
     return advise("If the cluster is permanently lost, restore a backup ({}).", restore) + Advice(empty, foreign="")
 
 
-def stale_data(message: str, name: str = "") -> Refusal:
-    """`name` is that of the host, if its data can be wiped."""
-    wipe = advise("If the data is not needed, wipe it and add the host as a new member ({}).", _wipe(name))
-    return Refusal(codes.STALE_DATA, message, wipe if name else "Inspect the data, and delete it if it is not needed.")
+def stale_data(message: str, wipe: Advice | None = None) -> Refusal:
+    """`wipe` is how to wipe the data, if that is possible."""
+    if wipe is None:
+        return Refusal(codes.STALE_DATA, message, "Inspect the data, and delete it if it is not needed.")
+    step = advise("If the data is not needed, wipe it and add the host as a new member ({}).", wipe)
+    return Refusal(codes.STALE_DATA, message, step)
 
 
-def _wipe(name: str) -> Advice:
-    return Advice(
-        terms.setting("wipe_stale_data", "true"), terms.playbook("deploy", wipe_stale_data="true"), terms.rebuild(name)
-    )
+def _wipe(host: Host, consents: Overrides) -> Advice:
+    """During another member's rebuild, a rebuild of this one would be refused in turn."""
+    consent = terms.setting("wipe_stale_data", "true")
+    if consents.rebuild not in ("", host.name):
+        return consent
+    return Advice(consent, terms.playbook("deploy", wipe_stale_data="true"), terms.rebuild(host.name))
 
 
 def host_names(hosts: t.Sequence[Host]) -> str:
@@ -273,7 +277,7 @@ def is_stale(cluster: Cluster, host: Host) -> bool:
 def check_data_ownership(cluster: Cluster, host: Host, consents: Overrides) -> Refusal | None:
     data = host.data_dir
     if is_stale(cluster, host):
-        return _refuse_stale(cluster, host, consents.may_wipe(host))
+        return _refuse_stale(cluster, host, consents)
     member = cluster.member(data.member_id) if data.state == DATA else None
     if member is not None and member.is_started and member.name != host.name:
         return Refusal(
@@ -284,13 +288,13 @@ def check_data_ownership(cluster: Cluster, host: Host, consents: Overrides) -> R
     return None
 
 
-def _refuse_stale(cluster: Cluster, host: Host, may_wipe: bool) -> Refusal | None:
-    data = host.data_dir
+def _refuse_stale(cluster: Cluster, host: Host, consents: Overrides) -> Refusal | None:
+    data, may_wipe, wipe = host.data_dir, consents.may_wipe(host), _wipe(host, consents)
     if data.state in (UNREADABLE, INCOMPLETE, STAGED):
         return (
             None
             if may_wipe
-            else stale_data(f"the data directory of {host.name} holds no usable member data: {data.reason}", host.name)
+            else stale_data(f"the data directory of {host.name} holds no usable member data: {data.reason}", wipe)
         )
     if data.cluster_id != cluster.cluster_id:
         if may_wipe and not host.is_running:
@@ -300,13 +304,12 @@ def _refuse_stale(cluster: Cluster, host: Host, may_wipe: bool) -> Refusal | Non
             codes.CLUSTER_ID_MISMATCH,
             f"{host.name} {usage} of cluster {hex_id(data.cluster_id)}, but this group's cluster is "
             f"{hex_id(cluster.cluster_id)}",
-            advise("Remove the host from the group, or stop etcd on it and wipe its data ({}).", _wipe(host.name)),
+            advise("Remove the host from the group, or stop etcd on it and wipe its data ({}).", wipe),
         )
     return (
         None
         if may_wipe
         else stale_data(
-            f"{host.name} has the data of member {hex_id(data.member_id)}, which was removed from the cluster",
-            host.name,
+            f"{host.name} has the data of member {hex_id(data.member_id)}, which was removed from the cluster", wipe
         )
     )

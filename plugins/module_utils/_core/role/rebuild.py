@@ -11,6 +11,8 @@ import typing as t
 
 from ..discovery.instance import urls_of
 from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import PLAYBOOK, wording
 from ..refusals.refusal import Refusal
 from ..state.hosts import ABSENT, EMPTY, INCOMPLETE
 from ..state.peer_urls import addresses
@@ -44,7 +46,7 @@ def data_findings(context: Context) -> list[str]:
         if is_known and is_member and data["state"] in (ABSENT, EMPTY, INCOMPLETE):
             found.append(
                 f"{host['name']} has lost its data: {data['reason'] or data['path'] + ' is empty'}. Unless a disk is "
-                f"not mounted, run quorum.etcd.replace -e etcd_cluster_member={host['name']}."
+                f"not mounted, rebuild the member ({wording(terms.rebuild(host['name']), PLAYBOOK)})."
             )
     return found
 
@@ -64,7 +66,7 @@ def check_same_host(context: Context) -> t.Iterator[Refusal]:
 
 
 def mixed_group_steps(context: Context, others: t.Iterable[str]) -> t.Iterator[str]:
-    """What to do instead of `replace` if another tool manages all but these hosts. `adopt` needs every member's data."""
+    """What to do instead of `replace` if another tool manages all but these hosts. `adopt` needs all data."""
     if context.entry_point != "replace":
         return
     if any(context.results("options")[host]["is_deployed"] for host in others):

@@ -107,13 +107,13 @@ def _has_open(pid: int, file: os.stat_result) -> bool:
 def _process(found: Neighbor) -> Process:
     pid = found.pid
     mounts = host_directories(_text(pid, "mountinfo"), _text(os.getpid(), "mountinfo"))
-    launch = Launch(found.command[1:], environment(pid), _link(pid, "cwd"), mounts)
+    launch = Launch(found.command[1:], environment(pid), _former_path(pid, "cwd"), mounts)
     database = _open_data_dir(pid) if "config-file" in process_settings(launch.arguments, launch.environment) else ""
     return Process(
         pid,
         uid=int(re.findall(r"(?m)^Uid:\s*(\d+)", _text(pid, "status"))[0]),
         group=found.group,
-        binary=launch.host_path(re.sub(r" \(deleted\)$", "", _link(pid, "exe"))),
+        binary=launch.host_path(_former_path(pid, "exe")),
         launch=launch,
         data_dir=database and launch.host_path(database),
         shares_network=_link(pid, "ns/net") == os.readlink("/proc/self/ns/net"),
@@ -128,6 +128,11 @@ def _open_data_dir(pid: int) -> str:
             if found:
                 return found[1]
     return ""
+
+
+def _former_path(pid: int, name: str) -> str:
+    """The target of a link, even if that was deleted."""
+    return re.sub(r" \(deleted\)$", "", _link(pid, name))
 
 
 def _link(pid: int, name: str) -> str:

@@ -205,6 +205,13 @@ def test_member_without_its_wal_is_rebuilt_on_request():
     assert moves == "remove m3, wipe m3, add_learner m3, start m3, promote m3"
 
 
+def test_a_rebuild_does_not_refer_to_the_rebuild_of_another_member():
+    hosts, rebuild = (member("m1"), member("m2"), without_wal("m3")), replace(NONE, rebuild="m1")
+    for consents, code in ((rebuild, "data_lost"), (replace(rebuild, accept=frozenset({"data_lost"})), "stale_data")):
+        refusal = deploy(THREE, hosts, consents)
+        assert (refusal.code, "quorum.etcd.replace" in repr(refusal.next_step)) == (code, False)
+
+
 def test_incomplete_data_of_a_removed_member_needs_both_confirmations():
     former = cluster(*voters(2))
     accepted = replace(NONE, accept=frozenset({"data_lost"}))
