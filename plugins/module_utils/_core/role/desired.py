@@ -57,6 +57,8 @@ def desired_state(parsed: t.Mapping[str, t.Any], entry_point: str, check_mode: b
         "image": "",
         "member_files": [paths["settings_file"], paths["unit_file"], f"{paths['pki']}/server.crt"],
     }
+    if options["instance"] and entry_point == ADOPT:
+        desired["member_files"] += options["instance"]["files"]
     if operates(options["instance"], entry_point):
         desired.update(foreign_state(options, desired))
     return {**desired, "backup": _backup(options, entry_point, desired["binary"])}

@@ -1,4 +1,7 @@
 ---
+- name: Renew the lease
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/lease/renew.yml"
+
 # Without a WAL, another tool's settings could bootstrap a cluster as soon as the member is removed.
 - name: Prevent a start without data of {{ etcd_cluster__move.name }}
   quorum.etcd.member_service:

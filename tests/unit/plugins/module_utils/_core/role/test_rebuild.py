@@ -78,6 +78,10 @@ def test_the_member_is_fenced_before_its_removal_and_keeps_its_data_until_it_joi
     assert list(plan_scope(run.context())) == []
 
 
+def test_the_unit_of_another_tool_shows_an_adoption_that_the_host_was_a_member():
+    assert "/lib/etcd.service" in foreign("adopt").context().desired["member_files"]
+
+
 def test_nothing_of_the_role_is_installed():
     run = foreign()
     run.host("h2")["data_dir"]["state"] = "absent"
