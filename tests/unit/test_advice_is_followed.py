@@ -34,11 +34,10 @@ NOT_ON_FOREIGN = """
 """
 # These can occur there, but only a module or a managed cluster tests their advice.
 NOT_TESTED_ON_FOREIGN = """
-    remove_unhealthy_first learner_not_started learner_not_live learner_not_ready learner_stalled not_a_learner
-    cluster_unsettled peer_url_in_use member_not_found root_password_unknown version_unsupported version_bug
-    downgrade_in_progress lease_lost masked_result quota_unknown corruption_undecided survivor_behind data_damaged
-    not_a_snapshot snapshot_too_large rehearsal_failed restore_interrupted too_little_room path_unusable timeout
-    permission_denied not_etcd server_error restart_failed
+    last_member remove_unhealthy_first learner_not_started learner_not_live learner_not_ready learner_stalled
+    not_a_learner cluster_unsettled peer_url_in_use member_not_found version_unsupported version_bug
+    downgrade_in_progress lease_lost masked_result quota_unknown survivor_behind rehearsal_failed too_little_room
+    permission_denied not_etcd server_error
 """
 
 

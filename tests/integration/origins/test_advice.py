@@ -8,9 +8,11 @@ The tests share one of Debian's clusters, once as a foreign cluster and once aft
 
 from __future__ import annotations
 
+import gzip
 import json
 import re
 from contextlib import closing
+from pathlib import Path
 
 import pytest
 
@@ -128,15 +130,16 @@ def test_removed_member_joins_again(cluster, code):
     run_advised(cluster, advice(cluster, code, "restart"), "replace" if cluster.is_foreign else "deploy")
 
 
-@pytest.mark.follows("member_corrupt", "corruption_passed", foreign=True)
+@pytest.mark.follows("corruption_undecided", "member_corrupt", "corruption_passed", foreign=True)
 def test_corrupt_member_is_rebuilt(cluster):
     cluster.put("key", "as it was written")
     cluster.shell("node3", "etcdctl get key; systemctl stop etcd")
-    cluster.shell("node3", f"sed -i 's/as it was written/as it was altered/g' {MEMBER}/snap/db; systemctl start etcd")
-    cluster.wait_healthy()
+    cluster.shell("node3", f"sed -i 's/as it was written/as it was altered/g' {MEMBER}/snap/db")
     alarm = {"action": "ACTIVATE", "memberID": str(cluster.members()["node3"]), "alarm": "CORRUPT"}
     request = f"urllib.request.urlopen('http://localhost:2379/v3/maintenance/alarm', b'''{json.dumps(alarm)}''')"
     cluster.shell("node1", f"python3 - <<'END'\nimport urllib.request\n{request}\nEND")
+    assert "back" in advice(cluster, "corruption_undecided", "maintain")
+    cluster.shell("node3", "systemctl start etcd")
     step = advice(cluster, "member_corrupt", "maintain")
     run_advised(cluster, step, "remove")
     assert arguments_in(advice(cluster, "corruption_passed", "maintain")) == arguments_in(step)
@@ -174,21 +177,57 @@ def test_lease_of_another_run_or_version(cluster):
 def test_restore_gets_its_consents(cluster, tmp_path):
     copy, arguments = tmp_path / "db", []
     assert "take a snapshot" in advice(cluster, "snapshot_missing", "restore", restore_from=str(copy))
-    with open(day_two.back_up(cluster), "rb") as snapshot:
-        copy.write_bytes(snapshot.read()[:-32])
+    copy.write_bytes(Path(day_two.back_up(cluster)).read_bytes()[:-32])
     cluster.put("kept", "later")
     for code in ("snapshot_damaged", "would_replace_data"):
         arguments += arguments_in(advice(cluster, code, "restore", *arguments, restore_from=str(copy)))
     day_two.succeeds(cluster, "restore", *arguments, restore_from=str(copy))
 
 
-@pytest.mark.follows("recovery_unconfirmed", "no_survivor", foreign=True)
+@pytest.mark.follows("not_a_snapshot", "snapshot_too_large", "restore_interrupted", "path_unusable", foreign=True)
+def test_restore_gets_the_right_file_and_is_finished(cluster, tmp_path):
+    archive = tmp_path / "etcd.db.gz"
+    archive.write_text("notes")
+    advice(cluster, "path_unusable", "backup", backup_dir=str(archive))
+    restore = {"restore_from": str(archive), "forget": "etcd"}
+    assert "another snapshot" in advice(cluster, "not_a_snapshot", "restore", **restore)
+    archive.write_bytes(gzip.compress(Path(day_two.back_up(cluster)).read_bytes()))
+    step = advice(cluster, "snapshot_too_large", "restore", restore_max_size="4KiB", **restore)
+    assert "raise etcd_cluster_restore_max_size" in step
+    day_two.succeeds(cluster, "restore", **restore)
+    for name in cluster.names:
+        cluster.shell(name, f"systemctl stop etcd; mv {MEMBER} {MEMBER}.new")
+    assert arguments_in(advice(cluster, "restore_interrupted", "restart"), "restore")
+    day_two.succeeds(cluster, "restore", **restore)
+
+
+@pytest.mark.follows("restart_failed", "timeout", foreign=True)
+@pytest.mark.parametrize("shared", ["foreign"], indirect=True)
+def test_cause_on_the_host_is_removed(cluster):
+    drop_in = "/etc/systemd/system/etcd.service.d/fails.conf"
+    content = "[Service]\\nExecStartPre=/bin/false\\n"
+    cluster.shell("node3", f"mkdir -p $(dirname {drop_in}); printf '{content}' > {drop_in}; systemctl daemon-reload")
+    assert "journalctl" in advice(cluster, "restart_failed", "restart", members=["node3"])
+    cluster.shell("node3", f"rm {drop_in}; systemctl daemon-reload")
+    day_two.succeeds(cluster, "restart", members=["node3"])
+    for name in cluster.names:
+        cluster.shell(name, "pkill -STOP -x etcd")
+    step = advice(cluster, "timeout", "maintain", request_timeout=1)
+    for name in cluster.names:
+        cluster.shell(name, "pkill -CONT -x etcd")
+    assert "etcd_cluster_request_timeout" in step
+    day_two.succeeds(cluster, "maintain", request_timeout=15)
+
+
+@pytest.mark.follows("recovery_unconfirmed", "no_survivor", "data_damaged", foreign=True)
 def test_recovery_is_confirmed(cluster):
     cluster.shell("node1", "etcdctl get kept")
     for name in cluster.names[1:]:
         cluster.shell(name, f"systemctl stop etcd; rm -r {MEMBER}")
     assert advice(cluster, "no_survivor", "recover", recover_from="node2").endswith("node1.")
-    day_two.succeeds(cluster, "recover", *arguments_in(advice(cluster, "recovery_unconfirmed", "recover")))
+    consent = arguments_in(advice(cluster, "recovery_unconfirmed", "recover"))
+    cluster.shell("node1", f"systemctl stop etcd; rm -r {MEMBER}/wal")
+    day_two.succeeds(cluster, "recover", *arguments_in(advice(cluster, "data_damaged", "recover", *consent)))
 
 
 @pytest.mark.follows("space_not_freed", foreign=True)
@@ -215,7 +254,7 @@ def test_changed_directories_are_reverted(cluster):
     day_two.succeeds(cluster, "deploy", data_dir=data_dir)
 
 
-@pytest.mark.follows("auth_required", "auth_failed", "would_stop_writes", "last_member", foreign=True)
+@pytest.mark.follows("auth_required", "auth_failed", "would_stop_writes", "root_password_unknown", foreign=True)
 def test_foreign_cluster_with_authentication(tmp_path):
     with origin("debian", tmp_path, size=1) as cluster:
         password = "Sesame-open"
@@ -225,7 +264,11 @@ def test_foreign_cluster_with_authentication(tmp_path):
         variables = {"root_password": password, "defrag_threshold": 0, "defrag_min_size": 0}
         step = advice(cluster, "would_stop_writes", "maintain", **variables)
         day_two.succeeds(cluster, "maintain", *arguments_in(step), **variables)
-        assert "deploy" not in advice(cluster, "last_member", "remove", member="node1", root_password=password)
+        restore = {"restore_from": day_two.back_up(cluster, root_password=password), "forget": "etcd"}
+        cluster.shell("node1", f"etcdctl --user root:{password} auth disable")
+        assert "etcd_cluster_root_password" in advice(cluster, "root_password_unknown", "restore", **restore)
+        day_two.succeeds(cluster, "restore", root_password=password, **restore)
+        day_two.succeeds(cluster, "maintain", root_password=password)
 
 
 @pytest.mark.follows("unclaimed_data", foreign=True)

@@ -41,7 +41,7 @@ MODULE_OPTION = re.compile(
     r"\bstate: |\baccept: |(?<![\w-])(request_timeout|wait_timeout|ca_cert|client_cert|client_key|validate_certs"
     r"|peer_urls|member_id|username|data_dir|wal_dir|max_size|skip_hash_check|database_only)\b|\b(force|learner): "
 )
-MANAGING_PLAYBOOK = re.compile(rf"quorum\.etcd\.({'|'.join(sorted(PLAYBOOKS - {*OPERATIONS, 'replace'}))})\b")
+MANAGING_PLAYBOOK = re.compile(rf"quorum\.etcd\.({'|'.join(sorted(PLAYBOOKS - set(OPERATIONS)))})\b")
 
 
 def called(node):
