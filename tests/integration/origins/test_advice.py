@@ -17,6 +17,8 @@ from pathlib import Path
 import pytest
 
 from etcd_testbed import waiting
+from etcd_testbed.filling import fill
+from etcd_testbed.gateway import Gateway
 from tests.ansible_playbook import PlaybookRun, TaskEnded
 from tests.integration.changes.deployment import codes
 from tests.integration.origins import day_two
@@ -28,7 +30,7 @@ pytestmark = pytest.mark.expensive
 MODULE_WORDS = re.compile(r"state: |accept: |\b(username|ca_cert|wait_timeout|member_id|etcd_member)\b")
 LEASE = "/run/quorum-etcd/etcd.lease"
 MEMBER = "/var/lib/etcd/default/member"
-QUOTA = 32 * 2**20
+QUOTA = 16 * 2**20
 QUICK = {"wait_timeout": 3}
 
 
@@ -232,14 +234,14 @@ def test_recovery_is_confirmed(cluster):
 
 @pytest.mark.follows("space_not_freed", foreign=True)
 def test_key_history_is_discarded(cluster):
-    cluster.shell("node1", "mkdir -p /run/fill; head -c 1000000 /dev/zero | tr '\\0' x > /run/fill/value")
     settings = "/etc/default/etcd"
     if cluster.is_foreign:
         for name in cluster.names:
             cluster.shell(name, f"echo ETCD_QUOTA_BACKEND_BYTES={QUOTA} >> {settings}; systemctl restart etcd")
     else:
         day_two.succeeds(cluster, "deploy", settings={"quota-backend-bytes": QUOTA})
-    cluster.shell("node1", "for try in $(seq 100); do etcdctl put big < /run/fill/value || break; done; true")
+    day_two.reconnect(cluster)
+    fill(Gateway(cluster.hosts["node1"].url(2379, "http")), overwrite=True)
     day_two.succeeds(cluster, "maintain", *arguments_in(advice(cluster, "space_not_freed", "maintain", compact=False)))
     cluster.put("writable", "again")
 

@@ -159,6 +159,9 @@ def discovered_variables(instance: Data, entry_point: str) -> Data:
     if not instance:
         return {}
     credentials = {f"host_{name}": path for name, path in instance["client"].items()}
+    if entry_point == "replace" and are_loopback(instance["peer_urls"]):
+        # The data is that of a first start with etcd's defaults. The rebuilt member has the configured URLs.
+        instance = {**instance, "peer_urls": urls_of(instance["settings"])["peer_urls"]}
     keeps_layout = entry_point == ADOPT or operates(instance, entry_point)
     return {**credentials, **layout_of(instance)} if keeps_layout else credentials
 

@@ -96,3 +96,9 @@ def test_the_stored_peer_urls_identify_the_member():
     moved = instance(flags={"advertise-client-urls": "https://0.0.0.0:2379"}, peer_urls=["https://[fd::9]:2380"])
     found = discovered_variables(moved, "status")
     assert (found["address"], found["client_urls"]) == ("fd::9", ["https://[fd::9]:2379"])
+
+
+@pytest.mark.parametrize(("entry_point", "host"), [("replace", "10.0.0.1"), ("restart", "localhost")])
+def test_a_member_that_first_started_with_defaults_is_rebuilt_at_its_configured_url(entry_point, host):
+    found = instance(scheme="http", peer_urls=["http://localhost:2380"])
+    assert discovered_variables(found, entry_point)["peer_urls"] == [f"http://{host}:2380"]
