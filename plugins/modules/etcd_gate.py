@@ -145,7 +145,7 @@ error:
   sample:
     code: connection_refused
     message: "status http://10.0.0.1:2379: connection refused"
-    next_step: Check that etcd runs there and that the endpoints are its client URLs.
+    next_step: Start etcd there (systemctl start), or correct endpoints.
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import (

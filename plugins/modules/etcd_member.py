@@ -365,7 +365,7 @@ refusal:
     arithmetic:
       before: *quorum
       after: {voters: 4, size: 3, healthy: 2, fault_tolerance: 0}
-    next_step: Remove n3 first, or start it again.
+    next_step: "Start n3 again (systemctl start), or remove it first (etcd_member with state: absent, ...)."
   contains:
     code:
       description: A stable code for use in conditions. See C(docs/reference/refusals.md) in the collection for all
@@ -406,7 +406,7 @@ error:
   sample:
     code: connection_refused
     message: "status http://10.0.0.1:2379: connection refused"
-    next_step: Check that etcd runs there and that the endpoints are its client URLs.
+    next_step: Start etcd there (systemctl start), or correct endpoints.
   contains:
     code:
       description:

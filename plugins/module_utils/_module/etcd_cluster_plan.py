@@ -14,6 +14,7 @@ from .._core.deploy.deployment import BOOTSTRAP, WIPE, Deployment, deploy, deplo
 from .._core.deploy.move import DOWNGRADE, RESTART, RESTORE
 from .._core.member.leadership import without_nospace
 from .._core.member.masking import is_masked, masked_result
+from .._core.member.plan_warnings import unlisted_warning
 from .._core.output.deployment_text import DueCertificate, plan_text
 from .._core.output.report import cluster_data, finding_data, member_data, move_data
 from .._core.refusals.duplicates import check_endpoints_distinct, check_hosts_distinct
@@ -21,7 +22,7 @@ from .._core.refusals.refusal import Refusal
 from .._core.rollout.downgrade_plan import downgrade
 from .._core.rollout.upgrade import UPGRADE, upgrade
 from .._core.state.hosts import DataDir, Host, InitialClusterConfig, Overrides, PriorConfig, RaftFiles, SettingChange
-from .._core.state.model import Cluster, hex_id
+from .._core.state.model import Cluster
 from .._core.state.quorum import is_healthy, is_healthy_cluster
 from .._operations.admin.deployment import Decision, Planner, decide
 from .._operations.cluster.endpoint_pool import EndpointPool
@@ -253,14 +254,7 @@ def result_of(decision: Decision, hosts: tuple[Host, ...], due: t.Sequence[DueCe
         "unlisted": _unlisted(cluster, deployment),
         "text": text,
         "diff": {"prepared": text},
-        "warnings": [
-            *deployment.warnings,
-            *(
-                f"The member {member.label} ({hex_id(member.member_id)}) has no host in the group. Add its host to "
-                "the group, or remove the member."
-                for member in deployment.unlisted
-            ),
-        ],
+        "warnings": [*deployment.warnings, *map(unlisted_warning, deployment.unlisted)],
     }
 
 

@@ -166,7 +166,7 @@ def test_an_expired_client_certificate(secured, client, write):
             secured.leader.client_url, ca_cert=secured.connection["ca_cert"], client_cert=certificate, client_key=key
         )
     )
-    assert "currently valid" in module_step(error)
+    assert "a valid certificate" in module_step(error)
 
 
 def test_another_ca_than_the_servers(secured, client, tmp_path):
@@ -228,15 +228,15 @@ def test_tls_to_a_plaintext_port(cluster, client, ca):
 UNUSABLE = {
     "ca_cert is missing": (
         {"ca_cert": "/nonexistent/ca.pem"},
-        "cannot read ca_cert /nonexistent/ca.pem: No such file or directory",
+        "cannot read the CA bundle /nonexistent/ca.pem: No such file or directory",
     ),
-    "ca_cert cannot be read": ({"ca_cert": "/"}, "cannot read ca_cert /: Is a directory"),
+    "ca_cert cannot be read": ({"ca_cert": "/"}, "cannot read the CA bundle /: Is a directory"),
     "ca_cert is no PEM": ({"ca_cert": __file__}, "contains no certificate"),
     "client_cert is missing": (
         {"client_cert": "/nonexistent/c.pem", "client_key": __file__},
-        "cannot read client_cert /nonexistent/c.pem",
+        "cannot read the client certificate /nonexistent/c.pem",
     ),
-    "client_key without client_cert": ({"client_key": __file__}, "without client_cert"),
+    "client_key without client_cert": ({"client_key": __file__}, "has no certificate"),
     "client_cert is no PEM": ({"client_cert": __file__, "client_key": __file__}, "contains no certificate"),
 }
 
@@ -253,7 +253,7 @@ def test_a_key_of_another_certificate(client, write):
     _, key = write(ca_of_testbed().issue_cert("b@testbed.example"), "b")
     with servers.server(servers.silent) as address:
         error = tls_failure(client(f"https://{address}", client_cert=certificate, client_key=key))
-        assert f"client_key {key} does not belong to client_cert {certificate}" in error.message
+        assert f"{key} does not belong to the client certificate {certificate}" in error.message
 
 
 def test_an_encrypted_key_is_not_asked_for_on_the_terminal(client, write, tmp_path):

@@ -342,5 +342,5 @@ def test_a_cluster_that_does_not_answer_is_one_clear_error(etcd_cluster: Cluster
     assert found.failed
     said = " ".join(found.said.split())
     assert "none of the 3 endpoints can be used" in said
-    assert "Check that etcd runs there and that the endpoints are its client URLs." in said
+    assert "correct endpoints." in said
     assert "Traceback" not in found.said

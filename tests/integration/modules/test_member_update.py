@@ -213,7 +213,7 @@ def test_a_server_with_a_certificate_of_others_is_no_peer_where_members_prove_th
     with servers.server(servers.silent, context) as address, untouched(cluster):
         run = ensure(cluster, name=cluster.followers[0].name, peer_urls=[f"https://{address}"])
     assert run.refusal == "peer_url_unreachable"
-    assert "its certificate is not trusted by ca_cert" in run.message
+    assert "does not trust its certificate" in run.message
 
 
 @pytest.mark.etcd(size=3)

@@ -223,7 +223,7 @@ def test_a_dead_member_on_the_way_is_told_and_the_downgrade_can_be_cancelled(etc
     victim.kill()
     run = plan_downgrade(etcd_cluster, MIDDLE, wait_timeout=0.5)
     assert run.refusal == "cluster_unsettled"
-    assert "etcd_cluster_downgrade_cancel" in run.message
+    assert "state: cancelled" in run.message
     assert downgrade(etcd_cluster, "cancelled", None).changed
     assert targets(etcd_cluster) == {""}
 

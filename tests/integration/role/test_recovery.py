@@ -64,7 +64,7 @@ def test_a_lost_quorum_comes_back_and_the_old_cluster_cannot_touch_the_new_one(e
         member.kill()
     proposed = plan(cluster, [survivor], unreachable=[member.name for member in lost])
     assert proposed.refusal == "recovery_unconfirmed"
-    assert f"etcd_cluster_recover_from={survivor.name}" in proposed.message
+    assert f"survivor: {survivor.name}" in proposed.message
     assert f"{lost[0].name}  unreachable" in proposed["text"]
     planned = plan(cluster, [survivor], survivor=survivor.name)
     assert (planned["action"], planned["survivor"], planned.changed) == ("recover", survivor.name, True)

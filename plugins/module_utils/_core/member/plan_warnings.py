@@ -12,7 +12,7 @@ import typing as t
 from ..refusals import terms
 from ..refusals.advice import Advice, Text, advise
 from ..state import versions
-from ..state.model import Cluster, Member
+from ..state.model import Cluster, Member, hex_id
 from ..state.projection import project
 from ..state.quorum import quorum_of, unhealthy_reason
 from ..state.steps import Step
@@ -99,3 +99,9 @@ def unnamed_warnings(cluster: Cluster, identity: Identity) -> tuple[Text, ...]:
         + Advice("set peer_urls or member_id to select it.", advise("to remove it, run {}.", terms.removal(member)))
         for member in unnamed
     )
+
+
+def unlisted_warning(member: Member) -> Advice:
+    subject = f"member {member.name} ({hex_id(member.member_id)})" if member.name else member.label
+    template = "The {} has no host in the group. Add its host to the group, or remove it ({})."
+    return advise(template, subject, terms.removal(member))

@@ -7,17 +7,22 @@
 
 from __future__ import annotations
 
+import re
 import textwrap
 import typing as t
 
 WIDTH = 79
+_COMMAND = re.compile(r"(quorum\.etcd\.\w+ )?-e etcd_cluster_\S+( -e etcd_cluster_\S+)*")
+_GLUE = "\0"
 
 
 def wrap(text: str, first: str = "", rest: str = "") -> list[str]:
-    """`first` and `rest` precede the lines. URLs and paths stay whole, so that they can be copied."""
-    return textwrap.wrap(
-        text, WIDTH, initial_indent=first, subsequent_indent=rest, break_long_words=False, break_on_hyphens=False
+    """`first` and `rest` precede the lines. URLs, paths and commands stay whole, so that they can be copied."""
+    glued = _COMMAND.sub(lambda command: command[0].replace(" ", _GLUE), text)
+    lines = textwrap.wrap(
+        glued, WIDTH, initial_indent=first, subsequent_indent=rest, break_long_words=False, break_on_hyphens=False
     )
+    return [line.replace(_GLUE, " ") for line in lines]
 
 
 def labeled(sections: t.Mapping[str, t.Sequence[str]]) -> list[str]:

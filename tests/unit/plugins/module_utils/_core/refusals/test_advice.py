@@ -10,11 +10,16 @@ import re
 from pathlib import Path
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan_warnings import unlisted_warning
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options.parser import SECRETS, TYPES
+from ansible_collections.quorum.etcd.plugins.module_utils._core.output.lines import wrap
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import advice, terms
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import Advice, advise, joined, worded
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.context import is_foreign
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.selection import OPERATIONS
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Member
+
+from tests.next_steps import arguments_in
 
 ROOT = Path(__file__).resolve().parents[6]
 SOURCE = ROOT / "plugins" / "module_utils"
@@ -188,3 +193,14 @@ def test_values_in_commands_are_quoted():
 )
 def test_cluster_is_foreign_until_it_is_adopted(options, expected):
     assert is_foreign(options) is expected
+
+
+def test_command_is_not_wrapped():
+    command = "quorum.etcd.remove -e etcd_cluster_member=n3 -e etcd_cluster_wipe_stale_data=true"
+    assert wrap(f"{'word ' * 10}({command}), then retry.")[1] == f"({command}),"
+
+
+@pytest.mark.parametrize(("name", "selector"), [("n4", "n4"), ("", "0x1f")])
+def test_member_without_a_host_is_removed_by_name_or_id(name, selector):
+    warning = unlisted_warning(Member(0x1F, name, ("http://10.0.0.4:2380",), ()))
+    assert arguments_in(warning.wordings["playbook"], "remove") == ["-e", f"etcd_cluster_member={selector}"]
