@@ -170,13 +170,16 @@ def test_the_join_of_a_copy_is_refused_without_a_write(cluster: Cluster):
     """etcd may crash the original at any time after the copy has started, and then the other refusal applies."""
     leader, original, endpoints = cluster.leader, cluster.followers[0], cluster.endpoints
     copy = start_copy(cluster, original)
-    before = leader.gateway.member_list(), raft_index(leader)
+    members = leader.gateway.member_list()
 
     for state in ("present", "promoted"):
+        before = raft_index(leader)
         run = ensure(cluster, copy, state=state, endpoints=endpoints, request_timeout=2)
         assert run.refusal == "split_brain" or (run.refusal, original.is_running) == ("ambiguous_identity", False), run
+        # Once the original has crashed, the observation may write to check the remaining members.
+        assert raft_index(leader) == before or not original.is_running
 
-    assert (leader.gateway.member_list(), raft_index(leader)) == before
+    assert leader.gateway.member_list() == members
 
 
 @pytest.mark.etcd(size=3, strict=False)
