@@ -1,0 +1,90 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The role's entry points, each declared once."""
+
+from __future__ import annotations
+
+import typing as t
+
+
+class Operation(t.NamedTuple):
+    """`name` is the entry point."""
+
+    name: str
+    # It only shows the cluster or a plan, as any operation does in check mode.
+    is_preview: bool = False
+    # It changes nothing on the members, so an etcd that discovery does not understand is only a warning.
+    only_reads: bool = False
+    # It works on another tool's cluster, and leaves that tool's configuration as it is.
+    on_foreign: bool = False
+    # It also works on the etcd that a Kubernetes distribution runs.
+    on_distribution: bool = False
+    # On another tool's cluster, it stops or starts members.
+    stops_members: bool = False
+    starts_members: bool = False
+    # It makes the hosts' files match the inventory.
+    deploys: bool = False
+    # It plans for hosts without a member, which may need an address.
+    adds_members: bool = False
+    # It plans for hosts that lack etcd, or the requested version of it.
+    installs: bool = False
+    changes_version: bool = False
+    # It creates a new cluster from a snapshot, which has its own users and authentication state.
+    restores: bool = False
+    manages_authentication: bool = False
+    manages_certificates: bool = True
+    # Its plan lists the certificates that are due.
+    shows_certificates: bool = False
+    # It restarts the members in etcd_cluster_members.
+    selects_members: bool = False
+
+    @property
+    def playbook(self) -> str:
+        return "deploy" if self.name == "main" else self.name
+
+
+_DEPLOYMENT = Operation("", deploys=True, installs=True, manages_authentication=True)
+_REPORT = Operation("", only_reads=True, on_foreign=True, on_distribution=True)
+_RESTART = Operation(
+    "", on_foreign=True, stops_members=True, starts_members=True, manages_certificates=False, selects_members=True
+)
+_RESTORE = _DEPLOYMENT._replace(
+    on_foreign=True,
+    stops_members=True,
+    starts_members=True,
+    adds_members=True,
+    restores=True,
+    manages_authentication=False,
+    shows_certificates=True,
+)
+_VERSION_CHANGE = Operation("", installs=True, changes_version=True, manages_certificates=False)
+
+DEPLOY = _DEPLOYMENT._replace(name="main", adds_members=True, shows_certificates=True)
+PLAN = DEPLOY._replace(name="plan", is_preview=True, deploys=False)
+ADOPT = _DEPLOYMENT._replace(name="adopt", shows_certificates=True)
+MIGRATE_TLS = _DEPLOYMENT._replace(name="migrate_tls")
+REPLACE = _DEPLOYMENT._replace(
+    name="replace", on_foreign=True, stops_members=True, starts_members=True, adds_members=True
+)
+STATUS = _REPORT._replace(name="status", is_preview=True)
+CHECK = _REPORT._replace(name="check")
+BACKUP = _REPORT._replace(name="backup")
+MONITOR = _REPORT._replace(name="monitor", on_distribution=False)
+MAINTAIN = Operation("maintain", on_foreign=True, on_distribution=True)
+RESTART = _RESTART._replace(name="restart")
+REBOOT = _RESTART._replace(name="reboot", on_distribution=True)
+REMOVE = Operation("remove", on_foreign=True, stops_members=True)
+RESTORE = _RESTORE._replace(name="restore")
+RECOVER = _RESTORE._replace(name="recover")
+UPGRADE = _VERSION_CHANGE._replace(name="upgrade")
+DOWNGRADE = _VERSION_CHANGE._replace(name="downgrade")
+ROTATE_CERTIFICATES = Operation("rotate_certificates")
+
+# By entry point, including the deprecated `preview`.
+OPERATIONS: t.Mapping[str, Operation] = {
+    **{one.name: one for one in list(globals().values()) if isinstance(one, Operation) and one.name},
+    "preview": PLAN,
+}
