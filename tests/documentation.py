@@ -98,15 +98,26 @@ def _imported(name: str) -> Any:
     return importlib.import_module(f"ansible_collections.{COLLECTION}.plugins.modules.{name}")
 
 
+def _construction(name: str) -> Any:
+    """The call of AnsibleModule's constructor that a module makes. None for the stub of an action."""
+    spy = mock.patch.object(basic.AnsibleModule, "__init__", autospec=True, side_effect=_SpecificationSeen)
+    main = getattr(_imported(name), "main", lambda: None)
+    with spy as constructor, contextlib.suppress(_SpecificationSeen):
+        main()
+    return constructor.call_args
+
+
+def module_class(name: str) -> type | None:
+    call = _construction(name)
+    return type(call.args[0]) if call else None
+
+
 def argument_spec(name: str) -> Mapping[str, Any]:
     """The keyword arguments (`argument_spec`, `required_one_of`, ...) that a module gives to AnsibleModule."""
-    module = _imported(name)
-    spy = mock.patch.object(basic.AnsibleModule, "__init__", autospec=True, side_effect=_SpecificationSeen)
-    with spy as constructor, contextlib.suppress(_SpecificationSeen):
-        module.main()
-    arguments = dict(constructor.call_args.kwargs)
-    if len(constructor.call_args.args) > 1:
-        arguments["argument_spec"] = constructor.call_args.args[1]
+    call = _construction(name)
+    arguments = dict(call.kwargs)
+    if len(call.args) > 1:
+        arguments["argument_spec"] = call.args[1]
     return arguments
 
 

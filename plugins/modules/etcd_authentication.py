@@ -125,30 +125,11 @@ error:
     next_step: Check username and password.
 """
 
-from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import (
-    ACCEPT,
-    CONNECTION,
-    CONNECTION_TOGETHER,
-    WAIT,
-)
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_authentication import enable
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
-from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
+from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_authentication
 
 
 def main() -> None:
-    module = EtcdModule(
-        argument_spec={
-            "state": {"type": "str", "choices": ["enabled"], "default": "enabled"},
-            "root_password": {"type": "str", "required": True, "no_log": True},
-            **ACCEPT,
-            **CONNECTION,
-            **WAIT,
-        },
-        required_together=CONNECTION_TOGETHER,
-        supports_check_mode=True,
-    )
-    run_module(module, lambda: enable(module.params, module.check_mode))
+    etcd_authentication.main()
 
 
 if __name__ == "__main__":

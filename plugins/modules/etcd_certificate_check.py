@@ -152,30 +152,11 @@ error:
     next_step: Give a file of certificates in PEM form.
 """
 
-from ansible_collections.quorum.etcd.plugins.module_utils._module.deprecation import DEPRECATED, require_either
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_certificate_check import (
-    CERTIFICATE,
-    check_certificates,
-)
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
-from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
-
-WANTED = {"name": {"type": "str", "required": True}, "files": {"type": "dict", "required": True}}
-HOST = {**WANTED, "current": {"type": "bool", "default": True}}
+from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_certificate_check
 
 
 def main() -> None:
-    module = EtcdModule(
-        argument_spec={
-            "certificates": {"type": "list", "elements": "dict", "options": CERTIFICATE},
-            "wanted": {"type": "dict", "options": WANTED, **DEPRECATED},
-            "hosts": {"type": "list", "elements": "dict", "default": [], "options": HOST, **DEPRECATED},
-        },
-        mutually_exclusive=[("certificates", "wanted"), ("certificates", "hosts")],
-        supports_check_mode=True,
-    )
-    require_either(module, "certificates", "wanted")
-    run_module(module, lambda: check_certificates(module.params))
+    etcd_certificate_check.main()
 
 
 if __name__ == "__main__":

@@ -613,49 +613,11 @@ error:
     next_step: Check what runs at these addresses, and whether this host can reach them.
 """
 
-from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import (
-    ACCEPT,
-    CONNECTION,
-    CONNECTION_TOGETHER,
-    VERBATIM,
-)
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_cluster_plan import (
-    CERTIFICATES,
-    HOSTS,
-    plan_deployment,
-)
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
-from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
+from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_cluster_plan
 
 
 def main() -> None:
-    module = EtcdModule(
-        argument_spec={
-            "hosts": {"type": "list", "elements": "dict", "required": True, "options": HOSTS},
-            "certificates": {"type": "list", "elements": "dict", "default": [], "options": CERTIFICATES},
-            "remove_unlisted": {"type": "bool", "default": False},
-            "wipe_stale_data": {"type": "bool", "default": False},
-            "rebuild": {"type": "str"},
-            "cluster_name": {"type": "str"},
-            "ca_dir": {"type": "str"},
-            "forget": {"type": "str"},
-            "upgrade_to": {"type": "str", "context": {"form": "release", "keep_empty": True}},
-            "take_snapshots": {"type": "bool", "default": False},
-            "downgrade_to": {"type": "str", "context": {"form": "release", "keep_empty": True}},
-            "serve_both": {"type": "bool", "default": False},
-            "restore_from": {"type": "dict", "context": {"form": "snapshot", "keep_empty": True}},
-            "restore_token": {"type": "str", "no_log": False, **VERBATIM},
-            "assume_stopped": {"type": "bool", "default": False},
-            **ACCEPT,
-            "wait_timeout": {"type": "float", "default": 30.0},
-            **CONNECTION,
-        },
-        mutually_exclusive=[("rebuild", "upgrade_to", "downgrade_to", "restore_from")],
-        required_if=[("assume_stopped", True, ("restore_from",))],
-        required_together=CONNECTION_TOGETHER,
-        supports_check_mode=True,
-    )
-    run_module(module, lambda: plan_deployment(module.params))
+    etcd_cluster_plan.main()
 
 
 if __name__ == "__main__":

@@ -318,20 +318,11 @@ directory:
       sample: []
 """
 
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_data_dir_info import describe_data_dir
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
+from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_data_dir_info
 
 
 def main() -> None:
-    module = EtcdModule(
-        argument_spec={
-            "data_dir": {"type": "path", "required": True},
-            "wal_dir": {"type": "path"},
-            "count_keys": {"type": "bool", "default": False},
-        },
-        supports_check_mode=True,
-    )
-    module.exit_json(**describe_data_dir(module.params))
+    etcd_data_dir_info.main()
 
 
 if __name__ == "__main__":

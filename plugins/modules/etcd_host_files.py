@@ -92,17 +92,11 @@ diff:
       after: "ETCD_NAME=n1\n"
 """
 
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_host_files import (
-    ACCOUNT,
-    OPTIONS,
-    bring_host_files,
-)
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
+from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_host_files
 
 
 def main() -> None:
-    module = EtcdModule(argument_spec={**OPTIONS, "account": ACCOUNT}, supports_check_mode=True)
-    bring_host_files(module)
+    etcd_host_files.main()
 
 
 if __name__ == "__main__":

@@ -748,51 +748,11 @@ expiring:
       sample: 12
 """
 
-from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import VERBATIM
-from ansible_collections.quorum.etcd.plugins.module_utils._module.commands import runner_of
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_host_info import (
-    CERTIFICATES,
-    SUPERVISOR,
-    describe_host,
-)
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
+from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_host_info
 
 
 def main() -> None:
-    module = EtcdModule(
-        argument_spec={
-            "name": {"type": "str", "required": True},
-            "peer_urls": {"type": "list", "elements": "str", "required": True},
-            "client_urls": {"type": "list", "elements": "str", "default": []},
-            "data_dir": {"type": "path", "required": True},
-            "wal_dir": {"type": "path"},
-            "service": {"type": "str", "default": "etcd"},
-            "supervisor": {"type": "dict", "options": SUPERVISOR},
-            "replaced_settings": {"type": "dict", "default": {}},
-            "program": {"type": "str", "default": "etcd"},
-            "system_user": {"type": "str"},
-            "system_group": {"type": "str"},
-            "packages": {"type": "list", "elements": "str", "default": []},
-            "first_start_file": {"type": "path"},
-            "settings_file": {"type": "path"},
-            "member_files": {"type": "list", "elements": "path", "default": [], **VERBATIM},
-            "unfinished_file": {"type": "path"},
-            "environment": {"type": "dict", "default": {}},
-            "settings": {"type": "dict", "default": {}},
-            "files": {"type": "list", "elements": "path", "default": [], **VERBATIM},
-            "directories": {"type": "list", "elements": "path", "default": [], **VERBATIM},
-            "read": {"type": "list", "elements": "path", "default": [], **VERBATIM},
-            "certificates": CERTIFICATES,
-            "trust_files": {"type": "list", "elements": "path", "default": [], **VERBATIM},
-            "raft_files": {"type": "bool", "default": False},
-            "expiry_files": {"type": "list", "elements": "path", "default": [], **VERBATIM},
-            "expires_within_days": {"type": "float", "default": 30.0},
-            "backup_timer": {"type": "path"},
-            "backup_dir": {"type": "path", "default": "/var/backups/etcd"},
-        },
-        supports_check_mode=True,
-    )
-    module.exit_json(**describe_host(module.params, runner_of(module)))
+    etcd_host_info.main()
 
 
 if __name__ == "__main__":

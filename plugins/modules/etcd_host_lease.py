@@ -206,13 +206,11 @@ refusal:
       lease ends by itself in 312 s.
 """
 
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_host_lease import OPTIONS, settle_lease
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
+from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_host_lease
 
 
 def main() -> None:
-    module = EtcdModule(argument_spec=OPTIONS, supports_check_mode=True)
-    settle_lease(module)
+    etcd_host_lease.main()
 
 
 if __name__ == "__main__":

@@ -182,36 +182,11 @@ error:
     next_step: "The full log is on this host: journalctl --unit etcd."
 """
 
-from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import (
-    ACCEPT,
-    CONNECTION,
-    CONNECTION_TOGETHER,
-    WAIT,
-)
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_restart import restart_member
-from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
+from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_restart
 
 
 def main() -> None:
-    module = EtcdModule(
-        argument_spec={
-            "name": {"type": "str", "required": True},
-            "service": {"type": "str", "default": "etcd"},
-            "manifest": {"type": "path"},
-            "data_dir": {"type": "path"},
-            "wait_for_return": {"type": "bool", "default": True},
-            "run_id": {"type": "str"},
-            "change_record": {"type": "path"},
-            **ACCEPT,
-            **CONNECTION,
-            **WAIT,
-        },
-        required_together=CONNECTION_TOGETHER,
-        required_by={"manifest": "data_dir"},
-        supports_check_mode=True,
-    )
-    run_module(module, lambda: restart_member(module))
+    etcd_restart.main()
 
 
 if __name__ == "__main__":

@@ -146,27 +146,11 @@ error:
     next_step: Look at the log of the etcd that listens there.
 """
 
-from ansible_collections.quorum.etcd.plugins.module_utils._module.deprecation import DEPRECATED, require_either
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_served_certificate import OPTIONS, prove_served
-from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
+from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_served_certificate
 
 
 def main() -> None:
-    module = EtcdModule(
-        argument_spec={
-            **OPTIONS,
-            "certificate": {"type": "path", **DEPRECATED},
-            "key": {"type": "path", "no_log": False, **DEPRECATED},
-            "served_at": {"type": "list", "elements": "str", "default": [], **DEPRECATED},
-            "accepted_by": {"type": "list", "elements": "str", "default": [], **DEPRECATED},
-        },
-        mutually_exclusive=[("certificates", old) for old in ("certificate", "key", "served_at", "accepted_by")],
-        required_by={"certificate": "key"},
-        supports_check_mode=True,
-    )
-    require_either(module, "certificates", "certificate")
-    run_module(module, lambda: prove_served(module.params))
+    etcd_served_certificate.main()
 
 
 if __name__ == "__main__":

@@ -80,12 +80,11 @@ version:
   sample: 3.6.16
 """
 
-from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.quorum.etcd.plugins.module_utils._module.member_binaries import OPTIONS, run_binaries
+from ansible_collections.quorum.etcd.plugins.module_utils._module import member_binaries
 
 
 def main() -> None:
-    run_binaries(AnsibleModule(argument_spec=OPTIONS, supports_check_mode=True))
+    member_binaries.main()
 
 
 if __name__ == "__main__":

@@ -212,18 +212,11 @@ error:
     next_step: "The full log is on this host: journalctl --unit etcd."
 """
 
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
-from ansible_collections.quorum.etcd.plugins.module_utils._module.member_change import (
-    OPTIONS,
-    REQUIRED_IF,
-    change_member,
-)
-from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
+from ansible_collections.quorum.etcd.plugins.module_utils._module import member_change
 
 
 def main() -> None:
-    module = EtcdModule(argument_spec=OPTIONS, required_if=REQUIRED_IF, supports_check_mode=True)
-    run_module(module, lambda: change_member(module))
+    member_change.main()
 
 
 if __name__ == "__main__":

@@ -178,40 +178,11 @@ interfaces:
     local: [10.0.0.1/32]
 """
 
-import typing as t
-
-from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import VERBATIM
-from ansible_collections.quorum.etcd.plugins.module_utils._module.commands import runner_of
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
-from ansible_collections.quorum.etcd.plugins.module_utils._module.member_discovery_info import discover
-
-
-class _UnloggedModule(EtcdModule):
-    def log(self, msg: str, log_args: t.Any = None) -> None:
-        """The documents may contain secrets, and `no_log` would mask their other values in the result."""
+from ansible_collections.quorum.etcd.plugins.module_utils._module import member_discovery_info
 
 
 def main() -> None:
-    module = _UnloggedModule(
-        argument_spec={
-            "data_dirs": {"type": "list", "elements": "path", "default": [], **VERBATIM},
-            "service": {"type": "str"},
-            "data_dir": {"type": "path"},
-            "wal_dir": {"type": "path"},
-            "pki_dir": {"type": "path"},
-            "settings_file": {"type": "path"},
-            "urls": {"type": "dict"},
-            "certificate": {"type": "path"},
-            "lease": {"type": "str"},
-            "documents": {"type": "dict", "default": {}},
-        },
-        required_together=[("settings_file", "urls")],
-        supports_check_mode=True,
-    )
-    try:
-        module.exit_json(changed=False, **discover(module.params, runner_of(module)))
-    except (OSError, UnicodeError) as error:
-        module.fail_json(msg=f"Cannot read the host's etcd configuration: {error}. Check it, and run with become.")
+    member_discovery_info.main()
 
 
 if __name__ == "__main__":

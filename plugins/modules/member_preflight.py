@@ -128,20 +128,11 @@ error:
     next_step: Correct etcd_cluster_metrics_urls.
 """
 
-from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.quorum.etcd.plugins.module_utils._module.commands import runner_of
-from ansible_collections.quorum.etcd.plugins.module_utils._module.member_preflight import OPTIONS, preflight
-from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
+from ansible_collections.quorum.etcd.plugins.module_utils._module import member_preflight
 
 
 def main() -> None:
-    module = AnsibleModule(
-        argument_spec=OPTIONS,
-        required_together=[("client_cert", "client_key")],
-        required_by={"unit": "service"},
-        supports_check_mode=True,
-    )
-    run_module(module, lambda: preflight(module.params, runner_of(module)))
+    member_preflight.main()
 
 
 if __name__ == "__main__":

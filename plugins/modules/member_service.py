@@ -29,6 +29,8 @@ attributes:
 options:
   state:
     description:
+      - V(enabled) makes a unit start at boot, and reloads systemd if the unit's files have changed. It starts nothing,
+        and does not apply to a pod.
       - V(disabled) also keeps a unit from starting at boot. A stopped pod never does.
       - A unit or manifest that does not exist counts as stopped.
       - Stopping a unit records the active units that systemd stops with it. V(dependents_recorded) only records them,
@@ -39,7 +41,7 @@ options:
         must never have started.
     type: str
     required: true
-    choices: [started, stopped, disabled, dependents_recorded, dependents_started, fenced, joined]
+    choices: [started, stopped, enabled, disabled, dependents_recorded, dependents_started, fenced, joined]
   service:
     description:
       - The name of the systemd unit.
@@ -95,33 +97,11 @@ diff:
   sample: {before: "etcd: started", after: "etcd: stopped"}
 """
 
-from ansible_collections.quorum.etcd.plugins.module_utils._module.commands import runner_of
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
-from ansible_collections.quorum.etcd.plugins.module_utils._module.member_service import (
-    REQUIRED_IF,
-    STATES,
-    control_service,
-)
-from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
+from ansible_collections.quorum.etcd.plugins.module_utils._module import member_service
 
 
 def main() -> None:
-    module = EtcdModule(
-        argument_spec={
-            "state": {"type": "str", "required": True, "choices": STATES},
-            "service": {"type": "str", "default": "etcd"},
-            "manifest": {"type": "path"},
-            "data_dir": {"type": "path"},
-            "wal_dir": {"type": "path"},
-            "user": {"type": "str", "default": "root"},
-            "member_id": {"type": "str", "context": {"form": "hex_id"}},
-            "cluster_id": {"type": "str", "context": {"form": "hex_id"}},
-            "wait_timeout": {"type": "float", "default": 120.0},
-        },
-        required_if=REQUIRED_IF,
-        supports_check_mode=True,
-    )
-    run_module(module, lambda: control_service(module.params, runner_of(module), module.check_mode))
+    member_service.main()
 
 
 if __name__ == "__main__":

@@ -15,8 +15,25 @@ from .._core.output.report import step_data
 from .._core.state.steps import Step
 from .._operations.admin.authentication import enable_authentication
 from .._operations.cluster.endpoint_pool import EndpointPool
-from .arguments import connection_of
-from .results import Result
+from .arguments import ACCEPT, CONNECTION, CONNECTION_TOGETHER, WAIT, connection_of
+from .calls import Adapter, standalone
+from .etcd_module import EtcdModule
+from .results import Result, run_module
+
+
+def main(adapt: Adapter = standalone) -> None:
+    module = adapt(EtcdModule)(
+        argument_spec={
+            "state": {"type": "str", "choices": ["enabled"], "default": "enabled"},
+            "root_password": {"type": "str", "required": True, "no_log": True},
+            **ACCEPT,
+            **CONNECTION,
+            **WAIT,
+        },
+        required_together=CONNECTION_TOGETHER,
+        supports_check_mode=True,
+    )
+    run_module(module, lambda: enable(module.params, module.check_mode))
 
 
 def enable(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:

@@ -15,8 +15,11 @@ from .._core.tls.certificate_problems import CertificateUse
 from .._core.tls.trust import BUNDLE_OF, Chain, TlsFiles, check_mutual_trust
 from .._operations.cluster.exceptions import Refused
 from .._operations.tls.certificate_files import Reader, find_problems, read_unchanged
+from .calls import Adapter, standalone
+from .deprecation import DEPRECATED, require_either
 from .etcd_certificate_plan import read_chain
-from .results import Result
+from .etcd_module import EtcdModule
+from .results import Result, run_module
 
 CERTIFICATE: dict[str, t.Any] = {
     "certificate": {"type": "path", "required": True},
@@ -31,6 +34,24 @@ CERTIFICATE: dict[str, t.Any] = {
     },
     "anonymous": {"type": "bool", "default": False},
 }
+
+
+WANTED = {"name": {"type": "str", "required": True}, "files": {"type": "dict", "required": True}}
+HOST = {**WANTED, "current": {"type": "bool", "default": True}}
+
+
+def main(adapt: Adapter = standalone) -> None:
+    module = adapt(EtcdModule)(
+        argument_spec={
+            "certificates": {"type": "list", "elements": "dict", "options": CERTIFICATE},
+            "wanted": {"type": "dict", "options": WANTED, **DEPRECATED},
+            "hosts": {"type": "list", "elements": "dict", "default": [], "options": HOST, **DEPRECATED},
+        },
+        mutually_exclusive=[("certificates", "wanted"), ("certificates", "hosts")],
+        supports_check_mode=True,
+    )
+    require_either(module, "certificates", "wanted")
+    run_module(module, lambda: check_certificates(module.params))
 
 
 def check_certificates(params: t.Mapping[str, t.Any]) -> Result:

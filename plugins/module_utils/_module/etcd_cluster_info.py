@@ -20,11 +20,34 @@ from .._operations.cluster.keyspace import KeyspaceComparison, compare_keyspaces
 from .._operations.cluster.observe import observe
 from .._operations.cluster.unauthenticated import with_metrics
 from .._operations.tls.expiring import expiring_certificates
-from .arguments import connection_of
-from .results import Result
+from .arguments import CONNECTION, CONNECTION_TOGETHER, connection_of
+from .calls import Adapter, standalone
+from .etcd_module import EtcdModule
+from .results import Result, run_module
 
 if t.TYPE_CHECKING:
     from .._core.tls.expiry import Expiring
+
+
+def main(adapt: Adapter = standalone) -> None:
+    module = adapt(EtcdModule)(
+        argument_spec={
+            "hash": {"type": "bool", "default": False},
+            "expires_within_days": {"type": "float", "default": 30.0},
+            "desired_members": {
+                "type": "list",
+                "elements": "dict",
+                "options": {
+                    "name": {"type": "str", "required": True},
+                    "peer_urls": {"type": "list", "elements": "str", "required": True},
+                },
+            },
+            **CONNECTION,
+        },
+        required_together=CONNECTION_TOGETHER,
+        supports_check_mode=True,
+    )
+    run_module(module, lambda: describe_cluster(module.params))
 
 
 def describe_cluster(params: t.Mapping[str, t.Any]) -> Result:

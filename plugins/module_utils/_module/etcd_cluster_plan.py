@@ -27,9 +27,11 @@ from .._core.state.quorum import is_healthy, is_healthy_cluster
 from .._operations.admin.deployment import Decision, Planner, decide
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.exceptions import Refused
-from .arguments import VERBATIM, connection_of
+from .arguments import ACCEPT, CONNECTION, CONNECTION_TOGETHER, VERBATIM, connection_of
+from .calls import Adapter, standalone
+from .etcd_module import EtcdModule
 from .identity_options import peer_urls_of
-from .results import Result
+from .results import Result, run_module
 
 _STATES = ["absent", "empty", "data", "incomplete", "staged", "unreadable"]
 
@@ -95,6 +97,36 @@ CERTIFICATES: dict[str, dict[str, t.Any]] = {
     "file": {"type": "str", "required": True},
     "reason": {"type": "str", "required": True, **VERBATIM},
 }
+
+
+def main(adapt: Adapter = standalone) -> None:
+    module = adapt(EtcdModule)(
+        argument_spec={
+            "hosts": {"type": "list", "elements": "dict", "required": True, "options": HOSTS},
+            "certificates": {"type": "list", "elements": "dict", "default": [], "options": CERTIFICATES},
+            "remove_unlisted": {"type": "bool", "default": False},
+            "wipe_stale_data": {"type": "bool", "default": False},
+            "rebuild": {"type": "str"},
+            "cluster_name": {"type": "str"},
+            "ca_dir": {"type": "str"},
+            "forget": {"type": "str"},
+            "upgrade_to": {"type": "str", "context": {"form": "release", "keep_empty": True}},
+            "take_snapshots": {"type": "bool", "default": False},
+            "downgrade_to": {"type": "str", "context": {"form": "release", "keep_empty": True}},
+            "serve_both": {"type": "bool", "default": False},
+            "restore_from": {"type": "dict", "context": {"form": "snapshot", "keep_empty": True}},
+            "restore_token": {"type": "str", "no_log": False, **VERBATIM},
+            "assume_stopped": {"type": "bool", "default": False},
+            **ACCEPT,
+            "wait_timeout": {"type": "float", "default": 30.0},
+            **CONNECTION,
+        },
+        mutually_exclusive=[("rebuild", "upgrade_to", "downgrade_to", "restore_from")],
+        required_if=[("assume_stopped", True, ("restore_from",))],
+        required_together=CONNECTION_TOGETHER,
+        supports_check_mode=True,
+    )
+    run_module(module, lambda: plan_deployment(module.params))
 
 
 def plan_deployment(params: t.Mapping[str, t.Any]) -> Result:

@@ -12,8 +12,22 @@ from dataclasses import asdict
 
 from .._core.state.model import Member, hex_id
 from .._operations.host.offline import read_data_directory
+from .calls import Adapter, standalone
+from .etcd_module import EtcdModule
 
 Result = t.Dict[str, t.Any]
+
+
+def main(adapt: Adapter = standalone) -> None:
+    module = adapt(EtcdModule)(
+        argument_spec={
+            "data_dir": {"type": "path", "required": True},
+            "wal_dir": {"type": "path"},
+            "count_keys": {"type": "bool", "default": False},
+        },
+        supports_check_mode=True,
+    )
+    module.exit_json(**describe_data_dir(module.params))
 
 
 def describe_data_dir(params: t.Mapping[str, t.Any]) -> Result:

@@ -14,9 +14,27 @@ from .._core.member.plan import STOPPABLE, Goal
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.startup import wait_for_response
 from .._operations.member.apply import apply
-from .arguments import connection_of
+from .arguments import ACCEPT, CONNECTION, CONNECTION_TOGETHER, WAIT, connection_of
+from .calls import Adapter, standalone
+from .etcd_module import EtcdModule
 from .outcome import outcome_data
-from .results import Result
+from .results import Result, run_module
+
+
+def main(adapt: Adapter = standalone) -> None:
+    module = adapt(EtcdModule)(
+        argument_spec={
+            "state": {"type": "str", "choices": ["stoppable", "running", "started"], "required": True},
+            "name": {"type": "str"},
+            **ACCEPT,
+            **CONNECTION,
+            **WAIT,
+        },
+        required_if=[["state", "stoppable", ["name"]]],
+        required_together=CONNECTION_TOGETHER,
+        supports_check_mode=True,
+    )
+    run_module(module, lambda: pass_gate(module.params, module.check_mode))
 
 
 def pass_gate(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:

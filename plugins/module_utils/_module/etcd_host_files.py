@@ -14,7 +14,9 @@ import typing as t
 from .._operations.host.accounts import ensure_account
 from .._operations.host.host_files import Access, Difference, Directory, File, HostFileProblem, Rename, ensure_files
 from .arguments import VERBATIM
+from .calls import Adapter, standalone
 from .commands import runner_of
+from .etcd_module import EtcdModule
 
 if t.TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
@@ -69,6 +71,11 @@ ACCOUNT: dict[str, t.Any] = {
         "home": {"type": "path", "required": True},
     },
 }
+
+
+def main(adapt: Adapter = standalone) -> None:
+    module = adapt(EtcdModule)(argument_spec={**OPTIONS, "account": ACCOUNT}, supports_check_mode=True)
+    bring_host_files(module)
 
 
 def bring_host_files(module: AnsibleModule) -> None:

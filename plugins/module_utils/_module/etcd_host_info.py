@@ -43,7 +43,10 @@ from .._operations.host.system_facts import has_group, has_user, packages_not_he
 from .._operations.service.dependents import active_dependents, record_path, recorded_dependents
 from .._operations.service.supervisor import supervisor_of
 from .arguments import VERBATIM
+from .calls import Adapter, standalone
+from .commands import runner_of
 from .deprecation import DEPRECATED
+from .etcd_module import EtcdModule
 
 if t.TYPE_CHECKING:
     from .._formats.database_content import DatabaseContent
@@ -74,6 +77,43 @@ CERTIFICATES: dict[str, t.Any] = {
     "options": _CERTIFICATE,
     "mutually_exclusive": [("ca", "authority")],
 }
+
+
+def main(adapt: Adapter = standalone) -> None:
+    module = adapt(EtcdModule)(
+        argument_spec={
+            "name": {"type": "str", "required": True},
+            "peer_urls": {"type": "list", "elements": "str", "required": True},
+            "client_urls": {"type": "list", "elements": "str", "default": []},
+            "data_dir": {"type": "path", "required": True},
+            "wal_dir": {"type": "path"},
+            "service": {"type": "str", "default": "etcd"},
+            "supervisor": {"type": "dict", "options": SUPERVISOR},
+            "replaced_settings": {"type": "dict", "default": {}},
+            "program": {"type": "str", "default": "etcd"},
+            "system_user": {"type": "str"},
+            "system_group": {"type": "str"},
+            "packages": {"type": "list", "elements": "str", "default": []},
+            "first_start_file": {"type": "path"},
+            "settings_file": {"type": "path"},
+            "member_files": {"type": "list", "elements": "path", "default": [], **VERBATIM},
+            "unfinished_file": {"type": "path"},
+            "environment": {"type": "dict", "default": {}},
+            "settings": {"type": "dict", "default": {}},
+            "files": {"type": "list", "elements": "path", "default": [], **VERBATIM},
+            "directories": {"type": "list", "elements": "path", "default": [], **VERBATIM},
+            "read": {"type": "list", "elements": "path", "default": [], **VERBATIM},
+            "certificates": CERTIFICATES,
+            "trust_files": {"type": "list", "elements": "path", "default": [], **VERBATIM},
+            "raft_files": {"type": "bool", "default": False},
+            "expiry_files": {"type": "list", "elements": "path", "default": [], **VERBATIM},
+            "expires_within_days": {"type": "float", "default": 30.0},
+            "backup_timer": {"type": "path"},
+            "backup_dir": {"type": "path", "default": "/var/backups/etcd"},
+        },
+        supports_check_mode=True,
+    )
+    module.exit_json(**describe_host(module.params, runner_of(module)))
 
 
 def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:

@@ -21,16 +21,39 @@ from .._operations.service.activation import Activation
 from .._operations.service.dependents import start_dependents
 from .._operations.service.staged_files import STAGED, Change
 from .._operations.service.supervisor import supervisor_of
-from .arguments import connection_of
+from .arguments import ACCEPT, CONNECTION, CONNECTION_TOGETHER, WAIT, connection_of
+from .calls import Adapter, standalone
 from .commands import runner_of
+from .etcd_module import EtcdModule
 from .member_change import opened, require_lease
 from .outcome import outcome_data
-from .results import Result
+from .results import Result, run_module
 
 if t.TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
 
     from .._core.state.model import Member
+
+
+def main(adapt: Adapter = standalone) -> None:
+    module = adapt(EtcdModule)(
+        argument_spec={
+            "name": {"type": "str", "required": True},
+            "service": {"type": "str", "default": "etcd"},
+            "manifest": {"type": "path"},
+            "data_dir": {"type": "path"},
+            "wait_for_return": {"type": "bool", "default": True},
+            "run_id": {"type": "str"},
+            "change_record": {"type": "path"},
+            **ACCEPT,
+            **CONNECTION,
+            **WAIT,
+        },
+        required_together=CONNECTION_TOGETHER,
+        required_by={"manifest": "data_dir"},
+        supports_check_mode=True,
+    )
+    run_module(module, lambda: restart_member(module))
 
 
 def restart_member(module: AnsibleModule) -> Result:

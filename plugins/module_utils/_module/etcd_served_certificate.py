@@ -10,7 +10,10 @@ from __future__ import annotations
 import typing as t
 
 from .._operations.tls.served_certificate import CertificateCheck, verify_certificates
-from .results import Result
+from .calls import Adapter, standalone
+from .deprecation import DEPRECATED, require_either
+from .etcd_module import EtcdModule
+from .results import Result, run_module
 
 _CERTIFICATE = {
     "certificate": {"type": "path", "required": True},
@@ -25,6 +28,23 @@ OPTIONS: dict[str, t.Any] = {
     "request_timeout": {"type": "float", "default": 5.0},
     "wait_timeout": {"type": "float", "default": 10.0},
 }
+
+
+def main(adapt: Adapter = standalone) -> None:
+    module = adapt(EtcdModule)(
+        argument_spec={
+            **OPTIONS,
+            "certificate": {"type": "path", **DEPRECATED},
+            "key": {"type": "path", "no_log": False, **DEPRECATED},
+            "served_at": {"type": "list", "elements": "str", "default": [], **DEPRECATED},
+            "accepted_by": {"type": "list", "elements": "str", "default": [], **DEPRECATED},
+        },
+        mutually_exclusive=[("certificates", old) for old in ("certificate", "key", "served_at", "accepted_by")],
+        required_by={"certificate": "key"},
+        supports_check_mode=True,
+    )
+    require_either(module, "certificates", "certificate")
+    run_module(module, lambda: prove_served(module.params))
 
 
 def prove_served(params: t.Mapping[str, t.Any]) -> Result:

@@ -11,15 +11,15 @@ import os
 import shutil
 import typing as t
 
+from ansible.module_utils.basic import AnsibleModule
+
 from .._core.state.versions import same_release
 from .._operations.host.host_files import Access, Directory, HostFileProblem, Rename, ensure_files
 from .._operations.host.release_archive import checksum_of, unpack
 from .._operations.host.selinux import restore_contexts
 from .._operations.host.service import Runner, binary_version
+from .calls import Adapter, standalone
 from .commands import runner_of
-
-if t.TYPE_CHECKING:
-    from ansible.module_utils.basic import AnsibleModule
 
 Result = t.Dict[str, t.Any]
 
@@ -30,6 +30,10 @@ OPTIONS: dict[str, t.Any] = {
     "dest": {"type": "path"},
     "version": {"type": "str"},
 }
+
+
+def main(adapt: Adapter = standalone) -> None:
+    run_binaries(adapt(AnsibleModule)(argument_spec=OPTIONS, supports_check_mode=True))
 
 
 def run_binaries(module: AnsibleModule) -> None:

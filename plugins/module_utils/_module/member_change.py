@@ -24,8 +24,10 @@ from .._operations.service.staged_files import Change, open_change
 from . import change_checks, etcd_host_files
 from .advice_context import in_context
 from .arguments import VERBATIM
+from .calls import Adapter, standalone
 from .commands import runner_of
-from .results import Result, failure
+from .etcd_module import EtcdModule
+from .results import Result, failure, run_module
 
 if t.TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
@@ -62,6 +64,11 @@ REQUIRED_IF = (
 )
 # A task holds the lock while it waits for the start and the health of a member, and again after a rollback.
 _WAITS_PER_TASK = 4
+
+
+def main(adapt: Adapter = standalone) -> None:
+    module = adapt(EtcdModule)(argument_spec=OPTIONS, required_if=REQUIRED_IF, supports_check_mode=True)
+    run_module(module, lambda: change_member(module))
 
 
 def change_member(module: AnsibleModule) -> Result:

@@ -27,8 +27,40 @@ from .._operations.host.local_address import is_local
 from .._operations.host.service import Runner, read_environment_file
 from .._operations.host.system_facts import describe_system
 from .._operations.lease import lease_file
+from .arguments import VERBATIM
+from .calls import Adapter, standalone
+from .commands import runner_of
+from .etcd_module import EtcdModule
 
 Result = t.Dict[str, t.Any]
+
+
+class _UnloggedModule(EtcdModule):
+    def log(self, msg: str, log_args: t.Any = None) -> None:
+        """The documents may contain secrets, and `no_log` would mask their other values in the result."""
+
+
+def main(adapt: Adapter = standalone) -> None:
+    module = adapt(_UnloggedModule)(
+        argument_spec={
+            "data_dirs": {"type": "list", "elements": "path", "default": [], **VERBATIM},
+            "service": {"type": "str"},
+            "data_dir": {"type": "path"},
+            "wal_dir": {"type": "path"},
+            "pki_dir": {"type": "path"},
+            "settings_file": {"type": "path"},
+            "urls": {"type": "dict"},
+            "certificate": {"type": "path"},
+            "lease": {"type": "str"},
+            "documents": {"type": "dict", "default": {}},
+        },
+        required_together=[("settings_file", "urls")],
+        supports_check_mode=True,
+    )
+    try:
+        module.exit_json(changed=False, **discover(module.params, runner_of(module)))
+    except (OSError, UnicodeError) as error:
+        module.fail_json(msg=f"Cannot read the host's etcd configuration: {error}. Check it, and run with become.")
 
 
 def discover(params: t.Mapping[str, t.Any], run: Runner) -> Result:

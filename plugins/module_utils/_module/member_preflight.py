@@ -10,6 +10,8 @@ from __future__ import annotations
 import os
 import typing as t
 
+from ansible.module_utils.basic import AnsibleModule
+
 from .._client.errors import PREFLIGHT_FAILED, EtcdError
 from .._core.config.environment import text_of
 from .._core.service.preflight import PreflightFailed
@@ -19,7 +21,9 @@ from .._operations.service.preflight_ports import check_ports
 from .._operations.service.preflight_quota import check_changed_quota
 from .._operations.service.preflight_systemd import check_calendar, check_unit, live_unit
 from .._operations.service.trial import Candidate, run_trial
-from .results import Result
+from .calls import Adapter, standalone
+from .commands import runner_of
+from .results import Result, run_module
 
 OPTIONS: dict[str, t.Any] = {
     "program": {"type": "path"},
@@ -36,6 +40,16 @@ OPTIONS: dict[str, t.Any] = {
     "calendar": {"type": "str"},
     "wait_timeout": {"type": "float", "default": 60},
 }
+
+
+def main(adapt: Adapter = standalone) -> None:
+    module = adapt(AnsibleModule)(
+        argument_spec=OPTIONS,
+        required_together=[("client_cert", "client_key")],
+        required_by={"unit": "service"},
+        supports_check_mode=True,
+    )
+    run_module(module, lambda: preflight(module.params, runner_of(module)))
 
 
 def preflight(params: t.Mapping[str, t.Any], run: Runner) -> Result:

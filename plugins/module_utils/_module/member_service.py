@@ -13,15 +13,38 @@ from .._client.errors import RESTART_FAILED, EtcdError
 from .._core.refusals.refusal import PATH_UNUSABLE, Refusal
 from .._operations.cluster.exceptions import Refused
 from .._operations.host.rejoin import MemberData
-from .._operations.host.service import Runner
+from .._operations.host.service import Runner, find_service
 from .._operations.service.dependents import record_dependents, start_dependents, stopped_dependents
 from .._operations.service.supervisor import supervisor_of
-from .results import Result
+from .._operations.service.unit_control import systemctl
+from .calls import Adapter, standalone
+from .commands import runner_of
+from .etcd_module import EtcdModule
+from .results import Result, run_module
 
 _RECORDED, _RESUMED = "dependents_recorded", "dependents_started"
-_FENCED, _JOINED = "fenced", "joined"
-STATES = ["started", "stopped", "disabled", _RECORDED, _RESUMED, _FENCED, _JOINED]
+_ENABLED, _FENCED, _JOINED = "enabled", "fenced", "joined"
+STATES = ["started", "stopped", _ENABLED, "disabled", _RECORDED, _RESUMED, _FENCED, _JOINED]
 REQUIRED_IF = [("state", _FENCED, ["data_dir"]), ("state", _JOINED, ["data_dir", "member_id", "cluster_id"])]
+
+
+def main(adapt: Adapter = standalone) -> None:
+    module = adapt(EtcdModule)(
+        argument_spec={
+            "state": {"type": "str", "required": True, "choices": STATES},
+            "service": {"type": "str", "default": "etcd"},
+            "manifest": {"type": "path"},
+            "data_dir": {"type": "path"},
+            "wal_dir": {"type": "path"},
+            "user": {"type": "str", "default": "root"},
+            "member_id": {"type": "str", "context": {"form": "hex_id"}},
+            "cluster_id": {"type": "str", "context": {"form": "hex_id"}},
+            "wait_timeout": {"type": "float", "default": 120.0},
+        },
+        required_if=REQUIRED_IF,
+        supports_check_mode=True,
+    )
+    run_module(module, lambda: control_service(module.params, runner_of(module), module.check_mode))
 
 
 def control_service(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Result:
@@ -31,6 +54,8 @@ def control_service(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool
         return _dependents(params, run, check_mode)
     if state in (_FENCED, _JOINED):
         return _rejoin(params, run, check_mode)
+    if state == _ENABLED:
+        return _enable(params, run, check_mode)
     supervisor = supervisor_of(run, params["service"], params["manifest"], params["data_dir"])
     found = supervisor.find()
     # A unit between two attempts has no process, and neither has a pod.
@@ -48,6 +73,22 @@ def control_service(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool
         raise EtcdError(RESTART_FAILED, message, next_step="Check the path, and run the task with become.") from error
     before = state if not changed else "started" if is_active else "stopped"
     return {"changed": changed, "diff": {"before": f"{name}: {before}\n", "after": f"{name}: {state}\n"}}
+
+
+def _enable(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Result:
+    if params["manifest"]:
+        raise EtcdError(RESTART_FAILED, "a static pod cannot be enabled", next_step="Use state=started.")
+    name = params["service"]
+    found = find_service(run, name)
+    # systemd does not ask for a reload for a unit whose file was missing when it last looked.
+    reloads = found.needs_reload or not found.is_known
+    if reloads and not check_mode:
+        systemctl(run, "daemon-reload")
+    if not found.is_enabled and not check_mode:
+        systemctl(run, "enable", name)
+    before = (_ENABLED if found.is_enabled else "disabled") + (", needs daemon-reload" if reloads else "")
+    diff = {"before": f"{name}: {before}\n", "after": f"{name}: {_ENABLED}\n"}
+    return {"changed": reloads or not found.is_enabled, "diff": diff}
 
 
 def _rejoin(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Result:

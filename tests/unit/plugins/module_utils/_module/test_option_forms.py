@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import contextlib
 import functools
-import importlib
 import io
 import json
 from unittest import mock
@@ -18,7 +17,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments impo
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule, is_canonical
 from ansible_collections.quorum.etcd.plugins.module_utils._module.option_forms import InvalidOption, parse_options
 
-from tests.documentation import argument_spec, module_files
+from tests.documentation import argument_spec, module_class, module_files
 
 A, B = "http://a:2380", "http://b:2380"
 HOST = {"name": "n1", "peer_urls": [A], "running": True, "data_dir": {"state": "data"}}
@@ -29,11 +28,7 @@ REQUIRED = {
     "snapshot_restore": {"snapshot": "/s.db", "data_dir": "/d", "name": "n1", "initial_cluster": {"n1": [A]}},
     "cluster_plan": {"hosts": [HOST]},
 }
-MODULES = [
-    path.stem
-    for path in module_files()
-    if hasattr(importlib.import_module(f"ansible_collections.quorum.etcd.plugins.modules.{path.stem}"), "EtcdModule")
-]
+MODULES = [path.stem for path in module_files() if issubclass(module_class(path.stem) or object, EtcdModule)]
 spec_of = functools.cache(argument_spec)
 
 
