@@ -4,11 +4,9 @@
 
 from __future__ import annotations
 
-import os
 import time
 import typing as t
 
-from ansible import constants, context
 from ansible.utils.display import Display
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.run_lease import (
     holder_from_dict,
@@ -19,10 +17,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_host_lease import OPTIONS
 from ansible_collections.quorum.etcd.plugins.module_utils._module.option_forms import InvalidOption, parse_options
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.lease.controller import (
-    current_run,
     is_dead_local_run,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._action import Action, Result
+from ansible_collections.quorum.etcd.plugins.plugin_utils._holder import this_run
+from ansible_collections.quorum.etcd.plugins.plugin_utils._leases import uptime
 
 _KEPT = ("holder", "renewed", "directory", "previous_run")
 PAUSE = 3.0
@@ -48,7 +47,7 @@ class ActionModule(Action):
         host, last = self._host(task_vars), self._task.args.pop("last", None) or {}
         if self._is_still_good(host, last):
             return {"changed": False, **{key: last.get(key) for key in _KEPT}}
-        now = _now()
+        now = uptime()
         took = self._take_or_wait(task_vars)
         renewed = {} if took.get("failed") or now is None else {"renewed": {"host": host, "at": now}}
         return {**took, **renewed}
@@ -58,7 +57,7 @@ class ActionModule(Action):
 
     def _is_still_good(self, host: str, last: Result) -> bool:
         """Whether this run has the lease of this host by its last result, too recently for anybody to have taken it."""
-        renewed, now = last.get("renewed"), _now()
+        renewed, now = last.get("renewed"), uptime()
         if self._task.check_mode or self._task.args.get("state") == "absent" or not renewed or now is None:
             return False
         ttl = float(self._task.args.get("ttl") or OPTIONS["ttl"]["default"])
@@ -81,9 +80,7 @@ class ActionModule(Action):
             time.sleep(PAUSE)
 
     def _try(self, task_vars: dict[str, t.Any] | None) -> Result:
-        play = self._task.get_play()
-        # The parent of a worker is the process that runs the playbook, from the first play to the last.
-        mine = current_run(os.getppid(), _playbook(), str(play.get_name()), str(constants.DEFAULT_LOCAL_TMP))
+        mine = this_run(self._task)
         arguments = {**self._task.args, "holder": holder_to_dict(mine)}
         tried: Result = self._execute_module(module_args=arguments, task_vars=task_vars)
         if _is_in_progress(tried):
@@ -101,17 +98,6 @@ class ActionModule(Action):
             f"Waiting for another run to finish ({seconds:.0f} of at most {self._seconds_to_wait():.0f} s): "
             f"{holder_from_dict(tried['holder'])}"
         )
-
-
-def _now() -> float | None:
-    """Seconds since the controller was booted, also while it slept; None where no clock tells that."""
-    clock = getattr(time, "CLOCK_BOOTTIME", None)
-    return None if clock is None else time.clock_gettime(clock)
-
-
-def _playbook() -> str:
-    """What the user has run: `ansible-playbook quorum.etcd.restart`."""
-    return ", ".join(map(str, context.CLIARGS.get("args") or ())) or "a playbook"
 
 
 def _is_in_progress(tried: Result) -> bool:

@@ -4,14 +4,11 @@
 
 from __future__ import annotations
 
-import os
-import re
 import typing as t
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.state.sizes import size_text
 from ansible_collections.quorum.etcd.plugins.module_utils._module.member_binaries import OPTIONS
 from ansible_collections.quorum.etcd.plugins.plugin_utils._action import Action, Result
-from ansible_collections.quorum.etcd.plugins.plugin_utils._progress import progress
+from ansible_collections.quorum.etcd.plugins.plugin_utils._archive import deliver
 
 
 class ActionModule(Action):
@@ -27,7 +24,7 @@ class ActionModule(Action):
             "after": f"the binaries of the archive in {arguments['dest'] or arguments['staging_dir']}\n",
         }
         try:
-            result = {"changed": True} if self._task.check_mode else self._unpack(arguments, host, task_vars)
+            result = {"changed": True} if self._task.check_mode else self._unpack(arguments, task_vars)
         finally:
             self._remove_tmp_path(directory)
         if result.get("failed"):
@@ -38,21 +35,9 @@ class ActionModule(Action):
             }
         return {**result, "diff": diff}
 
-    def _unpack(self, arguments: Result, host: str, task_vars: dict[str, t.Any]) -> Result:
-        source, directory = arguments["archive"], self._connection._shell.tmpdir
-        copy = self._connection._shell.join_path(directory, "archive.tar.gz")
-        is_url = re.match("(https?|ftp)://", source)
-        if not is_url:
-            if not os.path.isfile(source):
-                return {"failed": True, "msg": f"There is no file {source} on the controller."}
-            with progress(lambda: f"Copying the archive ({size_text(os.path.getsize(source))}) to {host}"):
-                self._transfer_file(source, copy)
-            self._fixup_perms2((directory, copy), execute=False)
-        if is_url or "://" in arguments["checksum"]:
-            request = {"url": source if is_url else f"file://{copy}", "dest": copy, "checksum": arguments["checksum"]}
-            with progress(lambda: f"Downloading the archive to {host}"):
-                fetched: Result = self._execute_module("ansible.legacy.get_url", request, task_vars=task_vars)
-            if fetched.get("failed"):
-                return fetched
+    def _unpack(self, arguments: Result, task_vars: dict[str, t.Any]) -> Result:
+        copy = deliver(self, arguments["archive"], arguments["checksum"], task_vars)
+        if copy.get("failed"):
+            return copy
         given = {name: value for name, value in arguments.items() if value is not None}
-        return t.cast(Result, self._execute_module(module_args={**given, "archive": copy}, task_vars=task_vars))
+        return t.cast(Result, self._execute_module(module_args={**given, "archive": copy["path"]}, task_vars=task_vars))

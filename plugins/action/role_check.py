@@ -7,12 +7,22 @@ from __future__ import annotations
 import typing as t
 
 from ansible.errors import AnsibleActionFail
-from ansible_collections.quorum.etcd.plugins.module_utils._core.output.report import refusal_result
-from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.context import OPTIONS, Context
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.registry import CHECKS, VALUES
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role import adoption, client_checks, cluster_checks
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.state import OPTIONS
 from ansible_collections.quorum.etcd.plugins.plugin_utils._action import Action, Result
+from ansible_collections.quorum.etcd.plugins.plugin_utils._role_values import VALUES
+from ansible_collections.quorum.etcd.plugins.plugin_utils._step import End, Step
 
+# The checks that need nothing but the state of the run.
+_RULES = (
+    adoption.adoptable_group,
+    client_checks.client_preflight,
+    cluster_checks.monitoring_targets,
+    cluster_checks.plan_scope,
+    cluster_checks.reachable_hosts,
+    cluster_checks.tls_options,
+)
+CHECKS = {rule.__name__: rule for rule in _RULES}
 ARGUMENTS = {
     "name": {"type": "str", "required": True, "choices": sorted(CHECKS)},
     "value": {"type": "str", "choices": sorted(VALUES)},
@@ -22,17 +32,15 @@ ARGUMENTS = {
 class ActionModule(Action):
     """Fails with the first refusal, or else the messages, of a check in the core."""
 
-    TRANSFERS_FILES = False
     _requires_connection = False
 
     def execute(self, task_vars: dict[str, t.Any]) -> Result:
         _valid, arguments = self.validate_argument_spec(argument_spec=ARGUMENTS)
         if OPTIONS not in task_vars:
             raise AnsibleActionFail("This action works only in the role etcd_cluster.")
-        context = Context(task_vars, self._templar.template)
-        problems = list(CHECKS[arguments["name"]](context))
-        for refusal in (one for one in problems if isinstance(one, Refusal)):
-            return {"changed": False, "failed": True, **refusal_result(refusal)}
-        if problems:
-            return {"changed": False, "failed": True, "msg": "\n".join(problems)}
-        return {"changed": False, **({"value": VALUES[arguments["value"]](context)} if arguments["value"] else {})}
+        step = Step(self, task_vars)
+        try:
+            step.require(CHECKS[arguments["name"]](step.run))
+        except End as end:
+            return step.result(end.result)
+        return step.result({"value": VALUES[arguments["value"]](step.run)} if arguments["value"] else {})

@@ -20,7 +20,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role import addresses
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.adopted_variables import adopted_variables
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.certificates import given_certificate_checks
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.context import OPTIONS, PREFIX, Context
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.desired import desired_state, discovery_query
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.installation import host_defaults
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.ownership import check_ownership, unclaimed_data
@@ -31,6 +30,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.selection i
     operates,
     select_instance,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.state import OPTIONS, PREFIX, Run
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.takeover import replaces_unit, takeover_notes
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
 from ansible_collections.quorum.etcd.plugins.plugin_utils._action import IN_PLAYBOOK, Action, Result
@@ -39,6 +39,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._given_certificates im
 from ansible_collections.quorum.etcd.plugins.plugin_utils._role_variables import DEFAULT_ADDRESS, RoleVariables
 from ansible_collections.quorum.etcd.plugins.plugin_utils._templating import as_data
 
+_UNIT_MARK = f"{PREFIX}unit_mark"
 _UNIT = f"{PREFIX}unmarked_unit"
 ARGUMENTS = {
     "entry_point": {"type": "str", "required": True},
@@ -170,7 +171,7 @@ class ActionModule(Action):
             "ca_connection": self._ca_connection(options["desired"]),
             "evaluated": {
                 name: self._variables.evaluate(name, {**parsed.values, OPTIONS: options})
-                for name in arguments["evaluate"]
+                for name in (_UNIT_MARK, *arguments["evaluate"])
                 if scope.needs_all_hosts
             },
             "changed": False,
@@ -181,8 +182,8 @@ class ActionModule(Action):
     def _check_given_certificates(self, options: dict[str, t.Any]) -> None:
         if not (options["desired"]["given_certificates"] and options["desired"]["manages_certificates"]):
             return
-        variables = {**self._task_vars, OPTIONS: options, f"{PREFIX}plan": {}}
-        certificates = given_certificate_checks(Context(variables, self._templar.template))
+        variables = {**self._task_vars, OPTIONS: options, f"{PREFIX}plan": None}
+        certificates = given_certificate_checks(Run(variables, self._templar.template))
         check_given(certificates, self._loader, self._templar, variables)
 
     def _derive(self, name: str, parsed: parser.Parsed) -> t.Any:
@@ -192,7 +193,7 @@ class ActionModule(Action):
     def _discover(self, query: dict[str, t.Any], scope: entry_points.Scope, entry_point: str) -> dict[str, t.Any]:
         """Empty if the host is unreachable and the entry point can do without it."""
         try:
-            return discover(self._run_module, query)
+            return discover(self._run_discovery, query)
         except AnsibleConnectionFailure:
             if scope.needs_all_hosts:
                 raise
@@ -225,6 +226,14 @@ class ActionModule(Action):
             return "quorum.etcd.controller"
         of_play = None if name in hostvars[self._task_vars["inventory_hostname"]] else self._task_vars.get(name)
         return str(self._templar.template(of_play or hostvars[desired["ca_host"]].get(name) or self._task.connection))
+
+    def _run_discovery(self, name: str, arguments: dict[str, t.Any]) -> dict[str, t.Any]:
+        """Through role_host, which Ansible then has packed for all later tasks."""
+        call = {"module": name.rpartition(".")[2], "args": arguments}
+        (result,) = self._run_module("quorum.etcd.role_host", {"calls": [call]})["results"]
+        if result.get("failed"):
+            raise AnsibleActionFail(result["msg"])
+        return t.cast(Result, result)
 
     def _run_module(self, name: str, arguments: dict[str, t.Any]) -> dict[str, t.Any]:
         result: dict[str, t.Any] = self._execute_module(name, arguments, task_vars=self._task_vars)

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: role_value
-short_description: Derive a value from the state of the etcd_cluster role
+short_description: "Internal: derive a value from the state of the etcd_cluster role"
 version_added: 0.2.0
 author:
   - The quorum.etcd founders (@quorum-etcd)
@@ -38,13 +38,13 @@ import typing as t
 
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.context import OPTIONS, Context
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.registry import VALUES
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.state import OPTIONS, Run
+from ansible_collections.quorum.etcd.plugins.plugin_utils._role_values import VALUES
 
 
 class LookupModule(LookupBase):  # type: ignore[misc]
     def run(self, terms: list[str], variables: t.Any = None, **_options: t.Any) -> list[t.Any]:
         if OPTIONS not in variables or not set(terms) <= set(VALUES):
             raise AnsibleLookupError(f"No value for {terms}. This lookup works only in the role etcd_cluster.")
-        context = Context(variables, self._templar.template)
-        return [VALUES[name](context) for name in terms]
+        run = Run(variables, self._templar.template)
+        return [VALUES[name](run) for name in terms]

@@ -7,22 +7,24 @@
 
 from __future__ import annotations
 
+import contextlib
 import typing as t
 
 from ansible import constants
+from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.failure_text import brief_result, failure_text
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import advice
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.context import OPTIONS, is_foreign
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.state import OPTIONS, is_foreign
 
 Result = t.Dict[str, t.Any]
 
 ROLE = "quorum.etcd.etcd_cluster"
 # Set by the playbooks, whose results no `rescue` of a user can read.
 IN_PLAYBOOK = "etcd_cluster__play_hosts"
-# Set by a task that may continue after a failure. By default, that is one with `failed_when` or `until`.
-_READS_FAILURE = "etcd_cluster__reads_failure"
+# Set by a step for an action whose failure it handles.
+READS_FAILURE = "etcd_cluster__reads_failure"
 
 
 class Action(ActionBase):  # type: ignore[misc]
@@ -35,6 +37,7 @@ class Action(ActionBase):  # type: ignore[misc]
         variables = task_vars or {}
         context = self._advice_context(variables)
         if context != advice.MODULE:
+            self._prefer_pipelining(variables)
             given = self._task.environment or []
             self._task.environment = [
                 *(given if isinstance(given, list) else [given]),
@@ -45,6 +48,13 @@ class Action(ActionBase):  # type: ignore[misc]
             Display().error(failure_text(result), wrap_text=False)
             return brief_result(result)
         return result
+
+    def _prefer_pipelining(self, task_vars: dict[str, t.Any]) -> None:
+        """It halves the time of the role's tasks. Any setting of the user wins."""
+        variables = task_vars.get("ansible_delegated_vars", {}).get(self._task.delegate_to, task_vars)
+        with contextlib.suppress(KeyError, AnsibleError):
+            if self._connection.get_option_and_origin("pipelining", variables)[1] == "default":
+                self._connection.set_option("pipelining", True)
 
     def _advice_context(self, task_vars: dict[str, t.Any]) -> str:
         """A task that runs once has the variables of the play's first host, which may be unreachable or new."""
@@ -57,6 +67,5 @@ class Action(ActionBase):  # type: ignore[misc]
     def _is_brief(self, task_vars: dict[str, t.Any]) -> bool:
         """The default callback would print the whole result as one line. Other callbacks, and -v, get all of it."""
         is_default = constants.DEFAULT_STDOUT_CALLBACK in ("default", "ansible.builtin.default")
-        is_read = task_vars.get(_READS_FAILURE, bool(self._task.failed_when or self._task.until))
-        is_unread = IN_PLAYBOOK in task_vars and not self._templar.template(is_read)
-        return is_default and is_unread and not Display().verbosity
+        is_read = task_vars.get(READS_FAILURE, self._task.ignore_errors or self._task.no_log)
+        return is_default and IN_PLAYBOOK in task_vars and not is_read and not Display().verbosity

@@ -35,13 +35,13 @@ from .._operations.host.file_facts import signed
 from .results import Result
 
 
-def plan_for_hosts(params: t.Mapping[str, t.Any]) -> Result:
+def plan_for_hosts(params: t.Mapping[str, t.Any], now: float | None = None) -> Result:
     """What is to be done about the certificates. Raises Refused, EtcdError."""
     certificates = params["ca_certificates"]
     ca = private_cas(certificates, params["elsewhere"]) if params["private"] else given_cas(certificates)
     hosts = [_host(found) for found in params["hosts"]]
     intent = Intent(params["private"], params["renew"], params["keep_old_ca"], params["pause"])
-    plan = plan_certificates(ca, hosts, intent, functools.partial(_read_intact, intent.is_private), time.time())
+    plan = plan_certificates(ca, hosts, intent, functools.partial(_read_intact, intent.is_private), now or time.time())
     if isinstance(plan, Refusal):
         raise Refused(plan)
     return {"changed": False, "stage": ca.stage, **_data(plan, hosts, params["hosts"])}

@@ -5,28 +5,28 @@
   vars:
     etcd_cluster__entry_point: adopt
 
-- name: Look for the CA keys
-  ansible.builtin.import_tasks: ca/read.yml
-  any_errors_fatal: true
-
-- name: Keep the certificates, because the role cannot issue them
-  ansible.builtin.include_tasks: phases/options.yml
-  vars:
-    etcd_cluster__entry_point: adopt
-    etcd_cluster__overrides: {certificates: host}
-  when: lookup('quorum.etcd.role_value', 'keeps_certificates')
-
 - name: Adopt the cluster
   any_errors_fatal: true
-  module_defaults:
-    group/quorum.etcd.etcd: "{{ etcd_cluster__connection }}"
   block:
+    - name: Look for the CA keys
+      quorum.etcd.role_step: {name: ca.read}
+      register: etcd_cluster__ca
+      run_once: true
+      delegate_to: "{{ etcd_cluster__desired.ca_host }}"
+      become: "{{ etcd_cluster__desired.ca_is_remote }}"
+      vars:
+        ansible_connection: "{{ etcd_cluster__ca_connection }}"
+        ansible_python_interpreter: "{{ etcd_cluster__ca_python }}"
+
+    - name: Keep the certificates, because the role cannot issue them
+      ansible.builtin.include_tasks: phases/options.yml
+      when: lookup('quorum.etcd.role_value', 'keeps_certificates')
+      vars:
+        etcd_cluster__entry_point: adopt
+        etcd_cluster__overrides: {certificates: host}
+
     - name: Show the variables that reproduce the cluster
-      quorum.etcd.inventory_variables: &variables
-        directory: "{{ etcd_cluster__inventory_paths.variables if etcd_cluster__inventory_dirs | length == 1 else '' }}"
-        groups: "{{ lookup('quorum.etcd.role_value', 'saved_variables').groups }}"
-        hosts: "{{ lookup('quorum.etcd.role_value', 'saved_variables').hosts }}"
-      check_mode: true
+      quorum.etcd.role_step: {name: transition.save_variables, options: {only_show: true}}
       diff: true
       run_once: true
 
@@ -34,47 +34,55 @@
       ansible.builtin.import_tasks: phases/preflight.yml
 
     - name: Check that the whole group can be adopted
-      quorum.etcd.role_check:
-        name: adoptable_group
+      quorum.etcd.role_step: {name: transition.require_adoptable}
+      register: etcd_cluster__adoption
       run_once: true
 
     - name: Plan
       ansible.builtin.import_tasks: phases/plan.yml
 
     - name: Import the CAs
-      ansible.builtin.include_tasks: ca/import.yml
-      when: lookup('quorum.etcd.role_value', 'ca_imports') | length > 0 and not ansible_check_mode
+      ansible.builtin.include_tasks: tls/import_cas.yml
+      when: etcd_cluster__adoption.imports_cas
 
     # Before the first member changes, because a converted member is no longer discovered.
     - name: Save the variables
-      quorum.etcd.inventory_variables: *variables
+      quorum.etcd.role_step: {name: transition.save_variables}
       register: etcd_cluster__saved
       diff: false
       run_once: true
 
     - name: Back up the cluster before the change
-      ansible.builtin.include_tasks: backup/take.yml
+      ansible.builtin.include_tasks: phases/backup.yml
       when:
         - etcd_cluster__options.backup_before_change and not ansible_check_mode
         - etcd_cluster__plan.restart | length > 0
 
     - name: Install the prerequisites
       ansible.builtin.include_tasks: phases/install.yml
-      when: etcd_cluster__phases.install
+      when: etcd_cluster__plan.needs_installation
 
-    - name: Stage
-      ansible.builtin.import_tasks: phases/stage.yml
+    - name: Stage and test the changed files
+      quorum.etcd.role_step: {name: change.stage}
+      register: etcd_cluster__change
 
-    - name: Apply the changes
-      ansible.builtin.include_tasks: phases/apply.yml
-      when: etcd_cluster__phases.apply
+    - name: Make the planned moves
+      ansible.builtin.include_tasks: moves/{{ etcd_cluster__move.file }}.yml
+      loop: "{{ lookup('quorum.etcd.role_value', 'moves') }}"
+      loop_control:
+        loop_var: etcd_cluster__move
+        label: "{{ etcd_cluster__move.label }}"
 
-    - name: Verify
-      ansible.builtin.import_tasks: phases/verify.yml
-      when: not ansible_check_mode
+    - name: Commit the change and verify the result
+      quorum.etcd.role_step: {name: change.finish, options: {release: false}}
+      register: etcd_cluster__history
+
+    - name: Set up authentication, the clients and the scheduled backup
+      ansible.builtin.include_tasks: phases/complete.yml
+      when: etcd_cluster__plan.needs_completion and not ansible_check_mode
   always:
     - name: Release the lease
-      ansible.builtin.import_tasks: lease/release.yml
+      ansible.builtin.import_tasks: phases/release.yml
 
 - name: Show the summary
-  ansible.builtin.import_tasks: summary/show.yml
+  ansible.builtin.import_tasks: phases/summary.yml

@@ -5,30 +5,18 @@
   vars:
     etcd_cluster__entry_point: backup
 
-- name: Back up the cluster
-  module_defaults:
-    group/quorum.etcd.etcd: "{{ etcd_cluster__connection }}"
-  block:
-    - name: Inspect the reachable hosts
-      ansible.builtin.import_tasks: host/inspect_reachable.yml
+- name: Inspect the reachable hosts
+  ansible.builtin.import_tasks: phases/examine_reachable.yml
 
-    - name: Provide the binary of a static pod
-      ansible.builtin.include_tasks: foreign/copy_binary.yml
-      when:
-        - etcd_cluster__desired.image | length > 0 and etcd_cluster__desired.backup.rehearse_with | length > 0
-        - etcd_cluster__observed.host is defined
+- name: Copy the etcd binary from its image
+  quorum.etcd.role_step: {name: restore.copy_binary}
 
-    - name: Take a backup
-      ansible.builtin.import_tasks: backup/take.yml
+- name: Take a backup
+  ansible.builtin.import_tasks: phases/backup.yml
 
-    - name: Check the backup schedule
-      quorum.etcd.member_preflight:
-        calendar: "{{ etcd_cluster__options.backup_schedule }}"
-      when: etcd_cluster__backup_schedule == 'schedule'
+- name: Update the backup schedule of another tool's cluster
+  ansible.builtin.include_tasks: phases/schedule.yml
+  when: etcd_cluster__desired.is_foreign and 'backup_schedule' in etcd_cluster__options.explicit
 
-    - name: Update the backup schedule of another tool's cluster
-      ansible.builtin.include_tasks: backup/{{ etcd_cluster__backup_schedule }}.yml
-      when: etcd_cluster__backup_schedule | length > 0
-
-- name: Report the result
+- name: Show the summary
   ansible.builtin.import_tasks: phases/summary.yml

@@ -5,50 +5,32 @@
   vars:
     etcd_cluster__entry_point: check
 
-- name: Check the cluster
-  module_defaults:
-    group/quorum.etcd.etcd: "{{ etcd_cluster__connection }}"
-  vars:
-    etcd_cluster__findings: >-
-      {{ lookup('quorum.etcd.role_value', 'cluster_status') | quorum.etcd.cluster_findings(
-           lookup('quorum.etcd.role_value', 'host_results'),
-           etcd_cluster__group.unreachable,
-           etcd_cluster__group.host_of.values() | map('extract', hostvars, 'etcd_cluster__handshakes')
-             | select('defined') | list,
-           etcd_cluster__options.backup_dir | default(''),
-           lookup('quorum.etcd.role_value', 'data_findings')
-             + lookup('quorum.etcd.role_value', 'client_findings')
-             + lookup('quorum.etcd.role_value', 'dependent_findings'),
-           foreign=etcd_cluster__group.is_foreign) }}
-  block:
-    - name: Inspect the reachable hosts
-      ansible.builtin.import_tasks: host/inspect_reachable.yml
+- name: Inspect the reachable hosts
+  ansible.builtin.import_tasks: phases/examine_reachable.yml
 
-    - name: Query the cluster
-      quorum.etcd.etcd_cluster_info:
-        expires_within_days: 0
-        desired_members: "{{ etcd_cluster__group.members }}"
-      register: etcd_cluster__status
-      failed_when: false
-      run_once: true
-      delegate_to: "{{ etcd_cluster__query_host }}"
+- name: Query the cluster
+  quorum.etcd.role_step: {name: reports.query, options: {compare: true}}
+  register: etcd_cluster__status
+  run_once: true
+  delegate_to: "{{ etcd_cluster__query_host }}"
 
-    - name: Verify TLS connections between the healthy members
-      ansible.builtin.import_tasks: tls/verify.yml
-      when: lookup('quorum.etcd.role_value', 'handshakes') | length > 0
+- name: Verify TLS connections between the healthy members
+  quorum.etcd.role_step: {name: reports.try_handshakes}
+  register: etcd_cluster__handshakes
 
-    - name: Inspect the clients
-      ansible.builtin.include_tasks: clients/inspect.yml
-      when: etcd_cluster__has_clients
+- name: Inspect the clients
+  quorum.etcd.role_step: {name: clients.inspect}
+  register: etcd_cluster__client_states
+  loop: "{{ lookup('quorum.etcd.role_value', 'client_targets') }}"
+  loop_control:
+    loop_var: etcd_cluster__client
+    label: "{{ etcd_cluster__client.label }}"
+  # With run_once, an unreachable host would otherwise end the play. The next task reports failures.
+  ignore_errors: true # noqa: ignore-errors
+  ignore_unreachable: true
+  run_once: true
+  delegate_to: "{{ etcd_cluster__client.host }}"
 
-    - name: Show the findings
-      quorum.etcd.show:
-        text: "{{ etcd_cluster__findings.text }}"
-      run_once: true
-      when: etcd_cluster__findings.failures | length == 0
-
-    - name: Fail if the cluster needs attention
-      ansible.builtin.fail:
-        msg: "{{ etcd_cluster__findings.text }}"
-      run_once: true
-      when: etcd_cluster__findings.failures | length > 0
+- name: Report whether the cluster needs attention
+  quorum.etcd.role_step: {name: reports.findings}
+  run_once: true

@@ -5,37 +5,14 @@
   vars:
     etcd_cluster__entry_point: downgrade
 
-- name: Downgrade the members one at a time
+- name: Downgrade the members
+  ansible.builtin.include_tasks: phases/change_version.yml
   when: not etcd_cluster__options.downgrade_cancel
-  any_errors_fatal: true
-  module_defaults:
-    group/quorum.etcd.etcd: "{{ etcd_cluster__connection }}"
-  block:
-    - name: Preflight
-      ansible.builtin.import_tasks: phases/preflight.yml
 
-    - name: Plan
-      ansible.builtin.import_tasks: phases/plan.yml
-
-    - name: Stage
-      ansible.builtin.import_tasks: version/stage.yml
-
-    - name: Apply the changes
-      ansible.builtin.include_tasks: phases/apply.yml
-      when: etcd_cluster__phases.apply
-
-    - name: Verify
-      ansible.builtin.import_tasks: version/verify.yml
-  always:
-    - name: Clean up
-      ansible.builtin.import_tasks: version/clean_up.yml
-
-    - name: Release the lease
-      ansible.builtin.import_tasks: lease/release.yml
-
+# Works with unreachable hosts, because a missing member is the usual reason why a downgrade cannot finish.
 - name: Cancel the downgrade
-  ansible.builtin.include_tasks: version/cancel_downgrade.yml
+  ansible.builtin.include_tasks: phases/cancel_downgrade.yml
   when: etcd_cluster__options.downgrade_cancel
 
-- name: Report the result
+- name: Show the summary
   ansible.builtin.import_tasks: phases/summary.yml

@@ -1,42 +1,30 @@
 ---
-# The playbook `deploy`. Other entry points are built from the same phases.
+# The playbook `deploy`. Most runs have nothing to do, so the lease is taken only after a first plan.
 - name: Check the options
   ansible.builtin.import_tasks: phases/options.yml
   vars:
     etcd_cluster__entry_point: main
 
-# Most runs have nothing to do, so the lease is taken only after a first plan.
 - name: Deploy the cluster
   any_errors_fatal: true
-  module_defaults:
-    group/quorum.etcd.etcd: "{{ etcd_cluster__connection }}"
   block:
-    - name: Read the CAs
-      ansible.builtin.import_tasks: ca/read.yml
+    - name: Examine the hosts
+      ansible.builtin.import_tasks: phases/examine.yml
 
-    - name: Inspect the hosts
-      ansible.builtin.import_tasks: host/inspect.yml
+    - name: Plan the cluster changes
+      quorum.etcd.role_step: {name: plan.first}
+      register: etcd_cluster__plan
+      diff: true
+      run_once: true
+      delegate_to: "{{ etcd_cluster__query_host }}"
 
-    - name: Plan the certificates
-      ansible.builtin.import_tasks: tls/plan.yml
-      when: lookup('quorum.etcd.role_value', 'is_undisturbed')
+    - name: Verify the clients and TLS of an unchanged cluster
+      ansible.builtin.include_tasks: deploy/unchanged.yml
+      when: not etcd_cluster__plan.has_work and (etcd_cluster__options.tls or etcd_cluster__has_clients)
 
-    - name: Check the prerequisites
-      quorum.etcd.role_check:
-        name: preflight
-        value: host_work
-      register: etcd_cluster__checked
-      when: lookup('quorum.etcd.role_value', 'is_undisturbed')
-
-    - name: Plan
-      ansible.builtin.import_tasks: plan/cluster.yml
-      when: lookup('quorum.etcd.role_value', 'can_plan_first')
-
-    - name: Apply the changes
-      ansible.builtin.include_tasks: "{{ etcd_cluster__step }}.yml"
-      loop: "{{ lookup('quorum.etcd.role_value', 'deployment_steps') }}"
-      loop_control:
-        loop_var: etcd_cluster__step
+    - name: Change the cluster
+      ansible.builtin.include_tasks: deploy/change.yml
+      when: etcd_cluster__plan.has_work or etcd_cluster__client_work.has_work | default(false)
 
 - name: Show the summary
-  ansible.builtin.import_tasks: summary/show.yml
+  ansible.builtin.import_tasks: phases/summary.yml

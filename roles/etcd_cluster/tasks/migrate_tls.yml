@@ -8,47 +8,33 @@
 
 - name: Migrate the cluster to TLS
   any_errors_fatal: true
-  module_defaults:
-    group/quorum.etcd.etcd: "{{ etcd_cluster__connection }}"
   block:
     - name: Check the TLS options
-      quorum.etcd.role_check:
-        name: tls_options
+      quorum.etcd.role_step: {name: hosts.require_tls}
 
-    - name: Take the lease
-      ansible.builtin.import_tasks: lease/take.yml
+    - name: Take the lease on the first host
+      quorum.etcd.role_step: {name: lease.take}
+      run_once: true
 
-    - name: Record the final URLs
-      ansible.builtin.set_fact:
-        etcd_cluster__final_options: >-
-          {{ etcd_cluster__options | dict2items | selectattr('key', 'search', '^address$|_urls$') | items2dict }}
-
-    - name: Inspect the hosts
-      ansible.builtin.import_tasks: host/inspect.yml
+    - name: Inspect the host
+      quorum.etcd.role_step: {name: hosts.inspect_briefly}
+      register: etcd_cluster__observed
 
     - name: Query the current URLs
-      quorum.etcd.etcd_cluster_info:
-        endpoints: >-
-          {{ etcd_cluster__connection.endpoints
-             + etcd_cluster__connection.endpoints | map('regex_replace', '^https:', 'http:') | list }}
+      quorum.etcd.role_step: {name: transition.query_urls}
       register: etcd_cluster__before_migration
       run_once: true
       delegate_to: "{{ etcd_cluster__query_host }}"
-
-    - name: Check that every host has a started member
-      quorum.etcd.role_check:
-        name: started_members
-      run_once: true
 
     # Two rolling restarts: all members need certificates before the first one accepts only TLS from its peers.
     - name: Enable TLS for clients, then between peers
       ansible.builtin.include_tasks: tls/migrate.yml
       loop: [clients, peers]
       loop_control:
-        loop_var: etcd_cluster__step
+        loop_var: etcd_cluster__migration_stage
   always:
     - name: Release the lease
-      ansible.builtin.import_tasks: lease/release.yml
+      ansible.builtin.import_tasks: phases/release.yml
 
 - name: Show the summary
-  ansible.builtin.import_tasks: summary/show.yml
+  ansible.builtin.import_tasks: phases/summary.yml

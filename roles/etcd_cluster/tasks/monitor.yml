@@ -15,8 +15,7 @@
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
   block:
     - name: Check the directory and the targets
-      quorum.etcd.role_check:
-        name: monitoring_targets
+      quorum.etcd.role_step: {name: reports.require_targets}
 
     - name: Create the directory
       ansible.builtin.file:

@@ -7,8 +7,6 @@
 
 - name: Reboot the hosts one at a time
   any_errors_fatal: true
-  module_defaults:
-    group/quorum.etcd.etcd: "{{ etcd_cluster__connection }}"
   block:
     - name: Preflight
       ansible.builtin.import_tasks: phases/preflight.yml
@@ -16,16 +14,19 @@
     - name: Plan
       ansible.builtin.import_tasks: phases/plan.yml
 
-    - name: Apply the changes
-      ansible.builtin.include_tasks: phases/apply.yml
-      when: etcd_cluster__phases.apply
+    - name: Make the planned moves
+      ansible.builtin.include_tasks: moves/{{ etcd_cluster__move.file }}.yml
+      loop: "{{ lookup('quorum.etcd.role_value', 'moves') }}"
+      loop_control:
+        loop_var: etcd_cluster__move
+        label: "{{ etcd_cluster__move.label }}"
 
-    - name: Verify
-      ansible.builtin.import_tasks: tls/verify.yml
-      when: not ansible_check_mode
+    - name: Verify the result
+      quorum.etcd.role_step: {name: change.finish}
+      register: etcd_cluster__history
   always:
     - name: Release the lease
-      ansible.builtin.import_tasks: lease/release.yml
+      ansible.builtin.import_tasks: phases/release.yml
 
-- name: Report the result
+- name: Show the summary
   ansible.builtin.import_tasks: phases/summary.yml

@@ -13,8 +13,9 @@
       (ansible {{ ansible_play_hosts_all | join(',') }} -m ping), and run the playbook again.
   when: etcd_cluster__unreachable | length == ansible_play_hosts_all | length
   run_once: true
-  vars:
-    etcd_cluster__unreachable: &unreachable >-
+  vars: &unreachable
+    etcd_cluster__entry_point: recover
+    etcd_cluster__unreachable: >-
       {{ ansible_play_hosts_all | map('extract', hostvars) | selectattr('etcd_cluster__ping.unreachable', 'defined')
          | map(attribute='inventory_hostname') | list }}
 
@@ -25,49 +26,45 @@
 
 - name: Check the options
   ansible.builtin.import_tasks: phases/options.yml
-  vars:
-    etcd_cluster__entry_point: recover
-    etcd_cluster__unreachable: *unreachable
+  vars: *unreachable
 
 - name: Recover the cluster from the data of one host
   any_errors_fatal: true
-  module_defaults:
-    group/quorum.etcd.etcd: "{{ etcd_cluster__connection }}"
-  vars:
-    etcd_cluster__unreachable: *unreachable
+  vars: *unreachable
   block:
-    - name: Provide the binary of a static pod
-      ansible.builtin.include_tasks: foreign/copy_binary.yml
-      when: etcd_cluster__desired.image | length > 0 and not etcd_cluster__desired.read_only
+    - name: Copy the etcd binary from its image
+      quorum.etcd.role_step: {name: restore.copy_binary}
 
     - name: Preflight
       ansible.builtin.import_tasks: phases/preflight.yml
 
-    - name: Plan
-      ansible.builtin.import_tasks: recovery/plan.yml
+    - name: Read the data directory
+      quorum.etcd.role_step: {name: restore.read_data_dir}
+      register: etcd_cluster__data_dir
+
+    - name: Plan the recovery
+      quorum.etcd.role_step: {name: restore.plan_recovery}
+      register: etcd_cluster__recovery
+      diff: true
+      run_once: true
+      delegate_to: "{{ etcd_cluster__query_host }}"
 
     - name: Rebuild the cluster
-      ansible.builtin.include_tasks: recovery/rebuild.yml
+      ansible.builtin.include_tasks: phases/rebuild.yml
       when: etcd_cluster__recovery.action == 'recover' and not ansible_check_mode
 
     - name: Start the members that an interrupted run stopped
-      ansible.builtin.include_tasks: moves/start_all.yml
+      ansible.builtin.include_tasks: moves/start.yml
       when: etcd_cluster__recovery.action == 'start' and not ansible_check_mode
+      vars:
+        etcd_cluster__move: {action: start_all, name: ""}
 
-    - name: Finish the restore of another tool's cluster
-      ansible.builtin.include_tasks: foreign/finish_restore.yml
-      when: etcd_cluster__desired.is_foreign and not etcd_cluster__desired.read_only
-
-    - name: Report that there is nothing to do
-      quorum.etcd.show:
-        text: The cluster has quorum and a healthy member on every reachable host. There is nothing to do.
-      run_once: true
-      when: etcd_cluster__recovery is not changed
+    - name: Start the API servers and remove the temporary files
+      quorum.etcd.role_step: {name: restore.finish_foreign}
   always:
     - name: Release the lease
-      ansible.builtin.import_tasks: lease/release.yml
+      ansible.builtin.import_tasks: phases/release.yml
 
-- name: Report the result
+- name: Show the summary
   ansible.builtin.import_tasks: phases/summary.yml
-  vars:
-    etcd_cluster__unreachable: *unreachable
+  vars: *unreachable

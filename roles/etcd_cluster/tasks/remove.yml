@@ -6,82 +6,66 @@
     etcd_cluster__entry_point: remove
 
 - name: Remove a member
-  module_defaults:
-    group/quorum.etcd.etcd: "{{ etcd_cluster__connection }}"
   block:
     - name: Inspect the reachable hosts
-      ansible.builtin.import_tasks: host/inspect_reachable.yml
+      ansible.builtin.import_tasks: phases/examine_reachable.yml
 
     - name: Take the lease
-      ansible.builtin.import_tasks: lease/take.yml
+      ansible.builtin.import_tasks: phases/lease.yml
 
-    # The removal reports any error.
     - name: Query the cluster
-      quorum.etcd.etcd_cluster_info:
-        expires_within_days: 0
+      quorum.etcd.role_step: {name: reports.query}
       register: etcd_cluster__status
-      failed_when: false
       run_once: true
       delegate_to: "{{ etcd_cluster__query_host }}"
 
-    - name: Report the units that stop with the member
-      quorum.etcd.show:
-        text: >-
-          These units on {{ inventory_hostname }} depend on etcd, and stay stopped once the member is removed:
-          {{ etcd_cluster__observed.service.dependents | join(', ') }}
-      when:
-        - etcd_cluster__options.member_name == etcd_cluster__options.member
-        - etcd_cluster__observed.service.dependents | default([]) | length > 0
-
-    - name: Drain the member
-      ansible.builtin.include_tasks: removal/drain.yml
-      when: not ansible_check_mode and lookup('quorum.etcd.role_value', 'leaving_member').is_healthy
-
-    - name: Remove the member {{ etcd_cluster__options.member }}
-      quorum.etcd.etcd_member:
-        name: "{{ lookup('quorum.etcd.role_value', 'leaving_member').name or omit }}"
-        member_id: "{{ lookup('quorum.etcd.role_value', 'leaving_member').id or omit }}"
-        state: absent
-        accept: "{{ etcd_cluster__options.accept }}"
-        wait_timeout: "{{ etcd_cluster__options.wait_timeout }}"
+    - name: Check that the member can be removed
+      quorum.etcd.role_step: {name: removal.check}
       register: etcd_cluster__removal
       run_once: true
       delegate_to: "{{ etcd_cluster__query_host }}"
 
-    - name: Verify that the host is no longer a member
-      quorum.etcd.role_check:
-        name: removed_member
+    - name: Take the member off the clients
+      ansible.builtin.include_tasks: moves/update_clients.yml
+      when: etcd_cluster__has_clients and etcd_cluster__removal is not skipped
+      vars:
+        etcd_cluster__draining: true
+
+    - name: Stop the member before its removal
+      quorum.etcd.role_step: {name: removal.stop_first}
+      any_errors_fatal: true
+
+    - name: Remove the member {{ etcd_cluster__options.member }}
+      quorum.etcd.role_step: {name: removal.remove}
+      register: etcd_cluster__removal
       run_once: true
+      delegate_to: "{{ etcd_cluster__query_host }}"
 
-    - name: Decommission the host
-      when:
-        - etcd_cluster__options.member_name == etcd_cluster__options.member
-        - etcd_cluster__observed.service is defined
-      block:
-        - name: Stop and disable the service
-          ansible.builtin.import_tasks: host/stop.yml
+    - name: Stop and disable the member's service
+      quorum.etcd.role_step: {name: removal.decommission}
+      register: etcd_cluster__wiped
 
-        # The timer of a unit stops with that unit.
-        - name: Remove the scheduled backup
-          ansible.builtin.include_tasks: backup/unschedule.yml
-          when: etcd_cluster__observed.backups is not none and not etcd_cluster__desired.unit
-
-        - name: Wipe the data
-          ansible.builtin.include_tasks: host/wipe.yml
-          when: etcd_cluster__options.wipe_stale_data and not ansible_check_mode
+    - name: Remove the scheduled backup
+      quorum.etcd.role_step: {name: backup.unschedule}
+      register: etcd_cluster__unscheduled
 
     - name: Show the changes to the clients
-      ansible.builtin.include_tasks: clients/inspect.yml
-      vars:
-        etcd_cluster__show_clients: true
-      when: etcd_cluster__has_clients and ansible_check_mode
+      quorum.etcd.role_step: {name: clients.inspect, options: {show: true}}
+      loop: "{{ lookup('quorum.etcd.role_value', 'client_targets') if ansible_check_mode else [] }}"
+      loop_control:
+        loop_var: etcd_cluster__client
+        label: "{{ etcd_cluster__client.label }}"
+      diff: true
+      ignore_unreachable: true
+      run_once: true
+      delegate_to: "{{ etcd_cluster__client.host }}"
 
     - name: Update the clients
-      ansible.builtin.include_tasks: clients/update.yml
+      ansible.builtin.include_tasks: moves/update_clients.yml
       when: etcd_cluster__has_clients and not ansible_check_mode
   always:
     - name: Release the lease
-      ansible.builtin.import_tasks: lease/release.yml
+      ansible.builtin.import_tasks: phases/release.yml
 
 - name: Show the summary
-  ansible.builtin.import_tasks: summary/show.yml
+  ansible.builtin.import_tasks: phases/summary.yml

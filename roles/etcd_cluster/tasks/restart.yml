@@ -7,29 +7,34 @@
 
 - name: Restart the members one at a time
   any_errors_fatal: true
-  module_defaults:
-    group/quorum.etcd.etcd: "{{ etcd_cluster__connection }}"
   block:
     - name: Preflight
       ansible.builtin.import_tasks: phases/preflight.yml
 
-    - name: Plan
-      ansible.builtin.import_tasks: phases/plan.yml
+    - name: Plan the cluster changes
+      quorum.etcd.role_step: {name: plan.cluster}
+      register: etcd_cluster__plan
+      diff: true
+      run_once: true
+      delegate_to: "{{ etcd_cluster__query_host }}"
 
-    - name: Stage
-      ansible.builtin.import_tasks: phases/stage.yml
-      when: etcd_cluster__options.member_name in etcd_cluster__plan.restart
+    - name: Test the files that have changed since the members started
+      ansible.builtin.include_tasks: phases/trial.yml
+      when: etcd_cluster__plan.needs_review or etcd_cluster__plan.needs_staging
 
-    - name: Apply the changes
-      ansible.builtin.include_tasks: phases/apply.yml
-      when: etcd_cluster__phases.apply
+    - name: Make the planned moves
+      ansible.builtin.include_tasks: moves/{{ etcd_cluster__move.file }}.yml
+      loop: "{{ lookup('quorum.etcd.role_value', 'moves') }}"
+      loop_control:
+        loop_var: etcd_cluster__move
+        label: "{{ etcd_cluster__move.label }}"
 
-    - name: Verify
-      ansible.builtin.import_tasks: tls/verify.yml
-      when: not ansible_check_mode
+    - name: Verify the result
+      quorum.etcd.role_step: {name: change.finish}
+      register: etcd_cluster__history
   always:
     - name: Release the lease
-      ansible.builtin.import_tasks: lease/release.yml
+      ansible.builtin.import_tasks: phases/release.yml
 
-- name: Report the result
+- name: Show the summary
   ansible.builtin.import_tasks: phases/summary.yml

@@ -7,15 +7,9 @@
 
 - name: Restore the cluster from a snapshot
   any_errors_fatal: true
-  module_defaults:
-    group/quorum.etcd.etcd: "{{ etcd_cluster__connection }}"
   block:
     - name: Verify the snapshot
-      quorum.etcd.etcd_snapshot:
-        dest: "{{ etcd_cluster__options.restore_from }}"
-        state: verified
-        max_size: "{{ etcd_cluster__options.restore_max_size }}"
-        skip_hash_check: "{{ etcd_cluster__options.restore_skip_hash_check }}"
+      quorum.etcd.role_step: {name: restore.verify_snapshot}
       register: etcd_cluster__snapshot
       run_once: true
       delegate_to: localhost
@@ -23,9 +17,8 @@
         ansible_connection: quorum.etcd.controller
         ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
-    - name: Provide the binary of a static pod
-      ansible.builtin.include_tasks: foreign/copy_binary.yml
-      when: etcd_cluster__desired.image | length > 0 and not etcd_cluster__desired.read_only
+    - name: Copy the etcd binary from its image
+      quorum.etcd.role_step: {name: restore.copy_binary}
 
     - name: Preflight
       ansible.builtin.import_tasks: phases/preflight.yml
@@ -34,31 +27,39 @@
       ansible.builtin.import_tasks: phases/plan.yml
 
     - name: Back up the current cluster
-      ansible.builtin.include_tasks: backup/take.yml
+      ansible.builtin.include_tasks: phases/backup.yml
       when:
         - etcd_cluster__options.backup_before_change and not ansible_check_mode
-        - etcd_cluster__plan.restore | length > 0 and etcd_cluster__pending.has_quorum
+        - etcd_cluster__plan.restore | length > 0 and etcd_cluster__plan.has_quorum
 
     - name: Install the prerequisites
       ansible.builtin.include_tasks: phases/install.yml
-      when: etcd_cluster__phases.install
+      when: etcd_cluster__plan.needs_installation
 
-    - name: Stage
-      ansible.builtin.import_tasks: phases/stage.yml
+    - name: Stage and test the changed files
+      quorum.etcd.role_step: {name: change.stage}
+      register: etcd_cluster__change
 
-    - name: Apply the changes
-      ansible.builtin.include_tasks: phases/apply.yml
-      when: etcd_cluster__phases.apply
+    - name: Make the planned moves
+      ansible.builtin.include_tasks: moves/{{ etcd_cluster__move.file }}.yml
+      loop: "{{ lookup('quorum.etcd.role_value', 'moves') }}"
+      loop_control:
+        loop_var: etcd_cluster__move
+        label: "{{ etcd_cluster__move.label }}"
 
-    - name: Finish the restore of another tool's cluster
-      ansible.builtin.include_tasks: foreign/finish_restore.yml
-      when: etcd_cluster__desired.is_foreign and not etcd_cluster__desired.read_only
+    - name: Start the API servers and remove the temporary files
+      quorum.etcd.role_step: {name: restore.finish_foreign}
 
-    - name: Verify
-      ansible.builtin.import_tasks: phases/verify.yml
+    - name: Commit the change and verify the result
+      quorum.etcd.role_step: {name: change.finish, options: {release: false}}
+      register: etcd_cluster__history
+
+    - name: Set up the clients and the scheduled backup
+      ansible.builtin.include_tasks: phases/complete.yml
+      when: etcd_cluster__plan.needs_completion
   always:
     - name: Release the lease
-      ansible.builtin.import_tasks: lease/release.yml
+      ansible.builtin.import_tasks: phases/release.yml
 
 - name: Show the summary
-  ansible.builtin.import_tasks: summary/show.yml
+  ansible.builtin.import_tasks: phases/summary.yml

@@ -7,74 +7,77 @@
 
 - name: Rotate the certificates
   any_errors_fatal: true
-  module_defaults:
-    group/quorum.etcd.etcd: "{{ etcd_cluster__connection }}"
   block:
     - name: Check the TLS options
-      quorum.etcd.role_check:
-        name: tls_options
+      quorum.etcd.role_step: {name: hosts.require_tls}
 
     - name: Preflight
       ansible.builtin.import_tasks: phases/preflight.yml
 
     - name: Extend the expired CAs
-      ansible.builtin.include_tasks: ca/extend.yml
-      when: etcd_cluster__certificate_plan.expired_cas | length > 0
+      ansible.builtin.include_tasks: rotation/extend_ca.yml
+      when: etcd_cluster__checked.certificates.expired_cas | length > 0
 
     - name: Replace unusable certificates
       ansible.builtin.include_tasks: tls/replace_unusable.yml
-      when: etcd_cluster__certificate_plan.unusable | length > 0 and not ansible_check_mode
+      when: etcd_cluster__checked.certificates.unusable | length > 0 and not ansible_check_mode
 
-    - name: Check the cluster, unless check mode has left unusable certificates in place
-      when: not ansible_check_mode or etcd_cluster__certificate_plan.unusable | length == 0
-      block:
-        # Includes every restart, so that an impossible rotation is refused before it begins.
-        - name: Plan
-          ansible.builtin.import_tasks: phases/plan.yml
-          vars:
-            etcd_cluster__whole_rotation: true
+    # Includes every restart, so that an impossible rotation is refused before it begins.
+    - name: Plan, unless check mode has left unusable certificates in place
+      ansible.builtin.import_tasks: phases/plan.yml
+      vars:
+        etcd_cluster__whole_rotation: true
+      when: not ansible_check_mode or etcd_cluster__checked.certificates.unusable | length == 0
 
-        - name: Plan the clients
-          ansible.builtin.include_tasks: clients/plan.yml
-          when: etcd_cluster__has_clients
-
-        - name: Wait until all members are healthy
-          quorum.etcd.etcd_gate:
-            state: running
-            wait_timeout: "{{ etcd_cluster__options.wait_timeout }}"
-          run_once: true
-          delegate_to: "{{ etcd_cluster__query_host }}"
-          when: not etcd_cluster__plan.healthy
-
-    - name: Show the planned changes
-      quorum.etcd.show:
-        text: "{{ lookup('quorum.etcd.role_value', 'rotation_text') or 'Nothing would be changed.' }}"
-      changed_when: lookup('quorum.etcd.role_value', 'rotation_text') | length > 0
+    - name: Wait until all members are healthy, and select the stages
+      quorum.etcd.role_step: {name: transition.plan_rotation}
+      register: etcd_cluster__rotation
       run_once: true
-      when: ansible_check_mode
+      delegate_to: "{{ etcd_cluster__query_host }}"
 
     - name: Back up the cluster before the change
-      ansible.builtin.include_tasks: backup/take.yml
-      when:
-        - etcd_cluster__options.rotate_ca and etcd_cluster__options.backup_before_change
-        - etcd_cluster__certificate_plan.text | length > 0 and not etcd_cluster__certificate_plan.cut_off
+      ansible.builtin.include_tasks: phases/backup.yml
+      when: etcd_cluster__rotation.back_up
 
     - name: Protect the CA keys
-      ansible.builtin.include_tasks: ca/protect.yml
-      when: etcd_cluster__pending.protect_ca
+      quorum.etcd.role_step: {name: ca.protect}
+      register: etcd_cluster__ca
+      run_once: true
+      delegate_to: "{{ etcd_cluster__desired.ca_host }}"
+      become: "{{ etcd_cluster__desired.ca_is_remote }}"
+      vars:
+        ansible_connection: "{{ etcd_cluster__ca_connection }}"
+        ansible_python_interpreter: "{{ etcd_cluster__ca_python }}"
 
-    - name: Run the rotation steps
-      ansible.builtin.include_tasks: rotation/{{ etcd_cluster__step }}.yml
-      loop: "{{ lookup('quorum.etcd.role_value', 'rotation_steps') }}"
-      loop_control:
-        loop_var: etcd_cluster__step
+    - name: Create new CAs
+      ansible.builtin.include_tasks: rotation/create_ca.yml
+      when: etcd_cluster__rotation.create_ca
 
-    - name: Verify
-      ansible.builtin.import_tasks: tls/verify.yml
-      when: not ansible_check_mode
+    - name: Install the CA bundles
+      ansible.builtin.include_tasks: rotation/roll_out.yml
+      when: etcd_cluster__rotation.roll_out
+
+    - name: Sign with the new CAs
+      ansible.builtin.include_tasks: rotation/switch_ca.yml
+      when: etcd_cluster__rotation.switch_ca
+
+    - name: Renew the certificates
+      ansible.builtin.include_tasks: rotation/renew.yml
+      when: etcd_cluster__rotation.renew
+
+    - name: Replace the old CAs
+      ansible.builtin.include_tasks: rotation/replace_ca.yml
+      when: etcd_cluster__rotation.replace_ca
+
+    - name: Install the CA bundles without the old CAs
+      ansible.builtin.include_tasks: rotation/roll_out.yml
+      when: etcd_cluster__rotation.replace_ca
+
+    - name: Verify TLS connections between members and from clients
+      quorum.etcd.role_step: {name: change.verify_tls}
   always:
     - name: Release the lease
-      ansible.builtin.import_tasks: lease/release.yml
+      ansible.builtin.import_tasks: phases/release.yml
 
-- name: Report the result
+- name: Show the summary
   ansible.builtin.import_tasks: phases/summary.yml

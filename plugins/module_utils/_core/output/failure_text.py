@@ -42,7 +42,10 @@ def _quorum(quorum: Result | None) -> list[str]:
 
 
 def brief_result(result: Result) -> dict[str, t.Any]:
-    """What remains of the result once its text is shown."""
+    """What remains of the result once its text is shown: the cause, without the next step."""
+    reason, message = result.get("refusal") or result.get("error") or {}, str(result.get("msg", ""))
+    next_step = f" {reason.get('next_step')}"
+    cause = message[: -len(next_step)] if message.endswith(next_step) else message.partition("\n")[0]
     codes = {kind: {"code": result[kind]["code"]} for kind in ("refusal", "error") if result.get(kind)}
     kept = {name: result[name] for name in ("changed", "warnings", "deprecations") if name in result}
-    return {"failed": True, "msg": "See the error above.", **codes, **kept}
+    return {"failed": True, "msg": cause, **codes, **kept}

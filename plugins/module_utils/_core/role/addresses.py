@@ -20,7 +20,7 @@ from ..config.member_address import PLACEHOLDER, hosts_in, is_routable
 from ..options.values import CHECKS
 from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal
-from .context import Context, Data
+from .state import Data, Run
 
 _ADDS_MEMBERS = ("main", "plan", "preview", "replace", "restore", "recover")
 _LISTENERS = ("listen_peer_urls", "listen_client_urls", "metrics_urls")
@@ -78,40 +78,30 @@ def address_warnings(options: Data) -> t.Iterator[str]:
         )
 
 
-def needs_address(context: Context) -> bool:
-    """Whether this host must run host/address.yml before the plan."""
-    options = context.options
-    if not _is_new(options, context.observed) or options["addressing"]["selected"]:
+def needs_address(run: Run) -> bool:
+    """Whether this host must select its address before the plan."""
+    options = run.options
+    if not _is_new(options, run.observed) or options["addressing"]["selected"]:
         return False
-    is_unchecked = context.desired["given_certificates"] and is_tentative(options["addressing"])
-    return bool(is_unchecked or member_host_names(context) or _select(context) != options["address"])
+    is_unchecked = run.desired["given_certificates"] and is_tentative(options["addressing"])
+    return bool(is_unchecked or member_host_names(run) or selected_address(run, {}) != options["address"])
 
 
-def member_host_names(context: Context) -> list[str]:
+def member_host_names(run: Run) -> list[str]:
     """The names that this host must resolve to find the members' network."""
-    return [name for _options, names in _members(context) for name in names if not is_routable(name)]
+    return [name for _options, names in _members(run) for name in names if not is_routable(name)]
 
 
-def selectable_address(context: Context) -> t.Iterator[Refusal]:
-    found = _select(context)
-    if isinstance(found, Refusal):
-        yield found
-
-
-def selected_address(context: Context) -> str:
-    return str(_select(context))
-
-
-def check_own_address(context: Context) -> t.Iterator[Refusal]:
+def check_own_address(run: Run) -> t.Iterator[Refusal]:
     """Refuses an address from the inventory on which etcd could not listen."""
-    options = context.options
+    options = run.options
     address, host = options["address"], HostNetwork(**options["addressing"]["host"])
     if "address" not in options["explicit"] or not is_routable(address) or not host.lacks(address):
         return
     if address in _hosts(options, "listen_peer_urls") + _hosts(options, "listen_client_urls"):
         yield Refusal(
             codes.ADDRESS_UNUSABLE,
-            f"etcd_cluster_address is {address}, but {context.host} cannot listen on it: {host}",
+            f"etcd_cluster_address is {address}, but {run.host} cannot listen on it: {host}",
             "Set it to one of the host's addresses. If it is a floating IP or behind NAT, keep it, and set "
             "etcd_cluster_listen_peer_urls and etcd_cluster_listen_client_urls to the host's own address.",
         )
@@ -128,11 +118,11 @@ def _is_new(options: Data, observed: Data) -> bool:
     return not addressing["kept"] or bool(host["past"]["unfinished"])
 
 
-def _members(context: Context) -> t.Iterator[tuple[Data, list[str]]]:
+def _members(run: Run) -> t.Iterator[tuple[Data, list[str]]]:
     """The options of each existing member, with the IP addresses or else the names at which it is reached."""
-    kind = context.options["addressing"]["follows"]
-    for host, options in context.results("options").items() if not context.options["network"] else ():
-        observed = context.reachable.get(host)
+    kind = run.options["addressing"]["follows"]
+    for host, options in run.options_of.items() if not run.options["network"] else ():
+        observed = run.reachable.get(host)
         if not observed or _is_new(options, observed):
             continue
         if options["is_deployed"] or observed["host"]["data_dir"]["state"] == "data":
@@ -143,18 +133,15 @@ def _members(context: Context) -> t.Iterator[tuple[Data, list[str]]]:
             yield options, list(filter(is_routable, hosts)) or list(filter(is_routable, listeners)) or names
 
 
-def _select(context: Context) -> str | Refusal:
-    resolved = {
-        result["etcd_cluster__item"]: [line.split()[0] for line in result.get("stdout_lines", ())]
-        for result in context["resolved"].get("results", ())
-    }
+def selected_address(run: Run, resolved: t.Mapping[str, t.Sequence[str]]) -> str | Refusal:
+    """`resolved` has the IP addresses of `member_host_names`."""
     peers = []
-    for options, names in _members(context):
+    for options, names in _members(run):
         ips = {_canonical(ip) for name in names for ip in resolved.get(name, [name]) if is_routable(ip)}
         peers += [Peer(tuple(sorted(ips)), HostNetwork(**options["addressing"]["host"]))] if ips else []
-    new, network = _new_member(context.host, context.options["addressing"]), context.options["network"]
+    new, network = _new_member(run.host, run.options["addressing"]), run.options["network"]
     # Members without a host in the group are known only by the endpoints, which may also be those of a proxy.
-    others = [Peer((ip,), HostNetwork(None)) for ip in _endpoint_ips(context.options) if not peers]
+    others = [Peer((ip,), HostNetwork(None)) for ip in _endpoint_ips(run.options) if not peers]
     found = select_address(new, network, peers or others)
     return select_address(new, network, ()) if others and isinstance(found, Refusal) else found
 

@@ -15,9 +15,9 @@ from ..config.settings import RESERVED_FLAGS
 from ..discovery.instance import host_of, reachable_urls, urls_of
 from ..options.values import MAX_DAYS
 from ..state.peer_urls import are_loopback
-from .context import Data
 from .host_certificates import FLAGS, HOST
 from .selection import layout_of
+from .state import Data
 from .unit_contents import unit_settings_of
 
 

@@ -15,8 +15,8 @@ from ..options.unit_settings import unit_problems
 from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal
 from ..tls.certificates import CAS
-from .context import Context, Data
 from .host_certificates import HOST, ca_bundle
+from .state import Data, Run
 from .unit_contents import unit_settings_of
 
 _KEEP = "Set etcd_cluster_certificates to host, which keeps the existing certificates."
@@ -76,65 +76,63 @@ def _issuing_obstacles(instance: Data) -> t.Iterator[str]:
         yield f"the role's certificates would not pass {name}"
 
 
-def keeps_certificates(context: Context) -> bool:
+def keeps_certificates(run: Run) -> bool:
     """Whether the group is adopted with the certificates on its hosts, because the role cannot issue them."""
-    instances = _instances(context).values()
-    if not context.desired["private_ca"] or any(
-        "certificates" in one["explicit"] for one in context.results("options").values()
-    ):
+    instances = _instances(run).values()
+    if not run.desired["private_ca"] or any("certificates" in one["explicit"] for one in run.options_of.values()):
         return False
     is_short_lived = any(ca["certificate_days"] <= _SHORT_LIVED_DAYS for one in instances for ca in one["cas"].values())
-    return is_short_lived or any(map(any, map(_issuing_obstacles, instances))) or bool(_missing_keys(context))
+    return is_short_lived or any(map(any, map(_issuing_obstacles, instances))) or bool(_missing_keys(run))
 
 
-def _missing_keys(context: Context) -> list[Data]:
-    return [one for one in ca_imports(context) if not one["key"] and one["name"] not in context["ca"]["keys"]]
+def _missing_keys(run: Run) -> list[Data]:
+    return [one for one in ca_imports(run) if not one["key"] and one["name"] not in run.ca["keys"]]
 
 
-def _instances(context: Context) -> dict[str, Data]:
-    return {host: one["instance"] for host, one in context.results("options").items() if one.get("instance")}
+def _instances(run: Run) -> dict[str, Data]:
+    return {host: one["instance"] for host, one in run.options_of.items() if one.get("instance")}
 
 
-def ca_imports(context: Context) -> list[Data]:
+def ca_imports(run: Run) -> list[Data]:
     """The CAs to copy to the CA directory. `host` and `key` locate a key that it does not have yet."""
-    instances = _instances(context)
-    if not (instances and context.desired["private_ca"]) or context["ca"]["exists"]:
+    instances = _instances(run)
+    if not (instances and run.desired["private_ca"]) or run.ca["exists"]:
         return []
     imports = []
     for name in CAS:
         found = {host: instance["cas"][name] for host, instance in instances.items()}
         host = next((host for host, ca in found.items() if ca["key"]), next(iter(found)))
-        key = "" if name in context["ca"]["keys"] else found[host]["key"]
+        key = "" if name in run.ca["keys"] else found[host]["key"]
         imports.append(
             {"name": name, "text": found[host]["text"], "path": found[host]["path"], "host": host, "key": key}
         )
     return imports
 
 
-def adoptable_group(context: Context) -> t.Iterator[Refusal]:
+def adoptable_group(run: Run) -> t.Iterator[Refusal]:
     """Every host needs a member, and the role needs the keys of the CAs."""
-    for host, options in context.results("options").items():
+    for host, options in run.options_of.items():
         if not (options["instance"] or options["is_deployed"]):
             yield Refusal(
                 codes.NOT_ADOPTABLE,
                 f"no etcd instance that matches the inventory was found on {host}",
                 "Check the variables that select one, or add the host to the group after the adoption.",
             )
-    missing = _missing_keys(context)
+    missing = _missing_keys(run)
     if missing:
-        copies = (f"that of {one['path']} to {context.options['ca_dir']}/{one['name']}.key" for one in missing)
+        copies = (f"that of {one['path']} to {run.options['ca_dir']}/{one['name']}.key" for one in missing)
         yield Refusal(
             codes.NOT_ADOPTABLE,
             "no host has the private key of the cluster's CA, which the role needs to issue certificates",
-            f"Copy the keys on {context.desired['ca_host']}: {', and '.join(copies)}. Or set etcd_cluster_certificates "
+            f"Copy the keys on {run.desired['ca_host']}: {', and '.join(copies)}. Or set etcd_cluster_certificates "
             f"to {HOST}, which keeps the existing certificates.",
         )
 
 
-def check_trusted_cas(context: Context) -> t.Iterator[Refusal]:
+def check_trusted_cas(run: Run) -> t.Iterator[Refusal]:
     """A member that gets its CAs from other files, as in a takeover, must keep trusting them."""
-    options, desired, instance = context.options, context.desired, context.options["instance"]
-    is_imported = context.entry_point == "adopt" and desired["private_ca"] and not context["ca"]["exists"]
+    options, desired, instance = run.options, run.desired, run.options["instance"]
+    is_imported = run.entry_point == "adopt" and desired["private_ca"] and not run.ca["exists"]
     has_member = (instance["running"] or instance["has_keys"]) if instance else options["is_deployed"]
     if not (has_member and options["tls"] and desired["manages_certificates"]) or is_imported:
         return
@@ -142,11 +140,11 @@ def check_trusted_cas(context: Context) -> t.Iterator[Refusal]:
         path = desired["tls_settings"]["trusted-ca-file" if name == "ca" else "peer-trusted-ca-file"]
         if old["path"] == path and (desired["host_certificates"] or not instance):
             continue
-        before, after = _certificates(old["text"]), _certificates(ca_bundle(context, name))
+        before, after = _certificates(old["text"]), _certificates(ca_bundle(run, name))
         if before and before.isdisjoint(after):
             yield Refusal(
                 codes.CA_LOST,
-                f"the member on {context.host} trusts {old['path']}, which is not among the role's CAs",
+                f"the member on {run.host} trusts {old['path']}, which is not among the role's CAs",
                 "Run quorum.etcd.adopt, which keeps the CA. If etcd_cluster_ca_dir has the CAs of another cluster, "
                 "give this one a unique etcd_cluster_name."
                 if instance
@@ -156,7 +154,7 @@ def check_trusted_cas(context: Context) -> t.Iterator[Refusal]:
         elif before - after and codes.WOULD_DROP_SETTINGS not in options["accept"]:
             yield Refusal(
                 codes.WOULD_DROP_SETTINGS,
-                f"{old['path']} on {context.host} has CAs that the new bundle {path} would lack",
+                f"{old['path']} on {run.host} has CAs that the new bundle {path} would lack",
                 "Add them to that bundle.",
             )
 
@@ -165,9 +163,9 @@ def _certificates(pem: str) -> set[str]:
     return {"".join(body.split()) for body in re.findall("BEGIN CERTIFICATE-----([^-]*)-", pem)}
 
 
-def saved_variables(context: Context) -> Data:
+def saved_variables(run: Run) -> Data:
     """The variables to add to the inventory. A value that most hosts share goes to the group, for new hosts."""
-    hosts = {host: options["adopted"] for host, options in context.results("options").items()}
+    hosts = {host: options["adopted"] for host, options in run.options_of.items()}
     group: Data = {}
     for name in {name for adopted in hosts.values() for name in adopted}:
         found = [adopted[name] for adopted in hosts.values() if name in adopted]
@@ -183,7 +181,7 @@ def saved_variables(context: Context) -> Data:
         for host, adopted in hosts.items()
     }
     return {
-        "groups": {context.options["group"]: _prefixed(group)},
+        "groups": {run.options["group"]: _prefixed(group)},
         "hosts": {host: _prefixed(own[host]) for host in own},
     }
 

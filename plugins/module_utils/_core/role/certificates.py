@@ -12,79 +12,85 @@ import typing as t
 from urllib.parse import urlsplit
 
 from .clients import certificates_to_issue
-from .context import Context, Data, find_named, unique
+from .state import Data, Run, find_named, unique
 
 CA_BY_KIND = {"server": "ca", "peer": "peer-ca", "client": "ca"}
 TRUST_MARK = "QUORUM_ETCD_TRUST"
+# The results of etcd_ca_info and etcd_certificate_plan if the role does not manage TLS.
+NO_CA: Data = {"exists": False, "keys": {}, "signing": {}, "exposed": [], "problems": [], "trust_mark": ""}
+NO_CERTIFICATES: Data = {
+    **{name: [] for name in ("hosts", "due", "renews", "rolling", "unusable", "expired_cas")},
+    **dict.fromkeys(("cut_off", "ca_problem", "text"), ""),
+}
 
 
-def planned_certificates(context: Context) -> Data:
+def planned_certificates(run: Run) -> Data:
     """The result of etcd_certificate_plan for this host. Empty without TLS."""
-    return find_named(context["certificate_plan"].get("hosts", ()), context.member_name)
+    return find_named(run.certificate_plan["hosts"], run.member_name)
 
 
-def keys_to_encrypt(context: Context) -> list[str]:
-    plain = [name for name, protection in context["ca"].get("keys", {}).items() if protection == "plain"]
-    return plain if plain and context["ca_passphrase"] else []
+def keys_to_encrypt(run: Run) -> list[str]:
+    plain = [name for name, protection in run.ca["keys"].items() if protection == "plain"]
+    return plain if plain and run.ca_passphrase else []
 
 
-def _current_urls(context: Context, kind: str) -> list[str]:
-    return list(find_named(context.plan.get("members", ()), context.member_name).get(kind, ()))
+def _current_urls(run: Run, kind: str) -> list[str]:
+    return list(find_named(run.maybe_plan["members"] if run.maybe_plan else (), run.member_name).get(kind, ()))
 
 
-def _url_names(context: Context, kind: str) -> list[str]:
+def _url_names(run: Run, kind: str) -> list[str]:
     """The names at which the member is reached now, and after its next start."""
-    return unique(urlsplit(url).hostname or "" for url in (*context.options[kind], *_current_urls(context, kind)))
+    return unique(urlsplit(url).hostname or "" for url in (*run.options[kind], *_current_urls(run, kind)))
 
 
-def _subject_names(context: Context, kind: str) -> list[str]:
+def _subject_names(run: Run, kind: str) -> list[str]:
     if kind == "client":
         return []
-    own = [context.options["address"], context.host, "localhost", "127.0.0.1", "::1"]
-    in_urls = _url_names(context, "peer_urls") + _url_names(context, "client_urls")
-    return unique([*own, *in_urls, *context.options["certificate_names"]])
+    own = [run.options["address"], run.host, "localhost", "127.0.0.1", "::1"]
+    in_urls = _url_names(run, "peer_urls") + _url_names(run, "client_urls")
+    return unique([*own, *in_urls, *run.options["certificate_names"]])
 
 
-def certificate_requests(context: Context) -> list[Data]:
+def certificate_requests(run: Run, for_clients: bool) -> list[Data]:
     """The certificates to issue. Those of a member have no common name, which etcd would treat as a user name."""
-    if context["for_clients"]:
-        return [{**_request(context, "client"), "common_name": name} for name in certificates_to_issue(context)]
-    return [_request(context, kind) for kind in CA_BY_KIND]
+    if for_clients:
+        return [{**_request(run, "client"), "common_name": name} for name in certificates_to_issue(run)]
+    return [_request(run, kind) for kind in CA_BY_KIND]
 
 
-def vaulted_keys(context: Context) -> list[str]:
+def vaulted_keys(run: Run, requests: t.Iterable[Data]) -> list[str]:
     """The CA keys that the controller must decrypt for these requests."""
-    directory = context.options["ca_dir"]
-    vaulted = {f"{directory}/{name}.key" for name, protection in context["ca"]["keys"].items() if protection == "vault"}
-    return sorted(vaulted & {request["ca_key"] for request in certificate_requests(context)})
+    directory = run.options["ca_dir"]
+    vaulted = {f"{directory}/{name}.key" for name, protection in run.ca["keys"].items() if protection == "vault"}
+    return sorted(vaulted & {request["ca_key"] for request in requests})
 
 
-def _request(context: Context, kind: str) -> Data:
-    signer = context["ca"]["signers"][CA_BY_KIND[kind]]
+def _request(run: Run, kind: str) -> Data:
+    signer = run.ca["signers"][CA_BY_KIND[kind]]
     return {
         "unit": kind,
         "common_name": "",
-        "names": _subject_names(context, kind),
+        "names": _subject_names(run, kind),
         "usages": ["clientAuth"] if kind == "client" else ["serverAuth", "clientAuth"],
-        "ca_cert": f"{context.options['ca_dir']}/{signer}.crt",
-        "ca_key": f"{context.options['ca_dir']}/{signer}.key",
+        "ca_cert": f"{run.options['ca_dir']}/{signer}.crt",
+        "ca_key": f"{run.options['ca_dir']}/{signer}.key",
     }
 
 
-def required_certificates(context: Context) -> list[Data]:
+def required_certificates(run: Run) -> list[Data]:
     """The requirements with which etcd_host_info compares the installed certificates."""
-    if not context.desired["manages_tls"]:
+    if not run.desired["manages_tls"]:
         return []
     given = keys = [""] * len(CA_BY_KIND)
-    if context.desired["given_certificates"]:
-        given, keys = context["given_certificates"], context["given_keys"]
+    if run.desired["given_certificates"]:
+        given, keys = run.given_certificates, run.given_keys
     return [
         {
-            "path": f"{context.desired['pki']}/{kind}.crt",
-            "key": f"{context.desired['pki']}/{kind}.key",
-            "names": _subject_names(context, kind),
-            "renew_before_days": context.options["renew_before_days"],
-            "ca": context["ca"].get("signing", {}).get(ca, ""),
+            "path": f"{run.desired['pki']}/{kind}.crt",
+            "key": f"{run.desired['pki']}/{kind}.key",
+            "names": _subject_names(run, kind),
+            "renew_before_days": run.options["renew_before_days"],
+            "ca": run.ca["signing"].get(ca, ""),
             "given": certificate,
             "given_key": hashlib.sha256(key.encode()).hexdigest(),
         }
@@ -92,84 +98,85 @@ def required_certificates(context: Context) -> list[Data]:
     ]
 
 
-def _files(context: Context, kind: str, *, with_ca: bool, staged: bool = False) -> Data:
+def _files(run: Run, kind: str, *, with_ca: bool, staged: bool = False) -> Data:
     names = {"certificate": f"{kind}.crt", "key": f"{kind}.key"}
     if with_ca:
         names["ca_cert"] = f"{CA_BY_KIND[kind]}.crt"
-    replacements = {path.rpartition("/")[2]: new for path, new in context["change"]["staged"].items()} if staged else {}
-    return {option: replacements.get(name, f"{context.desired['pki']}/{name}") for option, name in names.items()}
+    paths = run.change["staged"] if staged and run.change else {}
+    replacements = {path.rpartition("/")[2]: new for path, new in paths.items()}
+    return {option: replacements.get(name, f"{run.desired['pki']}/{name}") for option, name in names.items()}
 
 
-def _usage(context: Context, kind: str) -> Data:
+def _usage(run: Run, kind: str) -> Data:
     if kind == "client":
-        return {"usages": ["clientAuth"], "anonymous": bool(context["root_password"])}
-    return {"names": _url_names(context, "peer_urls" if kind == "peer" else "client_urls")}
+        return {"usages": ["clientAuth"], "anonymous": bool(run.root_password)}
+    return {"names": _url_names(run, "peer_urls" if kind == "peer" else "client_urls")}
 
 
-def given_certificate_checks(context: Context) -> list[Data]:
+def given_certificate_checks(run: Run) -> list[Data]:
     return [
         {
-            "certificate": context.options[f"{kind}_cert"],
-            "key": context.options[f"{kind}_key"],
-            "ca_cert": context.options["peer_ca_cert" if kind == "peer" else "ca_cert"],
-            **_usage(context, kind),
+            "certificate": run.options[f"{kind}_cert"],
+            "key": run.options[f"{kind}_key"],
+            "ca_cert": run.options["peer_ca_cert" if kind == "peer" else "ca_cert"],
+            **_usage(run, kind),
         }
         for kind in CA_BY_KIND
     ]
 
 
-def staged_certificate_checks(context: Context) -> list[Data]:
-    return [{**_files(context, kind, with_ca=True), **_usage(context, kind)} for kind in CA_BY_KIND]
+def staged_certificate_checks(run: Run) -> list[Data]:
+    return [{**_files(run, kind, with_ca=True), **_usage(run, kind)} for kind in CA_BY_KIND]
 
 
 def _https(urls: t.Iterable[str]) -> list[str]:
     return [url for url in urls if url.startswith("https:")]
 
 
-def host_file_checks(context: Context) -> Data:
+def host_file_checks(run: Run) -> Data:
     """The options of the modules that verify the certificates on a host before its member starts with them."""
-    options, files = context.options, context.desired["tls_files"]
+    options, files = run.options, run.desired["tls_files"]
     server = {**files["client"], "certificate": options["server_cert"], "key": options["server_key"]}
-    connected = [member for member in context.plan["members"] if member["name"] in context.plan["connected"]]
+    connected = [member for member in run.plan["members"] if member["name"] in run.plan["connected"]]
     return {
         "certificates": [
-            {**server, "usages": ["serverAuth"], **_usage(context, "server")},
-            {**files["peer"], **_usage(context, "peer")},
+            {**server, "usages": ["serverAuth"], **_usage(run, "server")},
+            {**files["peer"], **_usage(run, "peer")},
             {**files["client"], "ca_cert": options["ca_cert"], "usages": ["clientAuth"]},
         ],
         "handshakes": [{**files["peer"], "accepted_by": _https(url for one in connected for url in one["peer_urls"])}],
     }
 
 
-def renewal_handshakes(context: Context) -> Data:
+def renewal_handshakes(run: Run) -> Data:
     """The options of etcd_served_certificate before and after a running member's certificates are replaced."""
-    connected = [member for member in context.plan["members"] if member["name"] in context.plan["connected"]]
+    connected = [member for member in run.plan["members"] if member["name"] in run.plan["connected"]]
     # A host can reach every peer URL, but perhaps only its own client URLs.
     peers = _https(url for member in connected for url in member["peer_urls"])
-    own = _https(_current_urls(context, "client_urls"))
+    own = _https(_current_urls(run, "client_urls"))
     certificates = {
         "before": [
-            {**_files(context, kind, with_ca=False, staged=True), "accepted_by": peers if kind == "peer" else own}
+            {**_files(run, kind, with_ca=False, staged=True), "accepted_by": peers if kind == "peer" else own}
             for kind in CA_BY_KIND
         ],
         "after": [
-            {**_files(context, "server", with_ca=True), "served_at": own},
-            {**_files(context, "peer", with_ca=True), "served_at": _https(_current_urls(context, "peer_urls"))},
-            {**_files(context, "peer", with_ca=False), "accepted_by": peers},
-            {**_files(context, "client", with_ca=False), "accepted_by": own},
+            {**_files(run, "server", with_ca=True), "served_at": own},
+            {**_files(run, "peer", with_ca=True), "served_at": _https(_current_urls(run, "peer_urls"))},
+            {**_files(run, "peer", with_ca=False), "accepted_by": peers},
+            {**_files(run, "client", with_ca=False), "accepted_by": own},
         ],
     }
-    shared = {"listen_urls": context.options["listen_peer_urls"], "request_timeout": context.options["request_timeout"]}
+    shared = {"listen_urls": run.options["listen_peer_urls"], "request_timeout": run.options["request_timeout"]}
     return {moment: {"certificates": some, **shared} for moment, some in certificates.items()}
 
 
-def handshakes(context: Context) -> list[Data]:
+def handshakes(run: Run) -> list[Data]:
     """The TLS handshakes of a client and a peer. `check` omits the members that it reports as unhealthy anyway."""
-    hosts = context.hosts
-    if context.entry_point == "check":
-        members = context["status"].get("members", ())
+    hosts = run.hosts
+    if run.entry_point == "check":
+        members = run.status.get("members", ())
         hosts = [host for host in hosts if find_named(members, host["name"]).get("healthy")]
-    if not find_named(hosts, context.member_name):
+    if not find_named(hosts, run.member_name):
         return []
-    urls = {"client": context.options["client_urls"], "peer": [url for host in hosts for url in host["peer_urls"]]}
-    return [{**files, "accepted_by": _https(urls[kind])} for kind, files in context.desired["tls_files"].items()]
+    urls = {"client": run.options["client_urls"], "peer": [url for host in hosts for url in host["peer_urls"]]}
+    return [{**files, "accepted_by": _https(urls[kind])} for kind, files in run.desired["tls_files"].items()]

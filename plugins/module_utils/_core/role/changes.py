@@ -11,8 +11,8 @@ import hashlib
 import json
 import typing as t
 
-from .context import Context, Data
 from .pending import stages_certificates
+from .state import Data, Run
 
 _JOINED = ("bootstrap", "restore", "add_learner", "add_voter", "promote")
 # In the order of the summary.
@@ -35,61 +35,69 @@ _WORDS = {
     "files": "Updated the files of",
 }
 # The registered results that show a change on their own.
-_RESULTS = {
-    "ca_requests": "Created new private CAs.",
-    "enabled": "Enabled authentication.",
-    "client_results": "Updated the clients.",
-    "scheduled": "Installed the scheduled backup.",
-    "unscheduled": "Removed the scheduled backup.",
-    "alarms": "Freed database space and disarmed the alarms.",
-    "defrag": "Defragmented the databases above the threshold.",
-    "cancelled": "Canceled the downgrade.",
+_RESULTS: dict[str, t.Callable[[Run], Data | None]] = {
+    "Created new private CAs.": lambda run: run.ca_created,
+    "Enabled authentication.": lambda run: run.enabled,
+    "Updated the clients.": lambda run: run.client_results,
+    "Installed the scheduled backup.": lambda run: run.scheduled,
+    "Removed the scheduled backup.": lambda run: run.unscheduled,
+    "Freed database space and disarmed the alarms.": lambda run: run.alarms,
+    "Defragmented the databases above the threshold.": lambda run: run.defrag,
+    "Canceled the downgrade.": lambda run: run.cancelled,
 }
 
 
-def history(context: Context) -> Data:
-    """The earlier history, and the moves and files that were just applied, as pairs of an action and a member."""
-    moves = () if context["certificates_only"] else context.plan["plan"]
-    applied = [[move["action"], move["member"]["name"] or move["member"]["id"]] for move in moves]
-    for host in context["certificate_plan"].get("hosts", ()) if stages_certificates(context) else ():
-        applied += [
+def applied(run: Run) -> list[list[str]]:
+    """The recorded changes, as pairs of an action and a member."""
+    return list(run.history["applied"]) if run.history else []
+
+
+def history(run: Run) -> Data:
+    """The earlier history, and the moves and files that were just applied."""
+    moves = () if run.certificates_only else run.plan["plan"]
+    found = [[move["action"], move["member"]["name"] or move["member"]["id"]] for move in moves]
+    for host in run.certificate_plan["hosts"] if stages_certificates(run) else ():
+        found += [
             [action, host["name"]] for action, key in (("renew", "renews"), ("trust", "installs_ca")) if host[key]
         ]
-    changes = context.results("change")
-    applied += [["files", name] for name, host in context.host_of.items() if changes[host].get("changed_paths")]
-    return {**context["history"], "applied": [*context["history"].get("applied", ()), *applied]}
+    for one in run.everywhere:
+        if one.change and one.change["changed_paths"] and is_new(run, one.change):
+            found.append(["files", one.member_name])
+    return {"applied": applied(run) + found, "reported": run.history["reported"] if run.history else {}}
 
 
-def _digest(context: Context, name: str) -> str:
-    return hashlib.sha256(json.dumps(context.results(name), sort_keys=True, default=str).encode()).hexdigest()
+def reported(run: Run) -> Data:
+    """The history after a summary. The results that it has covered remain defined if the play uses the role again."""
+    results = [read(one) for one in run.everywhere for read in _RESULTS.values()]
+    results += [run.maybe_backup_run, *(one.change for one in run.everywhere)]
+    return {"applied": [], "reported": {_digest(one): True for one in results if one}}
 
 
-def reported(context: Context) -> dict[str, str]:
-    """Identifies the results that a summary has covered. They remain defined if the play uses the role again."""
-    return {name: _digest(context, name) for name in (*_RESULTS, "backup_run")}
+def _digest(result: Data) -> str:
+    return hashlib.sha256(json.dumps(result, sort_keys=True, default=str).encode()).hexdigest()
 
 
-def is_new(context: Context, name: str) -> bool:
-    has_changed = any(result.get("changed") for result in context.results(name).values())
-    return has_changed and context["history"].get("reported", {}).get(name) != _digest(context, name)
+def is_new(run: Run, result: Data | None) -> bool:
+    """Whether it is the result of a change that no summary has covered."""
+    return bool(result and result.get("changed") and not (run.history and _digest(result) in run.history["reported"]))
 
 
-def changes(context: Context) -> t.Iterator[str]:
+def changes(run: Run) -> t.Iterator[str]:
     names: dict[str, list[str]] = {}
-    for action, name in _notable(context):
+    for action, name in _notable(run):
         names.setdefault(_WORDS[action], []).append(name)
     for words in dict.fromkeys(_WORDS.values()):
-        version = f" to etcd {context.desired['version']}" if words in ("Upgraded", "Downgraded") else ""
+        version = f" to etcd {run.desired['version']}" if words in ("Upgraded", "Downgraded") else ""
         yield from [f"{words} {', '.join(sorted(set(names[words])))}{version}."] if words in names else ()
-    yield from (text for name, text in _RESULTS.items() if is_new(context, name))
+    yield from (text for text, read in _RESULTS.items() if any(is_new(run, read(one)) for one in run.everywhere))
 
 
-def _notable(context: Context) -> t.Iterator[tuple[str, str]]:
+def _notable(run: Run) -> t.Iterator[tuple[str, str]]:
     """Omits what another change implies, such as the start and the files of a new member."""
-    applied = context["history"].get("applied", ())
-    joined = {name for action, name in applied if action in _JOINED}
-    explained = {name for action, name in applied if action in ("upgrade", "downgrade", "renew", "trust")}
+    recorded = applied(run)
+    joined = {name for action, name in recorded if action in _JOINED}
+    explained = {name for action, name in recorded if action in ("upgrade", "downgrade", "renew", "trust")}
     implied = {"start": joined, "renew": joined, "trust": joined, "files": joined | explained}
-    for action, name in applied:
+    for action, name in recorded:
         if action in _WORDS and name not in implied.get(action, ()):
-            yield "reboot" if (context.entry_point, action) == ("reboot", "restart") else action, name
+            yield "reboot" if (run.entry_point, action) == ("reboot", "restart") else action, name

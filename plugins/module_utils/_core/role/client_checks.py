@@ -16,171 +16,169 @@ from ..refusals.advice import advise
 from ..refusals.refusal import Refusal
 from ..tls.certificates import TAKING_OVER, TRUSTED
 from .client_use import Found, describe, how_to_restart, outdated, with_old_ca, without_endpoint
-from .clients import client_updates, endangered, has_clients, inspected, unreachable_clients
-from .context import Context, Data
+from .clients import client_updates, endangered, has_clients, inspected, is_draining, unreachable_clients
 from .endpoints import remaining_urls, transition
 from .pending import changed_parts
+from .state import Data, Run
 
 
 def _has_failed(result: Data) -> bool:
     return "installed" not in result and not result.get("unreachable")
 
 
-def _lock_out(context: Context, message: str, next_step: str) -> t.Iterator[Refusal]:
-    if codes.WOULD_LOCK_OUT_CLIENTS not in context.options["accept"]:
+def _lock_out(run: Run, message: str, next_step: str) -> t.Iterator[Refusal]:
+    if codes.WOULD_LOCK_OUT_CLIENTS not in run.options["accept"]:
         advice = advise("{} To continue anyway, use {}.", next_step, terms.accept(codes.WOULD_LOCK_OUT_CLIENTS))
         yield Refusal(codes.WOULD_LOCK_OUT_CLIENTS, message, advice)
 
 
-def inspected_clients(context: Context) -> t.Iterator[str]:
+def inspected_clients(run: Run) -> t.Iterator[str]:
     """`check` reports these failures as findings."""
-    failed = [(target, state) for target, state in inspected(context) if _has_failed(state)]
-    if failed and context.entry_point != "check":
+    failed = [(target, state) for target, state in inspected(run) if _has_failed(state)]
+    if failed and run.entry_point != "check":
         yield from (f"Cannot update the client {target['label']}: {state['msg']}" for target, state in failed)
         yield "To run without the clients, add -e etcd_cluster_clients=[]."
 
 
-def client_preflight(context: Context) -> t.Iterator[str | Refusal]:
-    if any(update["issued"] is not None for update in client_updates(context)):
-        yield from context["ca"]["problems"]
+def client_preflight(run: Run) -> t.Iterator[str | Refusal]:
+    if any(update["issued"] is not None for update in client_updates(run)):
+        yield from run.ca["problems"]
     # The role replaces the certificates of a private CA itself.
-    rejected = [target["label"] for target, state in inspected(context) if state.get("loses_trust")]
-    if rejected and not context.desired["private_ca"]:
+    rejected = [target["label"] for target, state in inspected(run) if state.get("loses_trust")]
+    if rejected and not run.desired["private_ca"]:
         yield from _lock_out(
-            context,
+            run,
             f"the new CA bundle lacks the CA that signed the certificate of {', '.join(rejected)}",
             "Keep that CA in etcd_cluster_ca_cert until these clients have new certificates.",
         )
-    yield from _closing_endpoints(context)
+    yield from _closing_endpoints(run)
 
 
-def _closing_endpoints(context: Context) -> t.Iterator[Refusal]:
+def _closing_endpoints(run: Run) -> t.Iterator[Refusal]:
     """Refuses what a handover cannot resolve. Check mode has no handover, so it predicts the result."""
-    change, missed, found = transition(context), unreachable_clients(context), endangered(context)
+    change, missed, found = transition(run), unreachable_clients(run), endangered(run)
     closes = f"this run would close {', '.join(change.closing)}"
     if missed and change.affects_all:
         yield from _lock_out(
-            context,
+            run,
             f"{closes}, and cannot reach {', '.join(missed)}, which may have no other endpoint",
             "Run the playbook again when the host is back, or remove it from etcd_cluster_clients.",
         )
     # Members that replace all others are delivered, and verified, before each removal.
-    if found and not change.lasting and not any(move["action"] == "remove" for move in context.plan["sequence"]):
+    if found and not change.lasting and not any(move["action"] == "remove" for move in run.plan["sequence"]):
         yield from _lock_out(
-            context,
+            run,
             f"{closes} before the new endpoints work, which would lock out {describe(found)}",
             "Serve the old and the new client URLs in one run, and remove the old ones in a second. Or stop these "
             "clients for the run.",
         )
-    elif change.lasting and context.desired["read_only"]:
-        pending = {target["label"] for target, state in inspected(context) if state.get("changed_paths")}
+    elif change.lasting and run.desired["read_only"]:
+        pending = {target["label"] for target, state in inspected(run) if state.get("changed_paths")}
         reloaded = [one for one in found if one[0]["label"] in pending and _may_restart(*one)]
         step = "The real run delivers the files that it lacks before it refuses." if pending else ""
-        yield from _needs_restart(context, [one for one in found if one not in reloaded], step)
+        yield from _needs_restart(run, [one for one in found if one not in reloaded], step)
 
 
 def _may_restart(target: Data, process: Data) -> bool:
     return bool(target["reload_command"] or target["manifest"]) and process["type"] != PATRONI
 
 
-def _needs_restart(context: Context, found: Found, first: str = "") -> t.Iterator[Refusal]:
+def _needs_restart(run: Run, found: Found, first: str = "") -> t.Iterator[Refusal]:
     if found:
         yield from _lock_out(
-            context,
+            run,
             f"this run would close the last endpoint that {describe(found)} is known to have",
             f"{first} {how_to_restart(found)} Then run the playbook again.".lstrip(),
         )
 
 
-def connected_clients(context: Context) -> t.Iterator[Refusal]:
+def connected_clients(run: Run) -> t.Iterator[Refusal]:
     """Verifies an update: before endpoints close, every process has one that remains. Afterwards, none is cut off."""
-    if context["handover"]:
-        for label in unreachable_clients(context) if transition(context).affects_all else ():
-            yield from _lock_out(context, f"{label} became unreachable", "Run the playbook again when it is back.")
-        for target, state in (one for one in inspected(context) if one[1].get("tls_problem")):
+    if run.handover:
+        for label in unreachable_clients(run) if transition(run).affects_all else ():
+            yield from _lock_out(run, f"{label} became unreachable", "Run the playbook again when it is back.")
+        for target, state in (one for one in inspected(run) if one[1].get("tls_problem")):
             yield from _lock_out(
-                context,
+                run,
                 f"{target['label']} cannot connect to the endpoints that remain: {state['tls_problem']}",
                 f"Check its network, and client.crt and client.key in {target['dest']}. Then run the playbook again.",
             )
-    remaining = remaining_urls(context)
-    found = without_endpoint(context, inspected(context), remaining) if remaining else []
+    remaining = remaining_urls(run)
+    found = without_endpoint(run, inspected(run), remaining) if remaining else []
     cut_off = [one for one in found if one[1]["endpoints"]]
-    if context["draining"]:
-        yield from _needs_restart(context, found)
+    if is_draining(run):
+        yield from _needs_restart(run, found)
     elif cut_off:
         yield from _lock_out(
-            context,
+            run,
             f"the members are up to date, but serve none of the endpoints of {describe(cut_off)}",
             f"{how_to_restart(cut_off)} Then run quorum.etcd.deploy.",
         )
 
 
-def unattended_clients(context: Context) -> t.Iterator[Refusal]:
+def unattended_clients(run: Run) -> t.Iterator[Refusal]:
     """A new etcd version also gets the inventory's client URLs, in playbooks that do not update the clients."""
-    if has_clients(context) and not context.desired["manages_certificates"] and context.host in context.reachable:
-        closing = transition(context).closing if "settings" in changed_parts(context) else []
+    if has_clients(run) and not run.desired["manages_certificates"] and run.host in run.reachable:
+        closing = transition(run).closing if "settings" in changed_parts(run) else []
         if closing:
             message = f"this run would close {', '.join(closing)}, which the managed clients may still use"
-            yield from _lock_out(context, message, "Run quorum.etcd.deploy first, which verifies the clients.")
+            yield from _lock_out(run, message, "Run quorum.etcd.deploy first, which verifies the clients.")
 
 
-def reachable_clients(context: Context) -> t.Iterator[Refusal]:
+def reachable_clients(run: Run) -> t.Iterator[Refusal]:
     """Guards a stage of a CA rotation. The step before it has updated every client that it could reach."""
-    missed = unreachable_clients(context)
-    if missed and context["ca"]["stage"] != TAKING_OVER:
+    missed = unreachable_clients(run)
+    if missed and run.ca["stage"] != TAKING_OVER:
         yield from _lock_out(
-            context,
+            run,
             f"the next stage of the CA rotation would lock out {', '.join(missed)}, which cannot be reached",
             "The current stage is safe to stay in. Run the playbook again when the host is back, or remove it from "
             "etcd_cluster_clients.",
         )
-    found = with_old_ca(inspected(context))
-    if found and context["ca"]["stage"] == TRUSTED:
+    found = with_old_ca(inspected(run))
+    if found and run.ca["stage"] == TRUSTED:
         yield from _lock_out(
-            context,
+            run,
             f"{describe(found)} has not been restarted since it got the new CA",
             f"{how_to_restart(found)} Then run the playbook again.",
         )
 
 
-def updated_clients(context: Context) -> t.Iterator[str]:
+def updated_clients(run: Run) -> t.Iterator[str]:
     """A host that was lost during its update may have a client that is down."""
-    for target, result in zip(client_updates(context), context["client_results"].get("results", ())):
+    for target, result in zip(client_updates(run), run.client_results["results"] if run.client_results else ()):
         if result.get("unreachable"):
             yield f"{target['host']} became unreachable while {target['name']} was updated. Run the playbook again."
         elif _has_failed(result):
             yield f"Cannot update the client {target['label']}: {result['msg']}"
 
 
-def client_notes(context: Context) -> str:
+def client_notes(run: Run) -> str:
     """What an update of the clients has left undone."""
-    notes = [
-        f"{label} is unreachable. Run quorum.etcd.deploy when it is back." for label in unreachable_clients(context)
-    ]
-    notes += _outdated_processes(context)
-    if not context.desired["private_ca"]:
+    notes = [f"{label} is unreachable. Run quorum.etcd.deploy when it is back." for label in unreachable_clients(run)]
+    notes += _outdated_processes(run)
+    if not run.desired["private_ca"]:
         notes += [
             f"Install a new certificate for {target['label']} as client.crt and client.key in {target['dest']}: "
             f"{state['due']}."
-            for target, state in inspected(context)
+            for target, state in inspected(run)
             if state.get("due")
         ]
     return "\n".join(notes)
 
 
-def _outdated_processes(context: Context) -> list[str]:
+def _outdated_processes(run: Run) -> list[str]:
     """One line for each client. A restart helps only once its files are current."""
-    pending = {target["label"] for target, state in inspected(context) if state.get("changed_paths")}
+    pending = {target["label"] for target, state in inspected(run) if state.get("changed_paths")}
     clients: dict[str, Found] = {}
-    for one in (one for one in outdated(context, inspected(context)) if one[0]["label"] not in pending):
+    for one in (one for one in outdated(run, inspected(run)) if one[0]["label"] not in pending):
         clients.setdefault(one[0]["name"], []).append(one)
     return [f"The client {describe(one)} does not use its files. {how_to_restart(one)}" for one in clients.values()]
 
 
-def client_findings(context: Context) -> list[str]:
-    problems = ((target, problem) for target, state in inspected(context) for problem in _problems(state))
-    return [f"The client {target['label']} {problem}" for target, problem in problems] + _outdated_processes(context)
+def client_findings(run: Run) -> list[str]:
+    problems = ((target, problem) for target, state in inspected(run) for problem in _problems(state))
+    return [f"The client {target['label']} {problem}" for target, problem in problems] + _outdated_processes(run)
 
 
 def _problems(state: Data) -> t.Iterator[str]:

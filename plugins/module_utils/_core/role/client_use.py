@@ -10,8 +10,8 @@ from __future__ import annotations
 import typing as t
 
 from ..config.client_config import GENERIC, KUBE_APISERVER, PATRONI
-from .context import Context, Data
 from .endpoints import served_now
+from .state import Data, Run
 
 # Each target with its result of the last inspection.
 States = t.Sequence[t.Tuple[Data, Data]]
@@ -33,7 +33,7 @@ def _select(states: States, is_affected: t.Callable[[Data, Data], bool]) -> Foun
     return found
 
 
-def _usable(context: Context, process: Data) -> set[str]:
+def _usable(run: Run, process: Data) -> set[str]:
     """A connection shows that a generic client has learned an address, and the scheme if the member serves only one.
 
     Patroni also connects to the members that etcd lists, but after a failure it has only its original hosts.
@@ -41,14 +41,14 @@ def _usable(context: Context, process: Data) -> set[str]:
     urls = set(process["endpoints"])
     schemes = {url.partition("://")[0] for url in urls}
     for address in process["connected"] if process["type"] == GENERIC else ():
-        served = served_now(context, [f"{scheme}://{address}" for scheme in schemes or ("http", "https")])
+        served = served_now(run, [f"{scheme}://{address}" for scheme in schemes or ("http", "https")])
         urls |= served if len(served) == 1 else {f"{scheme}://{address}" for scheme in schemes}
     return urls
 
 
-def without_endpoint(context: Context, states: States, urls: t.AbstractSet[str]) -> Found:
+def without_endpoint(run: Run, states: States, urls: t.AbstractSet[str]) -> Found:
     """The processes that are not known to have one of these URLs."""
-    return _select(states, lambda _state, process: not _usable(context, process) & urls)
+    return _select(states, lambda _state, process: not _usable(run, process) & urls)
 
 
 def with_old_ca(states: States) -> Found:
@@ -56,7 +56,7 @@ def with_old_ca(states: States) -> Found:
     return _select(states, lambda _state, process: process["has_old_ca"] and process["type"] != PATRONI)
 
 
-def outdated(context: Context, states: States) -> Found:
+def outdated(run: Run, states: States) -> Found:
     """The processes that lack their installed files. One that may have read them again needs only one endpoint."""
 
     def is_outdated(state: Data, process: Data) -> bool:
@@ -65,7 +65,7 @@ def outdated(context: Context, states: States) -> Found:
             return True
         if process["has_own_endpoints"] and process["endpoints"]:
             return set(process["endpoints"]) != installed
-        return not _usable(context, process) & installed
+        return not _usable(run, process) & installed
 
     return _select([one for one in states if one[1].get("endpoints")], is_outdated)
 

@@ -14,147 +14,145 @@ from ..refusals import terms
 from ..refusals.refusal import Refusal
 from .certificates import keys_to_encrypt
 from .client_checks import unattended_clients
-from .context import Context, find_named
 from .duplicates import duplicated_member
 from .group import query_host
 from .host_checks import client_certificate, host_preflight
 from .rebuild import check_same_host, mixed_group_steps, rebuilds_foreign
+from .state import Data, Run, find_named
 
 _DEPLOY_PLAINTEXT = "Run quorum.etcd.deploy with -e etcd_cluster_tls=false -e etcd_cluster_allow_plaintext=true first."
 
 
-def tls_options(context: Context) -> t.Iterator[str]:
-    rotates = context.entry_point == "rotate_certificates"
-    if not context.options["tls"]:
+def tls_options(run: Run) -> t.Iterator[str]:
+    rotates = run.entry_point == "rotate_certificates"
+    if not run.options["tls"]:
         yield (
             "etcd_cluster_tls is false, so there are no certificates to renew."
             if rotates
             else "etcd_cluster_tls is false. Set it to true in the inventory, and run the playbook again."
         )
-    elif rotates and context.desired["host_certificates"]:
+    elif rotates and run.desired["host_certificates"]:
         yield (
             "etcd_cluster_certificates is host, so the role writes no certificates. Renew them with the tool that "
             "maintains them. If a CA bundle has changed, run quorum.etcd.deploy."
         )
-    elif rotates and context.desired["given_certificates"] and context.options["rotate_ca"]:
+    elif rotates and run.desired["given_certificates"] and run.options["rotate_ca"]:
         yield (
             "The role can replace only private CAs, and etcd_cluster_certificates is given. Replace the CAs in three "
             "runs, as described in docs/guides/tls.md."
         )
 
 
-def monitoring_targets(context: Context) -> t.Iterator[str]:
-    if not context.options["monitoring_dir"]:
+def monitoring_targets(run: Run) -> t.Iterator[str]:
+    if not run.options["monitoring_dir"]:
         yield (
             "Set etcd_cluster_monitoring_dir to a directory on the controller. It has no default, because the "
             "inventory is not a single file or directory."
         )
-    missing = [host for host in context.group if host not in context.variables["ansible_play_hosts_all"]]
+    missing = [host for host in run.group if host not in run.play_hosts]
     if missing:
         yield (
-            f"This run excludes {', '.join(missing)} of the group {context.options['group']}, which Prometheus would "
+            f"This run excludes {', '.join(missing)} of the group {run.options['group']}, which Prometheus would "
             "no longer scrape. Run the playbook without --limit."
         )
 
 
-def reachable_hosts(context: Context) -> t.Iterator[str | Refusal]:
-    duplicated = duplicated_member(context)
-    if duplicated and context.entry_point not in ("status", "check"):
+def reachable_hosts(run: Run) -> t.Iterator[str | Refusal]:
+    duplicated = duplicated_member(run)
+    if duplicated and run.entry_point not in ("status", "check"):
         yield duplicated
-    if not context.hosts:
-        yield f"No host in the group {context.options['group']} is reachable. Check the network and Ansible's login."
+    if not run.hosts:
+        yield f"No host in the group {run.options['group']} is reachable. Check the network and Ansible's login."
     else:
-        yield from client_certificate(query_host(context), context.results("options")[query_host(context)])
+        yield from client_certificate(query_host(run), run.options_of[query_host(run)])
 
 
-def preflight(context: Context) -> list[str | Refusal]:
+def preflight(run: Run, settings_problems: t.Callable[[], list[str]]) -> list[str | Refusal]:
     """The first host reports the problems of the cluster. Those of the hosts may only be their consequences."""
-    duplicated = duplicated_member(context)
-    problems: list[str | Refusal] = [duplicated] if duplicated else list(cluster_preflight(context))
+    duplicated = duplicated_member(run)
+    problems: list[str | Refusal] = [duplicated] if duplicated else list(cluster_preflight(run))
     if problems:
-        return problems if context.host == next(iter(context.reachable)) else []
-    return list(host_preflight(context))
+        return problems if run.host == next(iter(run.reachable)) else []
+    return list(host_preflight(run, settings_problems))
 
 
-def cluster_preflight(context: Context) -> t.Iterator[str | Refusal]:
-    desired, ca, certificates = context.desired, context["ca"], context["certificate_plan"]
-    foreign = [host for host in context.reachable if context.results("options")[host]["desired"]["is_foreign"]]
-    others = [host for host in context.reachable if host not in foreign]
+def cluster_preflight(run: Run) -> t.Iterator[str | Refusal]:
+    desired, ca, certificates = run.desired, run.ca, run.certificate_plan
+    foreign = [host for host in run.reachable if run.options_of[host]["desired"]["is_foreign"]]
+    others = [host for host in run.reachable if host not in foreign]
     if foreign and others:
         yield (
             f"Another tool manages etcd on {', '.join(foreign)}, but not on {', '.join(others)}. Finish an interrupted "
             "quorum.etcd.adopt, install etcd on new hosts with that tool, or remove them from the group."
         )
-        yield from mixed_group_steps(context, others)
+        yield from mixed_group_steps(run, others)
         return
-    yield from check_same_host(context)
+    yield from check_same_host(run)
     if desired["manages_certificates"] and desired["private_ca"]:
         # A run that signs nothing does not need the keys.
-        if not ca["exists"] or keys_to_encrypt(context) or certificates["renews"] or desired["renew"] != "due":
+        if not ca["exists"] or keys_to_encrypt(run) or certificates["renews"] or desired["renew"] != "due":
             yield from ca["problems"]
-    elif not desired["manages_certificates"] and certificates.get("ca_problem"):
+    elif not desired["manages_certificates"] and certificates["ca_problem"]:
         yield certificates["ca_problem"]
-    unknown = [name for name in context.options["members"] if name not in context.host_of]
-    if unknown and context.entry_point in ("restart", "reboot"):
+    unknown = [name for name in run.options["members"] if name not in run.host_of]
+    if unknown and run.entry_point in ("restart", "reboot"):
         yield (
             f"etcd_cluster_members names {', '.join(unknown)}, but the members of the group "
-            f"{context.options['group']} are {', '.join(sorted(context.host_of))}. Correct the names."
+            f"{run.options['group']} are {', '.join(sorted(run.host_of))}. Correct the names."
         )
 
 
-def started_members(context: Context) -> t.Iterator[str]:
-    for name in context.host_of:
-        if not find_named(context["before_migration"]["members"], name).get("client_urls"):
+def started_members(run: Run, members: t.Sequence[Data]) -> t.Iterator[str]:
+    for name in run.host_of:
+        if not find_named(members, name).get("client_urls"):
             yield f"{name} is not a started member. {_DEPLOY_PLAINTEXT}"
 
 
-def plan_scope(context: Context) -> t.Iterator[str | Refusal]:
+def plan_scope(run: Run) -> t.Iterator[str | Refusal]:
     """The plan must contain only what the entry point is meant to do."""
-    plan, entry_point = context.plan, context.entry_point
+    plan, entry_point = run.plan, run.entry_point
     actions = {move["action"] for move in plan["plan"]}
-    if plan["bootstrap"] and codes.UNCLAIMED_DATA not in context.options["accept"]:
-        yield from _unclaimed_data(context)
-    yield from unattended_clients(context)
-    if context["second_pass"] and not plan["complete"]:
+    if plan["bootstrap"] and codes.UNCLAIMED_DATA not in run.options["accept"]:
+        yield from _unclaimed_data(run)
+    yield from unattended_clients(run)
+    if run.second_pass and not plan["complete"]:
         yield (
             "The members were started but do not respond. Check their logs (journalctl --unit "
-            f"{context.options['service']}), and run the playbook again."
+            f"{run.options['service']}), and run the playbook again."
         )
     elif entry_point == "replace":
-        yield from _replacement(context)
+        yield from _replacement(run)
     elif entry_point == "reboot":
-        yield from _reboot(context, actions)
+        yield from _reboot(run, actions)
     elif entry_point == "migrate_tls" and actions - {"restart", "update_peer_urls"}:
         yield f"The cluster differs from the inventory in more than TLS. {_DEPLOY_PLAINTEXT}"
-    elif entry_point == "adopt" or (entry_point == "restart" and context.desired["is_foreign"]):
-        yield from _only_existing_members(context)
+    elif entry_point == "adopt" or (entry_point == "restart" and run.desired["is_foreign"]):
+        yield from _only_existing_members(run)
     elif entry_point in ("restart", "rotate_certificates") and actions - {"restart"}:
         yield (
             "The cluster differs from the inventory. Run quorum.etcd.deploy, which also restarts members whose "
             "settings have changed."
         )
-    elif context.desired["renew"] == "ca" and plan["unlisted"]:
+    elif run.desired["renew"] == "ca" and plan["unlisted"]:
         names = ", ".join(member["name"] or member["id"] for member in plan["unlisted"])
         yield f"{names} has no host in the group and would not get the new CAs. Add its host, or remove the member."
 
 
-def _reboot(context: Context, actions: set[str]) -> t.Iterator[str]:
+def _reboot(run: Run, actions: set[str]) -> t.Iterator[str]:
     if actions - {"restart"}:
         yield (
-            f"Every host of the group {context.options['group']} must have a running voting member. Check them with "
+            f"Every host of the group {run.options['group']} must have a running voting member. Check them with "
             "quorum.etcd.status, and start or repair the members first."
         )
     names: dict[str, str] = {}
-    for name, host in context.host_of.items():
-        other = names.setdefault(context.results("options")[host]["address"], name)
+    for name, host in run.host_of.items():
+        other = names.setdefault(run.options_of[host]["address"], name)
         if other != name:
             yield f"{other} and {name} have the same address, so a reboot would stop both. Use quorum.etcd.restart."
 
 
-def _unclaimed_data(context: Context) -> t.Iterator[Refusal]:
-    found = [
-        f"{path} on {host}" for host, options in context.results("options").items() for path in options["other_data"]
-    ]
+def _unclaimed_data(run: Run) -> t.Iterator[Refusal]:
+    found = [f"{path} on {host}" for host, options in run.options_of.items() for path in options["other_data"]]
     if found:
         yield Refusal(
             codes.UNCLAIMED_DATA,
@@ -164,13 +162,11 @@ def _unclaimed_data(context: Context) -> t.Iterator[Refusal]:
         )
 
 
-def _only_existing_members(context: Context) -> t.Iterator[str]:
+def _only_existing_members(run: Run) -> t.Iterator[str]:
     """Members with data may be restarted, or started if they are stopped."""
-    plan = context.plan
+    plan = run.plan
     # etcd ignores a changed peer URL in its configuration, which only a single member survives.
-    updates = context.entry_point == "adopt" and (
-        len(plan["members"]) == 1 or "peer_urls" in context.options["explicit"]
-    )
+    updates = run.entry_point == "adopt" and (len(plan["members"]) == 1 or "peer_urls" in run.options["explicit"])
     other = [
         move for move in plan["sequence"] if move["action"] not in ("restart", "update_peer_urls" if updates else "")
     ]
@@ -186,15 +182,15 @@ def _mismatch(names: t.Iterable[str]) -> str:
     )
 
 
-def _replacement(context: Context) -> t.Iterator[str | Refusal]:
-    plan, name = context.plan, context.options["member"]
+def _replacement(run: Run) -> t.Iterator[str | Refusal]:
+    plan, name = run.plan, run.options["member"]
     # A member with a host joins again: its data is lost, which the user has accepted, or it is a misplaced learner.
     removed = [move["member"] for move in plan["plan"] if move["action"] == "remove"]
-    others = [member["name"] or member["id"] for member in removed if member["name"] not in (name, *context.host_of)]
+    others = [member["name"] or member["id"] for member in removed if member["name"] not in (name, *run.host_of)]
     moved = [move["member"]["name"] for move in plan["plan"] if move["action"] == "update_peer_urls"]
-    if rebuilds_foreign(context) and moved:
+    if rebuilds_foreign(run) and moved:
         yield _mismatch(moved)
-    if rebuilds_foreign(context) and plan["bootstrap"]:
+    if rebuilds_foreign(run) and plan["bootstrap"]:
         yield Refusal(
             codes.DATA_LOST,
             f"no member has data from which {name} could be rebuilt",
@@ -209,16 +205,16 @@ def _replacement(context: Context) -> t.Iterator[str | Refusal]:
     joins = plan["bootstrap"] or any(move["action"] in ("start", "promote") for move in plan["sequence"])
     if plan["complete"] and not joins:
         yield (
-            f"The group {context.options['group']} has no new host to replace {name}. Add one to the group. If an "
+            f"The group {run.options['group']} has no new host to replace {name}. Add one to the group. If an "
             "earlier run has already added the new member, run quorum.etcd.remove."
         )
 
 
-def removed_member(context: Context) -> t.Iterator[str]:
+def removed_member(run: Run, members: t.Sequence[Data]) -> t.Iterator[str]:
     """The host's member may be unnamed because it never started, or may run under another name."""
-    name = context.options["member"]
-    host = find_named(context.hosts, name)
-    for member in context["removal"]["members"] if host else ():
+    name = run.options["member"]
+    host = find_named(run.hosts, name)
+    for member in members if host else ():
         if member["id"] == host["data_dir"]["member_id"] or member["peer_urls"] == host["peer_urls"]:
             yield (
                 f"The cluster has no member {name}, but the host of that name belongs to the member "
@@ -227,11 +223,10 @@ def removed_member(context: Context) -> t.Iterator[str]:
             )
 
 
-def healthy_voters(context: Context) -> t.Iterator[str]:
+def healthy_voters(run: Run, status: Data) -> t.Iterator[str]:
     """Every host must have a healthy voting member. Members without a host may remain."""
-    status = context["status"]
     unfinished = {move["action"] for move in status["plan"]} - {"remove", "move_leader"}
-    unhealthy = any(not member["healthy"] for member in status["members"] if member["name"] in context.host_of)
+    unhealthy = any(not member["healthy"] for member in status["members"] if member["name"] in run.host_of)
     if unfinished or unhealthy or not status["has_quorum"]:
         concerns = " ".join(concern["message"] for concern in status["concerns"])
         yield f"The plan was applied, but the cluster does not match it: {concerns}"

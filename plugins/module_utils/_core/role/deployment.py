@@ -3,82 +3,78 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""The steps of `deploy`, which plans first and takes the lease only if it has work.
-
-Discovery has read the last holder of each host's lease. If that is still the last holder when this run takes the lease,
-no other run has changed anything in between, and the first plan is valid.
-"""
+"""What follows from a plan: the conditions of the tasks after it."""
 
 from __future__ import annotations
 
-from .clients import client_accounts, client_phase, has_clients
-from .context import Context, Data
+import typing as t
+
+from .clients import client_accounts, has_clients
 from .files import files_are_current
-from .pending import backup_schedule, pending, phases, preparation
+from .group import lacks_binaries
+from .pending import (
+    backup_schedule,
+    certificates_are_due,
+    has_quorum,
+    has_unfinished_change,
+    installation,
+    needs_enabling,
+    needs_staging,
+)
+from .state import Run
 
 
-def is_undisturbed(context: Context) -> bool:
-    """Whether no other run is in progress, and none has left a change unfinished."""
-    options = context.results("options")
-    return not any(
-        options[host]["last_run"]["held"] or observed["files"][options[host]["desired"]["change_record"]]
-        for host, observed in context.reachable.items()
-    )
-
-
-def host_work(context: Context) -> Data:
-    """What this host needs before the plan, and whether it differs from the inventory apart from the plan."""
-    is_behind = phases(context)["install"] or pending(context)["enable_unit"] or backup_schedule(context)
-    return {
-        "prepare": any(preparation(context).values()) or context.options["manage_firewall"],
-        "change": bool(is_behind)
-        or context.observed["service"]["dependents_recorded"]
-        or not files_are_current(context),
+def host_differences(run: Run) -> list[str]:
+    """How this host differs from the inventory, apart from its member."""
+    found = {
+        **{name.replace("_", " "): is_due for name, is_due in installation(run)._asdict().items()},
+        "enable the unit": needs_enabling(run),
+        "backup schedule": backup_schedule(run),
+        "interrupted change": has_unfinished_change(run),
+        "stopped dependents": run.observed["service"]["dependents_recorded"],
     }
+    return [name for name, is_due in found.items() if is_due] or ([] if files_are_current(run) else ["files"])
 
 
-def can_plan_first(context: Context) -> bool:
-    """A host whose check was skipped has no value."""
-    certificates = context["certificate_plan"]
-    is_prepared = all("value" in one and not one["value"]["prepare"] for one in context.results("checked").values())
-    return is_prepared and not (certificates.get("unusable") or certificates.get("cut_off"))
+def can_plan_first(run: Run) -> bool:
+    """Whether `deploy` can plan before it takes the lease."""
+    return not (run.checked["preparations"] or run.certificate_plan["unusable"] or run.certificate_plan["cut_off"])
 
 
-def deployment_steps(context: Context) -> list[str]:
-    """The task files to run after the first plan."""
-    has_work = "plan" not in context.plan or context.plan["changed"] or has_clients(context)
-    if has_work or any(one["value"]["change"] for one in context.results("checked").values()):
-        return ["deploy/change"]
-    steps = {"tls/verify": _verifies_tls(context), "deploy/authentication": context["root_password"]}
-    return [step for step, is_needed in steps.items() if is_needed]
+def is_first_plan_current(run: Run, previous_runs: t.Mapping[str, str]) -> bool:
+    """Discovery has read the last holder of each lease. If this run has followed it, nothing changed in between."""
+    last_runs = {host: options["last_run"]["run_id"] for host, options in run.options_of.items()}
+    return run.maybe_plan is not None and (run.check_mode or previous_runs == last_runs)
 
 
-def plan_is_current(context: Context) -> bool:
-    options = context.results("options")
-    return "plan" in context.plan and (
-        context.check_mode
-        or all(
-            lease.get("previous_run") == options[host]["last_run"]["run_id"]
-            for host, lease in context.results("lease").items()
-        )
-    )
+def authenticates(run: Run) -> bool:
+    return bool(run.desired["manages_authentication"] and run.root_password)
 
 
-def _verifies_tls(context: Context) -> bool:
-    return bool(context.options["tls"]) and not context.check_mode
+def checks_host_certificates(run: Run) -> bool:
+    """Something else maintains these files, so they may have changed since the member started."""
+    return bool(run.plan["plan"]) and any(one.desired["host_certificates"] for one in run.everywhere)
 
 
-def final_steps(context: Context) -> list[str]:
-    """The task files that verify a deployment and complete it, in order."""
-    if context.check_mode:
-        return []
-    authenticates = context["root_password"] and context.desired["manages_authentication"]
-    steps = (
-        ("deploy/verify_members", context.plan.get("plan")),
-        ("tls/verify", _verifies_tls(context)),
-        ("clients/accounts", client_accounts(context)),
-        ("clients/update", client_phase(context) == "before"),
-        ("deploy/enable_authentication", authenticates),
-        ("clients/update", client_phase(context) == "after"),
-    )
-    return [step for step, is_needed in steps if is_needed]
+def conditions(run: Run) -> dict[str, bool]:
+    """They are the same on all hosts, and are registered with the plan."""
+    plan, work = run.plan, [installation(one) for one in run.everywhere]
+    plans_clients = has_clients(run) and (run.entry_point in ("main", "plan", "replace") or run.whole_rotation)
+    has_schedule = any(one.options.get("backup_schedule") or one.observed["backups"] for one in run.everywhere)
+    has_features = authenticates(run) or has_clients(run) or client_accounts(run)
+    return {
+        "has_work": bool(plan["changed"] or any(one.checked["differences"] for one in run.everywhere)),
+        "has_quorum": has_quorum(plan),
+        "has_moves": bool(plan["plan"]) and not run.check_mode,
+        "has_due_certificates": certificates_are_due(run),
+        "plans_clients": plans_clients,
+        "needs_review": plans_clients or checks_host_certificates(run),
+        "needs_installation": any(map(any, work)),
+        "needs_certificates": any(one.protect_ca or one.create_ca or one.issue_certificates for one in work),
+        # Whether a new member can join, or read a snapshot, depends on the version that is installed.
+        "needs_version": lacks_binaries(run)
+        and not run.check_mode
+        and bool(plan["cluster_id"] or run.entry_point == "recover"),
+        "needs_staging": any(map(needs_staging, run.everywhere)),
+        "needs_completion": bool(has_schedule or (has_features and not run.check_mode)),
+    }

@@ -14,11 +14,11 @@ from collections import defaultdict
 from ..discovery.instance import SYSTEMD
 from ..discovery.launch import normal_path
 from ..discovery.origins import DATA_DIRS
-from .context import Data, unique
 from .foreign import foreign_state
 from .host_certificates import HOST, host_tls_state
 from .installation import installation_state
 from .selection import ADOPT, operates
+from .state import Data, unique
 
 _HOURLY_COMPACTION = {"auto-compaction-mode": "periodic", "auto-compaction-retention": "1h"}
 PRESETS: dict[str, Data] = {

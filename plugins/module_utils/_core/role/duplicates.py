@@ -11,16 +11,16 @@ from ..health.concerns import split_concern
 from ..refusals.advice import PLAYBOOK
 from ..refusals.duplicates import check_hosts_distinct
 from ..refusals.refusal import Refusal
-from .context import Context, Data
+from .state import Data, Run
 
 
-def duplicated_member(context: Context) -> Refusal | None:
-    return check_hosts_distinct((host, result["host"]) for host, result in context.reachable.items())
+def duplicated_member(run: Run) -> Refusal | None:
+    return check_hosts_distinct((host, result["host"]) for host, result in run.reachable.items())
 
 
-def cluster_status(context: Context) -> Data:
+def cluster_status(run: Run) -> Data:
     """The result of etcd_cluster_info, corrected by what the hosts show."""
-    status, duplicated = dict(context["status"]), duplicated_member(context)
+    status, duplicated = dict(run.status), duplicated_member(run)
     if duplicated is None or "concerns" not in status:
         return status
     found = split_concern(duplicated, PLAYBOOK)

@@ -10,15 +10,15 @@ from __future__ import annotations
 import re
 import typing as t
 
-from .context import Context, Data
+from .state import Data, Run
 
 _LOOPBACK = re.compile(r"(?i)https?://(127[.]|localhost[:/]|\[::1\])")
 
 
-def _inventory_urls(context: Context) -> dict[str, list[str]]:
+def _inventory_urls(run: Run) -> dict[str, list[str]]:
     """By member name. During a TLS migration, these are the https URLs that the members do not advertise yet."""
-    options = context.results("final_options" if context.entry_point == "migrate_tls" else "options")
-    return {name: list(options[host]["client_urls"]) for name, host in context.host_of.items()}
+    options = run.before_migration["final_options"] if run.entry_point == "migrate_tls" else run.options_of
+    return {name: list(options[host]["client_urls"]) for name, host in run.host_of.items()}
 
 
 def _voters(members: t.Iterable[Data]) -> dict[str, list[str]]:
@@ -26,69 +26,69 @@ def _voters(members: t.Iterable[Data]) -> dict[str, list[str]]:
     return {member["id"]: list(member["client_urls"]) for member in members if not member["is_learner"]}
 
 
-def _endpoints(context: Context, members: t.Iterable[t.Sequence[str]]) -> list[str]:
+def _endpoints(run: Run, members: t.Iterable[t.Sequence[str]]) -> list[str]:
     """Sorted, so that the same members always give the same files."""
-    preferred = {url.partition("://")[2]: url for urls in _inventory_urls(context).values() for url in reversed(urls)}
+    preferred = {url.partition("://")[2]: url for urls in _inventory_urls(run).values() for url in reversed(urls)}
     urls = {preferred.get(url.partition("://")[2], url) for urls in members for url in urls}
     return sorted({url for url in urls if not _LOOPBACK.match(url)} or urls)
 
 
-def endpoints_after(context: Context, moves: t.Iterable[Data]) -> list[str]:
+def endpoints_after(run: Run, moves: t.Iterable[Data]) -> list[str]:
     """The endpoints after these moves of the plan."""
-    members = _voters(context.plan["members"])
+    members = _voters(run.plan["members"])
     for move in moves:
         member = move["member"]
         if move["action"] == "remove":
             members.pop(member["id"], None)
         elif move["action"] == "promote":
-            members[member["name"]] = _inventory_urls(context)[member["name"]]
-    return _endpoints(context, members.values())
+            members[member["name"]] = _inventory_urls(run)[member["name"]]
+    return _endpoints(run, members.values())
 
 
-def voter_endpoints(context: Context, members: t.Iterable[Data]) -> list[str]:
-    return _endpoints(context, _voters(members).values())
+def voter_endpoints(run: Run, members: t.Iterable[Data]) -> list[str]:
+    return _endpoints(run, _voters(members).values())
 
 
-def client_endpoints(context: Context) -> list[str]:
+def client_endpoints(run: Run) -> list[str]:
     """Empty if the members are unknown."""
-    if context.entry_point in ("check", "remove"):
-        members = context["status" if context.entry_point == "check" else "removal"].get("members", ())
-        return voter_endpoints(context, members)
-    if "endpoints" in context["move"]:
-        return list(context["move"]["endpoints"])
-    return transition(context).lasting if context["handover"] else _final_endpoints(context)
+    if run.entry_point in ("check", "remove"):
+        members = (run.status if run.entry_point == "check" else run.removal).get("members", ())
+        return voter_endpoints(run, members)
+    if run.maybe_move:
+        return list(run.move["endpoints"])
+    return transition(run).lasting if run.handover else _final_endpoints(run)
 
 
-def _final_endpoints(context: Context) -> list[str]:
-    unlisted = _voters(context.plan["unlisted"]).values()
-    return _endpoints(context, [*_inventory_urls(context).values(), *unlisted])
+def _final_endpoints(run: Run) -> list[str]:
+    unlisted = _voters(run.plan["unlisted"]).values()
+    return _endpoints(run, [*_inventory_urls(run).values(), *unlisted])
 
 
-def _served(context: Context, urls: t.Iterable[str], is_deployed: bool) -> set[str]:
+def _served(run: Run, urls: t.Iterable[str], is_deployed: bool) -> set[str]:
     """These addresses with each scheme that their member accepts. During a TLS migration, it advertises only one."""
-    options, schemes = context.results("options"), {}
-    for host, observed in context.reachable.items():
+    options, schemes = run.options_of, {}
+    for host, observed in run.reachable.items():
         running = None if is_deployed else observed["host"]["changes"].get("listen-client-urls", [None])[0]
         listeners = running.split(",") if running else options[host]["listen_client_urls"]
         for url in options[host]["client_urls"]:
             port = ":" + url.rpartition(":")[2]
             schemes[url.partition("://")[2]] = [one.partition("://")[0] for one in listeners if one.endswith(port)]
     # These two do not inspect the members' settings.
-    members = context["status"].get("members", ()) if context.entry_point in ("check", "remove") else ()
+    members = run.status.get("members", ()) if run.entry_point in ("check", "remove") else ()
     for scheme, _separator, address in (url.partition("://") for member in members for url in member["client_urls"]):
         schemes.setdefault(address, []).append(scheme)
     parts = [url.partition("://") for url in urls]
     return {f"{scheme}://{address}" for own, _separator, address in parts for scheme in schemes.get(address) or [own]}
 
 
-def served_now(context: Context, urls: t.Iterable[str]) -> set[str]:
+def served_now(run: Run, urls: t.Iterable[str]) -> set[str]:
     """The URLs that worked at these addresses when the hosts were inspected."""
-    return _served(context, urls, is_deployed=False)
+    return _served(run, urls, is_deployed=False)
 
 
-def remaining_urls(context: Context) -> set[str]:
+def remaining_urls(run: Run) -> set[str]:
     """The URLs that work once the run has made its changes."""
-    return _served(context, client_endpoints(context), is_deployed=True)
+    return _served(run, client_endpoints(run), is_deployed=True)
 
 
 class Transition(t.NamedTuple):
@@ -109,10 +109,10 @@ class Transition(t.NamedTuple):
         return bool(self.closing) and not (self.lasting and all(url.split(":")[0] in schemes for url in self.closing))
 
 
-def transition(context: Context) -> Transition:
+def transition(run: Run) -> Transition:
     """The URLs of a member that is down work no longer, so its repair closes nothing."""
-    if not context.plan.get("plan") or context.entry_point in ("check", "remove"):
+    if run.entry_point in ("check", "remove") or not run.plan["plan"]:
         return Transition(set(), set(), [])
-    serving = [one for one in context.plan["members"] if one["healthy"] or one["name"] in context.plan["connected"]]
-    before, final = served_now(context, voter_endpoints(context, serving)), _final_endpoints(context)
-    return Transition(before, _served(context, final, is_deployed=True), [url for url in final if url in before])
+    serving = [one for one in run.plan["members"] if one["healthy"] or one["name"] in run.plan["connected"]]
+    before, final = served_now(run, voter_endpoints(run, serving)), _final_endpoints(run)
+    return Transition(before, _served(run, final, is_deployed=True), [url for url in final if url in before])

@@ -9,77 +9,74 @@ from __future__ import annotations
 
 import hashlib
 import re
+import typing as t
 
 from ..config.architecture import architecture_environment
 from .certificates import CA_BY_KIND, TRUST_MARK, planned_certificates
-from .context import PREFIX, Context, Data
 from .desired import LEAF_FILES
-from .group import local_connection
-from .pending import changed_parts, needs_download, stages_certificates
+from .group import connection
+from .pending import changed_parts, stages_certificates
+from .state import PREFIX, Data, Run
 
 
-def _trust_mark(context: Context) -> Data:
+def _trust_mark(run: Run) -> Data:
     """The environment variable that records which CA bundles a process was started with."""
-    return {TRUST_MARK: context["ca"].get("trust_mark", "")} if context.desired["manages_tls"] else {}
+    return {TRUST_MARK: run.ca["trust_mark"]} if run.desired["manages_tls"] else {}
 
 
-def process_marks(context: Context) -> Data:
+def process_marks(run: Run) -> Data:
     """The environment variables of a process that was started with the desired unit and CA bundles."""
-    if context.desired["is_foreign"]:
+    if run.desired["is_foreign"]:
         return {}
-    unit_mark = context.options["evaluated"].get(f"{PREFIX}unit_mark", "")
-    return {"QUORUM_ETCD_UNIT": unit_mark, **_trust_mark(context)}
+    unit_mark = run.options["evaluated"].get(f"{PREFIX}unit_mark", "")
+    return {"QUORUM_ETCD_UNIT": unit_mark, **_trust_mark(run)}
 
 
-def extra_environment(context: Context) -> Data:
+def extra_environment(run: Run) -> Data:
     """The variables in the settings file that are not flags."""
-    release = context.desired["version"] or context.observed["version"] or ""
-    return {**_next_trust_mark(context), **architecture_environment(context.options["system"]["architecture"], release)}
+    release = run.desired["version"] or run.observed["version"] or ""
+    return {**_next_trust_mark(run), **architecture_environment(run.options["system"]["architecture"], release)}
 
 
-def _next_trust_mark(context: Context) -> Data:
+def _next_trust_mark(run: Run) -> Data:
     """A run that installs no CA bundles keeps the mark of the running process."""
-    if context.options["tls"] and not context.desired["manages_certificates"] and context.observed["host"]["running"]:
-        return {name: value for name, value in context.observed["service"]["marks"].items() if name == TRUST_MARK}
-    return (
-        {TRUST_MARK: context.observed["trust"]["mark"]}
-        if context.desired["host_certificates"]
-        else _trust_mark(context)
-    )
+    if run.options["tls"] and not run.desired["manages_certificates"] and run.observed["host"]["running"]:
+        return {name: value for name, value in run.observed["service"]["marks"].items() if name == TRUST_MARK}
+    return {TRUST_MARK: run.observed["trust"]["mark"]} if run.desired["host_certificates"] else _trust_mark(run)
 
 
-def inspected_files(context: Context) -> list[str]:
+def inspected_files(run: Run) -> list[str]:
     """The files whose checksum or existence the role needs."""
-    desired = context.desired
+    desired = run.desired
     names = ("settings_file", "change_record", "backup_config_file", "needrestart_config", "unit_file")
-    paths = (*(desired[name] for name in names), _needrestart_file(context))
+    paths = (*(desired[name] for name in names), _needrestart_file(run))
     return [*desired["bundle_files"], *desired["leaf_files"], *paths]
 
 
-def inspected_directories(context: Context) -> list[str]:
-    managed = [directory["path"] for directory in context.desired["directories"]]
-    return [*managed, context.desired["staging_dir"], _obsolete_directory(context)]
+def inspected_directories(run: Run) -> list[str]:
+    managed = [directory["path"] for directory in run.desired["directories"]]
+    return [*managed, run.desired["staging_dir"], _obsolete_directory(run)]
 
 
-def _needrestart_file(context: Context) -> str:
-    return f"/etc/needrestart/conf.d/quorum-etcd-{context.options['service']}.conf"
+def _needrestart_file(run: Run) -> str:
+    return f"/etc/needrestart/conf.d/quorum-etcd-{run.options['service']}.conf"
 
 
-def _obsolete_directory(context: Context) -> str:
-    return f"{context.desired['pki']}/new"
+def _obsolete_directory(run: Run) -> str:
+    return f"{run.desired['pki']}/new"
 
 
-def files_are_current(context: Context) -> bool:
+def files_are_current(run: Run) -> bool:
     """True only if staging is certain to find no difference. The host makes the exact comparison."""
-    if planned_certificates(context).get("due"):
+    if planned_certificates(run).get("due"):
         return False
-    checksums, access = context.observed["files"], context.observed["access"]
-    files = staged_files(context)
+    checksums, access = run.observed["files"], run.observed["access"]
+    files = staged_files(run)
     return (
         all(checksums[file["path"]] == hashlib.sha256(file["content"].encode()).hexdigest() for file in files)
         and all(access[file["path"]] == _access(file, "0644") for file in files)
-        and all(access[one["path"]] == _access(one, "0755") for one in context.desired["directories"])
-        and not access[_obsolete_directory(context)]
+        and all(access[one["path"]] == _access(one, "0755") for one in run.desired["directories"])
+        and not access[_obsolete_directory(run)]
     )
 
 
@@ -87,42 +84,53 @@ def _access(item: Data, mode: str) -> str:
     return f"{item.get('owner', 'root')}:{item.get('group', 'root')} {item.get('mode', mode)}"
 
 
-def staged_files(context: Context) -> list[Data]:
-    desired, options, parts = context.desired, context.options, changed_parts(context)
-    files = _certificate_files(context) if stages_certificates(context) else []
+def staged_files(run: Run, live_settings: str = "") -> list[Data]:
+    """`live_settings` is the text of the settings file, if only its mark of the trusted CAs is to change."""
+    desired, options, parts = run.desired, run.options, changed_parts(run)
+    files = _certificate_files(run) if stages_certificates(run) else []
     settings = {"path": desired["settings_file"], "group": options["system_group"], "mode": "0640"}
     if "settings" in parts:
-        files.append({**settings, "content": context["settings_text"]})
-    elif context["live_settings_text"]:
+        files.append({**settings, "content": run.settings_text})
+    elif live_settings:
         # After a CA has expired, only the mark changes. Other settings wait for a planned rolling restart.
         mark = f'(?m)(?<=^{TRUST_MARK}=")[0-9a-f]*'
-        files.append({**settings, "content": re.sub(mark, context["ca"]["trust_mark"], context["live_settings_text"])})
+        files.append({**settings, "content": re.sub(mark, run.ca["trust_mark"], live_settings)})
     if "unit" in parts:
-        files.append({"path": desired["unit_file"], "content": context["unit_text"]})
+        files.append({"path": desired["unit_file"], "content": run.unit_text})
         # After a library update, needrestart would restart all members in the same night.
-        if options["hold_packages"] and context.observed["files"][desired["needrestart_config"]]:
-            files.append({"path": _needrestart_file(context), "content": context["needrestart_text"]})
+        if options["hold_packages"] and run.observed["files"][desired["needrestart_config"]]:
+            files.append({"path": _needrestart_file(run), "content": run.needrestart_text})
     return files
 
 
-def _certificate_files(context: Context) -> list[Data]:
-    pki, planned = context.desired["pki"], planned_certificates(context)
+def _certificate_files(run: Run) -> list[Data]:
+    pki, planned = run.desired["pki"], planned_certificates(run)
     files: list[Data] = []
     if planned.get("installs_ca"):
-        files += [{"path": f"{pki}/{ca}.crt", "content": context["ca"]["bundles"][ca]} for ca in ("ca", "peer-ca")]
+        files += [{"path": f"{pki}/{ca}.crt", "content": run.ca["bundles"][ca]} for ca in ("ca", "peer-ca")]
     if planned.get("renews"):
-        certificates = context["given_certificates"] or context["issued"]["certificates"]
+        certificates = run.given_certificates or run.issued["certificates"]
         for kind, certificate in zip(CA_BY_KIND, certificates):
             # The client certificate is for administrators, and belongs to root.
-            owner = {} if kind == "client" else {"owner": context.options["system_user"]}
+            owner = {} if kind == "client" else {"owner": run.options["system_user"]}
             files.append({"path": f"{pki}/{kind}.key", "mode": "0600", **owner})
             files.append({"path": f"{pki}/{kind}.crt", "content": certificate, **owner})
     return files
 
 
-def preflight_options(context: Context) -> Data:
+def first_start_file(run: Run, variables: t.Mapping[str, t.Any]) -> Data:
+    lines = [
+        "# Made by the role quorum.etcd.etcd_cluster, which overwrites changes.",
+        "# Deleted by the unit as soon as the member is ready for the first time.",
+        *(f'{name}="{value}"' for name, value in sorted(variables.items())),
+    ]
+    access = {"group": run.options["system_group"], "mode": "0640"}
+    return {"path": run.desired["first_start_file"], "content": "\n".join([*lines, ""]), **access}
+
+
+def preflight_options(run: Run) -> Data:
     """The options of member_preflight, which tests the staged files with a temporary etcd."""
-    options, desired, parts = context.options, context.desired, changed_parts(context)
+    options, desired, parts = run.options, run.desired, changed_parts(run)
     files = desired["tls_files"].get("client")
     client = {"client_cert": files["certificate"], "client_key": files["key"]} if files else {}
     return {
@@ -134,53 +142,49 @@ def preflight_options(context: Context) -> Data:
         "wait_timeout": options["wait_timeout"],
         **client,
         **({"copy_tls_files": False} if desired["host_certificates"] else {}),
-        **({"environment": context["environment"]} if "settings" in parts else {}),
-        **({"unit": context["unit_text"]} if "unit" in parts else {}),
+        **({"environment": run.environment} if "settings" in parts else {}),
+        **({"unit": run.unit_text} if "unit" in parts else {}),
     }
 
 
-def staged_keys(context: Context) -> dict[str, str]:
+def staged_keys(run: Run) -> dict[str, str]:
     """Private keys by path. They are kept apart from `staged_files` so that Ansible hides them."""
-    if not (stages_certificates(context) and planned_certificates(context).get("renews")):
+    if not (stages_certificates(run) and planned_certificates(run).get("renews")):
         return {}
-    keys = context["given_keys"] or context["issued"]["private_keys"]
-    return {f"{context.desired['pki']}/{kind}.key": key for kind, key in zip(CA_BY_KIND, keys)}
+    keys = run.given_keys or run.issued["private_keys"]
+    return {f"{run.desired['pki']}/{kind}.key": key for kind, key in zip(CA_BY_KIND, keys)}
 
 
-def _unpacked_binaries(context: Context) -> list[Data]:
+def staged_binaries(run: Run, unpacked: t.Iterable[str]) -> list[Data]:
     """The renames that install the binaries of an archive, or those of packages."""
-    root, unpacked = context.options["program_dir"] if "binaries" in context["unpacked"] else "", context["unpacked"]
+    root = run.options["program_dir"] if run.options["install_from"] == "archive" else ""
     return [
-        {"path": f"{root}/{name}", "source": f"{context.desired['unpacked_dir']}/{name}"}
-        for name in sorted(unpacked.get("binaries") or unpacked.get("stdout_lines", ()), reverse=True)
+        {"path": f"{root}/{name}", "source": f"{run.desired['unpacked_dir']}/{name}"}
+        for name in sorted(unpacked, reverse=True)
         if re.search("(^|/)etcd(ctl|utl)?$", name)
     ]
 
 
-def staged_binaries(context: Context) -> list[Data]:
-    return _unpacked_binaries(context) if needs_download(context) else []
-
-
-def obsolete_files(context: Context) -> list[str]:
+def obsolete_files(run: Run, has_unpacked: bool) -> list[str]:
     """An archive's emptied directories, and keys that an earlier version of the collection may have left."""
-    directory = _obsolete_directory(context)
+    directory, desired = _obsolete_directory(run), run.desired
     keys = [f"{directory}/{name}{suffix}" for name in LEAF_FILES for suffix in ("", ".new")]
-    emptied = ("unpacked_dir", "staging_dir") if "binaries" in context["unpacked"] else ()
-    return [*keys, directory, *(context.desired[name] for name in emptied)]
+    is_emptied = has_unpacked and run.options["install_from"] == "archive"
+    return [*keys, directory, *((desired["unpacked_dir"], desired["staging_dir"]) if is_emptied else ())]
 
 
-def backup_config(context: Context) -> Data:
+def backup_config(run: Run) -> Data:
     """The configuration of the scheduled backup."""
-    options, pki, client = context.options, context.desired["pki"], local_connection(context)
+    options, pki, client = run.options, run.desired["pki"], connection(run, run.host)
     client["request_timeout"] = max(client["request_timeout"], 30)
     # An adoption connects with the files of the previous tool.
-    if context.desired["manages_tls"] and "host_ca_cert" not in options["explicit"]:
+    if run.desired["manages_tls"] and "host_ca_cert" not in options["explicit"]:
         client["ca_cert"] = f"{pki}/ca.crt"
-    if context.desired["manages_tls"] and "password" in client:
+    if run.desired["manages_tls"] and "password" in client:
         # With authentication, the gateway rejects a common name, which a server certificate may have. The client
         # certificate has none, and the unit passes its key on standard input.
         client.update(client_cert=f"{pki}/client.crt", client_key="-")
-    elif context.desired["manages_tls"]:
+    elif run.desired["manages_tls"]:
         client.update(client_cert=f"{pki}/server.crt", client_key=f"{pki}/server.key")
     return {
         "directory": options["backup_host_dir"],
@@ -188,8 +192,8 @@ def backup_config(context: Context) -> Data:
         "keep_days": options["backup_keep_days"],
         "connection": client,
         "stall_timeout": options["stall_timeout"],
-        "rehearse_with": context.desired["binary"] if options["backup_rehearse"] else "",
-        "member_paths": context.desired["disks"],
+        "rehearse_with": run.desired["binary"] if options["backup_rehearse"] else "",
+        "member_paths": run.desired["disks"],
         "offsite_command": options["backup_host_offsite_command"],
         "offsite_timeout": options["backup_offsite_timeout"],
     }

@@ -8,8 +8,8 @@
 from __future__ import annotations
 
 from ..discovery.instance import STATIC_POD, SYSTEMD
-from .context import Data
 from .selection import image_dir
+from .state import Data
 
 
 def foreign_state(options: Data, desired: Data) -> Data:

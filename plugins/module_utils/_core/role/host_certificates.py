@@ -7,7 +7,7 @@
 
 from __future__ import annotations
 
-from .context import Context, Data
+from .state import Data, Run
 
 HOST = "host"
 # The flags that name the files, by the role's variables.
@@ -21,11 +21,11 @@ FLAGS = {
 }
 
 
-def ca_bundle(context: Context, name: str) -> str:
+def ca_bundle(run: Run, name: str) -> str:
     """The certificates of `ca` or `peer-ca` that the members are to trust, wherever they come from."""
-    if not context.desired["host_certificates"]:
-        return str(context["ca"]["bundles"][name])
-    observed = context.reachable.get(context.host) or next(iter(context.reachable.values()))
+    if not run.desired["host_certificates"]:
+        return str(run.ca["bundles"][name])
+    observed = run.reachable.get(run.host) or next(iter(run.reachable.values()))
     return str(observed["trust"]["bundles"][name != "ca"])
 
 

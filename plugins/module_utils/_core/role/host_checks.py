@@ -18,8 +18,8 @@ from ..state.sizes import size_text
 from ..state.versions import same_release
 from .addresses import check_own_address
 from .adoption import check_trusted_cas
-from .context import Context, Data
 from .installation import check_source
+from .state import Data, Run
 
 # etcd preallocates the current and the next WAL file.
 _WAL_BYTES = 2 * 64_000_000
@@ -41,38 +41,39 @@ def client_certificate(host: str, options: Data) -> t.Iterator[str]:
         )
 
 
-def host_preflight(context: Context) -> t.Iterator[str | Refusal]:
-    observed = context.observed
-    if context.desired["is_foreign"]:
-        yield from client_certificate(context.host, context.options)
-        yield from _foreign_files(context)
+def host_preflight(run: Run, settings_problems: t.Callable[[], list[str]]) -> t.Iterator[str | Refusal]:
+    """`settings_problems` checks etcd_cluster_settings against the installed version."""
+    observed = run.observed
+    if run.desired["is_foreign"]:
+        yield from client_certificate(run.host, run.options)
+        yield from _foreign_files(run)
         return
-    yield from check_trusted_cas(context)
-    yield from _overridden_settings(context)
-    yield from check_own_address(context) if context.desired["deploys"] or context.entry_point == "plan" else ()
-    yield from check_source(context) if context.desired["installs"] else ()
+    yield from check_trusted_cas(run)
+    yield from _overridden_settings(run)
+    yield from check_own_address(run) if run.desired["deploys"] or run.entry_point == "plan" else ()
+    yield from check_source(run) if run.desired["installs"] else ()
     # etcd silently ignores unknown settings. A version change has checked them against its target.
-    if context.options["settings"] and observed["version"] and not context.desired["version"]:
-        yield from context["settings_problems"]
-    if context.desired["manages_certificates"] or not observed["host"]["running"]:
+    if run.options["settings"] and observed["version"] and not run.desired["version"]:
+        yield from settings_problems()
+    if run.desired["manages_certificates"] or not observed["host"]["running"]:
         return
     # Open connections outlive their certificates. A missing file is not in use.
     for certificate in observed["certificates"]:
         path = certificate["path"]
         if not certificate["usable"] and observed["files"][path] and not path.endswith("/client.crt"):
             yield (
-                f"{path} on {context.host} has expired or does not match its key, so the member could not rejoin "
+                f"{path} on {run.host} has expired or does not match its key, so the member could not rejoin "
                 "after a restart. Run quorum.etcd.deploy to replace it. With etcd_cluster_certificates=given, provide "
                 "a new certificate first."
             )
 
 
-def _overridden_settings(context: Context) -> t.Iterator[Refusal]:
+def _overridden_settings(run: Run) -> t.Iterator[Refusal]:
     """A restore is not held up by a setting, and verifies those that it starts the members with."""
-    options, desired = context.options, context.desired
+    options, desired = run.options, run.desired
     if not desired["manages_authentication"]:
         return
-    wanted = environment_of(desired["settings"], context.observed["version"] or options.get("version", ""))
+    wanted = environment_of(desired["settings"], run.observed["version"] or options.get("version", ""))
     found = [
         f"{path} sets {name}"
         for path, name, value in (options["instance"] or options["own"]).get("overrides", ())
@@ -82,96 +83,65 @@ def _overridden_settings(context: Context) -> t.Iterator[Refusal]:
     if found:
         yield Refusal(
             codes.SETTINGS_OVERRIDDEN,
-            f"etcd on {context.host} would not run with the settings of the inventory: {'; '.join(found)}",
+            f"etcd on {run.host} would not run with the settings of the inventory: {'; '.join(found)}",
             "Remove these lines and run systemctl daemon-reload. Put the settings that you need into "
             "etcd_cluster_settings or, before an adoption, into the unit file.",
         )
 
 
-def _foreign_files(context: Context) -> t.Iterator[str]:
+def _foreign_files(run: Run) -> t.Iterator[str]:
     """The role installs nothing for another tool's member, so everything that a start needs must be there."""
-    for one in context.observed["expiring"]:
+    for one in run.observed["expiring"]:
         if one["days"] < 0 and not one["ca"]:
             yield (
-                f"{one['path']} on {context.host} has expired, so the member could not rejoin after a restart. Renew "
+                f"{one['path']} on {run.host} has expired, so the member could not rejoin after a restart. Renew "
                 "it with the tool that issued it."
             )
-    if context.desired["restores"] and not (context.observed["version"] or context.desired["image"]):
-        yield f"There is no etcd at {context.desired['binary']} on {context.host}. Set etcd_cluster_program_dir."
+    if run.desired["restores"] and not (run.observed["version"] or run.desired["image"]):
+        yield f"There is no etcd at {run.desired['binary']} on {run.host}. Set etcd_cluster_program_dir."
 
 
-def dependent_findings(context: Context) -> list[str]:
+def dependent_findings(run: Run) -> list[str]:
     """The findings of `check` about units that an interrupted or failed run may have left stopped."""
     return [
         f"A run has stopped etcd on {host}, and has not verified that {', '.join(found['service']['dependents'])} "
         "started again. Unless it is still in progress, run quorum.etcd.maintain, which starts them."
-        for host, found in context.reachable.items()
+        for host, found in run.reachable.items()
         if found["service"]["dependents_recorded"]
     ]
 
 
-def binary_version(context: Context) -> t.Iterator[str]:
-    version, wanted = context["binary_info"]["version"], context.desired["version"]
+def binary_version(run: Run, binary: str, version: str | None) -> t.Iterator[str]:
+    wanted = run.desired["version"]
     if not same_release(version or "", wanted):
         found = f"etcd {version}" if version else "not an etcd binary"
+        yield f"{binary} is {found}, but etcd {wanted} was requested. {_VERSION_REMEDIES[run.options['install_from']]}"
+
+
+def disk_space(run: Run, path: str, needed: int, free: int) -> t.Iterator[str]:
+    if free < needed:
         yield (
-            f"{context['binary']} is {found}, but etcd {wanted} was requested. "
-            f"{_VERSION_REMEDIES[context.options['install_from']]}"
+            f"Not enough disk space in {path} on {run.host}: {size_text(needed)} needed, {size_text(free)} free. Free "
+            "some space without deleting etcd's data, and run the playbook again."
         )
 
 
-def _free_bytes(context: Context) -> int:
-    return int(context["df"]["stdout_lines"][-1])
-
-
-def _disk_space(context: Context, path: str, needed: int) -> t.Iterator[str]:
-    if _free_bytes(context) < needed:
-        yield (
-            f"Not enough disk space in {path} on {context.host}: {size_text(needed)} needed, "
-            f"{size_text(_free_bytes(context))} free. Free some space without deleting etcd's data, and run the "
-            "playbook again."
-        )
-
-
-def unpacking_space(context: Context) -> t.Iterator[str]:
-    """A running member may write to the same disk, and would fail if it filled up."""
-    # dpkg-deb reports KiB.
-    needed = sum(1024 * int(line) for line in context["listing"]["stdout_lines"] if line)
-    return _disk_space(context, context.options["program_dir"], needed)
-
-
-def _restore_bytes(context: Context, copies: int) -> int:
-    return int(copies * context["snapshot"]["snapshot"]["size"] + _WAL_BYTES)
-
-
-def restore_space(context: Context) -> t.Iterator[str]:
+def restore_bytes(run: Run, copy_size: int | None = None) -> int:
     """The copy of the snapshot and the restored data exist together. An interrupted run may have left the copy."""
-    copy = context["stat"]["stat"]
-    if copy.get("size") != context["snapshot"]["snapshot"]["size"]:
-        needed = _restore_bytes(context, copies=1 if copy["exists"] else 2)
-        yield from _disk_space(context, context.options["data_dir"], needed)
+    size = run.snapshot["snapshot"]["size"]
+    return 0 if copy_size == size else int((2 if copy_size is None else 1) * size + _WAL_BYTES)
 
 
-def recovery_space(context: Context) -> t.Iterator[str]:
-    """A recovery reaches `restore_space` only after it has stopped the members."""
-    if any(host["running"] for host in context.hosts):
-        yield from _disk_space(context, context.options["data_dir"], _restore_bytes(context, copies=2))
-
-
-def download_failure(context: Context) -> t.Iterator[str]:
-    """Always fails. With any_errors_fatal, hosts that have not failed enter the rescue section too."""
-    failed = context.variables.get("ansible_failed_result") or {}
-    cause = (failed.get("stderr") or failed.get("msg") or "Another host failed. See the output above.").strip()
-    if _DISK_FULL.search(cause) and context["df"]["rc"] == 0:
-        cause += f" ({context.options['program_dir']} has {size_text(_free_bytes(context))} free.)"
+def download_failure(run: Run, cause: str, free: int | None) -> str:
+    if _DISK_FULL.search(cause) and free is not None:
+        cause += f" ({run.options['program_dir']} has {size_text(free)} free.)"
     elif "no available installation candidate" in cause:
         cause += " (An apt pin probably forbids this version. Check apt-cache policy and /etc/apt/preferences.d.)"
-    yield f"Cannot stage the etcd binaries on {context.host}. No member was restarted. {cause}"
+    return f"Cannot stage the etcd binaries on {run.host}. No member was restarted. {cause}"
 
 
-def restored_data(context: Context) -> t.Iterator[str]:
+def restored_data(run: Run, found: Data, restored: Data) -> t.Iterator[str]:
     """Members of the old cluster that remain in the data directory would reappear in a later upgrade."""
-    found, restored = context["data_dir"]["directory"], context["restored"]
     ids = sorted(member["id"] for member in found["stored_members"])
     expected = sorted(member["id"] for member in restored["members"])
     if (
@@ -180,7 +150,7 @@ def restored_data(context: Context) -> t.Iterator[str]:
         or found["revision"] < restored["revision"]
     ):
         yield (
-            f"The data of {context.member_name} does not match the restore. Expected cluster {restored['cluster_id']} "
+            f"The data of {run.member_name} does not match the restore. Expected cluster {restored['cluster_id']} "
             f"with members {', '.join(expected)} at revision {restored['revision']} or later. Found cluster "
             f"{found['cluster_id']} with members {', '.join(ids)} (removed: "
             f"{', '.join(found['stored_removed']) or 'none'}) at revision {found['revision']}. "

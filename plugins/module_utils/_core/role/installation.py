@@ -10,8 +10,8 @@ from __future__ import annotations
 import typing as t
 
 from ..state.versions import same_release
-from .context import Context, Data
 from .distributions import family_of, with_packages
+from .state import Data, Run
 
 # The names in etcd's archives, by the output of `uname -m`.
 _ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64", "arm64": "arm64", "ppc64le": "ppc64le", "s390x": "s390x"}
@@ -44,8 +44,8 @@ def installation_state(options: Data, target: str, binary: str) -> Data:
     }
 
 
-def hold_command(context: Context) -> list[str]:
-    return with_packages(context.desired["hold_command"], context.desired["packages"])
+def hold_command(run: Run) -> list[str]:
+    return with_packages(run.desired["hold_command"], run.desired["packages"])
 
 
 def _release(options: Data) -> Data:
@@ -58,43 +58,43 @@ def _release(options: Data) -> Data:
     }
 
 
-def releases(context: Context) -> list[Data]:
+def releases(run: Run) -> list[Data]:
     """The options of release_archive for each distinct archive that the hosts of the group use."""
-    wanted = [_release(options) for options in context.reachable_options if options["desired"]["uses_mirror"]]
+    wanted = [_release(one.options) for one in run.everywhere if one.desired["uses_mirror"]]
     return [one for index, one in enumerate(wanted) if one["architecture"] and one not in wanted[:index]]
 
 
-def archive(context: Context) -> Data:
+def archive(run: Run) -> Data:
     """The path or URL of this host's archive, and its checksum."""
-    if not context.desired["uses_mirror"]:
-        return {"path": context.options["archive"], "checksum": context.options["archive_checksum"]}
-    result = context["downloads"]["results"][releases(context).index(_release(context.options))]
+    if not run.desired["uses_mirror"]:
+        return {"path": run.options["archive"], "checksum": run.options["archive_checksum"]}
+    result = next(one for one in run.downloads["archives"] if one["release"] == _release(run.options))
     return {"path": result["path"], "checksum": result["checksum"]}
 
 
-def check_source(context: Context) -> t.Iterator[str]:
+def check_source(run: Run) -> t.Iterator[str]:
     """A host that lacks etcd, or that changes its version, needs a source that has one."""
-    options, system = context.options, context.options["system"]
-    if context.observed["version"] and not context.desired["version"]:
+    options, system = run.options, run.options["system"]
+    if run.observed["version"] and not run.desired["version"]:
         return
-    if context.desired["uses_mirror"] and system["architecture"] not in _ARCHITECTURES:
+    if run.desired["uses_mirror"] and system["architecture"] not in _ARCHITECTURES:
         yield (
-            f"etcd publishes no archive for {system['architecture']}, the architecture of {context.host}. Set "
+            f"etcd publishes no archive for {system['architecture']}, the architecture of {run.host}. Set "
             "etcd_cluster_archive to your own build."
         )
-    elif context.desired["packages"] and "packages" not in options["explicit"] and not family_of(system).packages:
+    elif run.desired["packages"] and "packages" not in options["explicit"] and not family_of(system).packages:
         yield (
-            f"{system['name']} on {context.host} has no package of etcd 3.4 or newer. Set etcd_cluster_version, for "
+            f"{system['name']} on {run.host} has no package of etcd 3.4 or newer. Set etcd_cluster_version, for "
             "example to 3.6.16. If you have your own repository, set etcd_cluster_packages."
         )
 
 
-def version_difference(context: Context) -> t.Iterator[str]:
+def version_difference(run: Run) -> t.Iterator[str]:
     """Only `upgrade` and `downgrade` replace a binary."""
-    wanted = context.options.get("version")
+    wanted = run.options.get("version")
     others = [
         f"{host['name']} has {host['release']}"
-        for host in context.hosts
+        for host in run.hosts
         if wanted and host["release"] and not same_release(host["release"], wanted)
     ]
     if others:

@@ -11,12 +11,12 @@ import typing as t
 
 from ..discovery.pods import parked_path
 from ..tls.expiry import expiring_on, expiry_lines
-from .changes import is_new
+from .changes import applied, is_new
 from .client_checks import client_notes
 from .clients import has_clients
-from .context import Context
 from .installation import version_difference
 from .rebuild import data_location, rebuilds_foreign
+from .state import Run
 
 CHANGE, NEXT_STEP = "changes", "next_steps"
 Notes = t.Iterator[t.Tuple[str, str]]
@@ -30,71 +30,70 @@ def _next(text: str) -> tuple[str, str]:
     return NEXT_STEP, text
 
 
-def _new_endpoints(context: Context) -> tuple[str, str]:
-    others = " that are not in etcd_cluster_clients" if context.options.get("clients") else ""
+def _new_endpoints(run: Run) -> tuple[str, str]:
+    others = " that are not in etcd_cluster_clients" if run.options.get("clients") else ""
     return _next(f"Update the clients{others} to the new endpoints.")
 
 
-def _deploy(context: Context) -> Notes:
-    applied = context["history"].get("applied", ())
-    added = {name for action, name in applied if action == "promote"}
-    yield from _remaining_data(context, [name for name in context.host_of if name in added])
-    if rebuilds_foreign(context):
-        yield from _disabled_units(context, added)
-    elif any(action in ("promote", "remove") for action, _name in applied):
-        yield _new_endpoints(context)
-    yield from map(_next, version_difference(context))
+def _deploy(run: Run) -> Notes:
+    added = {name for action, name in applied(run) if action == "promote"}
+    yield from _remaining_data(run, [name for name in run.host_of if name in added])
+    if rebuilds_foreign(run):
+        yield from _disabled_units(run, added)
+    elif any(action in ("promote", "remove") for action, _name in applied(run)):
+        yield _new_endpoints(run)
+    yield from map(_next, version_difference(run))
 
 
-def _disabled_units(context: Context, names: t.Container[str]) -> Notes:
-    for name, host in context.host_of.items():
-        if name in names and not context.reachable[host]["service"]["enabled"]:
-            unit = context.results("options")[host]["service"]
+def _disabled_units(run: Run, names: t.Container[str]) -> Notes:
+    for name, host in run.host_of.items():
+        if name in names and not run.reachable[host]["service"]["enabled"]:
+            unit = run.options_of[host]["service"]
             yield _next(f"{name} does not start at boot. Run systemctl enable {unit} on {host}.")
 
 
-def _remaining_data(context: Context, names: t.Iterable[str]) -> Notes:
+def _remaining_data(run: Run, names: t.Iterable[str]) -> Notes:
     """The copies that this run or an earlier restore has set aside on these members' hosts."""
-    restored = context.results("restored")
-    for host in (context.host_of[name] for name in names):
-        paths = sorted({*context.reachable[host]["set_aside"], *restored[host].get("kept", ())})
+    for host in (run.host_of[name] for name in names):
+        restored = run.of(host).restored
+        paths = sorted({*run.reachable[host]["set_aside"], *(restored["kept"] if restored else ())})
         if paths:
             yield _next(f"Earlier data remains on {host} in {', '.join(paths)}. Delete it when it is no longer needed.")
 
 
-def _removed_data(context: Context, name: str) -> Notes:
+def _removed_data(run: Run, name: str) -> Notes:
     """What `remove` has deleted on the member's host, and what it has left there."""
-    host = context.host_of[name]
-    options, observed = context.results("options")[host], context.reachable[host]
-    deleted = [one["path"] for one in context.results("wiped")[host].get("results", ()) if one["changed"]]
-    if deleted:
-        yield _change(f"Deleted the data of {name}: {', '.join(deleted)} on {host}.")
+    host = run.host_of[name]
+    options, observed = run.options_of[host], run.reachable[host]
+    wiped = run.of(host).wiped
+    if wiped and wiped["deleted"]:
+        yield _change(f"Deleted the data of {name}: {', '.join(wiped['deleted'])} on {host}.")
     paths = data_location(options["desired"])
     has_data = observed["host"]["data_dir"]["state"] not in ("absent", "empty")
     if has_data and not options["wipe_stale_data"]:
         yield _next(f"The data of {name} remains on {host} in {paths}. To delete it, set etcd_cluster_wipe_stale_data.")
-    elif has_data and context.check_mode:
+    elif has_data and run.check_mode:
         yield _next(f"A real run deletes the data of {name}: {paths} on {host}.")
-    yield from _remaining_data(context, [name])
+    yield from _remaining_data(run, [name])
     if observed["backups"]:
         yield _next(f"The scheduled backups of {name} remain on {host} in {options['backup_host_dir']}.")
 
 
-def _backup(context: Context) -> Notes:
-    if context.options["rehearse_from"]:
-        yield _change(f"{context['backup']['path']} is intact.")
-    if context["backup_run"]["rehearsed"]:
+def _backup(run: Run) -> Notes:
+    if run.options["rehearse_from"]:
+        yield _change(f"{run.backup_run['snapshot']['path']} is intact.")
+    if run.backup_run["rehearsed"]:
         yield _change("The restore rehearsal succeeded.")
 
 
-def _restore(context: Context) -> Notes:
-    if context.plan["restore"]:
-        restored = context["restored"]
+def _restore(run: Run) -> Notes:
+    restored = run.restored
+    if restored and run.plan["restore"]:
         yield _change(
-            f"The cluster {restored['cluster_id']} was restored from {context.options['restore_from']}, which ends at "
+            f"The cluster {restored['cluster_id']} was restored from {run.options['restore_from']}, which ends at "
             f"revision {restored['snapshot_revision']}."
         )
-        yield from _remaining_data(context, context.host_of)
+        yield from _remaining_data(run, run.host_of)
     else:
         yield _next(
             "The cluster was already restored from this snapshot and is unchanged. To restore it again and lose all "
@@ -102,88 +101,88 @@ def _restore(context: Context) -> Notes:
         )
 
 
-def _recover(context: Context) -> Notes:
-    recovery = context["recovery"]
+def _recover(run: Run) -> Notes:
+    recovery = run.recovery
     if recovery["action"] == "start":
         yield _change("Started the members that an interrupted run had stopped.")
-    if recovery["action"] != "recover":
+    if recovery["action"] != "recover" or not run.restored:
         return
-    snapshot, source = context["snapshot"]["snapshot"], "database" if recovery["database_only"] else "database and WAL"
+    snapshot, source = run.snapshot["snapshot"], "database" if recovery["database_only"] else "database and WAL"
     yield _change(
-        f"The cluster {context['restored']['cluster_id']} was recovered from the {source} of {recovery['survivor']}, "
+        f"The cluster {run.restored['cluster_id']} was recovered from the {source} of {recovery['survivor']}, "
         f"up to revision {snapshot['revision']}. The same data is saved in {snapshot['path']}."
     )
-    yield from _remaining_data(context, context.host_of)
-    if context["unreachable"]:
-        hosts = ", ".join(context["unreachable"])
+    yield from _remaining_data(run, run.host_of)
+    if run.unreachable:
+        hosts = ", ".join(run.unreachable)
         yield _next(f"Prevent etcd from starting on {hosts}: it may have the old cluster's data.")
 
 
-def _remove(context: Context) -> Notes:
-    name, is_removed = context.options["member"], context["removal"]["changed"]
-    desired = context.results("options").get(context.host_of.get(name, ""), {}).get("desired", {})
-    meant = context.results("options").get(name, {}).get("member_name", name)
+def _remove(run: Run) -> Notes:
+    name, is_removed = run.options["member"], run.removal["changed"]
+    desired = run.options_of.get(run.host_of.get(name, ""), {}).get("desired", {})
+    meant = run.options_of.get(name, {}).get("member_name", name)
     if meant != name and not is_removed:
         yield _next(f"Nothing was removed: {name} is an inventory hostname. Did you mean the member {meant}?")
-    if is_removed and not context.check_mode:
+    if is_removed and not run.check_mode:
         yield _change(f"Removed {name}.")
-        yield _new_endpoints(context)
-    yield from _removed_data(context, name) if name in context.host_of else ()
-    if context.check_mode:
+        yield _new_endpoints(run)
+    yield from _removed_data(run, name) if name in run.host_of else ()
+    if run.check_mode:
         return
     if desired.get("is_foreign"):
         pod = f" Its manifest is now {parked_path(desired['manifest'])}." if desired["manifest"] else ""
         yield _next(
-            f"{name} is no longer a member.{pod} Remove {context.host_of[name]} from the inventory, from the tool that "
+            f"{name} is no longer a member.{pod} Remove {run.host_of[name]} from the inventory, from the tool that "
             "manages the cluster, and from the endpoints of its clients."
         )
-    elif name in context.host_of:
-        outcome = "adds it again" if context.options["wipe_stale_data"] else "is refused because of its stale data"
+    elif name in run.host_of:
+        outcome = "adds it again" if run.options["wipe_stale_data"] else "is refused because of its stale data"
         yield _next(
-            f"{name} is no longer a member. Remove its host from the group {context.options['group']}, or the next "
+            f"{name} is no longer a member. Remove its host from the group {run.options['group']}, or the next "
             f"deploy {outcome}."
         )
 
 
-def _rotate_certificates(context: Context) -> Notes:
-    if not context.options["rotate_ca"]:
+def _rotate_certificates(run: Run) -> Notes:
+    if not run.options["rotate_ca"]:
         return
-    if context["ca"]["stage"] == "new_ca_trusted":
+    if run.ca["stage"] == "new_ca_trusted":
         yield _next(
-            f"Both the old and the new CAs are trusted, and the old CAs sign. Copy {context.desired['pki']}/ca.crt "
+            f"Both the old and the new CAs are trusted, and the old CAs sign. Copy {run.desired['pki']}/ca.crt "
             "from a member to every client that is not in etcd_cluster_clients, and reload those clients. Then run "
             "the playbook again with etcd_cluster_keep_old_ca instead of etcd_cluster_pause_rotation."
         )
-    elif context["ca"]["stage"] == "new_ca_signs":
-        pauses = [f"etcd_cluster_{name}" for name in ("keep_old_ca", "pause_rotation") if context.options[name]]
+    elif run.ca["stage"] == "new_ca_signs":
+        pauses = [f"etcd_cluster_{name}" for name in ("keep_old_ca", "pause_rotation") if run.options[name]]
         yield _next(
             "Both the old and the new CAs are trusted, and the new CAs sign. Issue every client that is not in "
-            f"etcd_cluster_clients a certificate from {context.options['ca_dir']}/new-signing/ca.crt, then run the "
+            f"etcd_cluster_clients a certificate from {run.options['ca_dir']}/new-signing/ca.crt, then run the "
             f"playbook again without {' and '.join(pauses)}."
         )
-    elif not is_new(context, "ca_requests"):
+    elif not is_new(run, run.ca_created):
         yield _next(
             "This run finished an earlier rotation and created no new CAs. Run it again to replace the current CAs."
         )
 
 
-def _migrate_tls(context: Context) -> Notes:
-    if any(url.startswith("http:") for one in context["before_migration"]["members"] for url in one["client_urls"]):
+def _migrate_tls(run: Run) -> Notes:
+    if any(url.startswith("http:") for one in run.before_migration["members"] for url in one["client_urls"]):
         yield _next(
             "Peer traffic now uses TLS. Clients can use both https and http at the same addresses. When all clients "
             "use https, run quorum.etcd.deploy to disable http."
         )
 
 
-def _version_change(context: Context) -> Notes:
-    target, configured = context.desired["version"], context.options.get("version")
+def _version_change(run: Run) -> Notes:
+    target, configured = run.desired["version"], run.options.get("version")
     if configured and target and configured != target:
         yield _next(f"Set etcd_cluster_version to {target}, so that new hosts get the same version.")
 
 
-def _adopt(context: Context) -> Notes:
+def _adopt(run: Run) -> Notes:
     yield _next("The role now manages this cluster. Do not let the previous tool change etcd on these hosts again.")
-    if context.desired["host_certificates"]:
+    if run.desired["host_certificates"]:
         yield _next("The members keep their certificates, which the role does not renew. See docs/guides/tls.md.")
 
 
@@ -200,22 +199,22 @@ _BY_ENTRY_POINT = {
 }
 
 
-def preview_notes(context: Context) -> list[str]:
+def preview_notes(run: Run) -> list[str]:
     """The next steps that hold even if nothing was applied."""
-    rule = _BY_ENTRY_POINT.get(context.entry_point)
+    rule = _BY_ENTRY_POINT.get(run.entry_point)
     if rule is _deploy:
-        return list(version_difference(context))
-    return [text for _kind, text in _remove(context)] if rule is _remove else []
+        return list(version_difference(run))
+    return [text for _kind, text in _remove(run)] if rule is _remove else []
 
 
-def notes(context: Context) -> Notes:
-    yield from _BY_ENTRY_POINT.get(context.entry_point, lambda _context: ())(context)
-    if is_new(context, "backup_run") and not context.desired["backup"]["src"]:
-        yield _change(f"This run has backed up the cluster to {context['backup']['path']}.")
-    if is_new(context, "backup_run") and context["backup_run"].get("removed"):
-        yield _change(f"Deleted the backups beyond the retention: {', '.join(context['backup_run']['removed'])}.")
-    if context.desired["host_certificates"]:
-        expiring = (one for found in context.reachable.values() for one in expiring_on(found))
+def notes(run: Run) -> Notes:
+    yield from _BY_ENTRY_POINT.get(run.entry_point, lambda _run: ())(run)
+    if is_new(run, run.maybe_backup_run) and not run.desired["backup"]["src"]:
+        yield _change(f"This run has backed up the cluster to {run.backup_run['snapshot']['path']}.")
+    if is_new(run, run.maybe_backup_run) and run.backup_run.get("removed"):
+        yield _change(f"Deleted the backups beyond the retention: {', '.join(run.backup_run['removed'])}.")
+    if run.desired["host_certificates"]:
+        expiring = (one for found in run.reachable.values() for one in expiring_on(found))
         yield from map(_next, expiry_lines(expiring, "Renew it with the tool that maintains it."))
-    if has_clients(context):
-        yield from map(_next, client_notes(context).splitlines())
+    if has_clients(run):
+        yield from map(_next, client_notes(run).splitlines())

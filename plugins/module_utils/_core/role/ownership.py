@@ -17,8 +17,8 @@ from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal, run_checks
 from ..service.listen_addresses import ListenAddress, bind_ip
 from .adoption import adoption_obstacles
-from .context import Data
 from .selection import ADOPT, OPERATIONS, describe, is_unconfigured, is_unit
+from .state import Data
 from .takeover import check_losses, has_member, replaces_unit
 from .unknown import check_understood, unknown_warnings
 

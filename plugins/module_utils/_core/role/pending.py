@@ -3,195 +3,202 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""The work that is pending on a host. These values are the conditions of the role's tasks."""
+"""The work that is pending on a host."""
 
 from __future__ import annotations
 
 import hashlib
+import typing as t
 
 from ..state.versions import same_release
 from .addresses import needs_address
 from .certificates import TRUST_MARK, keys_to_encrypt, planned_certificates
-from .context import Context, Data
-from .group import group
+from .group import needs_raft_files
 from .rebuild import rebuilds_foreign
+from .state import Data, Run
 
 
-def _is_configured(context: Context) -> bool:
-    return context.observed["files"][context.desired["settings_file"]] is not None
+def _is_configured(run: Run) -> bool:
+    return run.observed["files"][run.desired["settings_file"]] is not None
 
 
-def changed_parts(context: Context) -> list[str]:
+def changed_parts(run: Run) -> list[str]:
     """The kinds of files that the current change manages, apart from binaries."""
-    if context.desired["is_foreign"]:
+    if run.desired["is_foreign"]:
         return []
-    if context["certificates_only"]:
+    if run.certificates_only:
         return ["certificates"]
-    if context.desired["manages_certificates"]:
+    if run.desired["manages_certificates"]:
         return ["certificates", "settings", "unit"]
     # Another etcd version, even one installed by hand, may know the settings under other names.
-    has_new_binary = context.desired["version"] or "etcd" in context.observed["host"]["outdated"]
-    parts = ["settings", "unit"] if context.desired["former_binary"] else ["settings"]
-    return parts if has_new_binary and _is_configured(context) else []
+    has_new_binary = run.desired["version"] or "etcd" in run.observed["host"]["outdated"]
+    parts = ["settings", "unit"] if run.desired["former_binary"] else ["settings"]
+    return parts if has_new_binary and _is_configured(run) else []
 
 
-def stages_certificates(context: Context) -> bool:
+def stages_certificates(run: Run) -> bool:
     """Check mode issues no certificates."""
-    return context.desired["manages_certificates"] and not context.check_mode
+    return run.desired["manages_certificates"] and not run.check_mode
 
 
-def _changes_version(context: Context) -> bool:
-    return context.member_name in (*context.plan.get("upgrade", ()), *context.plan.get("downgrade", ()))
+def changes_version(run: Run) -> bool:
+    return run.member_name in (*run.plan.get("upgrade", ()), *run.plan.get("downgrade", ()))
 
 
-def _has_target_version(context: Context) -> bool:
-    return same_release(context.observed["version"] or "", context.desired["version"])
+def has_target_version(run: Run) -> bool:
+    return same_release(run.observed["version"] or "", run.desired["version"])
 
 
-def needs_download(context: Context) -> bool:
-    is_managed = context.options["install_from"] != "present"
-    return is_managed and _changes_version(context) and not _has_target_version(context) and not context.check_mode
+def needs_download(run: Run) -> bool:
+    is_managed = run.options["install_from"] != "present"
+    return is_managed and changes_version(run) and not has_target_version(run) and not run.check_mode
 
 
-def pending(context: Context) -> Data:
-    return {**_installation(context), **_version_change(context), **_change(context), **_cluster(context)}
+class Installation(t.NamedTuple):
+    """What a member needs before it can be configured."""
+
+    resume: bool
+    protect_ca: bool
+    create_account: bool
+    create_directories: bool
+    create_ca: bool
+    issue_certificates: bool
+    binaries: bool
 
 
-def _installation(context: Context) -> Data:
-    desired, observed, applies = context.desired, context.observed, not context.check_mode
-    unheld = observed["system"]["not_held"] if context.options["hold_packages"] else []
-    has_leftovers = bool(observed["access"][desired["staging_dir"]])
+def installation(run: Run) -> Installation:
+    desired, observed, applies = run.desired, run.observed, not run.check_mode
+    unheld = observed["system"]["not_held"] if run.options["hold_packages"] else []
     # On a new host, check mode shows only the plan.
-    manages_accounts = (applies or _is_configured(context)) and not desired["is_foreign"]
+    manages_accounts = (applies or _is_configured(run)) and not desired["is_foreign"]
     is_vacant = observed["host"]["data_dir"]["state"] in ("absent", "empty")
     issues = applies and desired["private_ca"]
-    return {
-        "resume_installation": bool(unheld) or has_leftovers,
-        "protect_ca": desired["private_ca"] and bool(context["ca"]["exposed"] or keys_to_encrypt(context)),
-        "create_account": manages_accounts and not (observed["system"]["user"] and observed["system"]["group"]),
-        "create_directories": applies and is_vacant and not rebuilds_foreign(context),
-        "create_ca": issues and not context["ca"]["exists"] and _certificates_are_due(context),
-        "issue_certificates": issues and planned_certificates(context).get("renews", False),
-    }
-
-
-def _certificates_are_due(context: Context) -> bool:
-    return any(host["due"] for host in context["certificate_plan"].get("hosts", ()))
-
-
-def _version_change(context: Context) -> Data:
-    uses_packages = context.options["install_from"] == "package" and not context.check_mode
-    # Staged binaries are started before their packages are installed, so that a rollback needs no old packages.
-    is_staged = context.desired["binary"] in context["change"].get("staged", ())
-    return {
-        "change_version": _changes_version(context),
-        "download": needs_download(context),
-        "packages_before_restart": uses_packages and needs_download(context) and not is_staged,
-        "packages_after_restart": uses_packages and needs_download(context) and is_staged,
-        # A run may have been interrupted between those two steps.
-        "resume_packages": uses_packages and _has_target_version(context),
-    }
-
-
-def _change(context: Context) -> Data:
-    observed, planned, parts = context.observed, planned_certificates(context), changed_parts(context)
-    configured, applies = _is_configured(context), not context.check_mode
-    is_installed = bool(observed["version"] and observed["system"]["user"] and observed["system"]["group"])
-    # Check mode can test only with what is on the host already.
-    can_test = (
-        (configured or "settings" in parts) if applies else (configured and is_installed and not planned.get("due"))
+    return Installation(
+        resume=bool(unheld or observed["access"][desired["staging_dir"]]),
+        protect_ca=desired["private_ca"] and bool(run.ca["exposed"] or keys_to_encrypt(run)),
+        create_account=manages_accounts and not (observed["system"]["user"] and observed["system"]["group"]),
+        create_directories=applies and is_vacant and not rebuilds_foreign(run),
+        create_ca=issues and not run.ca["exists"] and certificates_are_due(run),
+        issue_certificates=issues and planned_certificates(run).get("renews", False),
+        binaries=not (observed["version"] or desired["is_foreign"]),
     )
-    # A restart commits the change itself.
-    restarts = context.member_name in context.plan.get("restart", ()) or _changes_version(context)
-    is_restarted = restarts and not context["certificates_only"]
-    has_unit = configured or (applies and observed["host"]["running"])
-    needs_enabling = not observed["service"]["enabled"] or observed["service"]["need_daemon_reload"]
-    return {
-        "parts": parts,
-        "stage": (applies or configured) and bool(parts or restarts) and not context.desired["is_foreign"],
-        "certificates_due": _certificates_are_due(context),
-        "check_certificates": stages_certificates(context) and planned.get("renews", False),
-        "test_configuration": can_test and not context.desired["is_foreign"],
-        "commit": applies and context["change"].get("pending", False) and not (is_restarted or _only_renews(context)),
-        "unused_tls_files": _unused_tls_files(context),
-        "enable_unit": context.desired["deploys"] and has_unit and needs_enabling,
-    }
 
 
-def rolling_renewals(context: Context) -> list[str]:
+def certificates_are_due(run: Run) -> bool:
+    return any(host["due"] for host in run.certificate_plan["hosts"])
+
+
+def is_restarted(run: Run) -> bool:
+    return not run.certificates_only and (run.member_name in run.plan["restart"] or changes_version(run))
+
+
+def needs_trial(run: Run) -> bool:
+    """Whether to test the start of a member whose files this run does not change."""
+    is_planned = run.maybe_plan and run.member_name in run.plan["restart"]
+    return bool(is_planned) and not run.observed["service"].get("unchanged_since_start")
+
+
+def needs_staging(run: Run) -> bool:
+    if run.desired["is_foreign"] or (run.check_mode and not _is_configured(run)):
+        return False
+    if run.operation.changes_version:
+        return changes_version(run) and not run.check_mode
+    return run.operation.manages_certificates or (is_restarted(run) and bool(changed_parts(run) or needs_trial(run)))
+
+
+def can_test(run: Run) -> bool:
+    """Whether a temporary etcd can test the staged files. Check mode has only what is on the host already."""
+    observed = run.observed
+    if not run.check_mode:
+        return _is_configured(run) or "settings" in changed_parts(run)
+    is_installed = bool(observed["version"] and observed["system"]["user"] and observed["system"]["group"])
+    return _is_configured(run) and is_installed and not planned_certificates(run).get("due")
+
+
+def needs_commit(run: Run) -> bool:
+    """Whether files are still staged after the moves. A restart or a renewal commits the change itself."""
+    if run.check_mode or not (run.change and run.change["pending"]) or is_restarted(run):
+        return False
+    only_leaves = set(run.change["changed_paths"]) <= set(run.desired["leaf_files"])
+    return not (only_leaves and run.member_name in rolling_renewals(run))
+
+
+def needs_enabling(run: Run) -> bool:
+    service = run.observed["service"]
+    has_unit = _is_configured(run) or (not run.check_mode and run.observed["host"]["running"])
+    return bool(run.desired["deploys"] and has_unit and (not service["enabled"] or service["need_daemon_reload"]))
+
+
+def rolling_renewals(run: Run) -> list[str]:
     """The members that switch to new certificates one at a time. One that is down or isolated cannot verify them."""
-    rolling = context["certificate_plan"].get("rolling", ()) if stages_certificates(context) else ()
+    rolling = run.certificate_plan["rolling"] if stages_certificates(run) else ()
     # A rotation has waited for all members, including those that were unhealthy when it was planned.
-    all_healthy = context.entry_point == "rotate_certificates"
-    return [name for name in rolling if all_healthy or name in context.plan.get("connected", ())]
+    all_healthy = run.entry_point == "rotate_certificates"
+    return [name for name in rolling if all_healthy or name in run.plan["connected"]]
 
 
-def _only_renews(context: Context) -> bool:
-    """Whether the member's turn to renew its certificates commits everything that is staged."""
-    changed = set(context["change"].get("changed_paths", ()))
-    return context.member_name in rolling_renewals(context) and changed <= set(context.desired["leaf_files"])
-
-
-def _unused_tls_files(context: Context) -> list[str]:
+def unused_tls_files(run: Run) -> list[str]:
     """The staged files that can become live at once, because the running member does not depend on them.
 
     etcd reads its certificates for each connection, but its CA bundles only when it starts.
     """
-    host, planned = context.observed["host"], planned_certificates(context)
-    if not (stages_certificates(context) and host["running"]):
+    host, planned = run.observed["host"], planned_certificates(run)
+    if not (stages_certificates(run) and host["running"]):
         return []
-    if planned.get("renews") and context.member_name not in rolling_renewals(context):
-        return [*context.desired["bundle_files"], *context.desired["leaf_files"]]
-    return context.desired["bundle_files"] if planned.get("installs_ca") and TRUST_MARK not in host["outdated"] else []
+    if planned.get("renews") and run.member_name not in rolling_renewals(run):
+        return [*run.desired["bundle_files"], *run.desired["leaf_files"]]
+    return run.desired["bundle_files"] if planned.get("installs_ca") and TRUST_MARK not in host["outdated"] else []
 
 
-def _cluster(context: Context) -> Data:
-    quorum = context.plan.get("quorum")
-    return {
-        "has_quorum": quorum is not None and quorum["healthy"] >= quorum["size"],
-        "moves": bool(context.plan.get("plan")) and not context.check_mode,
-        # Whether a new member can join, or read a snapshot, depends on the version that was installed.
-        "plan_after_installation": bool(context.plan.get("cluster_id")) or context.entry_point == "recover",
+def has_quorum(plan: Data) -> bool:
+    return bool(plan["quorum"]) and plan["quorum"]["healthy"] >= plan["quorum"]["size"]
+
+
+def has_unfinished_change(run: Run) -> bool:
+    return run.observed["files"][run.desired["change_record"]] is not None
+
+
+def needs_resuming(run: Run) -> bool:
+    return has_unfinished_change(run) and not run.desired["read_only"]
+
+
+def lacks_raft_files(run: Run) -> bool:
+    return needs_raft_files(run) and run.observed["host"]["raft_files"] is None
+
+
+def opens_firewall(run: Run) -> bool:
+    return bool(run.desired["deploys"] and run.options["manage_firewall"])
+
+
+def preparations(run: Run) -> list[str]:
+    """What must be done on the hosts between their inspection and the plan."""
+    tests: dict[str, t.Callable[[Run], t.Any]] = {
+        "another run holds the lease": lambda one: one.options["last_run"] and one.options["last_run"]["held"],
+        "a change was interrupted": needs_resuming,
+        "the address must be selected": needs_address,
+        "the WAL must be read": lacks_raft_files,
+        "the firewall must be opened": opens_firewall,
     }
+    return [f"{one.host}: {reason}" for one in run.everywhere for reason, test in tests.items() if test(one)]
 
 
-def preparation(context: Context) -> Data:
-    """What must be done on this host between its inspection and the plan."""
-    desired, observed = context.desired, context.observed
-    return {
-        "resume": observed["files"][desired["change_record"]] is not None and not desired["read_only"],
-        "select_address": needs_address(context),
-        "read_raft_files": group(context)["needs_raft_files"] and observed["host"]["raft_files"] is None,
-        "check_schedule": desired["manages_certificates"] and backup_schedule(context) == "schedule",
-    }
-
-
-def phases(context: Context) -> Data:
-    """The optional phases that have work on this host. Skipping a phase costs one task instead of many."""
-    has_changes = any(change.get("pending") for change in context.results("change").values())
-    return {
-        "install": any(_installation(context).values()) or group(context)["lacks_binaries"],
-        "apply": _cluster(context)["moves"] or has_changes or _change(context)["enable_unit"],
-    }
-
-
-def has_dependents(context: Context) -> bool:
+def has_dependents(run: Run) -> bool:
     """Whether units that depend on this host's etcd may have to be started again."""
-    service = context.observed.get("service", {})
-    return bool(service.get("dependents") or service.get("dependents_recorded")) and not context.desired["read_only"]
+    service = run.observed["service"]
+    return bool(service["dependents"] or service["dependents_recorded"]) and not run.desired["read_only"]
 
 
-def backup_schedule(context: Context) -> str:
+def backup_schedule(run: Run) -> str:
     """The pending change to the scheduled backup: `schedule`, `unschedule`, or empty for none."""
-    timer, is_foreign = context.observed.get("backups"), context.desired["is_foreign"]
+    timer, is_foreign = run.observed["backups"], run.desired["is_foreign"]
     # Without `deploy`, another tool's cluster gets its schedule from `backup`. That must not remove one by omission.
-    is_requested = is_foreign and "backup_schedule" in context.options["explicit"] and "host" in context.observed
-    if not (is_requested if context.entry_point == "backup" else not is_foreign):
+    is_requested = is_foreign and "backup_schedule" in run.options["explicit"]
+    if not (is_requested if run.entry_point == "backup" else not is_foreign):
         return ""
-    if not context.options["backup_schedule"]:
+    if not run.options["backup_schedule"]:
         return "" if timer is None else "unschedule"
     if not (timer and timer["active"] and timer["working"]):
         return "schedule"
     # The configuration is written last and contains a checksum of the other files.
-    checksum = hashlib.sha256(context["backup_config_text"].encode()).hexdigest()
-    return "" if context.observed["files"][context.desired["backup_config_file"]] == checksum else "schedule"
+    checksum = hashlib.sha256(run.backup_config_text.encode()).hexdigest()
+    return "" if run.observed["files"][run.desired["backup_config_file"]] == checksum else "schedule"

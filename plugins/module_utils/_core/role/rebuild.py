@@ -16,33 +16,33 @@ from ..refusals.advice import PLAYBOOK, wording
 from ..refusals.refusal import Refusal
 from ..state.hosts import ABSENT, EMPTY, INCOMPLETE
 from ..state.peer_urls import addresses
-from .context import Context, Data, find_named
+from .state import Data, Run, find_named
 
 
-def rebuilds_foreign(context: Context) -> bool:
-    return context.entry_point == "replace" and bool(context.desired["is_foreign"])
+def rebuilds_foreign(run: Run) -> bool:
+    return run.entry_point == "replace" and bool(run.desired["is_foreign"])
 
 
 def data_location(desired: Data) -> str:
     return " and ".join(path for path in desired["data_paths"] if not path.endswith(".new"))
 
 
-def usable_data(context: Context, host: Data) -> Data:
+def usable_data(run: Run, host: Data) -> Data:
     """The host's data directory. Files that the running member does not write to are not its data."""
-    detached = context.results("options")[context.host_of[host["name"]]]["detached"]
+    detached = run.options_of[run.host_of[host["name"]]]["detached"]
     if not detached:
         return t.cast(Data, host["data_dir"])
     reason = f"etcd is running on files that were deleted, moved or replaced: {', '.join(detached)}"
     return {**host["data_dir"], "state": INCOMPLETE, "reason": reason}
 
 
-def data_findings(context: Context) -> list[str]:
+def data_findings(run: Run) -> list[str]:
     """For `check` and `status`: the members that could not start again. etcd reports a running one as healthy."""
-    found, options = [], context.results("options")
-    for host in context.hosts:
-        own, data = options[context.host_of[host["name"]]], usable_data(context, host)
+    found, options = [], run.options_of
+    for host in run.hosts:
+        own, data = options[run.host_of[host["name"]]], usable_data(run, host)
         is_known = own["is_deployed"] or own["desired"]["is_foreign"]
-        is_member = find_named(context["status"].get("members", ()), host["name"])
+        is_member = find_named(run.status.get("members", ()), host["name"])
         if is_known and is_member and data["state"] in (ABSENT, EMPTY, INCOMPLETE):
             found.append(
                 f"{host['name']} has lost its data: {data['reason'] or data['path'] + ' is empty'}. Unless a disk is "
@@ -51,11 +51,11 @@ def data_findings(context: Context) -> list[str]:
     return found
 
 
-def check_same_host(context: Context) -> t.Iterator[Refusal]:
+def check_same_host(run: Run) -> t.Iterator[Refusal]:
     """Only the other tool can configure another host."""
-    name = context.options.get("member")
-    if rebuilds_foreign(context) and name not in context.host_of:
-        members = ", ".join(f"{member} (on {host})" for member, host in sorted(context.host_of.items()))
+    name = run.options.get("member")
+    if rebuilds_foreign(run) and name not in run.host_of:
+        members = ", ".join(f"{member} (on {host})" for member, host in sorted(run.host_of.items()))
         yield Refusal(
             codes.MANAGED_ELSEWHERE,
             f"another tool manages the cluster, so a member can be rebuilt only on its own host, and no host of the "
@@ -65,11 +65,11 @@ def check_same_host(context: Context) -> t.Iterator[Refusal]:
         )
 
 
-def mixed_group_steps(context: Context, others: t.Iterable[str]) -> t.Iterator[str]:
+def mixed_group_steps(run: Run, others: t.Iterable[str]) -> t.Iterator[str]:
     """What to do instead of `replace` if another tool manages all but these hosts. `adopt` needs all data."""
-    if context.entry_point != "replace":
+    if run.entry_point != "replace":
         return
-    if any(context.results("options")[host]["is_deployed"] for host in others):
+    if any(run.options_of[host]["is_deployed"] for host in others):
         yield (
             "If a member has lost its data during the adoption, quorum.etcd.deploy rebuilds it and adopts the rest: "
             "add -e etcd_cluster_accept=data_lost -e etcd_cluster_wipe_stale_data=true."
@@ -77,24 +77,24 @@ def mixed_group_steps(context: Context, others: t.Iterable[str]) -> t.Iterator[s
     else:
         yield (
             f"To move the member to a new host, run quorum.etcd.remove -e etcd_cluster_member="
-            f"{context.options['member']}, then add the host with that tool."
+            f"{run.options['member']}, then add the host with that tool."
         )
 
 
-def joining_members(context: Context) -> list[str]:
+def joining_members(run: Run) -> list[str]:
     """The members that start with new data."""
-    return [move["member"]["name"] for move in context.plan["sequence"] if move["action"] == "start"]
+    return [move["member"]["name"] for move in run.plan["sequence"] if move["action"] == "start"]
 
 
-def rebuild_notes(context: Context, name: str) -> t.Iterator[str]:
+def rebuild_notes(run: Run, name: str) -> t.Iterator[str]:
     """For the plan. A member without data knows the leader's address only from the leader's own setting."""
-    if not (rebuilds_foreign(context) and name == context.options["member"]):
+    if not (rebuilds_foreign(run) and name == run.options["member"]):
         return
-    options = context.results("options")
-    desired = options[context.host_of[name]]["desired"]
+    options = run.options_of
+    desired = options[run.host_of[name]]["desired"]
     yield f"- the data in {data_location(desired)} is deleted; the unit {desired['unit']} is not changed"
-    for other in (host for host in context.hosts if host["name"] != name):
-        configured = urls_of(options[context.host_of[other["name"]]]["instance"]["settings"])["peer_urls"]
+    for other in (host for host in run.hosts if host["name"] != name):
+        configured = urls_of(options[run.host_of[other["name"]]]["instance"]["settings"])["peer_urls"]
         if not addresses(configured) & addresses(other["peer_urls"]):
             yield (
                 f"! it must reach {other['name']} at {', '.join(configured)} (initial-advertise-peer-urls) if that is "

@@ -13,26 +13,26 @@ from __future__ import annotations
 import re
 import typing as t
 
-from .context import Context, Data, find_named
+from .state import Data, Run, find_named
 
 
-def can_stop_first(context: Context, members: t.Sequence[Data], leaving: Data) -> bool:
+def can_stop_first(run: Run, members: t.Sequence[Data], leaving: Data) -> bool:
     """With an odd number of voting members, all healthy, the stop costs no more fault tolerance than the removal."""
     voters = {member["id"]: member["healthy"] for member in members if not member["is_learner"]}
     # The removal must then go through another member that has a host in this run.
-    with_host = {host["data_dir"]["member_id"]: host["name"] for host in context.hosts}
+    with_host = {host["data_dir"]["member_id"]: host["name"] for host in run.hosts}
     is_own_host = bool(leaving) and leaving["id"] in voters and with_host.get(leaving["id"]) == leaving["name"]
     return is_own_host and len(voters.keys() & with_host) > 1 and len(voters) % 2 == 1 and all(voters.values())
 
 
-def leaving_member(context: Context) -> Data:
+def leaving_member(run: Run) -> Data:
     """The member that `remove` is about to remove. An ID selects one that has no name, or shares it with others."""
-    given, members = context.options["member"], context["status"].get("members", ())
+    given, members = run.options["member"], run.status.get("members", ())
     member = find_named(members, given)
     is_id = not member and bool(re.fullmatch("0x[0-9a-fA-F]{1,16}", given))
     return {
         "name": "" if is_id else given,
         "id": given if is_id else "",
         "is_healthy": member.get("healthy", False),
-        "stops_first": can_stop_first(context, members, member),
+        "stops_first": can_stop_first(run, members, member),
     }

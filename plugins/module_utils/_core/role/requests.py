@@ -10,54 +10,61 @@ from __future__ import annotations
 import re
 
 from ..config.sources import changed_settings
-from .context import Context, Data, find_named, unique
 from .rebuild import rebuild_notes, usable_data
+from .state import Data, Run, find_named, unique
 
 
-def plan_request(context: Context) -> Data:
-    """The options of etcd_cluster_plan that depend on the entry point."""
-    options, entry_point, is_first = context.options, context.entry_point, not context["second_pass"]
-    rebuilds = entry_point == "replace" and options["member"] in context.host_of
+def plan_request(run: Run) -> Data:
+    """The options of etcd_cluster_plan apart from its connection and its restore token."""
+    options, entry_point, is_first = run.options, run.entry_point, not run.second_pass
+    rebuilds = entry_point == "replace" and options["member"] in run.host_of
     shows_certificates = is_first and entry_point in ("main", "plan", "restore", "recover", "adopt")
     return {
+        "hosts": planned_hosts(run),
+        "cluster_name": options["name"],
+        "wipe_stale_data": options["wipe_stale_data"],
+        "upgrade_to": run.desired["version"] if entry_point == "upgrade" else None,
+        "downgrade_to": run.desired["version"] if entry_point == "downgrade" else None,
+        "restore_from": run.snapshot["snapshot"] if run.desired["restores"] else None,
+        "assume_stopped": entry_point == "recover",
         "remove_unlisted": not rebuilds if entry_point == "replace" else options["remove_unlisted"],
-        "rebuild": options["member"] if rebuilds else "",
-        "certificates": context["certificate_plan"].get("due", []) if shows_certificates else [],
-        "ca_dir": options["ca_dir"] if context.desired["private_ca"] and context["ca"]["exists"] else "",
+        "rebuild": options["member"] if rebuilds else None,
+        "certificates": run.certificate_plan["due"] if shows_certificates else [],
+        "ca_dir": options["ca_dir"] if run.desired["private_ca"] and run.ca["exists"] else None,
         # Consent to a recovery gives up the rest of the old cluster.
         "forget": options["name"] if entry_point == "recover" else options["forget"],
         "take_snapshots": is_first and entry_point == "upgrade" and options["upgrade_take_snapshots"],
-        "serve_both": entry_point == "migrate_tls" and _current_scheme(context, "client_urls") == "http:",
+        "serve_both": entry_point == "migrate_tls" and _current_scheme(run, "client_urls") == "http:",
     }
 
 
-def planned_hosts(context: Context) -> list[Data]:
+def planned_hosts(run: Run) -> list[Data]:
     """The hosts, with the restarts that the entry point requests and the settings that it changes."""
-    if context["whole_rotation"]:
-        return [_with_notes(context, host) for host in context["certificate_plan"]["planned_hosts"]]
-    hosts = [{**_with_notes(context, host), "changes": _changes(context, host)} for host in context.hosts]
-    if context.entry_point not in ("restart", "reboot"):
+    if run.whole_rotation:
+        return [_with_notes(run, host) for host in run.certificate_plan["planned_hosts"]]
+    hosts = [{**_with_notes(run, host), "changes": _changes(run, host)} for host in run.hosts]
+    if run.entry_point not in ("restart", "reboot"):
         return hosts
-    reason = "reboot" if context.entry_point == "reboot" else "requested"
-    names = context.options["members"] or context.host_of
+    reason = "reboot" if run.entry_point == "reboot" else "requested"
+    names = run.options["members"] or run.host_of
     return [
         *({**host, "outdated": [reason]} for host in hosts if host["name"] in names),
         *({**host, "outdated": []} for host in hosts if host["name"] not in names),
     ]
 
 
-def _with_notes(context: Context, host: Data) -> Data:
+def _with_notes(run: Run, host: Data) -> Data:
     """Adds what discovery knows about its data, and what else changes when its member is stopped or started."""
-    name = context.host_of[host["name"]]
-    options = context.results("options")[name]
-    units = (*context.reachable[name]["service"]["dependents"], *options["instance"].get("companions", ()))
+    name = run.host_of[host["name"]]
+    options = run.options_of[name]
+    units = (*run.reachable[name]["service"]["dependents"], *options["instance"].get("companions", ()))
     stops = (f"~ {unit} stops with etcd, and is started again" for unit in units)
-    notes = [*rebuild_notes(context, host["name"]), *stops, *options["takeover"]]
-    return {**host, "data_dir": usable_data(context, host), "notes": notes}
+    notes = [*rebuild_notes(run, host["name"]), *stops, *options["takeover"]]
+    return {**host, "data_dir": usable_data(run, host), "notes": notes}
 
 
-def _changes(context: Context, host: Data) -> Data:
-    options = context.results("options")[context.host_of[host["name"]]]
+def _changes(run: Run, host: Data) -> Data:
+    options = run.options_of[run.host_of[host["name"]]]
     instance, desired = options["instance"], options["desired"]
     if instance and not desired["manages_certificates"]:
         # The other tool's configuration may have been edited since the member started.
@@ -65,40 +72,31 @@ def _changes(context: Context, host: Data) -> Data:
     return host["changes"] if desired["manages_certificates"] or desired["version"] else {}
 
 
-def recovery_hosts(context: Context) -> list[Data]:
-    data_dirs = context.results("data_dir")
+def recovery_hosts(run: Run) -> list[Data]:
     return [
         {
             "name": result["host"]["name"],
             "running": result["host"]["running"],
             "state": result["host"]["data_dir"]["state"],
-            "directory": data_dirs[host]["directory"],
+            "directory": run.of(host).data_dir["directory"],
         }
-        for host, result in context.reachable.items()
+        for host, result in run.reachable.items()
     ]
 
 
-def survivor(context: Context) -> Data:
-    """The host to recover from. A delegated task has the variables of the play's first host, whose paths may differ."""
-    host = context.host_of[context["recovery"]["survivor"]]
-    options = context.results("options")[host]
-    return {
-        "host": host,
-        "data_dir": options["data_dir"],
-        "wal_dir": options["desired"]["custom_wal_dir"],
-        "binary": options["desired"]["binary"],
-    }
+def survivor_host(run: Run) -> str:
+    return run.host_of[run.recovery["survivor"]]
 
 
-def _current_scheme(context: Context, kind: str) -> str:
-    urls = find_named(context["before_migration"]["members"], context.member_name)[kind]
+def _current_scheme(run: Run, kind: str) -> str:
+    urls = find_named(run.before_migration["members"], run.member_name)[kind]
     return "https:" if all(url.startswith("https:") for url in urls) else "http:"
 
 
-def migration_options(context: Context) -> Data:
+def migration_options(run: Run) -> Data:
     """The options that a stage of the TLS migration overrides. A member that uses https already keeps it."""
-    final, client = context["final_options"], _current_scheme(context, "client_urls")
-    peer = "https:" if context["step"] == "peers" else _current_scheme(context, "peer_urls")
+    final, client = run.before_migration["final_options"][run.host], _current_scheme(run, "client_urls")
+    peer = "https:" if run.migration_stage == "peers" else _current_scheme(run, "peer_urls")
 
     def urls(name: str, scheme: str) -> list[str]:
         return [re.sub("(?i)^https:", scheme, url) for url in final[name]]

@@ -3,50 +3,57 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""The steps of `rotate_certificates`. The CA directory shows the stage, so an interrupted rotation resumes."""
+"""The stages of `rotate_certificates`. The CA directory shows the stage, so an interrupted rotation resumes."""
 
 from __future__ import annotations
 
+import typing as t
+
 from ..tls.certificates import SETTLED, SIGNING, TAKING_OVER, TRUSTED
 from .clients import client_updates, has_clients, trusts_old_ca, unreachable_clients
-from .context import Context
+from .state import Run
 
 
-def _only_clients_remain(context: Context) -> bool:
+def _only_clients_remain(run: Run) -> bool:
     """Whether an earlier rotation was interrupted after the members had finished it."""
-    is_settled = context["ca"]["stage"] == SETTLED and context["certificate_plan"]["has_arrived"]
-    return bool(context.options["rotate_ca"] and is_settled and trusts_old_ca(context))
+    is_settled = run.ca["stage"] == SETTLED and run.certificate_plan["has_arrived"]
+    return bool(run.options["rotate_ca"] and is_settled and trusts_old_ca(run))
 
 
-def rotation_steps(context: Context) -> list[str]:
-    """The files of tasks/rotation to run. Members and clients complete each stage before the next one begins."""
-    if context.check_mode:
-        return []
-    options, clients = context.options, ["update_clients"] if has_clients(context) else []
-    roll_out = ["roll_out", *clients]
+class Stages(t.NamedTuple):
+    """The stages to run, in order. Members and clients complete each one before the next one begins."""
+
+    create_ca: bool = False
+    roll_out: bool = False
+    switch_ca: bool = False
+    renew: bool = False
+    replace_ca: bool = False
+
+
+def rotation_stages(run: Run) -> Stages:
+    options, stage = run.options, run.ca["stage"]
+    if run.check_mode:
+        return Stages()
     if not options["rotate_ca"]:
         # Given certificates may come with new CAs. These, like an extended private CA, need a rolling restart.
-        return roll_out if context.desired["given_certificates"] or context.plan["plan"] else ["renew", *clients]
-    take_over = ["replace_ca", *roll_out]
-    drop_old = [] if options["keep_old_ca"] or options["pause_rotation"] else take_over
-    switch = [] if options["pause_rotation"] else ["switch_ca", "renew", *clients, *drop_old]
-    begins = context["certificate_plan"]["has_arrived"] and not _only_clients_remain(context)
-    return {
-        SETTLED: ["create_ca", *roll_out, *switch] if begins else roll_out,
-        TRUSTED: [*roll_out, *switch],
-        SIGNING: [*roll_out, *drop_old],
-        TAKING_OVER: take_over,
-    }[context["ca"]["stage"]]
+        restarts = bool(run.desired["given_certificates"] or run.plan["plan"])
+        return Stages(roll_out=restarts, renew=not restarts)
+    if stage == TAKING_OVER:
+        return Stages(replace_ca=True)
+    begins = stage == SETTLED and run.certificate_plan["has_arrived"] and not _only_clients_remain(run)
+    switches = (begins or stage == TRUSTED) and not options["pause_rotation"]
+    drops_old = (switches or stage == SIGNING) and not (options["keep_old_ca"] or options["pause_rotation"])
+    return Stages(begins, roll_out=True, switch_ca=switches, renew=switches, replace_ca=drops_old)
 
 
-def rotation_text(context: Context) -> str:
+def rotation_text(run: Run) -> str:
     """What a rotation would change; empty for nothing."""
-    plan = context["certificate_plan"]
-    if _only_clients_remain(context):
+    plan = run.certificate_plan
+    if _only_clients_remain(run):
         return "The clients would finish an earlier rotation. No new CAs would be created."
     lines = [plan["cut_off"] + plan["text"]]
-    if has_clients(context) and (plan["text"] or client_updates(context)):
+    if has_clients(run) and (plan["text"] or client_updates(run)):
         lines.append("The clients would follow each stage, one host at a time.")
-    if context.options["rotate_ca"] and unreachable_clients(context):
-        lines.append(f"The rotation would stop before it locks out {', '.join(unreachable_clients(context))}.")
+    if run.options["rotate_ca"] and unreachable_clients(run):
+        lines.append(f"The rotation would stop before it locks out {', '.join(unreachable_clients(run))}.")
     return "\n".join(filter(None, lines))

@@ -15,7 +15,7 @@ from ..discovery.launch import normal_path
 from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal
 from ..state.peer_urls import are_loopback
-from .context import Data
+from .state import Data
 
 # The entry points that work on another tool's cluster, and leave its configuration as it is.
 OPERATIONS = (

@@ -12,35 +12,33 @@ import typing as t
 from ..output.lines import labeled
 from ..state.quorum import Quorum
 from .changes import changes
-from .context import Context, Data
 from .endpoints import voter_endpoints
+from .group import query_host
 from .outcomes import CHANGE, NEXT_STEP, notes, preview_notes
+from .state import Data, Run
 
 
-def _known_state(context: Context) -> Data:
+def known_state(run: Run) -> Data | None:
     """The last result that describes the cluster, if no change has followed it."""
-    entry_point, plan = context.entry_point, context.plan
-    if entry_point in ("main", "adopt", "replace", "restore", "migrate_tls"):
-        return t.cast(Data, context["status"]) if plan.get("plan") else plan
-    if entry_point == "restart" and plan["restart"]:
-        return context.results("restart")[context.host_of[plan["restart"][-1]]]
+    entry_point = run.entry_point
+    if entry_point in ("main", "adopt", "replace", "restore", "migrate_tls") and run.maybe_plan:
+        history = run.of(query_host(run)).history
+        return (history or {}).get("status") if run.plan["plan"] else run.plan
+    if entry_point == "restart" and run.plan["restart"]:
+        return run.of(run.host_of[run.plan["restart"][-1]]).restart
     if entry_point == "remove":
-        return t.cast(Data, context["removal"])
-    return plan if entry_point == "upgrade" else {}
+        return run.removal
+    return run.verified if entry_point == "upgrade" else None
 
 
-def needs_final_state(context: Context) -> bool:
-    return not (context.desired["read_only"] or _known_state(context).get("quorum"))
-
-
-def _to_back_up(context: Context) -> t.Iterator[str]:
-    options, desired = context.options, context.desired
+def _to_back_up(run: Run) -> t.Iterator[str]:
+    options, desired = run.options, run.desired
     if desired["private_ca"]:
         host = f" on {desired['ca_host']}" if desired["ca_is_remote"] else ""
         yield from [f"The CA keys: {options['ca_dir']}{host}"] if options.get("ca_dir") else ()
-    if context.entry_point == "adopt" and context["saved"].get("files"):
-        yield f"The variables: {', '.join(context['saved']['files'])}"
-    if context.entry_point == "backup":
+    if run.entry_point == "adopt" and run.saved and run.saved["files"]:
+        yield f"The variables: {', '.join(run.saved['files'])}"
+    if run.entry_point == "backup":
         yield f"The snapshots: {options['backup_dir']}"
     elif options.get("backup_schedule"):
         yield f"The snapshots: {options['backup_host_dir']} on the hosts"
@@ -48,20 +46,19 @@ def _to_back_up(context: Context) -> t.Iterator[str]:
         yield "The data: run quorum.etcd.backup, or schedule backups."
 
 
-def summary(context: Context) -> Data:
-    """Check mode and other previews have only next steps."""
-    if context.desired["read_only"]:
-        return {NEXT_STEP: preview_notes(context)}
-    state = context["final"] if needs_final_state(context) else _known_state(context)
-    own = list(notes(context))
+def summary(run: Run, state: Data) -> Data:
+    """`state` describes the cluster at the end. Check mode and other previews have only next steps."""
+    if run.desired["read_only"]:
+        return {NEXT_STEP: preview_notes(run)}
+    own = list(notes(run))
     return {
-        "name": context.options.get("name", ""),
-        "playbook": "deploy" if context.entry_point == "main" else context.entry_point,
-        CHANGE: [*changes(context), *(text for kind, text in own if kind == CHANGE)],
+        "name": run.options.get("name", ""),
+        "playbook": run.operation.playbook,
+        CHANGE: [*changes(run), *(text for kind, text in own if kind == CHANGE)],
         "quorum": state.get("quorum"),
         "unhealthy": [member["name"] or member["id"] for member in state.get("members", ()) if not member["healthy"]],
-        "endpoints": voter_endpoints(context, state.get("members", ())),
-        "back_up": list(_to_back_up(context)),
+        "endpoints": voter_endpoints(run, state.get("members", ())),
+        "back_up": list(_to_back_up(run)),
         NEXT_STEP: [text for kind, text in own if kind == NEXT_STEP],
     }
 

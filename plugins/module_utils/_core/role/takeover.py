@@ -24,8 +24,8 @@ from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import advise, joined
 from ..refusals.refusal import Refusal
-from .context import Data
 from .selection import ADOPT, describe, is_unconfigured
+from .state import Data
 from .unit_contents import DEPENDENCY, IMPLIED, OWNED
 
 # The reserved flags whose loss changes how a member runs. The role replaces the others, or needs them only once.

@@ -10,7 +10,7 @@ from __future__ import annotations
 import re
 import typing as t
 
-from .context import Data
+from .state import Data
 
 # What describes the unit or its start. The role sets these itself, or from other variables. systemd ignores X-*.
 OWNED = re.compile(

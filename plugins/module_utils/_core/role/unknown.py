@@ -12,8 +12,8 @@ import typing as t
 from ..discovery.instance import SYSTEMD
 from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal
-from .context import Data
 from .selection import OPERATIONS, describe, is_unit
+from .state import Data
 
 _ONLY_READ = ("status", "check", "monitor", "backup")
 _URL_FLAGS = {"peer_urls": "initial-advertise-peer-urls", "client_urls": "advertise-client-urls"}

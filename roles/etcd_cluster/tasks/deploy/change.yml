@@ -2,35 +2,43 @@
 - name: Change the cluster
   block:
     - name: Take the lease
-      ansible.builtin.import_tasks: "{{ role_path }}/tasks/lease/take.yml"
+      ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/lease.yml"
 
     - name: Plan while holding the lease
       ansible.builtin.include_tasks: deploy/plan.yml
       when: not lookup('quorum.etcd.role_value', 'plan_is_current')
 
-    - name: Check and apply the plan
-      when: etcd_cluster__certificate_plan.cut_off | default('') == ''
+    - name: Apply the plan
+      when: not etcd_cluster__plan.is_cut_off
       block:
-        - name: Check the plan
-          ansible.builtin.import_tasks: "{{ role_path }}/tasks/plan/check.yml"
-
-        - name: Plan the clients
-          ansible.builtin.include_tasks: clients/plan.yml
-          when: etcd_cluster__has_clients
+        - name: Check the plan against the clients and the hosts' certificates
+          ansible.builtin.include_tasks: phases/review.yml
+          when: etcd_cluster__plan.needs_review
 
         - name: Install the prerequisites
           ansible.builtin.include_tasks: phases/install.yml
-          when: etcd_cluster__phases.install
+          when: etcd_cluster__plan.needs_installation
 
-        - name: Stage
-          ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/stage.yml"
+        - name: Stage and test the changed files
+          quorum.etcd.role_step: {name: change.stage}
+          register: etcd_cluster__change
 
-        - name: Apply the plan
-          ansible.builtin.include_tasks: phases/apply.yml
-          when: etcd_cluster__phases.apply
+        - name: Make the planned moves
+          ansible.builtin.include_tasks: moves/{{ etcd_cluster__move.file }}.yml
+          loop: "{{ lookup('quorum.etcd.role_value', 'moves') }}"
+          loop_control:
+            loop_var: etcd_cluster__move
+            label: "{{ etcd_cluster__move.label }}"
 
-        - name: Verify
-          ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/verify.yml"
+    - name: Commit the change and verify the result
+      quorum.etcd.role_step:
+        name: change.finish
+        options: {release: "{{ not etcd_cluster__plan.needs_completion }}"}
+      register: etcd_cluster__history
+
+    - name: Set up authentication, the clients and the scheduled backup
+      ansible.builtin.include_tasks: phases/complete.yml
+      when: etcd_cluster__plan.needs_completion
   always:
     - name: Release the lease
-      ansible.builtin.import_tasks: "{{ role_path }}/tasks/lease/release.yml"
+      ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/release.yml"

@@ -3,17 +3,17 @@
 - name: Examine the hosts
   ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/examine.yml"
 
+- name: Prepare the hosts
+  ansible.builtin.include_tasks: phases/prepare.yml
+  when: etcd_cluster__checked.preparations | length > 0
+
 - name: Replace unusable certificates
   ansible.builtin.include_tasks: tls/replace_unusable.yml
-  when: etcd_cluster__certificate_plan.unusable | default([]) | length > 0 and not ansible_check_mode
+  when: etcd_cluster__checked.certificates.unusable | length > 0 and not ansible_check_mode
 
-- name: Report the certificates that prevent planning
-  quorum.etcd.show:
-    text: "{{ etcd_cluster__certificate_plan.cut_off }}"
-  changed_when: true
+- name: Plan the cluster changes
+  quorum.etcd.role_step: {name: plan.cluster}
+  register: etcd_cluster__plan
+  diff: true
   run_once: true
-  when: etcd_cluster__certificate_plan.cut_off | default('') != ''
-
-- name: Plan
-  ansible.builtin.import_tasks: "{{ role_path }}/tasks/plan/cluster.yml"
-  when: etcd_cluster__certificate_plan.cut_off | default('') == ''
+  delegate_to: "{{ etcd_cluster__query_host }}"

@@ -1,12 +1,58 @@
 ---
-- name: Renew the lease
-  ansible.builtin.import_tasks: "{{ role_path }}/tasks/lease/renew.yml"
+- name: Create the users and roles of clients that move to other endpoints
+  quorum.etcd.role_step: {name: clients.before_update}
+  any_errors_fatal: true
 
-- name: Create the users and roles of the clients
-  ansible.builtin.include_tasks: clients/accounts.yml
-  when: lookup('quorum.etcd.role_value', 'client_accounts') | length > 0
+- &inspect
+  name: Inspect the clients
+  quorum.etcd.role_step: {name: clients.inspect}
+  register: etcd_cluster__client_states
+  loop: "{{ lookup('quorum.etcd.role_value', 'client_targets') }}"
+  loop_control:
+    loop_var: etcd_cluster__client
+    label: "{{ etcd_cluster__client.label }}"
+  # With run_once, an unreachable host would otherwise end the play. The next task reports failures.
+  ignore_errors: true # noqa: ignore-errors
+  ignore_unreachable: true
+  run_once: true
+  delegate_to: "{{ etcd_cluster__client.host }}"
 
-- name: Take the closing endpoints off the clients
-  ansible.builtin.import_tasks: "{{ role_path }}/tasks/clients/update.yml"
+- name: Verify that the clients were inspected
+  quorum.etcd.role_step: {name: clients.require_inspected}
+  run_once: true
+
+- name: Issue the client certificates
+  quorum.etcd.role_step: {name: ca.issue, options: {for_clients: true}}
+  register: etcd_cluster__issued
+  no_log: true
+  run_once: true
+  delegate_to: "{{ etcd_cluster__desired.ca_host }}"
+  become: "{{ etcd_cluster__desired.ca_is_remote }}"
   vars:
-    etcd_cluster__draining: true
+    ansible_connection: "{{ etcd_cluster__ca_connection }}"
+    ansible_python_interpreter: "{{ etcd_cluster__ca_python }}"
+
+- name: Update and reload the clients, one host at a time
+  quorum.etcd.role_step: {name: clients.update}
+  register: etcd_cluster__client_results
+  loop: "{{ lookup('quorum.etcd.role_value', 'client_updates') }}"
+  loop_control:
+    loop_var: etcd_cluster__client
+    label: "{{ etcd_cluster__client.label }}"
+    break_when:
+      - etcd_cluster__client_results is failed or etcd_cluster__client_results is unreachable
+  ignore_errors: true # noqa: ignore-errors
+  ignore_unreachable: true
+  run_once: true
+  delegate_to: "{{ etcd_cluster__client.host }}"
+
+- name: Verify that the clients were updated
+  quorum.etcd.role_step: {name: clients.require_updated}
+  run_once: true
+
+- <<: *inspect
+  name: Inspect the updated clients
+
+- name: Verify that the clients use their endpoints
+  quorum.etcd.role_step: {name: clients.require_connected}
+  run_once: true

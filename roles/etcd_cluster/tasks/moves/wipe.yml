@@ -1,7 +1,4 @@
 ---
-- name: Renew the lease
-  ansible.builtin.import_tasks: "{{ role_path }}/tasks/lease/renew.yml"
-
-- name: Wipe the stale data
-  ansible.builtin.import_tasks: "{{ role_path }}/tasks/host/wipe.yml"
-  when: inventory_hostname == etcd_cluster__move.host
+- name: Stop etcd and delete the stale data of {{ etcd_cluster__move.name }}
+  quorum.etcd.role_step: {name: members.wipe}
+  register: etcd_cluster__wiped

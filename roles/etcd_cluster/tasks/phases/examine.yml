@@ -1,25 +1,19 @@
 ---
-# Inspects the hosts and the CAs, and stops if the run cannot succeed.
 - name: Read the CAs
-  ansible.builtin.import_tasks: "{{ role_path }}/tasks/ca/read.yml"
+  quorum.etcd.role_step: {name: ca.read}
+  register: etcd_cluster__ca
+  run_once: true
+  delegate_to: "{{ etcd_cluster__desired.ca_host }}"
+  become: "{{ etcd_cluster__desired.ca_is_remote }}"
+  vars:
+    ansible_connection: "{{ etcd_cluster__ca_connection }}"
+    ansible_python_interpreter: "{{ etcd_cluster__ca_python }}"
 
-- name: Inspect the hosts
-  ansible.builtin.import_tasks: "{{ role_path }}/tasks/host/inspect.yml"
-
-- name: Prepare the hosts
-  ansible.builtin.include_tasks: host/prepare.yml
-  when: etcd_cluster__preparation.values() is any
-
-- name: Plan the certificates
-  ansible.builtin.import_tasks: "{{ role_path }}/tasks/tls/plan.yml"
+# If the run holds the lease on the first host, this takes it on the others.
+- name: Inspect the host
+  quorum.etcd.role_step: {name: hosts.inspect}
+  register: etcd_cluster__observed
 
 - name: Check the prerequisites
-  quorum.etcd.role_check:
-    name: preflight
-
-# The plan queries the members through the firewall. A recovery changes nothing before its rehearsal.
-- name: Open the firewall ports
-  ansible.builtin.include_tasks: host/firewall.yml
-  when:
-    - etcd_cluster__options.manage_firewall
-    - etcd_cluster__desired.deploys and etcd_cluster__desired.entry_point != 'recover'
+  quorum.etcd.role_step: {name: hosts.check}
+  register: etcd_cluster__checked

@@ -5,7 +5,5 @@
     entry_point: "{{ etcd_cluster__entry_point }}"
     overrides: "{{ etcd_cluster__overrides | default({}) }}"
     unreachable: "{{ etcd_cluster__unreachable | default([]) }}"
-    selected_address: "{{ etcd_cluster__selected_address | default('') }}"
-    evaluate: [etcd_cluster__unit_mark]
   register: etcd_cluster__options
   any_errors_fatal: true

@@ -1,7 +1,11 @@
 ---
-# Plans for the whole group and prints the plan. Changes nothing.
-- name: Plan the cluster
-  ansible.builtin.import_tasks: "{{ role_path }}/tasks/plan/cluster.yml"
+- name: Plan the cluster changes
+  quorum.etcd.role_step: {name: plan.cluster}
+  register: etcd_cluster__plan
+  diff: true
+  run_once: true
+  delegate_to: "{{ etcd_cluster__query_host }}"
 
-- name: Check the plan
-  ansible.builtin.import_tasks: "{{ role_path }}/tasks/plan/check.yml"
+- name: Check the plan against the clients and the hosts' certificates
+  ansible.builtin.include_tasks: phases/review.yml
+  when: etcd_cluster__plan.needs_review

@@ -4,11 +4,30 @@
     etcd_cluster__certificates_only: true
   block:
     - name: Issue the certificates
-      ansible.builtin.include_tasks: tls/issue.yml
-      when: etcd_cluster__pending.issue_certificates
+      quorum.etcd.role_step: {name: ca.issue}
+      register: etcd_cluster__issued
+      no_log: true
+      delegate_to: "{{ etcd_cluster__desired.ca_host }}"
+      become: "{{ etcd_cluster__desired.ca_is_remote }}"
+      vars:
+        ansible_connection: "{{ etcd_cluster__ca_connection }}"
+        ansible_python_interpreter: "{{ etcd_cluster__ca_python }}"
 
-    - name: Stage
-      ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/stage.yml"
+    - name: Stage and test the changed files
+      quorum.etcd.role_step: {name: change.stage}
+      register: etcd_cluster__change
 
-    - name: Apply
-      ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/apply.yml"
+    - name: Make the planned moves
+      ansible.builtin.include_tasks: moves/{{ etcd_cluster__move.file }}.yml
+      loop: "{{ lookup('quorum.etcd.role_value', 'moves') }}"
+      loop_control:
+        loop_var: etcd_cluster__move
+        label: "{{ etcd_cluster__move.label }}"
+
+    - name: Commit the change
+      quorum.etcd.role_step: {name: change.commit}
+      register: etcd_cluster__history
+
+- name: Update the clients
+  ansible.builtin.include_tasks: moves/update_clients.yml
+  when: etcd_cluster__has_clients

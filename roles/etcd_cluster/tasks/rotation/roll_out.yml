@@ -1,26 +1,48 @@
 ---
 # Installs the CA bundles with a rolling restart, and renews the certificates that are due.
-- name: Inspect the hosts again
-  ansible.builtin.import_tasks: "{{ role_path }}/tasks/host/inspect.yml"
+- name: Inspect the host again
+  quorum.etcd.role_step: {name: hosts.inspect}
+  register: etcd_cluster__observed
 
 - name: Plan the certificates again
-  ansible.builtin.import_tasks: "{{ role_path }}/tasks/tls/plan.yml"
+  quorum.etcd.role_step: {name: hosts.check, options: {is_prepared: true}}
+  register: etcd_cluster__checked
 
-- name: Plan
-  ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/plan.yml"
-
-- name: Renew the lease
-  ansible.builtin.import_tasks: "{{ role_path }}/tasks/lease/renew.yml"
+- name: Plan the cluster changes
+  quorum.etcd.role_step: {name: plan.cluster}
+  register: etcd_cluster__plan
+  diff: true
+  run_once: true
+  delegate_to: "{{ etcd_cluster__query_host }}"
 
 - name: Roll out the CA bundles
-  when: etcd_cluster__pending.certificates_due or etcd_cluster__pending.moves
+  when: etcd_cluster__plan.has_due_certificates or etcd_cluster__plan.has_moves
   block:
     - name: Issue the certificates
-      ansible.builtin.include_tasks: tls/issue.yml
-      when: etcd_cluster__pending.issue_certificates
+      quorum.etcd.role_step: {name: ca.issue}
+      register: etcd_cluster__issued
+      no_log: true
+      delegate_to: "{{ etcd_cluster__desired.ca_host }}"
+      become: "{{ etcd_cluster__desired.ca_is_remote }}"
+      vars:
+        ansible_connection: "{{ etcd_cluster__ca_connection }}"
+        ansible_python_interpreter: "{{ etcd_cluster__ca_python }}"
 
-    - name: Stage
-      ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/stage.yml"
+    - name: Stage and test the changed files
+      quorum.etcd.role_step: {name: change.stage}
+      register: etcd_cluster__change
 
-    - name: Apply
-      ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/apply.yml"
+    - name: Make the planned moves
+      ansible.builtin.include_tasks: moves/{{ etcd_cluster__move.file }}.yml
+      loop: "{{ lookup('quorum.etcd.role_value', 'moves') }}"
+      loop_control:
+        loop_var: etcd_cluster__move
+        label: "{{ etcd_cluster__move.label }}"
+
+- name: Commit the change
+  quorum.etcd.role_step: {name: change.commit}
+  register: etcd_cluster__history
+
+- name: Update the clients
+  ansible.builtin.include_tasks: moves/update_clients.yml
+  when: etcd_cluster__has_clients

@@ -1,17 +1,10 @@
 ---
 - name: Check that no client would be locked out
-  quorum.etcd.role_check:
-    name: reachable_clients
-  run_once: true
-
-- name: Renew the lease
-  ansible.builtin.import_tasks: "{{ role_path }}/tasks/lease/renew.yml"
+  quorum.etcd.role_step: {name: transition.confirm_stage}
 
 - name: Move the new CAs to new-signing
-  ansible.builtin.command:
-    argv: [mv, new-trusted, new-signing]
-    chdir: "{{ etcd_cluster__options.ca_dir }}"
-    creates: new-signing
+  quorum.etcd.role_step: {name: ca.sign_with_new}
+  register: etcd_cluster__ca
   run_once: true
   delegate_to: "{{ etcd_cluster__desired.ca_host }}"
   become: "{{ etcd_cluster__desired.ca_is_remote }}"
@@ -19,11 +12,10 @@
     ansible_connection: "{{ etcd_cluster__ca_connection }}"
     ansible_python_interpreter: "{{ etcd_cluster__ca_python }}"
 
-- name: Read the CAs again
-  ansible.builtin.import_tasks: "{{ role_path }}/tasks/ca/read.yml"
-
-- name: Inspect the hosts again
-  ansible.builtin.import_tasks: "{{ role_path }}/tasks/host/inspect.yml"
+- name: Inspect the host again
+  quorum.etcd.role_step: {name: hosts.inspect}
+  register: etcd_cluster__observed
 
 - name: Plan the certificates again
-  ansible.builtin.import_tasks: "{{ role_path }}/tasks/tls/plan.yml"
+  quorum.etcd.role_step: {name: hosts.check, options: {is_prepared: true}}
+  register: etcd_cluster__checked

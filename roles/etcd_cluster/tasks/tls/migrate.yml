@@ -14,14 +14,23 @@
 
 - name: Install the prerequisites
   ansible.builtin.include_tasks: phases/install.yml
-  when: etcd_cluster__phases.install
+  when: etcd_cluster__plan.needs_installation
 
-- name: Stage
-  ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/stage.yml"
+- name: Stage and test the changed files
+  quorum.etcd.role_step: {name: change.stage}
+  register: etcd_cluster__change
 
-- name: Apply the changes
-  ansible.builtin.include_tasks: phases/apply.yml
-  when: etcd_cluster__phases.apply
+- name: Make the planned moves
+  ansible.builtin.include_tasks: moves/{{ etcd_cluster__move.file }}.yml
+  loop: "{{ lookup('quorum.etcd.role_value', 'moves') }}"
+  loop_control:
+    loop_var: etcd_cluster__move
+    label: "{{ etcd_cluster__move.label }}"
 
-- name: Verify
-  ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/verify.yml"
+- name: Commit the change and verify the result
+  quorum.etcd.role_step: {name: change.finish, options: {release: false}}
+  register: etcd_cluster__history
+
+- name: Set up authentication, the clients and the scheduled backup
+  ansible.builtin.include_tasks: phases/complete.yml
+  when: etcd_cluster__plan.needs_completion

@@ -1,53 +1,34 @@
 ---
 # A certificate that has expired or does not match its key is replaced before the plan, which must query the cluster.
-# etcd reads the new one at the next connection. Only an expired CA needs a restart.
 - name: Replace the unusable certificates
-  when: etcd_cluster__options.member_name in etcd_cluster__certificate_plan.unusable
   vars:
     etcd_cluster__certificates_only: true
   block:
     - name: Issue the certificates
-      ansible.builtin.include_tasks: tls/issue.yml
-      when: etcd_cluster__pending.issue_certificates
-
-    - name: Read the current settings
-      ansible.builtin.slurp:
-        src: "{{ etcd_cluster__desired.settings_file }}"
-      register: etcd_cluster__live_settings
+      quorum.etcd.role_step: {name: ca.issue, options: {only_unusable: true}}
+      register: etcd_cluster__issued
       no_log: true
-      when:
-        - etcd_cluster__options.member_name in etcd_cluster__certificate_plan.restart_together
-        - etcd_cluster__observed.files[etcd_cluster__desired.settings_file] is not none
-
-    - name: Stage
-      ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/stage.yml"
+      delegate_to: "{{ etcd_cluster__desired.ca_host }}"
+      become: "{{ etcd_cluster__desired.ca_is_remote }}"
       vars:
-        etcd_cluster__live_settings_text: "{{ etcd_cluster__live_settings.content | default('') | b64decode }}"
+        ansible_connection: "{{ etcd_cluster__ca_connection }}"
+        ansible_python_interpreter: "{{ etcd_cluster__ca_python }}"
+
+    - name: Stage and test the changed files
+      quorum.etcd.role_step: {name: change.stage_usable_certificates}
+      register: etcd_cluster__change
 
     - name: Restart the members together, because a CA has expired
-      ansible.builtin.import_tasks: "{{ role_path }}/tasks/host/start.yml"
-      vars:
-        etcd_cluster__restart_when: if_changed
-      when: etcd_cluster__options.member_name in etcd_cluster__certificate_plan.restart_together
-
-    - name: Record the changes
-      ansible.builtin.import_tasks: "{{ role_path }}/tasks/summary/record.yml"
+      quorum.etcd.role_step: {name: members.restart_together}
 
     - name: Commit the change
-      quorum.etcd.member_change:
-        state: committed
-        record: "{{ etcd_cluster__desired.change_record }}"
-        service: "{{ etcd_cluster__options.service }}"
-        run_id: "{{ etcd_cluster__lease.holder.run_id }}"
-        wait_timeout: "{{ etcd_cluster__options.wait_timeout }}"
-      register: etcd_cluster__change
-      when: etcd_cluster__change.pending | default(false)
+      quorum.etcd.role_step: {name: change.commit_certificates}
+      register: etcd_cluster__history
 
-- name: Renew the lease
-  ansible.builtin.import_tasks: "{{ role_path }}/tasks/lease/renew.yml"
-
-- name: Inspect the hosts again
-  ansible.builtin.import_tasks: "{{ role_path }}/tasks/host/inspect.yml"
+- name: Inspect the host again
+  quorum.etcd.role_step: {name: hosts.inspect}
+  register: etcd_cluster__observed
 
 - name: Plan the certificates again
-  ansible.builtin.import_tasks: "{{ role_path }}/tasks/tls/plan.yml"
+  quorum.etcd.role_step: {name: hosts.check, options: {is_prepared: true}}
+  register: etcd_cluster__checked

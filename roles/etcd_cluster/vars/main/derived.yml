@@ -1,29 +1,10 @@
 ---
-# Values that several task files use. Each name in a role_value lookup is a function in
-# plugins/module_utils/_core/role, which reads the parsed options and the registered results.
+# Values that several task files use.
 
 # Paths, directories and settings of this host, and the properties of the entry point.
 etcd_cluster__desired: "{{ etcd_cluster__options.desired }}"
-# The work that is pending on this host.
-etcd_cluster__pending: "{{ lookup('quorum.etcd.role_value', 'pending') }}"
-etcd_cluster__preparation: "{{ lookup('quorum.etcd.role_value', 'preparation') }}"
-etcd_cluster__phases: "{{ lookup('quorum.etcd.role_value', 'phases') }}"
-etcd_cluster__backup_schedule: "{{ lookup('quorum.etcd.role_value', 'backup_schedule') }}"
 etcd_cluster__has_clients: "{{ lookup('quorum.etcd.role_value', 'has_clients') }}"
-
-etcd_cluster__group: "{{ lookup('quorum.etcd.role_value', 'group') }}"
 etcd_cluster__query_host: "{{ lookup('quorum.etcd.role_value', 'query_host') }}"
-etcd_cluster__connection: "{{ lookup('quorum.etcd.role_value', 'connection') }}"
-etcd_cluster__survivor: "{{ lookup('quorum.etcd.role_value', 'survivor') }}"
-etcd_cluster__cleanup: "{{ lookup('quorum.etcd.role_value', 'cleanup') }}"
-
-etcd_cluster__settings_problems: >-
-  {{ {'etcd_cluster_settings': etcd_cluster__options.settings}
-     | quorum.etcd.option_problems(etcd_cluster__observed.version) }}
-etcd_cluster__restore_token: >-
-  {{ etcd_cluster__options.name | quorum.etcd.restore_token(
-       etcd_cluster__options.restore_again, etcd_cluster__group.hosts, etcd_cluster__snapshot.snapshot)
-     if etcd_cluster__desired.restores else '' }}
 
 # Ansible may discover another interpreter than its own even for localhost. Tasks set ansible_python_interpreter to this
 # value, so it must not refer to that variable directly: ansible-core 2.18 would recurse.

@@ -1,0 +1,61 @@
+#!/usr/bin/python
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: role_step
+short_description: "Internal: run a step of the etcd_cluster role"
+version_added: 0.2.0
+description:
+  - Runs one function of C(plugins/plugin_utils/_steps), which builds the arguments of its modules from the state of
+    the run.
+  - It works only inside the role P(quorum.etcd.etcd_cluster#role), and can change in any release.
+author:
+  - The quorum.etcd founders (@quorum-etcd)
+extends_documentation_fragment:
+  - quorum.etcd._attributes
+attributes:
+  check_mode:
+    support: full
+  diff_mode:
+    support: full
+options:
+  name:
+    description: The file and the function.
+    type: str
+    required: true
+  options:
+    description: The keyword arguments of the function.
+    type: dict
+    default: {}
+"""
+
+EXAMPLES = r"""
+- name: Restart the member of the current move
+  quorum.etcd.role_step:
+    name: members.restart
+"""
+
+RETURN = r"""
+because:
+  description: The conditions under which the step ran. A skipped step has C(skip_reason) instead.
+  type: list
+  elements: str
+  returned: if the step has conditions
+  sample: [a change was interrupted on this host]
+"""
+
+from ansible.module_utils.basic import AnsibleModule
+
+
+def main() -> None:
+    """The action plugin of the same name does the work."""
+    arguments = {"name": {"type": "str", "required": True}, "options": {"type": "dict", "default": {}}}
+    AnsibleModule(argument_spec=arguments, supports_check_mode=True).exit_json(changed=False)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,37 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The values that the role needs before a task runs: for its loop, host or condition, or in a template."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..module_utils._core.role import adoption, clients, deployment, files, group, requests, sequence
+from ..module_utils._core.role.state import Run
+from . import _leases
+
+VALUES: t.Mapping[str, t.Callable[[Run], t.Any]] = {
+    "backup_config": files.backup_config,
+    "ca_imports": adoption.ca_imports,
+    "client_phase": clients.client_phase,
+    "client_targets": clients.client_targets,
+    "client_updates": clients.client_updates,
+    "connection": lambda run: group.connection(run, run.host),
+    "extra_environment": files.extra_environment,
+    "first_host": group.first_host,
+    "has_clients": clients.has_clients,
+    "keeps_certificates": adoption.keeps_certificates,
+    "leased_hosts": lambda _run: _leases.hosts(),
+    "migration_options": requests.migration_options,
+    "moves": sequence.moves,
+    "other_host": group.other_host,
+    "plan_is_current": lambda run: deployment.is_first_plan_current(
+        run, {host: held.previous_run for host in _leases.hosts() for held in [_leases.find(host)] if held}
+    ),
+    "query_host": group.query_host,
+    "remaining_moves": sequence.planned_moves,
+    "survivor_host": requests.survivor_host,
+}

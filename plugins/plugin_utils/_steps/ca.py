@@ -1,0 +1,200 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The steps on the host of the CAs, which the CA keys never leave."""
+
+from __future__ import annotations
+
+import base64
+import posixpath
+import typing as t
+
+from ...module_utils._core.role import certificates, pending
+from ...module_utils._core.role.adoption import ca_imports
+from ...module_utils._core.role.clients import certificates_to_issue
+from ...module_utils._core.tls.certificates import CAS
+from .._action import Result
+from .._step import Call, Step
+
+
+def read(step: Step) -> Result:
+    run, options = step.run, step.run.options
+    step.when(run.desired["manages_tls"], "the role manages the certificates", keep=certificates.NO_CA)
+    args: Result = {"former_paths": run.former_ca_dirs, "passphrase": run.ca_passphrase or None}
+    if run.desired["private_ca"]:
+        args["path"] = options["ca_dir"]
+    else:
+        paths = {"ca": options["ca_cert"], "peer_ca": options["peer_ca_cert"]}
+        args["bundles"] = {name: step.lookup("quorum.etcd.pem", path, kind="bundle") for name, path in paths.items()}
+    return step.delegate(Call("etcd_ca_info", args))
+
+
+def _access(step: Step, kind: str) -> Result:
+    return {"mode": step.run.ca["access"][kind], "group": step.run.ca["access"]["group"] or None}
+
+
+def _write(step: Step, name: str, content: str, **access: t.Any) -> None:
+    args = {"dest": f"{step.run.options['ca_dir']}/{name}", "content": content, "mode": "0644", **access}
+    step.delegate(Call("ansible.legacy.copy", args))
+
+
+def _make_directory(step: Step, path: str) -> None:
+    step.call(Call("ansible.legacy.file", {"path": path, "state": "directory", **_access(step, "directory")}))
+    # Only once, so that the user can delete the file to keep the CAs in Git.
+    if not step.run.ca["exists"]:
+        _write(step, ".gitignore", "*\n")
+
+
+def protect(step: Step) -> Result:
+    """Group access is removed too: CAs that are shared with a group on purpose would not be open to all users."""
+    run = step.run
+    step.when(pending.installation(run).protect_ca, "a CA key is exposed or not encrypted yet", keep=run.ca)
+    step.calls(*(Call("ansible.legacy.file", {"path": path, "mode": "go="}) for path in run.ca["exposed"]))
+    for name in certificates.keys_to_encrypt(run):
+        path = f"{run.options['ca_dir']}/{name}.key"
+        args = {"src_path": path, "dest_path": path, "dest_passphrase": run.ca_passphrase, "format": "pkcs8"}
+        step.call(Call("community.crypto.openssl_privatekey_convert", {**args, **_access(step, "key")}))
+    return read(step)
+
+
+def create(step: Step) -> Result:
+    step.when(pending.installation(step.run).create_ca, "the private CAs do not exist")
+    _create(step, step.run.options["ca_dir"])
+    return {"directory": step.run.options["ca_dir"]}
+
+
+def _create(step: Step, directory: str) -> None:
+    options, passphrase = step.run.options, step.run.ca_passphrase or None
+    # The traditional format has a weak key derivation function.
+    encryption = {"passphrase": passphrase, "cipher": "auto", "format": "pkcs8"} if passphrase else {}
+    _make_directory(step, directory)
+    # Both keys precede the certificates, which mark the CAs as complete.
+    for name in CAS:
+        key = {"path": f"{directory}/{name}.key", "type": "ECC", "curve": "secp256r1", "format_mismatch": "convert"}
+        step.call(Call("community.crypto.openssl_privatekey", {**key, **encryption, **_access(step, "key")}))
+    for name in CAS:
+        signer = {"privatekey_path": f"{directory}/{name}.key", "privatekey_passphrase": passphrase}
+        subject = {
+            "organization_name": options["name"],
+            "common_name": f"{options['name']} {name}",
+            "use_common_name_for_san": False,
+            "basic_constraints": ["CA:TRUE"],
+            "basic_constraints_critical": True,
+            "key_usage": ["keyCertSign", "cRLSign"],
+            "key_usage_critical": True,
+        }
+        certificate = {
+            "path": f"{directory}/{name}.crt",
+            "provider": "selfsigned",
+            "csr_content": step.call(Call("community.crypto.openssl_csr_pipe", {**signer, **subject}))["csr"],
+            "selfsigned_not_before": "-10m",
+            "selfsigned_not_after": f"+{options['ca_days']}d",
+            # Old and new CAs have the same subject. The key identifier distinguishes them.
+            "selfsigned_create_subject_key_identifier": "always_create",
+            "mode": "0644",
+        }
+        step.call(Call("community.crypto.x509_certificate", {**signer, **certificate}))
+
+
+def _vaulted(step: Step, path: str) -> str:
+    """A key that is encrypted with ansible-vault is decrypted in memory only."""
+    return step.lookup("ansible.builtin.file", path, rstrip=False)
+
+
+def extend(step: Step) -> Result:
+    run, directory = step.run, step.run.options["ca_dir"]
+    expired = run.certificate_plan["expired_cas"]
+    for name in expired:
+        args = {
+            "path": f"{directory}/{name}.crt",
+            "days": run.options["ca_days"],
+            # The clock of the CA host may be behind.
+            "expires_within_days": 0.5,
+            "passphrase": run.ca_passphrase or None,
+            "key_content": _vaulted(step, f"{directory}/{name}.key") if run.ca["keys"].get(name) == "vault" else None,
+        }
+        step.call(Call("etcd_ca_extend", args))
+    if "ca" in map(posixpath.basename, expired):
+        step.show(
+            f"After this run, give your clients {run.desired['pki']}/ca.crt from a member, and restart them. "
+            "Certificates that the extended CA has signed stay valid until their own expiry date, unless you replace "
+            "the CAs."
+        )
+    return read(step)
+
+
+def issue(step: Step, for_clients: bool = False, only_unusable: bool = False) -> Result:
+    """Each host gets its own keys over the Ansible connection."""
+    run = step.run
+    is_due = certificates_to_issue(run) if for_clients else pending.installation(run).issue_certificates
+    step.when(is_due, "a certificate is due")
+    if only_unusable:
+        step.when(run.member_name in run.certificate_plan["unusable"], "this host has an unusable certificate")
+    requests = certificates.certificate_requests(run, for_clients)
+    args = {
+        "certificates": requests,
+        "organization": run.options["name"],
+        "days": run.options["certificate_days"],
+        "passphrase": run.ca_passphrase or None,
+        "ca_keys": {path: _vaulted(step, path) for path in certificates.vaulted_keys(run, requests)},
+    }
+    return step.call(Call("member_certificates", args))
+
+
+def read_key(step: Step) -> Result:
+    """Runs on the member that has the key of an adopted CA."""
+    wanted = step.run.ca_import
+    step.when(wanted["key"], "the CA directory lacks this key")
+    return {
+        "name": wanted["name"],
+        "content": step.call(Call("ansible.legacy.slurp", {"src": wanted["key"]}))["content"],
+    }
+
+
+def store(step: Step) -> Result:
+    """Makes the CAs of an adopted cluster the role's private CAs."""
+    run = step.run
+    _make_directory(step, run.options["ca_dir"])
+    for key in (one for one in (run.imported_keys or {}).get("results", ()) if "content" in one):
+        with step.secret():
+            _write(step, f"{key['name']}.key", base64.b64decode(key["content"]).decode(), **_access(step, "key"))
+    # Last, because they mark the import as complete.
+    for one in ca_imports(run):
+        _write(step, f"{one['name']}.crt", one["text"])
+    return read(step)
+
+
+def _rename(step: Step, old: str, new: str) -> None:
+    step.command("mv", old, new, changes=True, chdir=step.run.options["ca_dir"], creates=new)
+
+
+def prepare_new(step: Step) -> Result:
+    directory = step.run.options["ca_dir"]
+    step.remove(*(f"{directory}/new-{stage}" for stage in ("prepared", "trusted", "signing")))
+    _create(step, f"{directory}/new-prepared")
+    # Tells this result from that of an earlier rotation in the same play.
+    return {"replaces": step.run.ca["signing"]}
+
+
+def trust_new(step: Step) -> Result:
+    """Both new CAs must exist before the members trust them."""
+    _rename(step, "new-prepared", "new-trusted")
+    return read(step)
+
+
+def sign_with_new(step: Step) -> Result:
+    _rename(step, "new-trusted", "new-signing")
+    return read(step)
+
+
+def replace_old(step: Step) -> Result:
+    directory = step.run.options["ca_dir"]
+    # Keys first: the CA in new-signing keeps signing until its certificate has been copied.
+    for name in (f"{ca}.{kind}" for kind in ("key", "crt") for ca in CAS):
+        args = {"src": f"{directory}/new-signing/{name}", "dest": f"{directory}/{name}", "mode": "preserve"}
+        with step.secret():
+            step.delegate(Call("ansible.legacy.copy", {**args, "remote_src": True}))
+    step.remove(f"{directory}/new-signing")
+    return read(step)

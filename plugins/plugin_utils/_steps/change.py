@@ -1,0 +1,154 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""A change to a host's files: it is staged beside the live files, activated in the member's turn, and committed."""
+
+from __future__ import annotations
+
+import base64
+import time
+import typing as t
+
+from ...module_utils._core.role import certificates, files, pending
+from ...module_utils._core.role.changes import history
+from ...module_utils._core.role.cluster_checks import healthy_voters
+from ...module_utils._core.role.group import desired_members, query_host
+from ...module_utils._core.role.state import Data, Run
+from .. import _leases
+from .._action import Result
+from .._step import Call, Step
+from . import lease
+
+_QUERY_RETRIES = 3
+
+
+def data_paths(run: Run) -> Data:
+    return {"data_dir": run.options["data_dir"], "wal_dir": run.desired["custom_wal_dir"] or None}
+
+
+def call(step: Step, state: str, **args: t.Any) -> Call:
+    options = step.run.options
+    shared = {"record": step.run.desired["change_record"], "service": options["service"], "run_id": lease.run_id(step)}
+    return Call("member_change", {"state": state, **shared, "wait_timeout": options["wait_timeout"], **args})
+
+
+def handshakes_call(run: Run, handshakes: list[Data]) -> Call:
+    """Connects as etcd does: to the names in the URLs, with the live certificates."""
+    args = {"listen_urls": run.options["listen_peer_urls"], "request_timeout": run.options["request_timeout"]}
+    return Call("etcd_served_certificate", {"certificates": handshakes, **args})
+
+
+def stage(step: Step) -> Result:
+    step.when(pending.needs_staging(step.run), "this host has files to compare, or a start to test")
+    return stage_files(step)
+
+
+def stage_files(step: Step, unpacked: t.Sequence[str] = (), live_settings: str = "") -> Result:
+    """Writes the new files beside the live ones and tests them. No live file changes."""
+    run, desired = step.run, step.run.desired
+    renews = pending.stages_certificates(run) and certificates.planned_certificates(run).get("renews")
+    args = {
+        "program": desired["former_binary"] or desired["binary"],
+        "settings_file": desired["settings_file"],
+        "data_dir": run.options["data_dir"],
+        "directories": desired["directories"] if "unit" in pending.changed_parts(run) else [],
+        "files": files.staged_files(run, live_settings),
+        "secrets": files.staged_keys(run),
+        "renames": files.staged_binaries(run, unpacked),
+        "obsolete": files.obsolete_files(run, bool(unpacked)),
+        "certificates": certificates.staged_certificate_checks(run) if renews else [],
+        "preflight": files.preflight_options(run) if pending.can_test(run) else None,
+        "always_test": pending.needs_trial(run),
+    }
+    _leases.update(step.host, change_record=desired["change_record"])
+    return step.call(call(step, "staged", **args))
+
+
+def stage_usable_certificates(step: Step) -> Result:
+    """etcd reads a new certificate at the next connection. Only an expired CA needs a restart."""
+    run, path = step.run, step.run.desired["settings_file"]
+    step.when(run.member_name in run.certificate_plan["unusable"], "this host has an unusable certificate")
+    if run.member_name in run.certificate_plan["restart_together"] and run.observed["files"][path]:
+        with step.secret():
+            text = base64.b64decode(step.call(Call("ansible.legacy.slurp", {"src": path}))["content"]).decode()
+        return stage_files(step, live_settings=text)
+    return stage_files(step)
+
+
+def activate_tls(step: Step) -> Result:
+    lease.renew(step)
+    unused = pending.unused_tls_files(step.run)
+    step.when(unused, "the running member does not depend on some staged TLS files")
+    return step.call(call(step, "committed", only=unused))
+
+
+def renew_certificates(step: Step) -> Result:
+    """If the new certificates are not served, the end of the run restores the previous ones."""
+    lease.turn(step)
+    handshakes = certificates.renewal_handshakes(step.run)
+    step.calls(
+        call(step, "activated", handshakes=handshakes["before"], only=step.run.desired["leaf_files"]),
+        call(step, "committed", handshakes=handshakes["after"], only=[]),
+    )
+    return {}
+
+
+def commit_certificates(step: Step) -> Result:
+    run = step.run
+    if run.change and run.change["pending"]:
+        step.call(call(step, "committed"))
+    return history(run)
+
+
+def record(step: Step) -> Result:
+    return history(step.run)
+
+
+def _commit_calls(step: Step) -> list[Call]:
+    """The remaining files need no restart, for example a unit whose [Unit] section has changed."""
+    calls = [call(step, "committed")] if pending.needs_commit(step.run) else []
+    if pending.needs_enabling(step.run):
+        calls.append(Call("member_service", {"state": "enabled", "service": step.run.options["service"]}))
+    return calls
+
+
+def commit(step: Step) -> Result:
+    step.calls(*_commit_calls(step))
+    return history(step.run)
+
+
+def _tls_calls(run: Run) -> list[Call]:
+    return [handshakes_call(run, certificates.handshakes(run))] if run.options["tls"] and not run.check_mode else []
+
+
+def verify_tls(step: Step) -> Result:
+    step.when(_tls_calls(step.run), "the cluster uses TLS, and this is not check mode")
+    return step.calls(*_tls_calls(step.run))[0]
+
+
+def finish(step: Step, release: bool = True) -> Result:
+    """Commits the change and verifies the result. Returns the history of the run."""
+    step.when(step.run.maybe_plan, "the cluster could be planned", keep=step.run.history)
+    run, calls, verified = step.run, _commit_calls(step), {}
+    if run.operation.deploys and run.plan["has_moves"] and step.host == query_host(run):
+        verified, calls = {"status": _verify_members(step, calls)}, []
+    calls += _tls_calls(run)
+    if release:
+        lease.release_after(step, *calls)
+    else:
+        step.calls(*calls)
+    return {**history(run), **verified}
+
+
+def _verify_members(step: Step, before: list[Call]) -> Result:
+    query = step.etcd("etcd_cluster_info", expires_within_days=0, desired_members=desired_members(step.run))
+    status = step.calls(*before, query._replace(required=False))[-1]
+    # Right after a change, a busy member may miss one request.
+    for left in reversed(range(_QUERY_RETRIES)):
+        if status.get("failed"):
+            time.sleep(1)
+            status = step.call(query._replace(required=not left))
+    step.require(healthy_voters(step.run, status))
+    return status

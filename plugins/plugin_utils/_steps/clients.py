@@ -1,0 +1,125 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Authentication, and the clients in etcd_cluster_clients, whose hosts need not be in the play."""
+
+from __future__ import annotations
+
+from ...module_utils._core.options.clients import passwords
+from ...module_utils._core.role import client_checks, clients
+from ...module_utils._core.role.deployment import authenticates
+from ...module_utils._core.role.operations import REMOVE
+from ...module_utils._core.role.state import Run
+from .._action import Result
+from .._step import Call, Step
+from . import lease
+
+
+def authentication(step: Step) -> Call:
+    options = step.run.options
+    args = {
+        "root_password": step.run.root_password,
+        "accept": options["accept"],
+        "wait_timeout": options["wait_timeout"],
+    }
+    return step.etcd("etcd_authentication", **args)
+
+
+def enable_authentication(step: Step) -> Result:
+    """After the moves, so that no member joins while users and roles are incomplete."""
+    step.when(authenticates(step.run) and not step.run.check_mode, "etcd_cluster_root_password is set")
+    return step.call(authentication(step))
+
+
+def _ensure_accounts(step: Step, check_mode: bool) -> None:
+    accounts, calls = clients.client_accounts(step.run), []
+    for one in accounts:
+        calls.append(step.etcd("etcd_role", name=one["name"], permissions=one["permissions"]))
+    for name, password in ((one["name"], passwords(step.run.raw_clients)[one["name"]]) for one in accounts):
+        # Roles that an administrator has granted stay.
+        args = {"user_password": password or None, "no_password": not password, "roles": [name], "append": True}
+        calls.append(step.etcd("etcd_user", name=name, **args))
+    step.calls(*(one._replace(check_mode=check_mode) for one in calls))
+
+
+def create_accounts(step: Step) -> Result:
+    step.when(clients.client_accounts(step.run) and not step.run.check_mode, "a client has prefixes")
+    _ensure_accounts(step, check_mode=False)
+    return {}
+
+
+def before_update(step: Step) -> Result:
+    """Clients that are moved to other endpoints are reloaded, and must then be able to log in."""
+    run = step.run
+    lease.on_query_host(step)
+    step.when(clients.is_draining(run) and run.operation is not REMOVE, "endpoints are about to close")
+    return create_accounts(step)
+
+
+def _files(step: Step) -> Result:
+    client = step.run.client
+    shared = {name: client[name] for name in ("dest", "owner", "reload_command")}
+    return {**shared, "manifest": client["manifest"] or None, **clients.client_request(step.run)}
+
+
+def inspect(step: Step, show: bool = False) -> Result:
+    args = {**_files(step), "request_timeout": step.run.options["request_timeout"]}
+    result = step.call(Call("client_files", args, check_mode=True))
+    step.changed &= show
+    return result
+
+
+def update(step: Step) -> Result:
+    client, request = step.run.client, _files(step)
+    args = {
+        **request,
+        "certificate": None,
+        "processes": {**request["processes"], "seconds": 0},
+        "force_reload": client["force"],
+        "health_command": client["health_command"],
+        "wait_timeout": step.run.options["wait_timeout"],
+    }
+    return step.call(Call("client_files", args))
+
+
+def require_inspected(step: Step) -> Result:
+    step.require(client_checks.inspected_clients(step.run))
+    return {}
+
+
+def require_updated(step: Step) -> Result:
+    step.require(client_checks.updated_clients(step.run))
+    return {}
+
+
+def require_connected(step: Step) -> Result:
+    step.require(client_checks.inspected_clients(step.run))
+    step.require(client_checks.connected_clients(step.run))
+    return step.show(client_checks.client_notes(step.run))
+
+
+def plan(step: Step) -> Result:
+    """Stops before the cluster changes if the clients could not follow."""
+    run = step.run
+    step.require(client_checks.inspected_clients(run))
+    step.require(client_checks.client_preflight(run))
+    if run.desired["read_only"] and run.desired["manages_authentication"] and run.plan["has_quorum"]:
+        _ensure_accounts(step, check_mode=True)
+    return {"handover": clients.needs_handover(run)}
+
+
+def would_change(run: Run) -> bool:
+    return any(one and one["changed"] for one in (run.client_states, run.client_plan))
+
+
+def find_work(step: Step) -> Result:
+    """For a deployment that has no work on the members."""
+    run = step.run
+    step.when(clients.has_clients(run), "the role manages clients", keep={"has_work": False})
+    step.require(client_checks.inspected_clients(run))
+    if not clients.clients_need_work(run):
+        _ensure_accounts(step, check_mode=True)
+    has_work, step.changed = step.changed or clients.clients_need_work(run), False
+    return {"has_work": has_work}

@@ -1,0 +1,154 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Inspects the hosts, and checks what a run needs from them."""
+
+from __future__ import annotations
+
+from ...filter.option_problems import option_problems
+from ...module_utils._core.refusals.refusal import Refusal
+from ...module_utils._core.role import addresses, certificates, cluster_checks, files, pending
+from ...module_utils._core.role.deployment import host_differences
+from ...module_utils._core.role.group import needs_raft_files
+from ...module_utils._core.role.operations import DEPLOY
+from ...module_utils._core.role.state import Data, Run
+from ...module_utils._module.etcd_certificate_plan import plan_for_hosts
+from .. import _leases
+from .._action import Result
+from .._step import Call, Step
+from . import change, lease
+
+
+def member_data(run: Run) -> Data:
+    """The options with which etcd_host_info finds the member's data."""
+    options = run.options
+    return {"name": options["member_name"], "peer_urls": options["peer_urls"], **change.data_paths(run)}
+
+
+def _brief_inspection(run: Run) -> Data:
+    options, desired = run.options, run.desired
+    return {
+        **member_data(run),
+        "client_urls": options["client_urls"],
+        "service": options["service"],
+        "supervisor": desired["supervisor"] if desired["is_foreign"] else None,
+        "program": desired["binary"],
+        "expiry_files": desired["certificate_files"],
+        "expires_within_days": options["renew_before_days"],
+        "backup_timer": None if desired["has_foreign_timer"] else desired["backup_timer_file"],
+        "backup_dir": options["backup_host_dir"],
+        "files": [desired["backup_config_file"]],
+        "read": desired["bundle_files"][:1],
+        "trust_files": desired["trust_files"],
+    }
+
+
+def inspection(run: Run) -> Call:
+    options, desired = run.options, run.desired
+    args = {
+        **_brief_inspection(run),
+        "system_user": options["system_user"],
+        "system_group": options["system_group"],
+        "packages": desired["packages"],
+        "first_start_file": desired["first_start_file"],
+        "settings_file": desired["settings_file"],
+        "unfinished_file": desired["unfinished_file"],
+        "member_files": desired["member_files"],
+        "replaced_settings": options["instance"].get("settings", {}),
+        "settings": desired["settings"],
+        "environment": files.process_marks(run),
+        "files": files.inspected_files(run),
+        "directories": files.inspected_directories(run),
+        "read": desired["certificate_files"] if desired["manages_tls"] else [],
+        "certificates": certificates.required_certificates(run),
+        "raft_files": needs_raft_files(run),
+    }
+    return Call("etcd_host_info", args)
+
+
+def _observe(step: Step, call: Call) -> Result:
+    """A run that holds the lease on the first host takes it here too."""
+    (observed,) = lease.take_before(step, call) if _leases.hosts() else step.calls(call)
+    return {**observed, "time": step.time}
+
+
+def inspect(step: Step) -> Result:
+    return _observe(step, inspection(step.run))
+
+
+def inspect_briefly(step: Step) -> Result:
+    """For the playbooks that must work during an outage."""
+    return _observe(step, Call("etcd_host_info", _brief_inspection(step.run)))
+
+
+def inspect_again(step: Step) -> Result:
+    run = step.run
+    is_outdated = pending.needs_resuming(run) or run.options["addressing"]["selected"] or pending.lacks_raft_files(run)
+    step.when(is_outdated, "the host was prepared, or its WAL must be read", keep=run.observed)
+    return inspect(step)
+
+
+def require_reachable(step: Step) -> Result:
+    step.require(cluster_checks.reachable_hosts(step.run))
+    return {}
+
+
+def require_tls(step: Step) -> Result:
+    step.require(cluster_checks.tls_options(step.run))
+    return {}
+
+
+def settings_problems(run: Run) -> list[str]:
+    return option_problems({"etcd_cluster_settings": run.options["settings"]}, run.observed["version"])
+
+
+def check(step: Step, is_prepared: bool = False) -> Result:
+    """Plans the certificates and checks the prerequisites, unless the hosts must be prepared first."""
+    preparations = [] if is_prepared else pending.preparations(step.run)
+    checked = {"preparations": preparations, "certificates": certificates.NO_CERTIFICATES, "differences": []}
+    step.when(not preparations, "the hosts need no preparation", keep=checked)
+    if step.run.desired["manages_tls"]:
+        checked["certificates"] = _plan_certificates(step)
+    run = step.run.updated(checked=checked)
+    if run.desired["manages_certificates"] and pending.backup_schedule(run) == "schedule":
+        step.call(Call("member_preflight", {"calendar": run.options["backup_schedule"]}))
+    step.require(cluster_checks.preflight(run, lambda: settings_problems(run)))
+    return {**checked, "differences": host_differences(run) if run.operation is DEPLOY else []}
+
+
+def _plan_certificates(step: Step) -> Result:
+    """Every host gets the same plan, by the clock of the first one."""
+    run, hosts = step.run, list(step.run.reachable.values())
+    request = {
+        "ca_certificates": run.ca["certificates"],
+        "elsewhere": run.ca["elsewhere"],
+        "hosts": hosts,
+        "private": run.desired["private_ca"],
+        "renew": run.desired["renew"],
+        "keep_old_ca": run.options["keep_old_ca"],
+        "pause": run.options["pause_rotation"],
+    }
+    plan = plan_for_hosts(request, hosts[0]["time"])
+    for warning in plan.pop("warnings"):
+        step.warn(warning)
+    return plan
+
+
+def resume(step: Step) -> Result:
+    step.when(pending.needs_resuming(step.run), "a change was interrupted on this host")
+    return step.call(change.call(step, "absent"))
+
+
+def select_address(step: Step) -> Result:
+    """A new member without an address in the inventory gets the one on the members' network. Returns the options."""
+    run = step.run
+    step.when(addresses.needs_address(run), "the inventory has no address for this new member", keep=run.options)
+    # A name that the host cannot resolve is reported when the members are queried.
+    found = {name: step.command("getent", "ahosts", name, required=False) for name in addresses.member_host_names(run)}
+    resolved = {name: [line.split()[0] for line in one.get("stdout_lines", ())] for name, one in found.items()}
+    address = addresses.selected_address(run, resolved)
+    step.require([address] if isinstance(address, Refusal) else [])
+    args = {"entry_point": run.entry_point, "unreachable": run.unreachable, "selected_address": address}
+    return step.delegate(Call("role_options", args))

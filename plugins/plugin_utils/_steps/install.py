@@ -1,0 +1,127 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Provides the account, the directories and the binaries of a member."""
+
+from __future__ import annotations
+
+import posixpath
+
+from ...module_utils._core.role import installation, pending
+from ...module_utils._core.role.group import lacks_binaries
+from ...module_utils._core.role.host_checks import download_failure, host_preflight
+from .. import _leases
+from .._action import Result
+from .._archive import deliver
+from .._step import Call, End, Step
+from . import change, hosts, lease, packages
+
+
+def download(step: Step) -> Result:
+    """On the controller. It comes first, so that a wrong version or mirror changes nothing."""
+    run = step.run
+    is_needed = any(map(pending.needs_download, run.everywhere)) if run.desired["version"] else lacks_binaries(run)
+    releases = installation.releases(run) if is_needed and not run.check_mode else []
+    step.when(releases, "a host needs an official release")
+    return {"archives": [{**step.delegate(Call("release_archive", one)), "release": one} for one in releases]}
+
+
+def _unpack(step: Step, dest: str | None = None) -> Call:
+    desired, archive = step.run.desired, installation.archive(step.run)
+    copy = deliver(step.action, archive["path"], archive["checksum"], step.variables)
+    if copy.get("failed"):
+        step.fail(download_failure(step.run, copy["msg"], None))
+    args = {"archive": copy["path"], "checksum": archive["checksum"], "staging_dir": desired["staging_dir"]}
+    return Call(
+        "member_binaries", {**args, "version": desired["archive_version"] or None, "dest": dest}, required=False
+    )
+
+
+def _unpacked(step: Step, result: Result) -> list[str]:
+    if result.get("failed"):
+        step.fail(download_failure(step.run, result["msg"], None))
+    return list(result["binaries"])
+
+
+def _resume(step: Step) -> None:
+    """Finishes an interrupted installation."""
+    run, unheld = step.run, step.run.observed["system"]["not_held"]
+    if unheld and not run.check_mode:
+        packages.hold(step)
+    elif unheld and run.options["hold_packages"]:
+        step.changed = True
+        step.show(f"Would hold {', '.join(unheld)} on {run.host}.")
+    step.remove(run.desired["staging_dir"])
+
+
+def _account(step: Step, work: pending.Installation) -> list[Call]:
+    options, desired = step.run.options, step.run.desired
+    home = posixpath.dirname(options["data_dir"])
+    args: Result = {"account": {"user": options["system_user"], "group": options["system_group"], "home": home}}
+    if work.create_directories:
+        args.update(directories=desired["directories"], files=[desired["unfinished_marker"]])
+    return [Call("etcd_host_files", args)] if work.create_account or work.create_directories else []
+
+
+def host(step: Step) -> Result:
+    """Returns the host as it is afterwards."""
+    run, work, source = step.run, pending.installation(step.run), step.run.options.get("install_from")
+    is_due = work.resume or work.create_account or work.create_directories or work.binaries
+    step.when(is_due, "this host lacks its account, directories or binaries", keep=run.observed)
+    lease.renew(step)
+    if work.resume:
+        _resume(step)
+    if run.check_mode or not work.binaries:
+        step.calls(*_account(step, work))
+        return run.observed
+    if source == "present":
+        step.fail(
+            f"There is no etcd at {run.desired['binary']}. Install it there, correct etcd_cluster_program_dir, or set "
+            "etcd_cluster_install_from so that the role installs it."
+        )
+    if source == "package":
+        step.calls(*_account(step, work))
+        packages.install(step)
+        observed = step.call(hosts.inspection(run))
+    else:
+        unpack = _unpack(step, run.options["program_dir"])
+        *_created, binaries, observed = step.calls(*_account(step, work), unpack, hosts.inspection(run))
+        _unpacked(step, binaries)
+    # The version is known only now. A refusal still comes before any membership change.
+    installed = run.updated(observed=observed)
+    step.require(host_preflight(installed, lambda: hosts.settings_problems(installed)))
+    return {**observed, "time": step.time}
+
+
+def stage_version(step: Step) -> Result:
+    """Does everything that can fail before the first member is restarted."""
+    run, source = step.run, step.run.options["install_from"]
+    if pending.installation(run).resume:
+        _resume(step)
+    if pending.changes_version(run) and source == "present":
+        packages.check_binary(step, run.desired["binary"])
+    unpacked: list[str] = []
+    if pending.needs_download(run):
+        _leases.update(step.host, staging_dir=run.desired["staging_dir"])
+        unpacked = _unpacked(step, step.call(_unpack(step))) if source == "archive" else _download_packages(step)
+    # A run may have been interrupted between the start of a staged binary and the installation of its package.
+    if source == "package" and pending.has_target_version(run) and not run.check_mode:
+        packages.install(step)
+    result = change.stage_files(step, unpacked) if pending.needs_staging(run) else {}
+    lease.renew(step)
+    return result
+
+
+def _download_packages(step: Step) -> list[str]:
+    try:
+        return packages.download(step)
+    except End as end:
+        cause = str(end.result.get("stderr") or end.result.get("msg")).strip()
+    step.remove(step.run.desired["staging_dir"])
+    try:
+        free = step.free_bytes(step.run.options["program_dir"])
+    except End:
+        free = None
+    step.fail(download_failure(step.run, cause, free))

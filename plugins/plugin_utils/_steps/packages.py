@@ -1,0 +1,114 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Downloads, installs and holds a distribution's packages, as a part of other steps."""
+
+from __future__ import annotations
+
+from ...module_utils._core.role.host_checks import binary_version, disk_space
+from ...module_utils._core.role.installation import hold_command
+from ...module_utils._core.role.operations import DOWNGRADE
+from .._step import Call, Step
+from . import hosts
+
+
+def _manager(step: Step) -> str:
+    if "pkg_mgr" in step.variables.get("ansible_facts", {}):
+        return str(step.variables["ansible_facts"]["pkg_mgr"])
+    step.call(Call("ansible.legacy.setup", {"gather_subset": ["!all", "!min", "pkg_mgr"]}))
+    return str(step.facts["ansible_pkg_mgr"])
+
+
+def _apt(step: Step, **args: object) -> Call:
+    options = step.run.options
+    wanted = {"name": options["packages"], "state": "present", "install_recommends": False}
+    allowed = {
+        "allow_change_held_packages": options["hold_packages"],
+        "allow_downgrade": step.run.operation is DOWNGRADE,
+    }
+    return Call("ansible.legacy.apt", {**wanted, **allowed, **args})
+
+
+def hold(step: Step) -> None:
+    """Unattended upgrades would restart all members at once. A package manager may lack the plugin for holds."""
+    command = hold_command(step.run)
+    result = step.command(*command, required=False) if command else {"rc": None}
+    step.changed |= result["rc"] == 0
+    if result["rc"]:
+        step.warn(
+            f"{' '.join(command)} failed on {step.host}: {result.get('stderr') or result['msg']} Exclude the packages "
+            "from unattended upgrades yourself."
+        )
+
+
+def install(step: Step) -> None:
+    run, manager = step.run, _manager(step)
+    # The package must not start a member with its own settings. The role's unit replaces the mask if it has this name.
+    if run.options["service"] != "etcd" or not run.observed["service"]["known"]:
+        step.call(Call("ansible.legacy.systemd_service", {"name": "etcd.service", "masked": True}))
+    # It fails if there is no hold.
+    if run.desired["release_command"] and run.observed["version"]:
+        step.command(*run.desired["release_command"], changes=True, required=False)
+    if manager == "apt":
+        step.call(_apt(step, update_cache=True, cache_valid_time=3600, policy_rc_d=101))
+    else:
+        args = {"name": run.options["packages"], "state": "present", "use": manager}
+        step.delegate(Call("ansible.legacy.package", args))
+    # apt releases the hold on a package that it changes.
+    hold(step)
+
+
+def check_binary(step: Step, binary: str) -> None:
+    found = step.call(Call("etcd_host_info", {**hosts.member_data(step.run), "program": binary}))
+    step.require(binary_version(step.run, binary, found["version"]))
+
+
+def download(step: Step) -> list[str]:
+    """Returns the unpacked binaries. Other package managers than apt download when they install."""
+    if _manager(step) != "apt":
+        return []
+    run, desired = step.run, step.run.desired
+    step.remove(desired["staging_dir"])
+    directories = [{"path": desired["staging_dir"], "mode": "0700"}]
+    directories += [{"path": desired["packages_dir"]}, {"path": desired["unpacked_dir"]}]
+    config = {"path": desired["apt_config"], "content": f'Dir::Cache::archives "{desired["packages_dir"]}/";\n'}
+    step.call(Call("etcd_host_files", {"directories": directories, "files": [config]}))
+    step.call(Call("ansible.legacy.apt", {"update_cache": True}))
+    flags = ["--download-only", "--yes", "--no-install-recommends", "install"]
+    flags += ["--allow-change-held-packages"] if run.options["hold_packages"] else []
+    flags += ["--allow-downgrades"] if run.operation is DOWNGRADE else []
+    with step.environment(APT_CONFIG=desired["apt_config"], DEBIAN_FRONTEND="noninteractive"):
+        step.command("apt-get", *flags, *run.options["packages"], changes=True)
+    # apt-get ignores pins for an explicit version, but the apt module obeys them.
+    step.call(_apt(step)._replace(check_mode=True))
+    binaries = _unpack(step)
+    # apt does not copy packages from a local source. Their version is checked after the installation.
+    if desired["binary"][1:] in binaries:
+        check_binary(step, desired["unpacked_dir"] + desired["binary"])
+    return binaries
+
+
+def _unpack(step: Step) -> list[str]:
+    directory, target = step.run.options["program_dir"], step.run.desired["unpacked_dir"]
+    each = ("find", step.run.desired["packages_dir"], "-name", "*.deb")
+    sizes = step.command(*each, "-exec", "dpkg-deb", "--field", "{}", "Installed-Size", ";")["stdout_lines"]
+    # A running member may write to the same disk, and would fail if it filled up. dpkg-deb reports KiB.
+    needed = sum(1024 * int(line) for line in sizes if line)
+    step.require(disk_space(step.run, directory, needed, step.free_bytes(directory)))
+    # find succeeds even if dpkg-deb fails, so it prints the packages that failed.
+    failed = step.command(*each, "!", "-exec", "dpkg-deb", "--extract", "{}", target, ";", "-print")
+    step.require([failed["stderr"] or f"Cannot unpack {failed['stdout']}."] if failed["stdout"] else [])
+    programs = ("-type", "f", "-executable", "!", "-path", f"{target}/etc/*")
+    return list(step.command("find", target, *programs, "-printf", "%P\\n")["stdout_lines"])
+
+
+def install_downloaded(step: Step) -> None:
+    desired = step.run.desired
+    # First, to free disk space.
+    step.remove(desired["unpacked_dir"])
+    with step.environment(APT_CONFIG=desired["apt_config"]):
+        install(step)
+    check_binary(step, desired["binary"])
+    step.remove(desired["staging_dir"])

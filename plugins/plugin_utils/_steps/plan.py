@@ -1,0 +1,120 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Plans the changes for the whole group. Nothing here changes a host."""
+
+from __future__ import annotations
+
+from ...filter.restore_token import restore_token
+from ...module_utils._core.role import deployment
+from ...module_utils._core.role.certificates import host_file_checks
+from ...module_utils._core.role.cluster_checks import plan_scope
+from ...module_utils._core.role.operations import DEPLOY, DOWNGRADE, PLAN
+from ...module_utils._core.role.pending import has_quorum
+from ...module_utils._core.role.requests import plan_request
+from ...module_utils._core.role.state import Run
+from .._action import Result
+from .._step import Call, End, Step
+from .._strategy import strategy_problems
+from . import clients
+from .change import handshakes_call
+
+_AFTER_CUT_OFF = ("needs_review", "needs_completion")
+
+
+def token(run: Run) -> str:
+    if not run.desired["restores"]:
+        return ""
+    return restore_token(run.options["name"], run.options["restore_again"], run.hosts, run.snapshot["snapshot"])
+
+
+def _query(step: Step) -> Result:
+    run, options = step.run, step.run.options
+    step.require(strategy_problems(step.task))
+    args = {"restore_token": token(run), "accept": options["accept"], "wait_timeout": options["wait_timeout"]}
+    plan = step.call(step.etcd("etcd_cluster_plan", **plan_request(run), **args)._replace(required=False))
+    if plan.get("failed"):
+        # Ansible shows no diff for a failure.
+        step.show(plan.get("text", ""))
+        raise End(plan)
+    return plan
+
+
+def cluster(step: Step, may_defer_checks: bool = True) -> Result:
+    """A member with an unusable certificate looks as if it had to be started, so that check precedes those here."""
+    run = step.run
+    if run.operation in (DEPLOY, PLAN) and run.certificate_plan["cut_off"]:
+        step.changed = True
+        return {
+            **step.show(run.certificate_plan["cut_off"]),
+            "is_cut_off": True,
+            **dict.fromkeys(_AFTER_CUT_OFF, False),
+        }
+    plan = _query(step)
+    run = run.updated(plan=plan)
+    is_deferred = may_defer_checks and deployment.checks_host_certificates(run)
+    if not is_deferred:
+        _check(step, run)
+    run = run.updated(plan={**plan, "changed": step.changed})
+    return {**plan, **deployment.conditions(run), "is_cut_off": False, "is_checked": not is_deferred}
+
+
+def first(step: Step) -> Result:
+    """Most deployments have nothing to do, so they plan before they take the lease."""
+    step.when(deployment.can_plan_first(step.run), "the hosts need no preparation", keep={"has_work": True})
+    return cluster(step)
+
+
+def update_conditions(step: Step) -> Result:
+    """After a change that leaves the moves as they are."""
+    return {**step.run.plan, **deployment.conditions(step.run)}
+
+
+def check(step: Step) -> Result:
+    step.when(not step.run.plan["is_checked"], "the plan is not checked yet")
+    _check(step, step.run)
+    return {}
+
+
+def _check(step: Step, run: Run) -> None:
+    step.require(plan_scope(run))
+    # Detects a lockout before any change. A cluster that does not respond is new, or is checked once it has started.
+    if deployment.authenticates(run) and has_quorum(run.plan):
+        step.call(clients.authentication(step)._replace(check_mode=True))
+
+
+def check_host_certificates(step: Step) -> Result:
+    run = step.run
+    is_due = run.desired["host_certificates"] and run.plan["plan"]
+    step.when(is_due, "the plan has moves, and something else maintains this host's certificates")
+    checks = host_file_checks(run)
+    calls = [Call("etcd_certificate_check", {"certificates": checks["certificates"]})]
+    if checks["handshakes"][0]["accepted_by"]:
+        calls.append(handshakes_call(run, checks["handshakes"]))
+    step.calls(*calls)
+    return {}
+
+
+def show_unchanged(step: Step) -> Result:
+    """A plan with changes is shown as a diff."""
+    run = step.run
+    has_changes = not run.maybe_plan or run.plan["changed"] or (run.plan["plans_clients"] and clients.would_change(run))
+    step.when(not has_changes, "there is nothing to do")
+    return step.show(run.plan["text"])
+
+
+def verify_version(step: Step) -> Result:
+    """Returns the state of the cluster after an upgrade or downgrade."""
+    run, plan = step.run, step.run.plan
+    if plan["has_moves"]:
+        plan = _query(step)
+        step.require([plan["text"]] if plan["plan"] else [])
+    # Even if no member changed: an earlier run may have been interrupted here.
+    if run.operation is DOWNGRADE and not run.check_mode:
+        args = {"release": run.desired["version"], "wait_timeout": run.options["wait_timeout"]}
+        step.call(step.etcd("etcd_downgrade", state="finished", **args))
+    if not plan["changed"]:
+        step.show(plan["text"])
+    return plan

@@ -1,0 +1,45 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The steps around the reboot of one host."""
+
+from __future__ import annotations
+
+from ...module_utils._core.role.pending import has_dependents
+from .._action import Result
+from .._step import Call, Step
+from . import lease
+from .members import gate, service
+
+
+def _stoppable(step: Step) -> Call:
+    return gate(step, "stoppable", step.run.member_name, accept=step.run.options["accept"])
+
+
+def before_hook(step: Step) -> Result:
+    """The hook may stop etcd, for example by updating a package."""
+    lease.turn(step)
+    step.when(step.run.options["before_reboot_tasks"], "etcd_cluster_before_reboot_tasks is set")
+    return step.call(_stoppable(step))
+
+
+def before(step: Step) -> Result:
+    lease.turn(step)
+    dependents = [service(step.run, "dependents_recorded")] if has_dependents(step.run) else []
+    return step.calls(_stoppable(step), *dependents)[0]
+
+
+def after(step: Step) -> Result:
+    run = step.run
+    # The reboot has cleared the lease.
+    lease.renew(step, force=step.host == run.move["host"])
+    lease.turn(step)
+    is_disabled = run.desired["unit"] and not run.observed["service"]["enabled"]
+    step.calls(
+        *([service(run, "started")] if is_disabled else []),
+        gate(step, "running", run.member_name, stall_timeout=run.options["stall_timeout"]),
+        *([service(run, "dependents_started")] if has_dependents(run) else []),
+    )
+    return {}

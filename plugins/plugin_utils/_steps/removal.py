@@ -1,0 +1,56 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The steps of `remove`, which works with unreachable hosts."""
+
+from __future__ import annotations
+
+from ...module_utils._core.role.cluster_checks import removed_member
+from ...module_utils._core.role.removal import leaving_member
+from ...module_utils._core.role.state import Run
+from .._action import Result
+from .._step import Step
+from . import members
+
+
+def is_leaving(run: Run) -> bool:
+    return run.maybe_observed is not None and run.member_name == run.options["member"]
+
+
+def check(step: Step) -> Result:
+    """A member that is down is removed at once, so that nothing delays the repair."""
+    run, name = step.run, step.run.options["member"]
+    for one in (one for one in run.everywhere if is_leaving(one) and one.observed["service"]["dependents"]):
+        units = ", ".join(one.observed["service"]["dependents"])
+        step.show(f"These units on {one.host} depend on etcd, and stay stopped once the member is removed: {units}")
+    is_drained = leaving_member(run)["is_healthy"] and not run.check_mode
+    step.when(is_drained, "the member serves requests, and this is not check mode")
+    result = step.call(members.patient(step, "etcd_member", name=name, state="absent")._replace(check_mode=True))
+    step.changed = False
+    return result
+
+
+def stop_first(step: Step) -> Result:
+    run = step.run
+    step.when(is_leaving(run) and not run.check_mode, "this host's member is being removed")
+    step.when(leaving_member(run)["stops_first"], "the stop costs no more fault tolerance than the removal")
+    return members.stop_safely(step)
+
+
+def remove(step: Step) -> Result:
+    member = leaving_member(step.run)
+    identity = {"name": member["name"] or None, "member_id": member["id"] or None}
+    result = step.call(members.patient(step, "etcd_member", state="absent", **identity))
+    step.require(removed_member(step.run, result["members"]))
+    return result
+
+
+def decommission(step: Step) -> Result:
+    run = step.run
+    step.when(is_leaving(run), "this host's member was removed")
+    if run.options["wipe_stale_data"] and not run.check_mode:
+        return members.wipe_data(step)
+    step.calls(*members.stop_calls(run))
+    return {}

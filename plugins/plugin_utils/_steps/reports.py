@@ -1,0 +1,108 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The steps that query the cluster and report on it, and those of `maintain`."""
+
+from __future__ import annotations
+
+from ...filter.cluster_findings import cluster_findings
+from ...filter.status_table import status_table
+from ...module_utils._core.role import certificates, changes, cluster_checks
+from ...module_utils._core.role.client_checks import client_findings
+from ...module_utils._core.role.duplicates import cluster_status
+from ...module_utils._core.role.group import desired_members
+from ...module_utils._core.role.host_checks import dependent_findings
+from ...module_utils._core.role.rebuild import data_findings
+from ...module_utils._core.role.summary import known_state, summary, summary_text
+from .. import _leases
+from .._action import Result
+from .._step import Call, End, Step, tolerated
+from . import change, lease, members
+
+
+def _info(step: Step, **args: object) -> Call:
+    return step.etcd("etcd_cluster_info", expires_within_days=0, **args)._replace(required=False)
+
+
+def query(step: Step, compare: bool = False) -> Result:
+    """A later task reports any error."""
+    return tolerated(step.call(_info(step, desired_members=desired_members(step.run) if compare else None)))
+
+
+def status(step: Step) -> Result:
+    lease.warn(step)
+    found = step.call(_info(step))
+    # If authentication is impossible, the result still describes the endpoints.
+    if "members" not in found and "endpoints" not in found:
+        raise End(found)
+    run = step.run.updated(status=tolerated(found))
+    hosts, backup_dir = list(run.reachable.values()), run.options.get("backup_dir", "")
+    return {**run.status, **step.show(status_table(cluster_status(run), hosts, backup_dir, data_findings(run)))}
+
+
+def try_handshakes(step: Step) -> Result:
+    run = step.run
+    handshakes = certificates.handshakes(run) if run.options["tls"] else []
+    step.when(handshakes, "this host has a healthy member that uses TLS")
+    return tolerated(step.call(change.handshakes_call(run, handshakes)._replace(required=False)))
+
+
+def findings(step: Step) -> Result:
+    run = step.run
+    found = cluster_findings(
+        cluster_status(run),
+        list(run.reachable.values()),
+        [host for host in run.group if host not in run.reachable],
+        [one.handshakes for one in run.everywhere if one.handshakes],
+        run.options.get("backup_dir", ""),
+        [*data_findings(run), *client_findings(run), *dependent_findings(run)],
+        foreign=any(one.desired["is_foreign"] for one in run.everywhere),
+    )
+    step.require([found["text"]] if found["failures"] else [])
+    return step.show(found["text"])
+
+
+def require_targets(step: Step) -> Result:
+    step.require(cluster_checks.monitoring_targets(step.run))
+    return {}
+
+
+def show_sizes(step: Step) -> Result:
+    return step.show(status_table(step.call(_info(step)._replace(required=True))))
+
+
+def _maintain(step: Step, module: str, **args: object) -> Result:
+    """These modules renew the lease on their own host while they work."""
+    held = _leases.find(step.host)
+    holder = {"name": held.service, "directory": held.directory, "run_id": lease.run_id(step)} if held else None
+    return step.call(members.patient(step, module, lease=holder, **args))
+
+
+def disarm_alarms(step: Step) -> Result:
+    return _maintain(step, "etcd_alarm", state="absent", compact=step.run.options["compact"])
+
+
+def defragment(step: Step) -> Result:
+    run, options = step.run, step.run.options
+    is_unknown = run.check_mode and run.alarms and run.alarms["changed"]
+    step.when(not is_unknown, "the sizes are known; check mode cannot know how much space a compaction would free")
+    return _maintain(step, "etcd_defrag", threshold=options["defrag_threshold"], min_size=options["defrag_min_size"])
+
+
+def cancel_downgrade(step: Step) -> Result:
+    result = step.call(step.etcd("etcd_downgrade", state="cancelled", wait_timeout=step.run.options["wait_timeout"]))
+    step.show(result["text"])
+    return result
+
+
+def summarize(step: Step) -> Result:
+    run = step.run
+    if run.desired["read_only"]:
+        data = summary(run, {})
+        return {"summary": data, **step.show(summary_text(data)), **changes.reported(run)}
+    state = known_state(run)
+    data = summary(run, state if state and state.get("quorum") else step.call(_info(step)))
+    stats = {"data": {"etcd_clusters": {run.options["group"]: data}}, "per_host": False, "aggregate": True}
+    return {"summary": data, **step.show(summary_text(data)), **changes.reported(run), "ansible_stats": stats}

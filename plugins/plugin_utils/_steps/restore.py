@@ -1,0 +1,170 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The steps of `restore` and `recover`. No member is stopped until all hosts have the new data beside the old."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from ...module_utils._core.role import host_checks
+from ...module_utils._core.role.operations import BACKUP
+from ...module_utils._core.role.requests import recovery_hosts
+from ...module_utils._core.role.state import Run
+from .._action import Result
+from .._step import Call, Step
+from . import lease, members, plan
+from .change import data_paths
+
+
+def copy_binary(step: Step) -> Result:
+    """A rehearsal needs the binary of a static pod."""
+    run, desired = step.run, step.run.desired
+    is_needed = (
+        desired["backup"]["rehearse_with"] and run.maybe_observed
+        if run.operation is BACKUP
+        else not desired["read_only"]
+    )
+    step.when(desired["image"] and is_needed, "etcd runs in a container, and a rehearsal follows")
+    args = {"image": desired["image"], "data_dir": run.options["data_dir"], "dest": desired["binary"]}
+    return step.call(Call("member_image_binary", args))
+
+
+def _limits(run: Run) -> Result:
+    return {"max_size": run.options["restore_max_size"], "skip_hash_check": run.options["restore_skip_hash_check"]}
+
+
+def verify_snapshot(step: Step) -> Result:
+    args = {"dest": step.run.options["restore_from"], "state": "verified", **_limits(step.run)}
+    return step.call(Call("etcd_snapshot", args))
+
+
+def _restore(run: Run, state: str, **args: object) -> Call:
+    shared = {
+        "snapshot": run.desired["snapshot_copy"],
+        "name": run.member_name,
+        "initial_cluster": {host["name"]: host["peer_urls"] for host in run.hosts},
+        "initial_cluster_token": plan.token(run),
+        "release": run.observed["version"],
+        "replace": True,
+    }
+    return Call("etcd_snapshot_restore", {"state": state, **shared, **data_paths(run), **_limits(run), **args})
+
+
+def _require_space(step: Step, needed: int) -> None:
+    directory = step.run.options["data_dir"]
+    step.require(host_checks.disk_space(step.run, directory, needed, step.free_bytes(directory)))
+
+
+def stage(step: Step) -> Result:
+    run, path = step.run, step.run.desired["snapshot_copy"]
+    lease.renew(step)
+    copy = step.call(Call("ansible.legacy.stat", {"path": path, "get_checksum": False}))["stat"]
+    _require_space(step, host_checks.restore_bytes(run, copy.get("size")))
+    args = {"src": run.snapshot["snapshot"]["path"], "dest": path, "owner": "root", "group": "root", "mode": "0600"}
+    with step.secret():
+        step.delegate(Call("host_copy", args))
+    return step.call(_restore(run, "staged", rehearse_with=run.desired["binary"]))
+
+
+def _api_servers(step: Step, state: str) -> None:
+    """An API server would keep serving the replaced data from its cache."""
+    options = step.run.options
+    manifests = options["instance"]["api_servers"] if step.run.desired["is_foreign"] else []
+    args = {"state": state, "wait_timeout": options["wait_timeout"]}
+    step.calls(*(Call("member_service", {**args, "manifest": one}) for one in manifests))
+
+
+def stop_api_servers(step: Step) -> Result:
+    lease.renew(step)
+    step.when(step.run.desired["is_foreign"], "another tool manages the cluster")
+    _api_servers(step, "stopped")
+    return {}
+
+
+def stop(step: Step) -> Result:
+    step.when(not step.run.staged_data["was_in_place"], "the member still has its old data")
+    step.calls(*members.stop_calls(step.run))
+    return {}
+
+
+def activate(step: Step) -> Result:
+    run = step.run
+    # The unit deletes the marker when the member is ready. Until then, another restore may finish an interrupted one.
+    if not run.staged_data["was_in_place"]:
+        step.call(Call("etcd_host_files", {"files": [run.desired["unfinished_marker"]]}))
+    return step.call(_restore(run, "restored"))
+
+
+def verify(step: Step) -> Result:
+    run = step.run
+    # The unit deletes the copy when it starts etcd, but an interrupted run may have started this member already.
+    if run.staged_data["was_in_place"]:
+        step.remove(run.desired["snapshot_copy"])
+    step.require(host_checks.restored_data(run, read_data_dir(step)["directory"], run.activated))
+    return {}
+
+
+def finish_foreign(step: Step) -> Result:
+    """Also finishes an interrupted run that has left nothing to plan. The role's own unit removes these files."""
+    desired = step.run.desired
+    step.when(desired["is_foreign"] and not desired["read_only"], "another tool manages the cluster")
+    _api_servers(step, "started")
+    step.remove(desired["snapshot_copy"], desired["unfinished_file"])
+    return {}
+
+
+def read_data_dir(step: Step) -> Result:
+    return step.call(Call("etcd_data_dir_info", data_paths(step.run)))
+
+
+def plan_recovery(step: Step, after_stop: bool = False) -> Result:
+    run, options = step.run, step.run.options
+    args = {
+        "hosts": recovery_hosts(run),
+        "unreachable": run.unreachable,
+        "survivor": options["recover_from"] or None,
+        "database_only": options["recover_database_only"],
+        "accept": options["accept"],
+    }
+    result = step.delegate(step.etcd("etcd_recovery_plan", **args))
+    if after_stop and result["action"] != "recover":
+        step.fail(
+            "Lost members have returned, and the cluster has quorum again. No data was replaced. Run the playbook "
+            "again to start the members that it stopped."
+        )
+    if not result["changed"]:
+        result.update(
+            step.show("The cluster has quorum and a healthy member on every reachable host. There is nothing to do.")
+        )
+    return result
+
+
+def save_survivor(step: Step, is_trial: bool = False) -> Result:
+    """Runs on the survivor's host."""
+    run, survivor = step.run, step.run.of(step.host)
+    if not run.options["backup_dir"]:
+        step.fail(
+            "etcd_cluster_backup_dir is empty. Set it to a directory on the controller in which to save the data of "
+            f"{survivor.member_name}."
+        )
+    # First, so that the final snapshot needs no more disk space than the trial.
+    for suffix in () if is_trial else ("", ".json"):
+        Path(run.snapshot["snapshot"]["path"] + suffix).unlink(missing_ok=True)
+    binary = survivor.desired["binary"]
+    args = {"dest": run.options["backup_dir"], "database_only": run.recovery["database_only"], **data_paths(survivor)}
+    return step.delegate(step.etcd("etcd_backup", **args, program=binary, rehearse_with=binary if is_trial else None))
+
+
+def require_recovery_space(step: Step) -> Result:
+    """`stage` checks the space only after the members are stopped."""
+    step.when(any(host["running"] for host in step.run.hosts), "a member is still running")
+    _require_space(step, host_checks.restore_bytes(step.run))
+    return {}
+
+
+def stop_and_read(step: Step) -> Result:
+    """The members may have received more entries before they stopped."""
+    return step.calls(*members.stop_calls(step.run), Call("etcd_data_dir_info", data_paths(step.run)))[-1]

@@ -1,0 +1,62 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The steps that belong to one of `adopt`, `migrate_tls` and `rotate_certificates`."""
+
+from __future__ import annotations
+
+import re
+
+from ...module_utils._core.role import adoption, rotation
+from ...module_utils._core.role.client_checks import reachable_clients
+from ...module_utils._core.role.cluster_checks import started_members
+from ...module_utils._core.role.group import connection
+from .._action import Result
+from .._step import Call, Step
+from . import lease
+from .members import gate
+
+
+def save_variables(step: Step, only_show: bool = False) -> Result:
+    run = step.run
+    directory = run.inventory_paths["variables"] if len(run.inventory_dirs) == 1 else ""
+    args = {"directory": directory, **adoption.saved_variables(run)}
+    return step.delegate(Call("inventory_variables", args, check_mode=only_show or None))
+
+
+def require_adoptable(step: Step) -> Result:
+    step.require(adoption.adoptable_group(step.run))
+    return {"imports_cas": bool(adoption.ca_imports(step.run)) and not step.run.check_mode}
+
+
+def query_urls(step: Step) -> Result:
+    """Also keeps the URLs of the inventory, because each stage of the migration overrides them."""
+    run, endpoints = step.run, connection(step.run, step.host)["endpoints"]
+    plain = [re.sub("^https:", "http:", url) for url in endpoints]
+    status = step.call(step.etcd("etcd_cluster_info", endpoints=[*endpoints, *plain]))
+    step.require(started_members(run, status["members"]))
+    final = {
+        host: {name: value for name, value in options.items() if name == "address" or name.endswith("_urls")}
+        for host, options in run.options_of.items()
+    }
+    return {**status, "final_options": final}
+
+
+def plan_rotation(step: Step) -> Result:
+    run, planned = step.run, step.run.certificate_plan
+    if not (run.check_mode and planned["unusable"]) and not run.plan["healthy"]:
+        step.call(gate(step, "running"))
+    text = rotation.rotation_text(run) if run.check_mode else ""
+    step.changed = bool(text)
+    shown = step.show(text or "Nothing would be changed.") if run.check_mode else {}
+    backs_up = run.options["rotate_ca"] and run.options["backup_before_change"] and planned["text"]
+    return {**shown, **rotation.rotation_stages(run)._asdict(), "back_up": bool(backs_up and not planned["cut_off"])}
+
+
+def confirm_stage(step: Step, guards_clients: bool = True) -> Result:
+    """Precedes each change of the CA directory."""
+    step.require(reachable_clients(step.run) if guards_clients and step.host == next(iter(step.run.reachable)) else ())
+    lease.renew(step)
+    return {}

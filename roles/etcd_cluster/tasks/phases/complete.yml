@@ -1,0 +1,24 @@
+---
+# Enables the features that need a working cluster.
+- name: Create the users and roles of the clients
+  quorum.etcd.role_step: {name: clients.create_accounts}
+  run_once: true
+  delegate_to: "{{ etcd_cluster__query_host }}"
+
+- name: Give running clients their credentials
+  ansible.builtin.include_tasks: moves/update_clients.yml
+  when: lookup('quorum.etcd.role_value', 'client_phase') == 'before'
+
+- name: Enable authentication
+  quorum.etcd.role_step: {name: clients.enable_authentication}
+  register: etcd_cluster__enabled
+  run_once: true
+  delegate_to: "{{ etcd_cluster__query_host }}"
+
+- name: Update the clients
+  ansible.builtin.include_tasks: moves/update_clients.yml
+  when: lookup('quorum.etcd.role_value', 'client_phase') == 'after'
+
+# Last, so that the test backup runs in the final configuration and its failure leaves nothing else undone.
+- name: Update the backup schedule
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/schedule.yml"

@@ -1,0 +1,36 @@
+---
+# Plans, installs and stages with a trial snapshot. Only then does moves/save_survivor.yml stop the members.
+- name: Take and rehearse a trial snapshot of {{ etcd_cluster__recovery.survivor }}
+  quorum.etcd.role_step: {name: restore.save_survivor, options: {is_trial: true}}
+  register: etcd_cluster__snapshot
+  run_once: true
+  delegate_to: "{{ lookup('quorum.etcd.role_value', 'survivor_host') }}"
+
+- name: Open the firewall ports
+  quorum.etcd.role_step: {name: firewall.open_ports, options: {after_rehearsal: true}}
+
+- name: Plan
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/plan.yml"
+
+- name: Install the prerequisites
+  ansible.builtin.include_tasks: phases/install.yml
+  when: etcd_cluster__plan.needs_installation
+
+- name: Stage and test the changed files
+  quorum.etcd.role_step: {name: change.stage}
+  register: etcd_cluster__change
+
+- name: Make the planned moves
+  ansible.builtin.include_tasks: moves/{{ etcd_cluster__move.file }}.yml
+  loop: "{{ lookup('quorum.etcd.role_value', 'moves') }}"
+  loop_control:
+    loop_var: etcd_cluster__move
+    label: "{{ etcd_cluster__move.label }}"
+
+- name: Commit the change and verify the result
+  quorum.etcd.role_step: {name: change.finish, options: {release: false}}
+  register: etcd_cluster__history
+
+- name: Set up the clients and the scheduled backup
+  ansible.builtin.include_tasks: phases/complete.yml
+  when: etcd_cluster__plan.needs_completion

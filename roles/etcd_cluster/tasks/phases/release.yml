@@ -1,0 +1,11 @@
+---
+# After a run_once task has failed, Ansible runs `always` on one host only, so one host does this for all. It also rolls
+# back unfinished changes, and starts the units that depend on etcd.
+- name: Release the remaining leases
+  quorum.etcd.role_step: {name: lease.release}
+  loop: "{{ lookup('quorum.etcd.role_value', 'leased_hosts') }}"
+  loop_control:
+    loop_var: etcd_cluster__item
+  run_once: true
+  delegate_to: "{{ etcd_cluster__item }}"
+  ignore_unreachable: true

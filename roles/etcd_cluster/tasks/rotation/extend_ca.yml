@@ -1,0 +1,18 @@
+---
+- name: Extend the expired CAs with the same keys
+  quorum.etcd.role_step: {name: ca.extend}
+  register: etcd_cluster__ca
+  run_once: true
+  delegate_to: "{{ etcd_cluster__desired.ca_host }}"
+  become: "{{ etcd_cluster__desired.ca_is_remote }}"
+  vars:
+    ansible_connection: "{{ etcd_cluster__ca_connection }}"
+    ansible_python_interpreter: "{{ etcd_cluster__ca_python }}"
+
+- name: Inspect the host again
+  quorum.etcd.role_step: {name: hosts.inspect}
+  register: etcd_cluster__observed
+
+- name: Plan the certificates again
+  quorum.etcd.role_step: {name: hosts.check, options: {is_prepared: true}}
+  register: etcd_cluster__checked
