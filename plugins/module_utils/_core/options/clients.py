@@ -15,8 +15,8 @@ from ..config.client_config import GENERIC, KUBE_APISERVER, PATRONI
 from ..config.environment import is_one_line
 from ..config.spelling import nearest
 from . import converters as types
+from .checks import dedicated_directory, is_below
 from .converters import ConversionError
-from .values import CHECKS, is_below
 
 Client = t.Dict[str, t.Any]
 CLIENTS = "etcd_cluster_clients"
@@ -46,7 +46,7 @@ def _hosts(value: t.Any) -> list[str]:
 
 def _path(value: t.Any) -> str:
     path = types.text(value)
-    problem = CHECKS["etcd_cluster_config_dir"](path)
+    problem = dedicated_directory(path)
     if problem:
         raise ConversionError(problem)
     return path.rstrip("/")

@@ -11,9 +11,9 @@ import re
 import typing as t
 from dataclasses import dataclass
 
-from .parser import CERTIFICATE_FILES, REBOOT_HOOKS, variables
+from .variables import Kind, of_kind
 
-_PATHS = variables("backup_dir monitoring_dir restore_from rehearse_from download_dir")
+_PATHS, _CERTIFICATES, _TASK_FILES = of_kind(Kind.PATH), of_kind(Kind.CERTIFICATE), of_kind(Kind.TASKS)
 _ARCHIVE = "etcd_cluster_archive"
 
 
@@ -41,8 +41,8 @@ def absolute_paths(values: t.Mapping[str, t.Any], controller: Controller) -> dic
 
 
 def _files(values: t.Mapping[str, t.Any]) -> list[str]:
-    names = list(CERTIFICATE_FILES) if uses_certificates(values, "given") else []
-    names += [name for name in REBOOT_HOOKS if values.get(name)]
+    names = list(_CERTIFICATES) if uses_certificates(values, "given") else []
+    names += [name for name in _TASK_FILES if values.get(name)]
     is_local = values.get(_ARCHIVE) and not re.match(r"(https?|ftp)://", values[_ARCHIVE])
     if is_local and values.get("etcd_cluster_install_from") == "archive":
         names.append(_ARCHIVE)
@@ -92,10 +92,10 @@ def _group_problems(group: str, controller: Controller) -> t.Iterator[str]:
 
 def _missing_files(values: t.Mapping[str, t.Any], controller: Controller) -> t.Iterator[str]:
     missing = [name for name in _files(values) if not controller.find_file(values[name])]
-    certificates = ", ".join(name for name in missing if name in CERTIFICATE_FILES)
+    certificates = ", ".join(name for name in missing if name in _CERTIFICATES)
     if certificates:
         yield f"With etcd_cluster_certificates set to given, set {certificates} to files that exist on the controller."
-    for name in (name for name in missing if name in REBOOT_HOOKS):
+    for name in (name for name in missing if name in _TASK_FILES):
         yield f"{name} is {values[name]}, and there is no such file on the controller. Set it to a file of tasks."
     if _ARCHIVE in missing:
         yield (
@@ -106,8 +106,8 @@ def _missing_files(values: t.Mapping[str, t.Any], controller: Controller) -> t.I
 
 def _host_file_problems(values: t.Mapping[str, t.Any]) -> t.Iterator[str]:
     """Without a client certificate, the role connects with the server certificate."""
-    client = variables("client_cert client_key")
-    names = [name for name in CERTIFICATE_FILES if name not in client or any(map(values.get, client))]
+    client = ("etcd_cluster_client_cert", "etcd_cluster_client_key")
+    names = [name for name in _CERTIFICATES if name not in client or any(map(values.get, client))]
     wrong = [name for name in names if name in values and not re.fullmatch("/.*[^/]", values[name])]
     if wrong:
         yield f"With etcd_cluster_certificates set to host, set {', '.join(wrong)} to absolute paths on the host."

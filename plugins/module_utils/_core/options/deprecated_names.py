@@ -9,10 +9,9 @@ from __future__ import annotations
 
 import typing as t
 
-VARIABLES = {
-    "etcd_cluster_rotate_authorities": "etcd_cluster_rotate_ca",
-    "etcd_cluster_keep_old_authorities": "etcd_cluster_keep_old_ca",
-}
+from .variables import PREFIX, VARIABLES
+
+RENAMED = {name: PREFIX + one.replaced_by for name, one in VARIABLES.items() if one.replaced_by}
 ENTRY_POINTS = {"preview": "plan"}
 # Internal variable: a deprecated entry point sets it to its own name.
 ENTRY_POINT = "etcd_cluster__entry_point"
@@ -20,7 +19,7 @@ ENTRY_POINT = "etcd_cluster__entry_point"
 
 def deprecations(options: t.Mapping[str, t.Any]) -> list[str]:
     """A message for each deprecated name that these role variables use."""
-    used = [("variable", old, new) for old, new in VARIABLES.items() if old in options]
+    used = [("variable", old, new) for old, new in RENAMED.items() if old in options]
     used += [("entry point", old, new) for old, new in ENTRY_POINTS.items() if options.get(ENTRY_POINT) == old]
     return [f"The {kind} {old} is deprecated. Use {new} instead." for kind, old, new in used]
 
@@ -29,6 +28,6 @@ def conflicts(options: t.Mapping[str, t.Any]) -> list[str]:
     """A message for each parsed variable that has another value under its deprecated name."""
     return [
         f"{new} is {options[new]}, but its deprecated name {old} is {options[old]}. Remove {old}."
-        for old, new in VARIABLES.items()
+        for old, new in RENAMED.items()
         if old in options and new in options and options[old] != options[new]
     ]

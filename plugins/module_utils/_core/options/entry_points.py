@@ -14,7 +14,8 @@ from ..config import settings
 from . import clients, validation
 from . import controller as role_controller
 from .converters import QUOTE_IT
-from .parser import REBOOT_HOOKS, TYPES, Parsed, variables
+from .parser import TYPES, Parsed
+from .variables import VARIABLES, Use
 
 _TARGET_VERSION_VARIABLES = {"upgrade": "etcd_cluster_upgrade_to", "downgrade": "etcd_cluster_downgrade_to"}
 _PASSPHRASE = "etcd_cluster_ca_passphrase"
@@ -32,45 +33,29 @@ class Scope:
     release: str = ""
 
 
-_QUERY = variables(
-    """
-    group member_name address peer_port client_port peer_urls client_urls endpoints tls service program_dir config_dir
-    data_dir wal_dir backup_host_dir renew_before_days request_timeout host_ca_cert host_client_cert host_client_key
-    validate_certs
-    """
-)
-_LEASE = _QUERY + variables("wait_timeout wait_for_run")
-_BACKUP = variables(
-    """
-    backup_dir backup_keep backup_keep_days backup_rehearse backup_offsite_command backup_offsite_timeout rehearse_from
-    restore_max_size restore_skip_hash_check stall_timeout
-    """
-)
-_CANCEL_DOWNGRADE = Scope(_LEASE)
+def _scope(read: Use, checked: Use = Use.NONE, *, needs_all_hosts: bool = False) -> Scope:
+    names = [tuple(name for name, one in VARIABLES.items() if one.use & use) for use in (read, checked)]
+    return Scope(names[0], names[1], needs_all_hosts)
+
+
+_QUERY = Use.IDENTITY | Use.QUERY
+_LEASE = _QUERY | Use.LEASE
 # These work with unreachable hosts. A mistake in an unrelated variable must not block them during an outage.
 _PARTIAL_SCOPES = {
-    "status": Scope(_LEASE),
-    "check": Scope(_QUERY, variables("clients")),
-    "backup": Scope(_QUERY, _BACKUP),
-    "monitor": Scope(variables("group member_name"), variables("name address client_urls metrics_urls monitoring_dir")),
-    "maintain": Scope(_LEASE, variables("compact defrag_threshold defrag_min_size accept wait_timeout service")),
-    "remove": Scope(
-        _LEASE, variables("member wipe_stale_data accept wait_timeout service config_dir data_dir wal_dir clients")
-    ),
+    "status": _scope(_LEASE),
+    "check": _scope(_QUERY, Use.CLIENTS),
+    "backup": _scope(_QUERY, Use.BACKUP),
+    "monitor": _scope(Use.IDENTITY, Use.MONITOR),
+    "maintain": _scope(_LEASE, Use.CHANGE | Use.MAINTAIN),
+    "remove": _scope(_LEASE, Use.CHANGE | Use.REMOVE | Use.CLIENTS),
 }
-_SCHEDULE = variables("name backup_schedule backup_host_dir backup_host_offsite_command")
-_RESTORE = variables("name forget restore_from restore_again recover_from recover_database_only backup_before_change")
-_REBOOT = (*REBOOT_HOOKS, *variables("reboot_options"))
 # Nothing is deployed on another tool's cluster, so the variables for that do not matter.
 _FOREIGN_SCOPES = {
-    "backup": Scope(_QUERY, _BACKUP + _SCHEDULE),
-    "reboot": Scope(_LEASE, _REBOOT + variables("group members accept wait_timeout"), needs_all_hosts=True),
-    "replace": Scope(
-        _LEASE, variables("group name member wipe_stale_data accept wait_timeout stall_timeout"), needs_all_hosts=True
-    ),
+    "backup": _scope(_QUERY, Use.BACKUP | Use.SCHEDULE),
+    "reboot": _scope(_LEASE, Use.CHANGE | Use.REBOOT, needs_all_hosts=True),
+    "replace": _scope(_LEASE, Use.CHANGE | Use.REPLACE, needs_all_hosts=True),
     **dict.fromkeys(
-        ("restart", "restore", "recover"),
-        Scope(_LEASE, _BACKUP + _RESTORE + variables("group members accept wait_timeout"), needs_all_hosts=True),
+        ("restart", "restore", "recover"), _scope(_LEASE, Use.CHANGE | Use.BACKUP | Use.RESTORE, needs_all_hosts=True)
     ),
 }
 
@@ -83,7 +68,7 @@ def foreign_scope(entry_point: str, discovered: t.Container[str]) -> Scope:
 
 def scope_of(entry_point: str, values: t.Mapping[str, t.Any]) -> Scope:
     if entry_point == "downgrade" and values.get("etcd_cluster_downgrade_cancel"):
-        return _CANCEL_DOWNGRADE
+        return _scope(_LEASE)
     if entry_point in _PARTIAL_SCOPES:
         return _PARTIAL_SCOPES[entry_point]
     release = _TARGET_VERSION_VARIABLES.get(entry_point, "")

@@ -11,7 +11,8 @@ import re
 import typing as t
 from dataclasses import dataclass
 
-from .values import is_below
+from .checks import is_below
+from .variables import VARIABLES
 
 
 @dataclass(frozen=True)
@@ -40,22 +41,12 @@ def _plaintext(allowed: bool, *lists: t.Sequence[str]) -> str:
     )
 
 
-def _config_overlaps_data(config_dir: str, data_dir: str) -> str:
-    if is_below(data_dir, config_dir) or is_below(config_dir, data_dir):
-        return (
-            f"etcd_cluster_data_dir ({data_dir}) and etcd_cluster_config_dir ({config_dir}) overlap. Use separate "
-            "directories."
-        )
-    return ""
+def _separate(first: str, second: str, advice: str = "Use separate directories.") -> Relation:
+    def check(one: str, other: str) -> str:
+        overlap = one and (is_below(one, other) or is_below(other, one))
+        return f"{first} ({one}) and {second} ({other}) overlap. {advice}" if overlap else ""
 
-
-def _config_overlaps_wal(config_dir: str, wal_dir: str) -> str:
-    if wal_dir and (is_below(wal_dir, config_dir) or is_below(config_dir, wal_dir)):
-        return (
-            f"etcd_cluster_wal_dir ({wal_dir}) and etcd_cluster_config_dir ({config_dir}) overlap. Use separate "
-            "directories."
-        )
-    return ""
+    return Relation((first, second), check)
 
 
 def _wal_overlaps_data(wal_dir: str, data_dir: str) -> str:
@@ -63,15 +54,6 @@ def _wal_overlaps_data(wal_dir: str, data_dir: str) -> str:
         return (
             f"etcd_cluster_wal_dir ({wal_dir}) and etcd_cluster_data_dir ({data_dir}) overlap. Use a separate WAL "
             "directory, or leave etcd_cluster_wal_dir empty."
-        )
-    return ""
-
-
-def _backups_overlap_data(host_dir: str, data_dir: str) -> str:
-    if is_below(host_dir, data_dir) or is_below(data_dir, host_dir):
-        return (
-            f"etcd_cluster_backup_host_dir ({host_dir}) and etcd_cluster_data_dir ({data_dir}) overlap. Use a "
-            "separate backup directory, preferably on another disk."
         )
     return ""
 
@@ -124,20 +106,16 @@ def _unpinned_packages(version: str, install_from: str, packages: t.Sequence[str
     )
 
 
-_URLS = (
-    "etcd_cluster_peer_urls",
-    "etcd_cluster_client_urls",
-    "etcd_cluster_listen_peer_urls",
-    "etcd_cluster_listen_client_urls",
-)
+_URLS = tuple(name for name, one in VARIABLES.items() if one.needs_item and one.flag.endswith("-urls"))
+_OTHER_DISK = "Use a separate backup directory, preferably on another disk."
 RELATIONS = (
     Relation(("etcd_cluster_tls", *_URLS), _https_without_tls),
     Relation(("etcd_cluster_tls", "etcd_cluster_metrics_urls"), _https_without_tls),
     Relation(("etcd_cluster_allow_plaintext", *_URLS), _plaintext),
-    Relation(("etcd_cluster_config_dir", "etcd_cluster_data_dir"), _config_overlaps_data),
-    Relation(("etcd_cluster_config_dir", "etcd_cluster_wal_dir"), _config_overlaps_wal),
+    _separate("etcd_cluster_data_dir", "etcd_cluster_config_dir"),
+    _separate("etcd_cluster_wal_dir", "etcd_cluster_config_dir"),
     Relation(("etcd_cluster_wal_dir", "etcd_cluster_data_dir"), _wal_overlaps_data),
-    Relation(("etcd_cluster_backup_host_dir", "etcd_cluster_data_dir"), _backups_overlap_data),
+    _separate("etcd_cluster_backup_host_dir", "etcd_cluster_data_dir", _OTHER_DISK),
     Relation(
         ("etcd_cluster_certificates", "etcd_cluster_renew_before_days", "etcd_cluster_certificate_days"),
         _renews_on_every_run,

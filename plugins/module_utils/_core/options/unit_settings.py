@@ -11,7 +11,7 @@ import re
 import typing as t
 
 from ..config.settings import SETTINGS
-from .values import fits_unit_line
+from .checks import fits_unit_line
 
 UNIT_SETTINGS = "etcd_cluster_unit_settings"
 

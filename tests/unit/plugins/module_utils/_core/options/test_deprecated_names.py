@@ -9,7 +9,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import deprecated_names, validation
 
 
-@pytest.mark.parametrize(("old", "new"), deprecated_names.VARIABLES.items())
+@pytest.mark.parametrize(("old", "new"), deprecated_names.RENAMED.items())
 @pytest.mark.parametrize(("value", "problems"), [(True, 0), ("true", 0), ("Yes", 0), (False, 1), ("false", 1)])
 def test_a_deprecated_variable_warns_and_must_agree_with_its_replacement(old, new, value, problems):
     (warning,) = deprecated_names.deprecations({old: value, new: True})

@@ -72,7 +72,7 @@ def test_a_missing_ca_dir_names_the_inventories_and_the_existing_cas():
 
 def test_numbers_that_stand_for_text_get_a_warning_without_the_secret():
     name, secret = entry_points.warnings(*inputs("main", {"name": 1.1, "ca_passphrase": 87654321}))
-    assert (name.split()[0], secret.split()[0]) == parser.variables("name ca_passphrase")
+    assert (name.split()[0], secret.split()[0]) == ("etcd_cluster_name", "etcd_cluster_ca_passphrase")
     assert "87654321" not in secret
 
 

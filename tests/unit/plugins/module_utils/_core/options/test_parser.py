@@ -116,7 +116,7 @@ def test_a_variable_is_read_with_the_values_parsed_before_it():
             raise parser.EvaluationError("undefined")
         return " 80" if name == "etcd_cluster_peer_port" else f"http://a:{values['etcd_cluster_peer_port']}"
 
-    parsed = parser.parse(parser.variables("peer_urls name peer_port"), read)
+    parsed = parser.parse(("etcd_cluster_peer_urls", "etcd_cluster_name", "etcd_cluster_peer_port"), read)
     assert parsed.values["etcd_cluster_peer_urls"] == ["http://a:80"]
     assert list(parsed.errors) == ["etcd_cluster_name"]
 

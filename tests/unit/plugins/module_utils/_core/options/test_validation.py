@@ -8,12 +8,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options.parser import TYPES
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options.relations import RELATIONS
-from ansible_collections.quorum.etcd.plugins.module_utils._core.options.validation import (
-    LISTS,
-    problems,
-    secret_problems,
-)
-from ansible_collections.quorum.etcd.plugins.module_utils._core.options.values import CHECKS
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options.validation import problems, secret_problems
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -223,10 +218,8 @@ def test_secret_must_not_occur_in_results_that_the_role_reads(secrets, expected)
     assert all(expected in problem for problem in found)
 
 
-def test_every_list_has_a_check_and_relations_use_known_variables():
-    known = set(TYPES)
-    assert set(CHECKS) >= LISTS
-    assert {name for relation in RELATIONS for name in relation.variables} <= known
+def test_relations_use_known_variables():
+    assert {name for relation in RELATIONS for name in relation.variables} <= set(TYPES)
 
 
 ANYTHING = st.one_of(st.none(), st.booleans(), st.integers(), st.text(max_size=20), st.lists(st.text(max_size=9)))

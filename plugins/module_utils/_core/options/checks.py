@@ -1,0 +1,221 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Checks for a single value or list item of a role variable."""
+
+from __future__ import annotations
+
+import ipaddress
+import re
+import typing as t
+
+from ..config.environment import is_one_line
+from ..config.spelling import nearest
+from ..refusals.refusal import ACCEPTABLE, CODES
+from ..state import peer_urls
+
+Check = t.Callable[[t.Any], str]
+"""Returns an error message, or "" if the value is valid."""
+
+
+def names(text: str) -> frozenset[str]:
+    return frozenset(text.split())
+
+
+_VERSION = r"[0-9]+[.][0-9]+[.][0-9]+"
+_MAX_PORT = 65535
+# A common name is limited to 64 characters, and a CA's name is the cluster name plus a suffix.
+_MAX_NAME_LENGTH = 56
+# Certificate timestamps have a four-digit year.
+MAX_DAYS = 36500
+_DIGEST_LENGTHS = {"md5": 32, "sha1": 40, "sha224": 56, "sha256": 64, "sha384": 96, "sha512": 128}
+_REBOOT_SECONDS = names("connect_timeout post_reboot_delay pre_reboot_delay reboot_timeout")
+_REBOOT_OPTIONS = names("boot_time_command msg reboot_command search_paths test_command")
+
+# Unsuitable for data, or unsafe for the role to chown to the etcd user.
+_SYSTEM_DIRECTORIES = names(
+    """
+    / /bin /boot /dev /etc /home /lib /lib32 /lib64 /media /mnt /opt /proc /root /run /sbin /srv /sys /tmp /usr /usr/bin
+    /usr/lib /usr/local /usr/local/bin /usr/local/lib /usr/local/sbin /usr/sbin /usr/share /var /var/cache /var/lib
+    /var/log /var/run /var/spool /var/tmp /etc/systemd /etc/systemd/system
+    """
+)
+# The unit's /tmp is deleted when it stops (PrivateTmp). The others do not survive a reboot.
+_VOLATILE_DIRECTORIES = ("/tmp", "/var/tmp", "/run", "/var/run", "/dev", "/proc", "/sys")  # noqa: S108
+
+
+def matching(pattern: str, expected: str) -> Check:
+    regex = re.compile(pattern)
+    return lambda value: "" if regex.fullmatch(str(value)) else f"It must be {expected}."
+
+
+plain_name = matching(r"[^\s,=\"'\\%$]+", "a name without spaces, commas, quotes and the characters =, \\, % and $")
+
+
+def between(minimum: int, maximum: int, expected: str) -> Check:
+    return lambda value: "" if minimum <= value <= maximum else expected
+
+
+def _sentence(problem: str) -> str:
+    if not problem:
+        return ""
+    return f"{problem}." if problem.startswith("etcd ") else f"{problem[0].upper()}{problem[1:]}."
+
+
+def member_url(value: t.Any) -> str:
+    return _sentence(peer_urls.url_error(str(value)))
+
+
+def listen_url(value: t.Any) -> str:
+    return _sentence(peer_urls.url_error(str(value), to_listen=True))
+
+
+def endpoint(value: t.Any) -> str:
+    text = str(value)
+    return member_url(text if "://" in text else f"https://{text}")
+
+
+def _is_ip(text: str) -> bool:
+    try:
+        ipaddress.ip_address(text)
+    except ValueError:
+        return False
+    return True
+
+
+def address(value: t.Any) -> str:
+    text = str(value)
+    host = f"[{text}]" if ":" in text and _is_ip(text) else text
+    if not text:
+        return (
+            "Ansible connects through a host name or an address that other members cannot use, and the host has no "
+            "IPv4 or IPv6 default route. Set it to the address at which the other members reach the host."
+        )
+    if not peer_urls.url_error(f"https://{host}:1"):
+        return ""
+    return (
+        "It must be an IP address or a host name, without scheme and port, at which the other members reach the host."
+    )
+
+
+def network(value: str) -> str:
+    try:
+        ipaddress.ip_network(value, strict=False)
+    except ValueError:
+        is_valid = bool(re.fullmatch(r"(?![0-9.]+$)[^\s/,]{1,15}", value))
+    else:
+        is_valid = "/" in value
+    return "" if is_valid else "It must be a subnet, such as 10.0.0.0/24, or the name of an interface, such as eth1."
+
+
+def certificate_name(value: t.Any) -> str:
+    text = str(value)
+    plain = text[2:] if text.startswith("*.") else text
+    is_name = plain and not re.fullmatch(r"[0-9.]+|.*:.*", plain) and not peer_urls.url_error(f"https://{plain}:1")
+    return "" if is_name or _is_ip(text) else "It must be a host name or an IP address, without scheme and port."
+
+
+def directory(value: t.Any) -> str:
+    text = str(value)
+    parts = text.rstrip("/").split("/")[1:]
+    if not text.startswith("/"):
+        return "It must be an absolute path."
+    if any(part in ("", ".", "..") for part in parts):
+        return "It must be a path without empty, . and .. parts."
+    if re.search(r"[\s\"'\\%$]", text):
+        return "It must be a path without spaces, quotes and the characters \\, % and $."
+    return ""
+
+
+def dedicated_directory(value: t.Any) -> str:
+    text = str(value)
+    if text and (text.rstrip("/") or "/") in _SYSTEM_DIRECTORIES:
+        return "This is a system directory. Use a directory dedicated to etcd."
+    return directory(value)
+
+
+def is_below(path: str, parent: str) -> bool:
+    return f"{path.rstrip('/')}/".startswith(f"{parent.rstrip('/')}/")
+
+
+def persistent_directory(value: t.Any) -> str:
+    problem = dedicated_directory(value)
+    if not problem and any(is_below(str(value), volatile) for volatile in _VOLATILE_DIRECTORIES):
+        return "This directory does not survive a restart. Use a directory on persistent storage."
+    return problem
+
+
+def optional(check: Check) -> Check:
+    return lambda value: "" if value == "" else check(value)
+
+
+def refusal_code(value: t.Any) -> str:
+    code = str(value)
+    if code in ACCEPTABLE:
+        return ""
+    if code in CODES:
+        return "This refusal cannot be overridden, see docs/reference/refusals.md."
+    near = nearest(code, ACCEPTABLE)
+    return f"Did you mean {near}?" if near else f"It must be one of {', '.join(ACCEPTABLE)}."
+
+
+def checksum(value: t.Any) -> str:
+    algorithm, _colon, rest = str(value).partition(":")
+    if re.match(r"(https?|ftp|file)://", rest) and algorithm in _DIGEST_LENGTHS:
+        return ""
+    if algorithm in _DIGEST_LENGTHS and re.fullmatch(r"[0-9a-fA-F]+", rest) and len(rest) == _DIGEST_LENGTHS[algorithm]:
+        return ""
+    return "It must be the algorithm and the checksum, for example sha256: and 64 hexadecimal digits."
+
+
+def fits_unit_line(value: t.Any) -> bool:
+    """Whether a value stays on its line of a unit file. An unescaped trailing backslash continues the line."""
+    return is_one_line(value) and not str(value).rstrip().replace("\\\\", "").endswith("\\")
+
+
+def calendar(value: str) -> str:
+    """The syntax is checked on the host, by systemd-analyze."""
+    if value.isdigit():
+        return "It must be a systemd calendar expression. Quote a time: YAML reads 12:30 as the number 750."
+    return "" if fits_unit_line(value) else "It must be a systemd calendar expression on one line."
+
+
+def reboot_options(value: t.Mapping[t.Any, t.Any]) -> str:
+    """ansible.builtin.reboot would reject them only after the first hook has run."""
+    if not set(value) <= _REBOOT_SECONDS | _REBOOT_OPTIONS:
+        return f"Its keys must be among {', '.join(sorted(_REBOOT_SECONDS | _REBOOT_OPTIONS))}."
+    wrong = [name for name in value if name in _REBOOT_SECONDS and not re.fullmatch("[0-9]+", str(value[name]))]
+    return f"{wrong[0]} must be a whole number of seconds." if wrong else ""
+
+
+def target_version(example: str) -> Check:
+    return matching(_VERSION, f"a full version, such as {example}. Its default is etcd_cluster_version")
+
+
+def count(unit: str, minimum: int, maximum: int = 10**6) -> Check:
+    return between(minimum, maximum, f"It must be a whole number of {unit}, {minimum} or more.")
+
+
+port = between(1, _MAX_PORT, f"It must be a port, from 1 to {_MAX_PORT}.")
+days = between(1, MAX_DAYS, f"It must be a whole number of days, from 1 to {MAX_DAYS}.")
+size = between(1, 10**15, "It must be a size of 1 byte or more, such as 32GiB.")
+version = matching(_VERSION, "a full version, such as 3.6.16")
+cluster_name = matching(
+    rf"(?=.{{1,{_MAX_NAME_LENGTH}}}$)\w([\w .+@-]*\w)?",
+    f"a name of letters, digits, spaces and . _ + @ -, with at most {_MAX_NAME_LENGTH} characters",
+)
+member = matching(r"\S+", "the name of a member")
+account = matching(
+    r"[A-Za-z_][A-Za-z0-9_.-]{0,30}\$?", "a name of letters, digits, _, . and -, which begins with a letter"
+)
+service = matching(
+    r"(?!.*([.](service|socket|target|mount|timer|slice)|@)$)[A-Za-z0-9:_.@-]{1,200}",
+    "the name of a systemd unit, without spaces and without .service",
+)
+mirror = matching(r"(https?|ftp|file)://\S+|(?!\w+://)\S.*", "a URL or a directory on the controller")
+absolute_path = matching(r"[/~].*[^/].*", "an absolute path")
+host_file = matching(r"/.*[^/]", "the absolute path of a file on the host")
+backup_file = matching(r"[/~].*[^/]", "the path of a file on the controller")
+snapshot_file = matching(r"[/~].*[^/]", "an absolute path on the controller")

@@ -1,0 +1,209 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The role's variables, each declared once. meta/argument_specs.yml describes them."""
+
+from __future__ import annotations
+
+import enum
+import typing as t
+
+from . import checks, clients, etcd_settings
+from . import converters as types
+from .checks import absolute_path, between, count, matching, optional
+from .converters import boolean, integer, list_of, optional_text, text
+
+PREFIX = "etcd_cluster_"
+
+
+class Use(enum.Flag):
+    """The work that needs a variable. `entry_points` builds the scopes from it. A deployment needs every variable."""
+
+    NONE = 0
+    IDENTITY = enum.auto()
+    QUERY = enum.auto()
+    LEASE = enum.auto()
+    CHANGE = enum.auto()
+    CLIENTS = enum.auto()
+    BACKUP = enum.auto()
+    SCHEDULE = enum.auto()
+    MONITOR = enum.auto()
+    MAINTAIN = enum.auto()
+    REMOVE = enum.auto()
+    REBOOT = enum.auto()
+    REPLACE = enum.auto()
+    RESTORE = enum.auto()
+
+
+class Kind(enum.Enum):
+    PLAIN = enum.auto()
+    # It can consist of digits. YAML reads 010 as 8 and 1.10 as 1.1, and the original spelling is lost.
+    NAME = enum.auto()
+    # A path on the controller, relative to the working directory.
+    PATH = enum.auto()
+    # A file of tasks on the controller.
+    TASKS = enum.auto()
+    # A file on the controller or on the host, as etcd_cluster_certificates says.
+    CERTIFICATE = enum.auto()
+
+
+class Secret(t.NamedTuple):
+    """The variables and words that must not contain a secret, because Ansible masks it in the role's task results."""
+
+    variables: tuple[str, ...]
+    words: tuple[str, ...]
+    may_be_number: bool = False
+
+
+class Variable(t.NamedTuple):
+    """Variables are named without the prefix."""
+
+    name: str
+    convert: types.Converter
+    # Checks the value, or each item of a list.
+    check: checks.Check | None = None
+    use: Use = Use.NONE
+    kind: Kind = Kind.PLAIN
+    # The etcd flag that gets the value, unless that is empty.
+    flag: str = ""
+    # The list must not be empty.
+    needs_item: bool = False
+    # The sources of its default. If one of them is invalid, only that is reported.
+    derived_from: tuple[str, ...] = ()
+    # It is the deprecated name of this variable.
+    replaced_by: str = ""
+    # It is not parsed, so that no task result contains it.
+    secret: Secret | None = None
+
+
+def _urls(name: str, check: checks.Check, use: Use, flag: str, *sources: str) -> Variable:
+    """URLs that a member always has. Their default is derived from its address and from `sources`."""
+    return Variable(
+        name, list_of(types.url), check, use, flag=flag, needs_item=True, derived_from=("address", *sources)
+    )
+
+
+_READ_FROM_RESULTS = ("member_name", "peer_urls", "client_urls", "upgrade_to")
+_PEM_LINES = ("-----BEGIN CERTIFICATE-----", "-----END CERTIFICATE REQUEST-----", "-----BEGIN EC PRIVATE KEY-----")
+# In the order of evaluation: a variable comes after those from which its default is derived.
+_DECLARED = (
+    Variable("tls", boolean, use=Use.QUERY),
+    Variable("allow_plaintext", boolean),
+    Variable("remove_unlisted", boolean),
+    Variable("wipe_stale_data", boolean, use=Use.REMOVE | Use.REPLACE),
+    Variable("compact", boolean, use=Use.MAINTAIN),
+    Variable("downgrade_cancel", boolean),
+    Variable("rotate_authorities", boolean, replaced_by="rotate_ca"),
+    Variable("rotate_ca", boolean),
+    Variable("keep_old_authorities", boolean, replaced_by="keep_old_ca"),
+    Variable("keep_old_ca", boolean),
+    Variable("upgrade_take_snapshots", boolean),
+    Variable("hold_packages", boolean),
+    Variable("manage_firewall", boolean),
+    Variable("backup_before_change", boolean, use=Use.RESTORE),
+    Variable("restore_skip_hash_check", boolean, use=Use.BACKUP),
+    Variable("recover_database_only", boolean, use=Use.RESTORE),
+    Variable("backup_rehearse", boolean, use=Use.BACKUP),
+    Variable("pause_rotation", boolean),
+    Variable("sandbox", boolean),
+    Variable("validate_certs", boolean, use=Use.QUERY),
+    Variable("peer_port", integer, checks.port, Use.QUERY),
+    Variable("client_port", integer, checks.port, Use.QUERY),
+    Variable("defrag_threshold", integer, between(0, 99, "It must be a percentage from 0 to 99."), Use.MAINTAIN),
+    Variable("ca_days", integer, checks.days),
+    Variable("certificate_days", integer, checks.days),
+    Variable("renew_before_days", integer, count("days", 0), Use.QUERY),
+    Variable("backup_keep", integer, count("backups", 1), Use.BACKUP),
+    Variable("backup_keep_days", integer, count("days", 0), Use.BACKUP),
+    Variable("request_timeout", integer, count("seconds", 1), Use.QUERY),
+    Variable("wait_timeout", integer, count("seconds", 1), Use.LEASE | Use.CHANGE),
+    Variable("stall_timeout", integer, count("seconds", 1), Use.BACKUP | Use.REPLACE),
+    Variable("wait_for_run", integer, count("seconds", 0), Use.LEASE),
+    Variable("backup_offsite_timeout", integer, count("seconds", 0), Use.BACKUP),
+    Variable("defrag_min_size", types.size, count("bytes", 0, 10**15), Use.MAINTAIN),
+    Variable("restore_max_size", types.size, checks.size, Use.BACKUP),
+    Variable("version", types.version, optional(checks.version)),
+    Variable("upgrade_to", types.version, checks.target_version("3.5.30"), derived_from=("version",)),
+    Variable("downgrade_to", types.version, checks.target_version("3.6.16"), derived_from=("version",)),
+    Variable("install_from", types.choice("package", "archive", "present")),
+    Variable("preset", types.choice("default", "ssd", "wan", "small")),
+    Variable("certificates", types.choice("private_ca", "given", "host")),
+    Variable("group", text, use=Use.IDENTITY | Use.REBOOT | Use.REPLACE | Use.RESTORE),
+    Variable("name", text, checks.cluster_name, Use.MONITOR | Use.SCHEDULE | Use.REPLACE | Use.RESTORE, Kind.NAME),
+    Variable("service", text, checks.service, Use.QUERY | Use.MAINTAIN | Use.REMOVE, Kind.NAME),
+    Variable("system_user", text, checks.account),
+    Variable("system_group", text, checks.account),
+    Variable("ca_host", text),
+    Variable("member_name", types.member_name, checks.plain_name, Use.IDENTITY, Kind.NAME, flag="name"),
+    Variable("member", types.member_name, checks.member, Use.REMOVE | Use.REPLACE, Kind.NAME),
+    Variable("members", list_of(types.member_name), checks.member, Use.REBOOT | Use.RESTORE, Kind.NAME),
+    Variable("network", optional_text, optional(checks.network)),
+    Variable("address", types.address, checks.address, Use.QUERY | Use.MONITOR),
+    _urls("peer_urls", checks.member_url, Use.QUERY, "initial-advertise-peer-urls", "peer_port"),
+    _urls("client_urls", checks.member_url, Use.QUERY | Use.MONITOR, "advertise-client-urls", "client_port"),
+    _urls("listen_peer_urls", checks.listen_url, Use.NONE, "listen-peer-urls", "peer_port", "peer_urls"),
+    _urls("listen_client_urls", checks.listen_url, Use.NONE, "listen-client-urls", "client_port", "client_urls"),
+    Variable("metrics_urls", list_of(types.url), checks.listen_url, Use.MONITOR, flag="listen-metrics-urls"),
+    Variable("endpoints", list_of(types.url), checks.endpoint, Use.QUERY),
+    Variable("program_dir", text, checks.directory, Use.QUERY),
+    Variable("config_dir", text, checks.dedicated_directory, Use.QUERY | Use.REMOVE),
+    Variable("data_dir", text, checks.persistent_directory, Use.QUERY | Use.REMOVE, flag="data-dir"),
+    Variable("backup_host_dir", text, checks.persistent_directory, Use.QUERY | Use.SCHEDULE, derived_from=("service",)),
+    Variable("mirror", text, checks.mirror),
+    Variable("download_dir", text, absolute_path, kind=Kind.PATH),
+    Variable("wal_dir", optional_text, optional(checks.persistent_directory), Use.QUERY | Use.REMOVE, flag="wal-dir"),
+    Variable("ca_dir", optional_text, optional(absolute_path), derived_from=("name",)),
+    Variable("backup_dir", optional_text, optional(absolute_path), Use.BACKUP, Kind.PATH, derived_from=("name",)),
+    Variable("monitoring_dir", optional_text, optional(absolute_path), Use.MONITOR, Kind.PATH),
+    Variable("restore_from", optional_text, checks.snapshot_file, Use.RESTORE, Kind.PATH),
+    Variable("rehearse_from", optional_text, optional(checks.backup_file), Use.BACKUP, Kind.PATH),
+    Variable("archive", optional_text, matching(r"|\S.*", "a path on the controller or a URL")),
+    Variable("forget", optional_text, use=Use.RESTORE),
+    Variable("recover_from", optional_text, use=Use.RESTORE, kind=Kind.NAME),
+    Variable("backup_schedule", optional_text, checks.calendar, Use.SCHEDULE),
+    Variable("host_ca_cert", optional_text, optional(checks.host_file), Use.QUERY),
+    Variable("host_client_cert", optional_text, optional(checks.host_file), Use.QUERY),
+    Variable("host_client_key", optional_text, optional(checks.host_file), Use.QUERY),
+    Variable("ca_cert", optional_text, kind=Kind.CERTIFICATE, flag="trusted-ca-file"),
+    Variable("server_cert", optional_text, kind=Kind.CERTIFICATE, flag="cert-file"),
+    Variable("server_key", optional_text, kind=Kind.CERTIFICATE, flag="key-file"),
+    Variable("client_cert", optional_text, kind=Kind.CERTIFICATE),
+    Variable("client_key", optional_text, kind=Kind.CERTIFICATE),
+    Variable("peer_ca_cert", optional_text, kind=Kind.CERTIFICATE, flag="peer-trusted-ca-file"),
+    Variable("peer_cert", optional_text, kind=Kind.CERTIFICATE, flag="peer-cert-file"),
+    Variable("peer_key", optional_text, kind=Kind.CERTIFICATE, flag="peer-key-file"),
+    Variable("archive_checksum", types.checksum, optional(checks.checksum)),
+    Variable("restore_again", types.restore_label, use=Use.RESTORE),
+    Variable("accept", list_of(types.lower_case), checks.refusal_code, Use.CHANGE),
+    Variable("packages", list_of(text), matching(r"\S+", "the name of a package, without spaces")),
+    Variable("certificate_names", list_of(types.address), checks.certificate_name),
+    Variable("backup_offsite_command", types.command, use=Use.BACKUP),
+    Variable("backup_host_offsite_command", types.command, use=Use.SCHEDULE, derived_from=("backup_offsite_command",)),
+    Variable("settings", etcd_settings.convert),
+    Variable("unit_settings", types.dictionary),
+    Variable("reboot_options", types.dictionary, checks.reboot_options, Use.REBOOT),
+    Variable("before_reboot_tasks", optional_text, use=Use.REBOOT, kind=Kind.TASKS),
+    Variable("after_reboot_tasks", optional_text, use=Use.REBOOT, kind=Kind.TASKS),
+    Variable("clients", clients.convert, use=Use.CLIENTS),
+    Variable("root_password", text, secret=Secret(_READ_FROM_RESULTS, ("existing",))),
+    # Existing CA keys may be encrypted with a number.
+    Variable("ca_passphrase", text, secret=Secret((), ("passphrase", *_PEM_LINES), may_be_number=True)),
+)
+VARIABLES: t.Mapping[str, Variable] = {PREFIX + one.name: one for one in _DECLARED}
+
+
+def of_kind(kind: Kind) -> tuple[str, ...]:
+    return tuple(name for name, one in VARIABLES.items() if one.kind is kind)
+
+
+def flags(*, certificates: bool = False) -> dict[str, str]:
+    """The etcd flags by variable, without the prefix. The role sets those of certificates only with TLS."""
+    return {one.name: one.flag for one in _DECLARED if one.flag and (one.kind is Kind.CERTIFICATE) == certificates}
+
+
+def flag_settings(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """The values of `flags()` by flag. Variables that are unset or empty are omitted."""
+    given = {flag: options[name] for name, flag in flags().items() if options.get(name, "") not in ("", [])}
+    return {flag: ",".join(value) if isinstance(value, list) else value for flag, value in given.items()}
