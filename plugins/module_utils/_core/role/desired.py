@@ -14,6 +14,8 @@ from collections import defaultdict
 from ..discovery.instance import SYSTEMD
 from ..discovery.launch import normal_path
 from ..discovery.origins import DATA_DIRS
+from ..options.variables import flag_settings, flags
+from .state import Data, unique
 from .foreign import foreign_state
 from .host_certificates import HOST, host_tls_state
 from .installation import installation_state
@@ -158,13 +160,9 @@ def _tls(options: Data, pki: str) -> Data:
         "host_certificates": False,
         "trust_files": [],
         "tls_settings": {
-            prefix + flag: f"{pki}/{file}"
-            for prefix, kind in ((("", "server"), ("peer-", "peer")) if options["tls"] else ())
-            for flag, file in (
-                ("cert-file", f"{kind}.crt"),
-                ("key-file", f"{kind}.key"),
-                ("trusted-ca-file", f"{prefix}ca.crt"),
-            )
+            flag: f"{pki}/{name.replace('_cert', '.crt').replace('_key', '.key').replace('_', '-')}"
+            for name, flag in flags(certificates=True).items()
+            if options["tls"]
         },
         "credentials": {name: options[f"host_{name}"] or f"{pki}/{file}" for name, file in own.items()},
         "lacks_client_certificate": False,
@@ -199,23 +197,12 @@ def _network(options: Data) -> Data:
 
 
 def _settings(options: Data, paths: dict[str, str], tls_settings: Data) -> Data:
-    settings = {
-        "name": options["member_name"],
-        "data-dir": options["data_dir"],
-        "listen-peer-urls": ",".join(options["listen_peer_urls"]),
-        "listen-client-urls": ",".join(options["listen_client_urls"]),
-        "advertise-client-urls": ",".join(options["client_urls"]),
-        "initial-advertise-peer-urls": ",".join(options["peer_urls"]),
-        # A member that has lost its data must never bootstrap a cluster of its own.
-        "initial-cluster-state": "existing",
-    }
-    if options["wal_dir"]:
-        settings["wal-dir"] = paths["wal_dir"]
-    if options["metrics_urls"]:
-        settings["listen-metrics-urls"] = ",".join(options["metrics_urls"])
+    # A member that has lost its data must never bootstrap a cluster of its own.
+    settings: Data = {"initial-cluster-state": "existing"}
     if options["tls"]:
         settings.update({**tls_settings, "client-cert-auth": True, "peer-client-cert-auth": True})
-    return {**settings, **PRESETS.get(options["preset"], {}), **(options["settings"] or {})}
+    declared = flag_settings({**options, "wal_dir": options["wal_dir"] and paths["wal_dir"]})
+    return {**settings, **PRESETS.get(options["preset"], {}), **(options["settings"] or {}), **declared}
 
 
 def _backup(options: Data, entry_point: str, binary: str) -> Data:
@@ -246,13 +233,7 @@ def discovery_query(
         query["lease"] = parsed.get("service", "")
     address = {
         "settings_file": desired["settings_file"],
-        "urls": {
-            "initial-advertise-peer-urls": parsed["peer_urls"],
-            "advertise-client-urls": parsed["client_urls"],
-            "listen-peer-urls": parsed.get("listen_peer_urls", []),
-            "listen-client-urls": parsed.get("listen_client_urls", []),
-            "listen-metrics-urls": parsed.get("metrics_urls", []),
-        },
+        "urls": {flag: parsed.get(name, []) for name, flag in flags().items() if flag.endswith("-urls")},
         **({"certificate": f"{desired['pki']}/server.crt"} if desired["private_ca"] else {}),
     }
     return {**query, **address} if needs_address else query

@@ -7,18 +7,11 @@
 
 from __future__ import annotations
 
-from .state import Data, Run
+from ..options.variables import flags
+from .state import Run, Data
 
 HOST = "host"
-# The flags that name the files, by the role's variables.
-FLAGS = {
-    "ca_cert": "trusted-ca-file",
-    "server_cert": "cert-file",
-    "server_key": "key-file",
-    "peer_ca_cert": "peer-trusted-ca-file",
-    "peer_cert": "peer-cert-file",
-    "peer_key": "peer-key-file",
-}
+FLAGS = flags(certificates=True)
 
 
 def ca_bundle(run: Run, name: str) -> str:

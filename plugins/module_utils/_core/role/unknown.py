@@ -10,13 +10,13 @@ from __future__ import annotations
 import typing as t
 
 from ..discovery.instance import SYSTEMD
+from ..options.variables import flags
 from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal
 from .selection import OPERATIONS, describe, is_unit
 from .state import Data
 
 _ONLY_READ = ("status", "check", "monitor", "backup")
-_URL_FLAGS = {"peer_urls": "initial-advertise-peer-urls", "client_urls": "advertise-client-urls"}
 
 
 def check_understood(options: Data, unknown: t.Iterable[Data]) -> Refusal | None:
@@ -53,7 +53,7 @@ def _relevant(options: Data, unknown: t.Iterable[Data]) -> t.Iterator[Data]:
 
 def _missing_variables(one: Data, options: Data) -> list[str]:
     """What the user must set for a unit whose data directory is known. Its database may have supplied the rest."""
-    needed = [name for name, flag in {"member_name": "name", **_URL_FLAGS}.items() if flag not in one["settings"]]
+    needed = [name for name in ("member_name", "peer_urls", "client_urls") if flags()[name] not in one["settings"]]
     if any(url.startswith("https:") for url in options.get("client_urls", ())) and not one["client"]["ca_cert"]:
         needed.append("host_ca_cert")
     return [f"etcd_cluster_{name}" for name in needed if name not in options["explicit"]]
