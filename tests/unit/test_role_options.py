@@ -443,7 +443,6 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
 ANY_VALUE = {
     "etcd_cluster_restore_again": "any text that was not used before is another restore",
     "etcd_cluster_recover_from": "the plan refuses what is no host with data, and names those that are",
-    "ansible_pipelining": "it is Ansible's own, which takes anything for a yes or a no",
     "etcd_cluster_forget": "any text but the name of the cluster is no consent, and the plan then says which name is",
 }
 """Variables of which no value is wrong by itself."""

@@ -32,6 +32,10 @@ role etcd_cluster variable etcd_cluster_upgrade_to: &target_version
   default: "{{ etcd_cluster_version }}"
   reason: Still required, unless the new variable is set.
 role etcd_cluster variable etcd_cluster_downgrade_to: *target_version
+role etcd_cluster variable ansible_pipelining:
+  default: null
+  reason: A role default also applied to the user's own tasks, and overrode ansible.cfg. The role now enables pipelining
+    only for its own tasks. The variable is Ansible's, so setting it still works.
 testbed_program main command up argument --size:
   default: null
   reason: Still 3. The default moved from the parser to State.

@@ -33,6 +33,8 @@ def with_changed_defaults(recorded: Interface) -> Interface:
     return {
         name: entry | {"default": changes[name]["default"]} if name in changes else entry
         for name, entry in recorded.items()
+        # A variable of Ansible keeps working after a role has dropped its default.
+        if not (name in changes and " variable ansible_" in name)
     }
 
 

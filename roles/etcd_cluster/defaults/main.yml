@@ -147,6 +147,3 @@ etcd_cluster_request_timeout: 5
 etcd_cluster_wait_timeout: 120
 etcd_cluster_stall_timeout: 60
 etcd_cluster_wait_for_run: 0
-
-# A role default overrides ansible.cfg, and the inventory can still override it.
-ansible_pipelining: true # noqa: var-naming[no-role-prefix]

@@ -485,13 +485,6 @@ argument_specs:
           - Seconds to wait for a concurrent run before refusing.
         type: int
         default: 0
-      ansible_pipelining:
-        description:
-          - Whether to use pipelining. Set it to V(false) in the inventory if sudo has C(requiretty).
-          - Pipelining is faster over SSH, and keeps passwords in task options out of temporary files on the host. This
-            variable overrides C(ansible.cfg).
-        type: bool
-        default: true
 
   plan:
     short_description: Show the plan of a deploy
