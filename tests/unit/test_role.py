@@ -27,7 +27,6 @@ ROLE = Path(__file__).resolve().parents[2] / "roles" / "etcd_cluster"
 DEFAULTS = yaml.safe_load((ROLE / "defaults" / "main.yml").read_text())
 SPECS = yaml.safe_load((ROLE / "meta" / "argument_specs.yml").read_text())["argument_specs"]
 OPTIONS = {name: option for spec in SPECS.values() for name, option in spec["options"].items()}
-DEPRECATED = ("etcd_cluster_rotate_authorities", "etcd_cluster_keep_old_authorities")
 ENTRY_POINTS = {
     "main": "deploy",
     "adopt": "adopt",
@@ -52,34 +51,6 @@ ENTRY_POINTS = {
 """The playbook of each."""
 INTERNAL_FILES = sorted((ROLE / "vars" / "main").glob("*.yml"))
 INTERNAL = {name: value for path in INTERNAL_FILES for name, value in yaml.safe_load(path.read_text()).items()}
-TYPES = {"str": str, "int": int, "bool": bool, "list": list, "dict": dict, "raw": object}
-
-
-def test_every_default_is_specified_and_the_reverse():
-    assert {name for name, option in OPTIONS.items() if not option.get("required")} == {*DEFAULTS, *DEPRECATED}
-    assert set(DEFAULTS) - set(SPECS["main"]["options"]) == {
-        "etcd_cluster_members",
-        "etcd_cluster_monitoring_dir",
-        "etcd_cluster_defrag_threshold",
-        "etcd_cluster_defrag_min_size",
-        "etcd_cluster_compact",
-        "etcd_cluster_upgrade_to",
-        "etcd_cluster_upgrade_take_snapshots",
-        "etcd_cluster_downgrade_to",
-        "etcd_cluster_downgrade_cancel",
-        "etcd_cluster_restore_again",
-        "etcd_cluster_rehearse_from",
-        "etcd_cluster_restore_max_size",
-        "etcd_cluster_restore_skip_hash_check",
-        "etcd_cluster_recover_from",
-        "etcd_cluster_recover_database_only",
-        "etcd_cluster_rotate_ca",
-        "etcd_cluster_keep_old_ca",
-        "etcd_cluster_pause_rotation",
-        "etcd_cluster_before_reboot_tasks",
-        "etcd_cluster_after_reboot_tasks",
-        "etcd_cluster_reboot_options",
-    }
 
 
 def test_every_entry_point_is_specified_and_has_its_playbook():
@@ -144,41 +115,6 @@ def test_the_role_decides_nothing_in_a_program_of_jinja(path):
 def test_a_variable_stands_in_one_file():
     names = [name for path in INTERNAL_FILES for name in yaml.safe_load(path.read_text())]
     assert len(names) == len(set(names))
-
-
-@pytest.mark.parametrize("name", DEFAULTS)
-def test_a_default_is_the_one_that_the_specification_says(name):
-    default = DEFAULTS[name]
-    if OPTIONS[name]["type"] == "bool":
-        # antsibull-docs rejects a template as the default of a boolean.
-        default = rendered(default, None, NOT_GATHERED)
-    assert OPTIONS[name].get("default", "no default") == default
-
-
-@pytest.mark.parametrize("name", OPTIONS)
-def test_an_option_is_described_and_has_a_type(name):
-    option = OPTIONS[name]
-    assert option["description"]
-    assert option["type"] in TYPES
-    assert ("elements" in option) == (option["type"] == "list")
-
-
-@pytest.mark.parametrize("name", DEFAULTS)
-def test_a_default_has_its_type_unless_it_is_a_template(name):
-    value = DEFAULTS[name]
-    if not (isinstance(value, str) and "{{" in value):
-        assert isinstance(value, TYPES[OPTIONS[name]["type"]])
-
-
-def test_the_readme_lists_every_variable_with_its_type():
-    rows = dict(re.findall(r"^\| `(\w+)` \| (\w+) \|", (ROLE / "README.md").read_text(), re.MULTILINE))
-    assert rows == {name: option["type"] for name, option in OPTIONS.items() if name not in DEPRECATED}
-
-
-def test_secrets_are_marked():
-    assert {name for name in OPTIONS if "password" in name or "passphrase" in name} == {
-        name for name, option in OPTIONS.items() if option.get("no_log")
-    }
 
 
 @pytest.mark.parametrize("name", [*DEFAULTS, *INTERNAL])

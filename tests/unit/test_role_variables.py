@@ -1,0 +1,85 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The variable records agree with the role's files, and with the tables that modules use on the hosts."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+import yaml
+from ansible_collections.quorum.etcd.plugins.module_utils._core.config.environment import environment_of
+from ansible_collections.quorum.etcd.plugins.module_utils._core.config.flags import FLAGS
+from ansible_collections.quorum.etcd.plugins.module_utils._core.config.settings import RESERVED_FLAGS
+from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.instance import urls_of
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options import converters, entry_points
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options.variables import PREFIX, VARIABLES
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.operations import OPERATIONS
+from ansible_collections.quorum.etcd.plugins.module_utils._core.service.preflight import correction
+from jinja2.nativetypes import NativeEnvironment
+
+ROLE = Path(__file__).resolve().parents[2] / "roles" / "etcd_cluster"
+DEFAULTS = yaml.safe_load((ROLE / "defaults" / "main.yml").read_text())
+SPECS = yaml.safe_load((ROLE / "meta" / "argument_specs.yml").read_text())["argument_specs"]
+OPTIONS = {name: option for spec in SPECS.values() for name, option in spec["options"].items()}
+TYPES = {"str": str, "int": int, "bool": bool, "list": list, "dict": dict, "raw": object}
+
+
+def test_the_specification_has_exactly_the_declared_variables():
+    assert set(OPTIONS) == set(VARIABLES) >= set(DEFAULTS)
+
+
+@pytest.mark.parametrize("name", VARIABLES)
+def test_the_specification_agrees_with_the_record(name):
+    option, variable = OPTIONS[name], VARIABLES[name]
+    assert option["description"]
+    assert option["type"] in TYPES
+    assert ("elements" in option) == (option["type"] == "list")
+    assert option.get("no_log", False) == bool(variable.secret) == ("password" in name or "passphrase" in name)
+    assert option["description"][0].startswith("Deprecated") == bool(variable.replaced_by)
+
+
+@pytest.mark.parametrize("name", sorted(set(VARIABLES) - set(DEFAULTS)))
+def test_only_required_deprecated_and_optional_flag_variables_lack_a_default(name):
+    option, variable = OPTIONS[name], VARIABLES[name]
+    assert "default" not in option
+    assert option.get("required") or variable.replaced_by or (variable.flag and variable.flag not in RESERVED_FLAGS)
+
+
+@pytest.mark.parametrize("name", DEFAULTS)
+def test_a_default_is_the_specified_one_and_has_its_type(name):
+    default, option = DEFAULTS[name], OPTIONS[name]
+    if option["type"] == "bool":
+        # antsibull-docs rejects a template as the default of a boolean.
+        default = NativeEnvironment().from_string(str(default)).render(etcd_cluster__true=converters.TRUE)
+    assert option["default"] == default
+    assert not option.get("required")
+    assert "{{" in str(default) or isinstance(default, TYPES[option["type"]])
+
+
+@pytest.mark.parametrize("name", VARIABLES)
+def test_a_record_refers_to_declared_variables(name):
+    variable, order = VARIABLES[name], [one.name for one in VARIABLES.values()]
+    assert set(variable.derived_from) <= set(order[: order.index(variable.name)])
+    assert {variable.replaced_by, *(variable.secret.variables if variable.secret else ())} <= {"", *order}
+    assert variable.check or not variable.needs_item
+
+
+@pytest.mark.parametrize("name", [name for name, one in VARIABLES.items() if one.flag])
+def test_a_flag_exists_and_hosts_know_the_variable_of_a_reserved_one(name):
+    """Modules do not import the records, because a host would compile them for each task."""
+    flag = VARIABLES[name].flag
+    assert flag in FLAGS
+    if flag not in RESERVED_FLAGS:
+        assert name not in DEFAULTS, "A default would override the flag in the users' etcd_cluster_settings."
+        return
+    assert RESERVED_FLAGS[flag].startswith(f"Use {name} instead")
+    assert correction(environment_of({flag: ""})) == f"Correct {name}."
+    if flag.endswith("-urls"):
+        assert urls_of({flag: "http://a:1"})[name.removeprefix(PREFIX)] == ["http://a:1"]
+
+
+@pytest.mark.parametrize("entry_point", [name for name, one in OPERATIONS.items() if one.on_foreign])
+def test_each_operation_on_a_foreign_cluster_has_a_scope(entry_point):
+    assert "etcd_cluster_group" in entry_points.foreign_scope(entry_point, ()).read
