@@ -19,6 +19,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.operations 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.service.preflight import correction
 from jinja2.nativetypes import NativeEnvironment
 
+from tools.docs import role_page
+from tools.docs.sections import render
+
 ROLE = Path(__file__).resolve().parents[2] / "roles" / "etcd_cluster"
 DEFAULTS = yaml.safe_load((ROLE / "defaults" / "main.yml").read_text())
 SPECS = yaml.safe_load((ROLE / "meta" / "argument_specs.yml").read_text())["argument_specs"]
@@ -28,6 +31,12 @@ TYPES = {"str": str, "int": int, "bool": bool, "list": list, "dict": dict, "raw"
 
 def test_the_specification_has_exactly_the_declared_variables():
     assert set(OPTIONS) == set(VARIABLES) >= set(DEFAULTS)
+
+
+def test_the_readme_is_current():
+    expected = render(role_page.PAGE, role_page.sections())
+    assert role_page.PAGE.read_text(encoding="utf-8") == expected, "PYTHONPATH=.cache/collections python -m tools.docs"
+    assert "{{" not in expected, "Describe the default in tools/docs/role_page.py."
 
 
 @pytest.mark.parametrize("name", VARIABLES)

@@ -1,5 +1,6 @@
 ---
 # No variable has `choices`: Ansible would reject another letter case before the role parses the value.
+# The README's tables are generated from this file, with the first paragraph of each description.
 argument_specs:
   main:
     short_description: Deploy and maintain an etcd cluster on a host group
@@ -321,7 +322,7 @@ argument_specs:
       etcd_cluster_ca_cert:
         description:
           - With O(etcd_cluster_certificates=given), the CA bundle for client traffic, as a file on the controller.
-          - With O(etcd_cluster_certificates=host), this and the other certificates and keys are absolute paths on the
+            With O(etcd_cluster_certificates=host), this and the other certificates and keys are absolute paths on the
             host.
         type: str
         default: ""
