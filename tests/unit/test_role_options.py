@@ -16,6 +16,7 @@ from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options.variables import VARIABLES
 
 ROOT = Path(__file__).resolve().parents[2]
 ROLE = ROOT / "roles" / "etcd_cluster"
@@ -440,17 +441,16 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
         ("n1 n2", "It must be the name of a member"),
     ],
 }
-ANY_VALUE = {
-    "etcd_cluster_restore_again": "any text that was not used before is another restore",
-    "etcd_cluster_recover_from": "the plan refuses what is no host with data, and names those that are",
-    "etcd_cluster_forget": "any text but the name of the cluster is no consent, and the plan then says which name is",
-}
-"""Variables of which no value is wrong by itself."""
 
 
-def test_every_variable_is_in_the_table_or_takes_any_value():
-    assert set(TABLE) | set(ANY_VALUE) == set(OPTIONS)
-    assert set(TABLE) & set(ANY_VALUE) == set()
+def test_the_table_covers_every_converter_and_check():
+    """A variable needs no row if it only combines rules that other rows cover."""
+
+    def rules(names):
+        return {rule.__code__ for name in names for rule in (VARIABLES[name].convert, VARIABLES[name].check) if rule}
+
+    # Any text is a valid label.
+    assert rules(VARIABLES) == rules([*TABLE, "etcd_cluster_restore_again"])
 
 
 def cases() -> list[Any]:
