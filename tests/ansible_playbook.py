@@ -28,6 +28,8 @@ INSTALLED = "QUORUM_ETCD_COLLECTIONS"
 """With this variable, playbooks run from the collections in its folders, and not from the checkout."""
 PROGRAM = "QUORUM_ETCD_ANSIBLE_PLAYBOOK"
 """With this variable, another program plays them than the `ansible-playbook` of this environment."""
+STOCK = "QUORUM_ETCD_STOCK_ANSIBLE"
+"""With this variable, Ansible runs without the speed-ups of tools/ansible_startup."""
 SECONDS_TO_END = 10.0
 MARK = "QUORUM_ETCD_PLAYBOOK_RUN"
 """The variable by which the processes of one run are found."""
@@ -89,8 +91,8 @@ class PlaybookRun:
         }
         self.exit_code: int | None = None
         self.text: list[str] = []
-        self.began = 0.0
-        """When the first play began, by the monotonic clock."""
+        self.text_times: list[float] = []
+        """When each line of `text` arrived, by the monotonic clock."""
 
     def __iter__(self) -> Iterator[Event]:
         process = None
@@ -116,13 +118,13 @@ class PlaybookRun:
     def _events(self, process: subprocess.Popen[str]) -> Iterator[Event]:
         seen = False
         for line in process.stdout or ():
-            self.began = self.began or (time.monotonic() if line.startswith("{") else 0.0)
             event = _event(line)
             if event is not None:
                 seen = True
                 yield event
             elif not line.startswith("{"):
                 self.text.append(line)
+                self.text_times.append(time.monotonic())
         self.exit_code = process.wait()
         if self.exit_code and not seen:
             raise PlaybookBroken("".join(self.text).strip() or f"ansible-playbook ended with {self.exit_code}")
@@ -152,7 +154,7 @@ def ansible_environment(directory: Path) -> dict[str, str]:
         "ANSIBLE_LOCALHOST_WARNING": "0",
         "ANSIBLE_INVENTORY_UNPARSED_WARNING": "0",
         "PYTHONUNBUFFERED": "1",
-        **ansible_startup.environment(),
+        **({} if os.environ.get(STOCK) else ansible_startup.environment()),
     }
 
 

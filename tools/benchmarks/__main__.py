@@ -14,17 +14,21 @@ from collections.abc import Callable
 from pathlib import Path
 
 from etcd_testbed import ReleaseMissing, releases
+from tests.ansible_playbook import STOCK, PlaybookBroken
 
 from . import availability, imports, snapshot, suite, tasks, testbed
 from .figures import Target
+from .role_rows import ROWS
 
 PLOT = Path(__file__).resolve().parents[2] / "docs" / "images" / "availability.svg"
 BENCHMARKS = ("tasks", "imports", "testbed", "availability", "snapshot", "role", "clients", "suite")
 RELEASES = ("3.4.23", "3.5.30")
+ROW_NAMES = tuple(row.name for row in ROWS)
 
 
 def main() -> int:
     arguments = _arguments()
+    os.environ[STOCK] = "1"
     print(
         f"{os.cpu_count()} cores, load {os.getloadavg()[0]:.1f}, Python {platform.python_version()}, ansible-core "
         f"{importlib.metadata.version('ansible-core')}"
@@ -37,14 +41,14 @@ def main() -> int:
             arguments.rounds or 5, arguments.release or list(RELEASES), arguments.plot
         ),
         "snapshot": lambda: snapshot.measure(arguments.rounds or 5, arguments.size or snapshot.SIZES),
-        "role": lambda: _role(arguments.rounds or 5, arguments.growth),
+        "role": lambda: _role(arguments.rounds or 3, arguments.only, arguments.growth, arguments.profile),
         "clients": lambda: _clients(arguments.rounds or 1),
         "suite": suite.measure,
     }
     try:
         targets = [target for name in arguments.benchmark or benchmarks for target in benchmarks[name]()]
-    except ReleaseMissing as missing:
-        sys.exit(str(missing))
+    except (ReleaseMissing, PlaybookBroken) as error:
+        sys.exit(str(error))
     except KeyboardInterrupt:
         return 130
     return 0 if all(target.is_met for target in targets) else 1
@@ -60,11 +64,11 @@ def _availability(rounds: int, versions: list[str], file: Path) -> list[Target]:
     return targets
 
 
-def _role(rounds: int, growth: bool) -> list[Target]:
+def _role(rounds: int, only: list[str], growth: bool, profile: bool) -> list[Target]:
     # Only this benchmark and the next need the Docker library.
     from . import role
 
-    return role.measure(rounds, growth)
+    return role.measure(rounds, only, growth, profile)
 
 
 def _clients(rounds: int) -> list[Target]:
@@ -79,13 +83,21 @@ def _size(text: str) -> int:
     return int(text)
 
 
+def _row_names(text: str) -> list[str]:
+    names = text.split(",")
+    for name in names:
+        if name not in ROW_NAMES:
+            raise argparse.ArgumentTypeError(f"{name!r} is not one of {', '.join(ROW_NAMES)}")
+    return names
+
+
 def _arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="python -m tools.benchmarks", description=__doc__)
     parser.add_argument("benchmark", nargs="*", choices=[[], *BENCHMARKS], metavar="|".join(BENCHMARKS))
     parser.add_argument(
         "--rounds",
         type=int,
-        help="number of repetitions (default: 20 for tasks, imports and testbed, 1 for clients, otherwise 5)",
+        help="repetitions (default: 20 for tasks, imports and testbed, 3 for role, 1 for clients, otherwise 5)",
     )
     parser.add_argument(
         "--release",
@@ -96,6 +108,16 @@ def _arguments() -> argparse.Namespace:
         "--growth",
         action="store_true",
         help="role: also measure 5 and 9 hosts, and an inventory with 1,000 unrelated hosts",
+    )
+    parser.add_argument(
+        "--only",
+        type=_row_names,
+        default=[],
+        metavar="ROW,...",
+        help=f"role: measure only these rows ({', '.join(ROW_NAMES)})",
+    )
+    parser.add_argument(
+        "--profile", action="store_true", help="role: print the time of each task even if the targets are met"
     )
     parser.add_argument(
         "--size",

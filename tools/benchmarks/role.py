@@ -1,218 +1,230 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Times the role (deploy with and without TLS, no-op deploy, restart, upgrade, rotation) against minimal playbooks.
+"""Times the role against minimal playbooks, on systemd containers. role_rows.py lists the operations and targets.
 
-The hosts are systemd containers. Each run is a separate process, timed from the start of its play. split.py defines the
-columns.
+Both sides run on stock Ansible and stock hosts, with pipelining, without become, and with no SSH connection open at the
+start. Each time is that of a whole `ansible-playbook` process.
 """
 
 from __future__ import annotations
 
+import functools
+import itertools
 import statistics
-import time
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
 import yaml
 
 from etcd_testbed import archives, releases
-from etcd_testbed.docker import lab
+from etcd_testbed.docker import lab, ssh
 from etcd_testbed.session import current
-from tests.ansible_playbook import ROOT, PlaybookRun, TaskEnded
+from tests.ansible_playbook import ROOT
 
 from .figures import Target, print_targets
 from .plain import playbooks
 from .plain_tls import tls_playbooks
-from .split import Split, TaskTime, split
+from .role_rows import DEPLOY, INVENTORY, ROWS, TLS_DEPLOY, UPGRADE, Row, Setup
+from .timing import Timing, timed
 
 SIZE = 3
-GROWTH = (3, 5, 9)
+GROWTH = (5, 9)
 UNRELATED_HOSTS = 1000
 OLD, NEW = "3.4", "3.5"
-PINGS = 10
-SLOWEST_TASKS = 8
 VARIABLES = ROOT / "molecule" / "shared" / "role_vars" / "all.yml"
-DEPLOY, AGAIN, RESTART, UPGRADE = "deploy", "deploy again", "restart", "upgrade"
-TLS_DEPLOY, ROTATE = "deploy with TLS", "rotate certificates"
-RATIO_TARGETS = {DEPLOY: 1.0, AGAIN: 0.4, RESTART: 1.3, UPGRADE: 1.2, TLS_DEPLOY: 1.0, ROTATE: 1.0}
-"""The role's time divided by that of the plain playbook, on three hosts."""
+CLIENT_HOST = "app1"
+FULL_VARIABLES = {
+    "etcd_cluster_root_password": "Sesame-of-the-benchmark",
+    "etcd_cluster_clients": [{"name": "app", "hosts": CLIENT_HOST, "dest": "/etc/app/etcd", "prefixes": ["/app/"]}],
+    "etcd_cluster_backup_schedule": "daily",
+}
+# tools/ansible_startup and archive_cache.pth both import this module when Python starts.
+STOCK_PROBE = """-c 'import sys; sys.exit("not a stock Python" if "archive_cache" in sys.modules else 0)'"""
+STOCK_TASKS: Sequence[Mapping[str, Any]] = (
+    {"name": "Remove the module cache", "ansible.builtin.raw": "rm /usr/lib/python3/dist-packages/archive_cache.pth"},
+    {
+        "name": "Check that the hosts are stock",
+        "ansible.builtin.raw": "{{ ansible_python_interpreter }} " + STOCK_PROBE,
+    },
+    {
+        "name": "Check that tools/ansible_startup is not on PYTHONPATH",
+        "ansible.builtin.raw": "{{ ansible_playbook_python }} " + STOCK_PROBE,
+        "delegate_to": "localhost",
+        "run_once": True,
+    },
+)
+WRITE_TASK = {
+    "name": "Write a key",
+    "ansible.builtin.raw": "ETCDCTL_API=3 /opt/etcd/bin/etcdctl put some value",
+    "run_once": True,
+}
 
 
-@dataclass(frozen=True)
+@dataclass
 class Figure:
-    """The role's median run, and the median time of the plain playbook."""
+    """The runs of one row."""
 
-    parts: Split
-    tasks: Sequence[TaskTime]
-    plain: float
+    role: list[Timing] = field(default_factory=list)
+    plain: list[Timing] = field(default_factory=list)
 
     @property
     def ratio(self) -> float:
-        return self.parts.seconds / self.plain
+        return _median(self.role) / _median(self.plain)
+
+    @property
+    def tasks(self) -> int:
+        return max(len(run.tasks) for run in self.role)
+
+    def targets(self, row: Row) -> Iterator[Target]:
+        if row.ratio:
+            yield Target(row.name, row.ratio, self.ratio, "× the plain playbook")
+        if row.tasks:
+            yield Target(row.name, row.tasks, self.tasks, "tasks shown")
 
 
-def measure(rounds: int, growth: bool = False) -> list[Target]:
-    """Prints the tables and returns the targets for three hosts."""
-    figures = {**Hosts(SIZE).plaintext_figures(rounds), **Hosts(SIZE).tls_figures(rounds)}
-    _print_table(SIZE, figures)
-    targets = [
-        Target(name, limit, figures[name].ratio, "× the plain playbook") for name, limit in RATIO_TARGETS.items()
-    ]
-    for target, figure in zip(targets, map(figures.__getitem__, RATIO_TARGETS), strict=True):
-        if not target.is_met:
-            _print_profile(target.name, figure.tasks)
-    if growth:
-        for size in GROWTH[1:]:
-            _print_table(size, Hosts(size).plaintext_figures(1))
-        alone, among_others = Hosts(SIZE).inventory_figures(rounds)
-        print(f"\n{AGAIN}: {alone:.1f} s, and {among_others:.1f} s with {UNRELATED_HOSTS} unrelated hosts")
+def measure(rounds: int, only: Collection[str] = (), growth: bool = False, profile: bool = False) -> list[Target]:
+    """Prints the tables and returns the targets for three hosts. `only` selects rows by name."""
+    rows = [row for row in ROWS if (row.name in only if only else growth or row is not INVENTORY)]
+    figures = _figures(SIZE, rows, rounds)
+    for row, figure in figures.items():
+        if profile or not all(target.is_met for target in figure.targets(row)):
+            _print_profile(row.name, figure.role)
+    _print_table(SIZE, rounds, figures)
+    growing = [row for row in rows if row.setup == "plaintext" and row.plain]
+    for size in GROWTH if growth and growing else ():
+        _print_table(size, rounds, _figures(size, growing, rounds))
+    targets = [target for row, figure in figures.items() for target in figure.targets(row)]
     print_targets(targets)
     return targets
 
 
-def _print_table(size: int, figures: Mapping[str, Figure]) -> None:
-    print(f"\n{f'{size} hosts, seconds':22}{'all':>7}{'etcd':>7}{'rule':>7}{'conn':>7}{'ours':>7}{'plain':>8}{'x':>7}")
-    for name, figure in figures.items():
-        parts = figure.parts
-        columns = "".join(
-            f"{one:7.1f}" for one in (parts.seconds, parts.etcd, parts.rule, parts.connection, parts.ours)
-        )
-        print(f"{name:22}{columns}{figure.plain:8.1f}{figure.ratio:7.2f}", flush=True)
+def _figures(size: int, rows: Sequence[Row], rounds: int) -> dict[Row, Figure]:
+    figures = {row: Figure() for row in rows}
+    for setup, group in itertools.groupby(rows, lambda row: row.setup):
+        selected = list(group)
+        labs, rounds_per_lab = (1, rounds) if all(row.repeatable for row in selected) else (rounds, 1)
+        for _ in range(labs):
+            with _hosts(size, setup) as hosts:
+                if selected[0] not in (DEPLOY, TLS_DEPLOY):
+                    hosts.deploy(with_plain=any(row.plain for row in selected))
+                for row in selected * rounds_per_lab:
+                    hosts.add_round(row, figures[row])
+    return figures
 
 
-def _print_profile(name: str, tasks: Sequence[TaskTime]) -> None:
-    ordered = sorted(tasks, key=lambda task: -task.seconds)
-    print(f"\n{name}, slowest of {len(tasks)} tasks, seconds")
-    for task in ordered[:SLOWEST_TASKS]:
-        print(f"{task.seconds:7.1f}  {task.name.rpartition(' : ')[2]}")
-    print(f"{_seconds(ordered[SLOWEST_TASKS:]):7.1f}  all others", flush=True)
+def _median(runs: Sequence[Timing]) -> float:
+    return statistics.median(run.seconds for run in runs)
+
+
+def _print_table(size: int, rounds: int, figures: Mapping[Row, Figure]) -> None:
+    print(f"\n{f'{size} hosts, median of {rounds}':24}{'role, s':>9}{'plain, s':>9}{'ratio':>7}{'tasks':>7}")
+    for row, figure in figures.items():
+        comparison = f"{_median(figure.plain):9.1f}{figure.ratio:7.2f}" if figure.plain else ""
+        print(f"{row.name:24}{_median(figure.role):9.1f}{comparison:16}{figure.tasks:7}", flush=True)
+
+
+def _print_profile(name: str, runs: Sequence[Timing]) -> None:
+    median = sorted(runs, key=lambda run: run.seconds)[len(runs) // 2]
+    print(f"\n{name}, median run, seconds; the last task includes the exit")
+    for task, seconds in (("(start-up)", median.startup), *median.tasks, ("(total)", median.seconds)):
+        print(f"{seconds:7.2f}  {task.split(' : ', 1)[-1]}")
+
+
+@functools.cache
+def _archive(minor: str) -> Path:
+    return archives.pack(current().new_directory(), releases.find(minor).version)
+
+
+def _archive_variables(minor: str) -> dict[str, str]:
+    archive = _archive(minor)
+    return {
+        "etcd_cluster_archive": str(archive),
+        "etcd_cluster_archive_checksum": Path(f"{archive}.checksum").read_text(),
+    }
+
+
+@contextmanager
+def _hosts(size: int, setup: Setup) -> Iterator[Hosts]:
+    members = tuple(f"etcd{number}" for number in range(1, size + 1))
+    names = (*members, CLIENT_HOST) if setup == "full" else members
+    scenario = lab.Scenario("benchmark_role", current().new_directory(), names, {}, kind="systemd", version=None)
+    lab.create(scenario)
+    try:
+        hosts = Hosts(scenario, members, setup)
+        hosts.run_tasks(STOCK_TASKS)
+        yield hosts
+    finally:
+        lab.destroy(scenario)
 
 
 class Hosts:
-    """Runs the benchmark on a lab of `size` hosts."""
+    """A lab on which the role and the plain playbooks each run their own cluster."""
 
-    def __init__(self, size: int) -> None:
-        self.names = tuple(f"etcd{number}" for number in range(1, size + 1))
-        self.directory = current().new_directory()
-        self.old, self.new = (releases.find(minor).version for minor in (OLD, NEW))
+    def __init__(self, scenario: lab.Scenario, members: Sequence[str], setup: Setup) -> None:
+        self._scenario = scenario
+        directory = scenario.directory
+        variables = {
+            **yaml.safe_load(VARIABLES.read_text()),
+            "etcd_cluster_install_from": "archive",
+            "etcd_cluster_program_dir": "/opt/etcd/bin",
+        }
+        if setup == "plaintext":
+            variables |= _archive_variables(OLD)
+            self._plain = playbooks(directory, members, {"deploy": _archive(OLD), "upgrade": _archive(NEW)})
+        else:
+            variables |= _archive_variables(NEW)
+            variables |= {"etcd_cluster_tls": True, "etcd_cluster_ca_dir": str(directory / "ca")}
+            self._plain = tls_playbooks(directory, members, _archive(NEW))
+        if setup == "full":
+            variables |= FULL_VARIABLES
+        groups = {
+            # The variable overrides the `become` keyword of the collection's playbooks.
+            "all": {"vars": {"ansible_become": False}},
+            "etcd": {"hosts": dict.fromkeys(members), "vars": variables},
+        }
+        self._inventories = [f"--inventory={path}" for path in (scenario.inventory, self._write("groups", groups))]
 
-    def plaintext_figures(self, rounds: int) -> dict[str, Figure]:
-        packed = {"deploy": archives.pack(self.directory, self.old), "upgrade": archives.pack(self.directory, self.new)}
-        plain = playbooks(self.directory, self.names, packed)
-        with self._lab():
-            found = {
-                DEPLOY: self._compare("deploy", plain["deploy"]),
-                AGAIN: self._compare("deploy", plain["deploy"], rounds),
-                RESTART: self._compare("restart", plain["restart"], rounds),
-            }
+    def deploy(self, with_plain: bool) -> None:
+        """Creates the clusters when no selected row does."""
+        self._run("quorum.etcd.deploy")
+        if with_plain:
+            self._run(str(self._plain["deploy"]))
+
+    def add_round(self, row: Row, figure: Figure) -> None:
+        """Runs each side once. The role goes first in every other round."""
+        sides = [("role", figure.role, [f"quorum.etcd.{row.playbook}", *self._prepare(row)])]
+        if row.plain:
+            sides.append(("plain", figure.plain, [str(self._plain[row.plain])]))
+        for side, runs, arguments in sides[::-1] if len(figure.role) % 2 else sides:
+            runs.append(self._run(*arguments))
+            print(f"{row.name}, round {len(runs)}, {side}: {runs[-1].seconds:.1f} s", flush=True)
+
+    def run_tasks(self, tasks: Sequence[Mapping[str, Any]], hosts: str = "all") -> None:
+        self._run(str(self._write("tasks", [{"hosts": hosts, "gather_facts": False, "tasks": list(tasks)}])))
+
+    def _prepare(self, row: Row) -> list[str]:
+        """Returns the role's additional arguments."""
+        if row is UPGRADE:
             # Without any write, the members would have to take a snapshot before upgrading from 3.4.
-            self._run(str(self._write()))
-            target = f"--extra-vars=etcd_cluster_upgrade_to={self.new} archived={self.new}"
-            return {**found, UPGRADE: self._compare("upgrade", plain["upgrade"], 1, target)}
+            self.run_tasks([WRITE_TASK], "etcd")
+            variables = {"etcd_cluster_upgrade_to": releases.find(NEW).version, **_archive_variables(NEW)}
+            return [f"--extra-vars=@{self._write('upgrade', variables)}"]
+        if row is INVENTORY:
+            # No play targets them.
+            hosts = {f"other{number}": {"ansible_connection": "local"} for number in range(UNRELATED_HOSTS)}
+            return [f"--inventory={self._write('others', {'others': {'hosts': hosts}})}"]
+        return []
 
-    def tls_figures(self, rounds: int) -> dict[str, Figure]:
-        plain = tls_playbooks(self.directory, self.names, archives.pack(self.directory, self.new))
-        with self._lab(etcd_cluster_tls=True, etcd_cluster_ca_dir=str(self.directory / "ca"), archived=self.new):
-            return {
-                TLS_DEPLOY: self._compare("deploy", plain["deploy"]),
-                ROTATE: self._compare("rotate_certificates", plain["rotate"], max(1, rounds // 2)),
-            }
-
-    def inventory_figures(self, rounds: int) -> tuple[float, float]:
-        """The time of a no-op deploy without and with unrelated hosts in the inventory."""
-        archives.pack(self.directory, self.old)
-        # No play targets them.
-        hosts = {f"other{number}": {"ansible_connection": "local"} for number in range(UNRELATED_HOSTS)}
-        others = f"--inventory={self._inventory('others', {'others': {'hosts': hosts}})}"
-        with self._lab():
-            self._run("quorum.etcd.deploy")
-            runs = [[self._run("quorum.etcd.deploy", *extra) for extra in ((), (others,))] for _ in range(rounds)]
-        alone, among_others = (statistics.median(map(_seconds, column)) for column in zip(*runs, strict=True))
-        return alone, among_others
-
-    def _compare(self, playbook: str, plain: Path, rounds: int = 1, *arguments: str) -> Figure:
-        """Alternates between the role and the plain playbook."""
-        runs = [(self._run(f"quorum.etcd.{playbook}", *arguments), self._run(str(plain))) for _ in range(rounds)]
-        median = sorted((ours for ours, _theirs in runs), key=_seconds)[rounds // 2]
-        return Figure(
-            split(median, self._ping_seconds), median, statistics.median(_seconds(one) for _ours, one in runs)
-        )
-
-    @contextmanager
-    def _lab(self, **variables: Any) -> Iterator[None]:
-        scenario = lab.Scenario("benchmark_role", self.directory, self.names, cluster={}, kind="systemd", version=None)
-        lab.create(scenario)
-        try:
-            archive = f"{self.directory}/etcd-{{{{ archived }}}}.tar.gz"
-            shared = {
-                **yaml.safe_load(VARIABLES.read_text()),
-                "archived": self.old,
-                "etcd_cluster_install_from": "archive",
-                "etcd_cluster_program_dir": "/opt/etcd/bin",
-                "etcd_cluster_archive": archive,
-                "etcd_cluster_archive_checksum": f"{{{{ lookup('ansible.builtin.file', '{self.directory}/etcd-'"
-                " ~ archived ~ '.tar.gz.checksum') }}",
-                **variables,
-            }
-            self._inventory("group", {"etcd": {"hosts": dict.fromkeys(self.names), "vars": shared}})
-            self._inventories = [scenario.inventory, self.directory / "group.yml"]
-            self._ping_seconds = self._ping()
-            yield
-        finally:
-            lab.destroy(scenario)
-
-    def _inventory(self, name: str, children: Mapping[str, Any]) -> Path:
-        file = self.directory / f"{name}.yml"
-        file.write_text(yaml.safe_dump({"all": {"children": dict(children)}}))
+    def _write(self, name: str, content: object) -> Path:
+        file = self._scenario.directory / f"{name}.yml"
+        file.write_text(yaml.safe_dump(content, sort_keys=False))
         return file
 
-    def _ping(self) -> float:
-        """The median duration of a ping task, in seconds."""
-        tasks = [{"name": f"Ping {number}", "ansible.builtin.ping": {}} for number in range(PINGS)]
-        return statistics.median(task.seconds for task in self._run(str(self._playbook("pings", tasks)))[1:])
-
-    def _write(self) -> Path:
-        task = {"name": "Write a key", "ansible.builtin.command": "/opt/etcd/bin/etcdctl put some value"}
-        return self._playbook("write", [{**task, "environment": {"ETCDCTL_API": "3"}, "run_once": True}])
-
-    def _playbook(self, name: str, tasks: Sequence[Mapping[str, Any]]) -> Path:
-        file = self.directory / f"{name}.yml"
-        file.write_text(yaml.safe_dump([{"hosts": "etcd", "gather_facts": False, "tasks": tasks}], sort_keys=False))
-        return file
-
-    def _run(self, *arguments: str) -> list[TaskTime]:
-        inventories = [f"--inventory={path}" for path in self._inventories]
-        return list(_task_times(PlaybookRun([*inventories, *arguments], self.directory)))
-
-
-def _task_times(run: PlaybookRun) -> Iterator[TaskTime]:
-    """Yields the tasks of a run in order. Raises RuntimeError if the run failed.
-
-    The callback reports no task starts for plays with a fully qualified strategy name. A task is therefore timed from
-    the previous task's last result to its own.
-    """
-    ended: list[TaskEnded] = []
-    began = latest = None
-    broken: TaskEnded | None = None
-    for event in run:
-        now = time.monotonic()
-        began, latest = began or run.began, latest or now
-        if not isinstance(event, TaskEnded):
-            continue
-        if ended and event.name != ended[0].name:
-            yield TaskTime(ended[0].name, latest - began, tuple(ended))
-            began, ended = latest, []
-        ended.append(event)
-        latest = now
-        broken = event if event.outcome in ("failed", "unreachable") else broken
-    if run.exit_code or began is None or not ended:
-        raise RuntimeError(f"{broken.name}: {broken.result.get('msg')}" if broken else "ansible-playbook failed")
-    yield TaskTime(ended[0].name, time.monotonic() - began, tuple(ended))
-
-
-def _seconds(tasks: Sequence[TaskTime]) -> float:
-    return sum(task.seconds for task in tasks)
+    def _run(self, *arguments: str) -> Timing:
+        # Otherwise a run would inherit the connections of the previous one, unless they had just expired.
+        ssh.disconnect(self._scenario.files)
+        return timed([*self._inventories, *arguments], self._scenario.directory)

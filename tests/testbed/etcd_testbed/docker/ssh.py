@@ -74,10 +74,9 @@ def open_to(hosts: Iterable[ContainerHost], folder: Path, machine: str | None = 
     }
 
 
-def close(folder: Path) -> None:
-    """Ends the connections that are still open, and forgets them."""
-    sockets = (folder / SOCKETS).resolve()
-    for socket in sockets.glob("*"):
+def disconnect(folder: Path) -> None:
+    """Ends the connections that are still open. The next command opens a new one."""
+    for socket in (folder / SOCKETS).resolve().glob("*"):
         with contextlib.suppress(OSError, subprocess.TimeoutExpired):
             subprocess.run(
                 ["ssh", "-O", "exit", "-o", f"ControlPath={socket}", "host"],
@@ -85,5 +84,10 @@ def close(folder: Path) -> None:
                 timeout=SECONDS,
                 check=False,
             )
+
+
+def close(folder: Path) -> None:
+    """Ends the connections that are still open, and forgets them."""
+    disconnect(folder)
     if (folder / SOCKETS).is_symlink():
-        shutil.rmtree(sockets, ignore_errors=True)
+        shutil.rmtree((folder / SOCKETS).resolve(), ignore_errors=True)

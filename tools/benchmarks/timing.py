@@ -1,0 +1,46 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Times one `ansible-playbook` process from start to exit, and lists the tasks that it shows."""
+
+from __future__ import annotations
+
+import re
+import time
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+
+from tests.ansible_playbook import PlaybookRun
+
+SETTINGS = {"ANSIBLE_STDOUT_CALLBACK": "ansible.builtin.default", "ANSIBLE_PIPELINING": "1"}
+TASK_HEADER = re.compile(r"(?:TASK|RUNNING HANDLER) \[(.*)\]")
+
+
+@dataclass(frozen=True)
+class Timing:
+    """All times are in seconds."""
+
+    seconds: float
+    startup: float
+    """The time until the first task header."""
+    tasks: Sequence[tuple[str, float]]
+    """Each header's name, and the time until the next header or the exit."""
+
+    @classmethod
+    def from_output(cls, lines: Iterable[tuple[float, str]], start: float, end: float) -> Timing:
+        """`lines` pairs each line of the default callback with the time at which it was printed."""
+        headers = [(at, match[1]) for at, line in lines if (match := TASK_HEADER.match(line))]
+        if not headers:
+            raise RuntimeError("ansible-playbook ran no task")
+        ends = [*(at for at, _name in headers[1:]), end]
+        tasks = [(name, until - at) for (at, name), until in zip(headers, ends, strict=True)]
+        return cls(end - start, headers[0][0] - start, tasks)
+
+
+def timed(arguments: Sequence[str], directory: Path) -> Timing:
+    """Raises PlaybookBroken, with the whole output, if the run fails."""
+    run = PlaybookRun(arguments, directory, SETTINGS)
+    start = time.monotonic()
+    list(run)
+    return Timing.from_output(zip(run.text_times, run.text, strict=True), start, time.monotonic())
