@@ -124,4 +124,4 @@ def _download_packages(step: Step) -> list[str]:
         free = step.free_bytes(step.run.options["program_dir"])
     except End:
         free = None
-    step.fail(download_failure(step.run, cause, free))
+    return step.fail(download_failure(step.run, cause, free))

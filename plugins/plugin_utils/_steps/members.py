@@ -112,7 +112,7 @@ def await_started(step: Step) -> Result:
 
 
 def restart(step: Step) -> Result:
-    """Waits until the cluster can spare the member, activates the staged files, and rolls back if it does not return."""
+    """The module waits until the cluster can spare the member, activates the staged files, and can roll back."""
     move, run = lease.turn(step), step.run
     desired, takes_snapshot = run.desired, move["action"] == "take_snapshot"
     installs = not takes_snapshot and run.options.get("install_from") == "package" and pending.needs_download(run)
@@ -145,7 +145,7 @@ def restart(step: Step) -> Result:
 
 
 def _take_snapshot(step: Step, restart_call: Call) -> Result:
-    """etcd 3.6 and 3.7 panic on some WAL entries of their predecessors, but replay only those after the last snapshot."""
+    """etcd 3.6 and 3.7 panic on some WAL entries of older versions, but replay only those after the last snapshot."""
     run, snapshot = step.run, step.run.move["snapshot"]
     # The unit deletes this file when the member is ready, so the setting applies to one start even after a kill.
     setting = _first_start(run, {"ETCD_SNAPSHOT_COUNT": snapshot["snapshot_count"]})
@@ -156,7 +156,7 @@ def _take_snapshot(step: Step, restart_call: Call) -> Result:
             return result
         time.sleep(1)
         found = step.call(read)
-    step.fail(
+    return step.fail(
         f"{run.member_name} was restarted but took no snapshot that covers WAL entry {snapshot['entry']}, which etcd "
         f"{run.desired['version']} cannot replay. No member was upgraded. Check journalctl --unit "
         f"{run.options['service']}, and run the playbook again."

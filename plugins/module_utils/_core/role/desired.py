@@ -15,7 +15,6 @@ from ..discovery.instance import SYSTEMD
 from ..discovery.launch import normal_path
 from ..discovery.origins import DATA_DIRS
 from ..options.variables import flag_settings, flags
-from .state import Data, unique
 from .foreign import foreign_state
 from .host_certificates import HOST, host_tls_state
 from .installation import installation_state

@@ -8,7 +8,7 @@
 from __future__ import annotations
 
 from ..options.variables import flags
-from .state import Run, Data
+from .state import Data, Run
 
 HOST = "host"
 FLAGS = flags(certificates=True)
