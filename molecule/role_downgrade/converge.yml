@@ -28,7 +28,7 @@
       - playbook: quorum.etcd.downgrade
         killed_at: Enable the downgrade
       - playbook: quorum.etcd.downgrade
-        killed_at: Verify the running version
+        killed_at: after Restart
       - playbook: quorum.etcd.downgrade
         arguments: [--extra-vars=etcd_cluster_downgrade_cancel=true]
         says: Members run 3.6 and 3.7

@@ -43,10 +43,10 @@
     runs:
       - {arguments: [-e, bundles=both, -e, leaves=old]}
       - arguments: [-e, bundles=both, -e, leaves=new]
-        killed_at: Verify that the new certificates are served by etcd1
+        killed_at: after Replace and verify the certificates
       - playbook: quorum.etcd.deploy
         arguments: [-e, bundles=both, -e, leaves=new]
-        says: Verify that the new certificates are served by etcd3
+        says: Replace and verify the certificates of etcd3
 
 - name: Give the writer certificates of the company
   ansible.builtin.import_playbook: ../shared/writer_certificates.yml

@@ -40,7 +40,7 @@
       # The first of three is being restarted.
       - {arguments: [-e, etcd_cluster_rotate_ca=true], killed_at: Restart etcd}
       - {playbook: quorum.etcd.deploy}
-      - {arguments: [-e, etcd_cluster_rotate_ca=true], killed_at: Verify that the new certificates are served by etcd1}
+      - {arguments: [-e, etcd_cluster_rotate_ca=true], killed_at: after Replace and verify the certificates}
       - arguments: [--check, -e, etcd_cluster_rotate_ca=true]
         says: The keys and certificates of etcd2, etcd3 would be renewed
       - arguments: [-e, etcd_cluster_rotate_ca=true, -e, etcd_cluster_keep_old_ca=true]

@@ -25,5 +25,5 @@
         refused: true
         says: v2_requests_in_log
       - playbook: quorum.etcd.upgrade
-        killed_at: Wait for the snapshot of
+        killed_at: after Restart
       - playbook: quorum.etcd.upgrade

@@ -11,7 +11,7 @@ import contextlib
 import typing as t
 
 from ansible import constants
-from ansible.errors import AnsibleError
+from ansible.errors import AnsibleActionFail, AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.failure_text import brief_result, failure_text
@@ -45,6 +45,9 @@ class Action(ActionBase):  # type: ignore[misc]
             ]
         result: Result = advice.worded({**super().run(tmp, task_vars), **self.execute(variables)}, context)
         if result.get("failed") and "module_stderr" not in result and self._is_brief(variables):
+            # Since 2.19, Ansible prints the text of a failure itself.
+            if hasattr(AnsibleActionFail, "result_contribution"):
+                raise AnsibleActionFail(failure_text(result), result=brief_result(result))
             Display().error(failure_text(result), wrap_text=False)
             return brief_result(result)
         return result

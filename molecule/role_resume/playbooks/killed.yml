@@ -6,8 +6,8 @@
   gather_facts: false
   vars:
     killed_at:
-      - Apply the plan
-      - Write the settings for the next start
+      - Make the planned moves
+      - after Add
       - Start
       - Wait until
       - no task at all

@@ -6,54 +6,22 @@
 from __future__ import annotations
 
 import os
+import re
 import signal
 from pathlib import Path
 from typing import Any
 
 from ansible.plugins.callback import CallbackBase
 
-READS = {
-    "ansible.builtin." + name
-    for name in (
-        "assert",
-        "debug",
-        "fail",
-        "find",
-        "meta",
-        "set_fact",
-        "setup",
-        "slurp",
-        "stat",
-        "validate_argument_spec",
-        "wait_for",
-    )
-} | {
-    "quorum.etcd." + name
-    for name in (
-        "etcd_ca_info",
-        "etcd_certificate_check",
-        "etcd_certificate_plan",
-        "etcd_cluster_info",
-        "etcd_cluster_plan",
-        "etcd_host_info",
-        "etcd_served_certificate",
-        "evaluate",
-        "given_certificate_check",
-        "member_certificates",
-        "member_preflight",
-        "release_archive",
-        "role_check",
-        "role_options",
-        "role_summary",
-        "show",
-    )
-}
-"""What changes nothing on any host."""
+LEASE_STEPS = ("lease.take", "lease.join", "hosts.inspect")
+"""The steps that can take the lease, which they do not report as a change."""
 
 
 class CallbackModule(CallbackBase):  # type: ignore[misc]
-    """`QUORUM_ETCD_KILL_POINTS` is the file of the points that the chain has been at, one a line;
-    `QUORUM_ETCD_KILL_AT` says at which of the points that are not in it this run is killed, 1 at the next.
+    """`QUORUM_ETCD_KILL_POINTS` is a file with the points that the chain has visited, one per line.
+
+    `QUORUM_ETCD_KILL_AT` is the number of the new point at which this run is killed. Only points that match
+    `QUORUM_ETCD_KILL_AFTER` count, if it is set.
     """
 
     CALLBACK_VERSION = 2.0
@@ -66,19 +34,19 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         self._file = Path(os.environ["QUORUM_ETCD_KILL_POINTS"])
         self._been_at = set(self._file.read_text().splitlines()) if self._file.exists() else set()
         self._left = int(os.environ["QUORUM_ETCD_KILL_AT"])
-        self._task: Any = None
-        self._ran = False
+        self._point = ""
+        self._takes_lease = self._has_changed = False
 
     def v2_playbook_on_task_start(self, task: Any, is_conditional: bool) -> None:  # noqa: ARG002
-        if self._ran and may_change(self._task):
-            self._come_to(point_after(self._task))
-        self._task, self._ran = task, False
+        if self._has_changed and re.search(os.environ.get("QUORUM_ETCD_KILL_AFTER", ""), self._point):
+            self._come_to(self._point)
+        self._point, self._has_changed = point_after(task), False
+        self._takes_lease = task.args.get("name") in LEASE_STEPS
 
-    def v2_runner_on_ok(self, result: Any) -> None:  # noqa: ARG002
-        self._ran = True
+    def v2_runner_on_ok(self, result: Any) -> None:
+        self._has_changed |= self._takes_lease or result.is_changed()
 
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
-        self._ran = True
         if not ignore_errors:
             self._note_failure(result)
 
@@ -105,13 +73,6 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
 
 def failures_beside(points: Path) -> Path:
     return points.with_name(points.name + ".failed")
-
-
-def may_change(task: Any) -> bool:
-    """Renewing the lease is left out: only the time in it differs. So are commands that say that they only read."""
-    if task.action in READS or "include" in task.action or "import" in task.action or task.changed_when == [False]:
-        return False
-    return task.args.get("state") != "renewed"
 
 
 def point_after(task: Any) -> str:

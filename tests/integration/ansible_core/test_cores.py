@@ -44,4 +44,4 @@ def test_the_role_of_the_artifact_deploys_a_cluster_and_then_plans_nothing(
         assert not any(task.changed for task in site.play("quorum.etcd.plan"))
         # These load their task files through include_role.
         for playbook in ("restart", "rotate_certificates"):
-            assert any(task.name.endswith("Release the lease") for task in site.play(f"quorum.etcd.{playbook}"))
+            assert any(task.name.endswith("Show the summary") for task in site.play(f"quorum.etcd.{playbook}"))

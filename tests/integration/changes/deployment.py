@@ -83,12 +83,12 @@ class Deployment:
         ]
 
     @contextmanager
-    def killed_after(self, arguments, module, results):
-        """Enters when the module has succeeded so many times, and kills the run on exit."""
+    def killed_after(self, arguments, name, results):
+        """Enters when tasks with this name have succeeded so many times, and kills the run on exit."""
         with closing(iter(PlaybookRun(arguments, self.folder))) as events:
             done = (event for event in events if isinstance(event, TaskEnded) and event.outcome == "ok")
             for _ in range(results):
-                next(task for task in done if task.result["action"] == f"quorum.etcd.{module}")
+                next(task for task in done if f" : {name}" in task.name)
             yield
 
     @property

@@ -185,7 +185,7 @@ def test_a_ca_that_was_extended_in_time_is_rolled_out(site, playbook):
     with site.survives():
         ran = site.run(playbook)
     assert {task.outcome for task in ran} == {"ok", "skipped"}
-    assert sum(task.changed and task.result["action"] == "quorum.etcd.etcd_restart" for task in ran) == len(NAMES)
+    assert sum(task.changed and " : Restart n" in task.name for task in ran) == len(NAMES)
 
 
 def test_keys_that_an_earlier_release_staged_are_removed(site):

@@ -82,7 +82,7 @@ def test_the_summary_is_last_and_is_in_the_statistics(site):
     assert len(summary["endpoints"]) == len(NAMES)
 
 
-def test_a_refusal_is_shown_once_in_short_lines_unless_the_run_is_verbose(site):
+def test_a_refusal_is_shown_in_short_lines_unless_the_run_is_verbose(site):
     site.shell("systemctl stop etcd", names=["n3"])
     try:
         brief, verbose = (lines_of(site, "remove", *option, member="n1", wait_timeout=1) for option in ((), ("-v",)))
@@ -93,7 +93,8 @@ def test_a_refusal_is_shown_once_in_short_lines_unless_the_run_is_verbose(site):
     end = next(index for index, line in enumerate(brief) if line.startswith("Next:"))
     assert max(map(len, brief[start : end + 1])) < 80
     assert [line.split()[0] for line in brief[end - 2 : end]] == ["Now:", "After:"]
-    assert "".join(brief).count("cannot remove n1") == 1
+    assert sum(line.startswith("Next:") for line in brief) == 1
+    assert "cannot remove n1" in next(line for line in brief if line.startswith("fatal:"))
 
     def refusal(lines):
         return json.loads(next(line for line in lines if line.startswith("fatal:")).partition("=> ")[2])["refusal"]

@@ -82,7 +82,7 @@ def test_the_database_alone_is_recovered_with_consent_and_after_kills(site, tmp_
             while restores < results:
                 task = next(event for event in events if isinstance(event, TaskEnded))
                 assert task.outcome in ("ok", "skipped"), task
-                restores += task.result["action"] == "quorum.etcd.etcd_snapshot_restore"
+                restores += "was_in_place" in task.result
     assert site.failures("recover", **consent) == []
     site.wait_healthy()
     for member in site.cluster.live:

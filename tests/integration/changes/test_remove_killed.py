@@ -27,7 +27,7 @@ def listed(site):
 
 
 def interrupt_removal(site):
-    with site.killed_after(site.arguments("remove", member="n3"), "member_service", 1):
+    with site.killed_after(site.arguments("remove", member="n3"), "Stop the member before its removal", 1):
         pass
     assert (listed(site), site.shell(STATE)["n3"].split()) == (list(NAMES), ["inactive", "disabled"])
 

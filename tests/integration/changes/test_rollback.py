@@ -37,7 +37,7 @@ def site(deployment):
 def test_a_run_without_a_change_runs_no_preflight(site):
     ran = [task for task in site.run("deploy") if task.outcome != "skipped"]
     assert [task.name for task in ran if task.changed or task.outcome != "ok"] == []
-    assert "quorum.etcd.member_change" not in {task.result["action"] for task in ran}
+    assert not any("Stage" in task.name for task in ran)
 
 
 def test_check_mode_finds_a_bad_change(site):
@@ -72,16 +72,16 @@ def test_a_stopped_cluster_is_started_with_its_previous_files(site):
 
 def test_a_task_that_is_killed_before_its_rollback_is_finished_with_the_old_variables(site):
     arguments = site.arguments("deploy", unit_settings={"ExecStartPre": [WAITS, "/bin/false"]})
-    with site.killed_after(arguments, "member_change", 3):
+    with site.killed_after(arguments, "Stage", 3):
         waiting.until("the start", lambda: None if "start-pre" in site.shell(IS_WAITING).values() else "none", 120)
     site.shell("for pid in $(pgrep -x timeout); do kill -9 $(ps -o ppid= $pid); done; touch /run/continue")
     assert site.failures("deploy") == []
 
 
-@pytest.mark.parametrize(("module", "results"), [("member_change", 3), ("etcd_restart", 1)])
-def test_a_killed_run_is_undone_with_the_old_variables(site, module, results):
+@pytest.mark.parametrize(("name", "results"), [("Stage", 3), ("Restart", 1)])
+def test_a_killed_run_is_undone_with_the_old_variables(site, name, results):
     files = site.files
-    with site.killed_after(site.arguments("deploy", unit_settings={"LimitNOFILE": 10000}), module, results):
+    with site.killed_after(site.arguments("deploy", unit_settings={"LimitNOFILE": 10000}), name, results):
         assert site.files != files
     assert site.failures("deploy") == []
     assert not any(" 10000 " in line for line in site.shell("grep 'open files' /proc/$(pgrep -x etcd)/limits").values())

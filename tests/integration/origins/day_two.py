@@ -63,7 +63,7 @@ def undisturbed(cluster):
 
 def observe_and_maintain(cluster, **variables):
     with undisturbed(cluster):
-        status = result_of(succeeds(cluster, "status", **variables), "Query the cluster")
+        status = result_of(succeeds(cluster, "status", **variables), "Show the members")
         assert {member["name"] for member in status["members"] if member["healthy"]} == set(cluster.members())
         succeeds(cluster, "check", **variables)
         succeeds(cluster, "maintain", **variables)

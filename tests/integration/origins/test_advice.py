@@ -299,7 +299,7 @@ def test_foreign_cluster_with_auto_tls(tmp_path):
             "the members", lambda: cluster.shell("node1", f"{health} >/dev/null 2>&1 || echo unhealthy") or None
         )
         arguments = arguments_in(advice(cluster, "tls_error", "status"))
-        status = day_two.result_of(day_two.succeeds(cluster, "status", *arguments), "Query the cluster")
+        status = day_two.result_of(day_two.succeeds(cluster, "status", *arguments), "Show the members")
         assert [member["healthy"] for member in status["members"]] == [True] * 3
         for playbook in ("check", "backup", "restart"):
             day_two.succeeds(cluster, playbook, *arguments)

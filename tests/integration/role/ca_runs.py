@@ -18,36 +18,16 @@ import yaml
 from tests.ansible_playbook import PlaybookRun, TaskEnded, TaskStarted
 from tests.parsed_options import PARSE_OPTIONS
 
-PARTS = {
-    "phases/preflight": True,
-    "ca/protect": "etcd_cluster__pending.protect_ca",
-    "ca/create": "etcd_cluster__pending.create_ca",
-    "rotation/renew": True,
-}
-"""Task files and their conditions."""
-TO_THE_CERTIFICATES = [
-    {
-        "hosts": "etcd",
-        "gather_facts": False,
-        "any_errors_fatal": True,
-        "tasks": [{"import_role": PARSE_OPTIONS["ansible.builtin.include_role"], "vars": PARSE_OPTIONS["vars"]}]
-        + [
-            {
-                "name": "The role",
-                "ansible.builtin.include_role": {"name": "quorum.etcd.etcd_cluster", "tasks_from": f"{part}.yml"},
-                "vars": {
-                    "etcd_cluster__new_ca_dir": "{{ etcd_cluster__options.ca_dir }}",
-                    "etcd_cluster__lease": {"holder": {"run_id": ""}},
-                },
-                "when": condition,
-            }
-            for part, condition in PARTS.items()
-        ],
-    }
-]
-"""What a deploy does from the CAs to the certificates. Its options are not checked, since all is in a folder for a
-while, and belongs to the user of the tests.
-"""
+PARTS = ("phases/examine", "tls/provide", "rotation/renew")
+
+
+def to_the_certificates(module_defaults: Mapping[str, Any]) -> list[dict[str, Any]]:
+    """What a deploy does from the CAs to the certificates, without the option check, which refuses /tmp."""
+    role = PARSE_OPTIONS["ansible.builtin.include_role"]
+    tasks = [{"import_role": role, "vars": PARSE_OPTIONS["vars"]}]
+    tasks += [{"include_role": {**role, "tasks_from": f"{part}.yml"}} for part in PARTS]
+    play = {"hosts": "etcd", "gather_facts": False, "any_errors_fatal": True}
+    return [{**play, "module_defaults": dict(module_defaults), "tasks": tasks}]
 
 
 @dataclass
@@ -72,21 +52,15 @@ class Controller:
     def pki(self) -> Path:
         return self.folder / "host" / "pki"
 
-    def run(self, playbook: str = "", *arguments: str, killed_at: str = "", **variables: Any) -> Report:
+    def run(self, playbook: str = "", *arguments: str, module_defaults: Any = (), **variables: Any) -> Report:
         """Runs a playbook of the collection, or the tasks as far as the certificates."""
         made = self.folder / "certificates.yml"
         self.pki.mkdir(parents=True, exist_ok=True)
-        made.write_text(yaml.safe_dump(TO_THE_CERTIFICATES))
+        made.write_text(yaml.safe_dump(to_the_certificates(module_defaults)))
         self.inventory.write_text(yaml.safe_dump(self._inventory({**self.variables, **variables})))
         inventory = () if "-i" in arguments else ("-i", str(self.inventory))
         run = PlaybookRun([playbook or str(made), *inventory, *arguments], self.folder / "run", self.environment)
-        ended: list[TaskEnded] = []
-        for event in run:
-            if isinstance(event, TaskStarted) and killed_at and event.name.endswith(killed_at):
-                break
-            if isinstance(event, TaskEnded):
-                ended.append(event)
-        return Report(ended)
+        return Report([event for event in run if isinstance(event, TaskEnded)])
 
     def facts(self) -> dict[str, Any]:
         """The variables of all hosts."""

@@ -104,7 +104,7 @@ def test_on_demand_results_reach_check_and_status(etcd_cluster, backup, play, tm
         etcd_cluster, etcd_cluster_backup_rehearse=True, etcd_cluster_backup_offsite_command=["false"], **given
     )
     assert (failed["refusal"]["code"], failed["removed"]) == ("rehearsal_failed", [])
-    report = play("quorum.etcd.check", "Fail if the cluster needs attention", etcd_cluster)["msg"]
+    report = play("quorum.etcd.check", "Report whether the cluster needs attention", etcd_cluster)["msg"]
     assert failed["offsite_error"] in report
     assert failed["refusal"]["message"] in report
 
@@ -117,7 +117,7 @@ def test_on_demand_results_reach_check_and_status(etcd_cluster, backup, play, tm
     assert str(archive) in printed(["quorum.etcd.status", "-i", str(tmp_path / "inventory.yml")], tmp_path)
 
     assert len(backup(etcd_cluster, etcd_cluster_backup_rehearse=True, **given)["removed"]) == 2
-    assert "msg" not in play("quorum.etcd.check", "Fail if the cluster needs attention", etcd_cluster)
+    assert "msg" not in play("quorum.etcd.check", "Report whether the cluster needs attention", etcd_cluster)
 
 
 # -- backups that a host takes by itself -------------------------------------------------------------------------------
@@ -161,9 +161,9 @@ def test_check_fails_for_a_scheduled_backup_that_failed(etcd_cluster: Cluster, p
     timer, newest = tmp_path / "etcd-backup.timer", {"taken_at": "2026-12-17T03:02:11Z", "size": 20_480_032}
     timer.touch()
     (tmp_path / "last_run.json").write_text(json.dumps({"error": "There is no room.", "newest": newest}))
-    desired = {"etcd_cluster__desired": f"{{{{ dict(etcd_cluster__options.desired, backup_timer_file='{timer}') }}}}"}
-    given = [f"-e{json.dumps(desired)}", f"-eetcd_cluster_backup_host_dir={tmp_path}"]
-    failed = play("quorum.etcd.check", "Fail if the cluster needs attention", etcd_cluster, *given)
+    # The service name leads from /etc/systemd/system to the timer.
+    given = [f"-eetcd_cluster_service=../../..{tmp_path}/etcd", f"-eetcd_cluster_backup_host_dir={tmp_path}"]
+    failed = play("quorum.etcd.check", "Report whether the cluster needs attention", etcd_cluster, *given)
     assert failed["msg"].splitlines() == [
         "FAILURE: The last backup on etcd1 failed: There is no room.",
         "The newest backup is from 2026-12-17 03:02 UTC on etcd1, 20.5 MB.",

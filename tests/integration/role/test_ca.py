@@ -95,11 +95,12 @@ def leave_out(controller: Controller) -> None:
 
 
 @pytest.mark.expensive
-def test_cas_are_created_for_their_owner_alone_and_a_run_that_was_killed_is_finished(controller):
+def test_cas_are_created_for_their_owner_alone_and_a_run_that_was_interrupted_is_finished(controller):
     controller.variables["etcd_cluster_ca_passphrase"] = PASSPHRASE
-    killed = controller.run(killed_at="Create the CA signing requests")
+    # A run stops between the keys and the certificates.
+    stopped = controller.run(module_defaults={"community.crypto.openssl_csr_pipe": {"digest": "unknown"}})
     key = (controller.ca / "ca.key").read_bytes()
-    assert killed.ok
+    assert not stopped.ok
     assert b"BEGIN ENCRYPTED PRIVATE KEY" in key
     assert not list(controller.ca.glob("*.crt"))
 
@@ -163,7 +164,7 @@ def test_a_controller_without_the_collection_is_told_before_anything_is_changed(
     (hidden / "community" / "crypto" / "galaxy.yml").write_text("namespace: community\nname: crypto\nversion: 1.0.0\n")
     later.environment["ANSIBLE_COLLECTIONS_PATH"] = f"{later.folder / 'collections'}:{COLLECTIONS}"
     nothing_to_sign = later.run()
-    assert nothing_to_sign.changed == ["Restrict the CA permissions"], nothing_to_sign.failures
+    assert nothing_to_sign.changed == ["Protect the CA keys"], nothing_to_sign.failures
 
     leave_out(later)
     before = contents(later.pki)

@@ -51,7 +51,7 @@ def check(tmp_path: Path) -> Check:
         run = PlaybookRun(["quorum.etcd.check", "-i", str(inventory)], tmp_path)
         ended = [event for event in run if isinstance(event, TaskEnded)]
         assert not any(event.changed for event in ended)
-        (stop,) = (event for event in ended if event.name.endswith(" : Fail if the cluster needs attention"))
+        (stop,) = (event for event in ended if event.name.endswith(" : Report whether the cluster needs attention"))
         return run.exit_code or 0, stop.result.get("msg", "")
 
     return checked

@@ -311,7 +311,7 @@ def lose_one(lab: Lab) -> dict[str, Any]:
 @pytest.mark.parametrize("fault", [fail_on_one, fail_once, lose_one])
 def test_a_run_that_fails_anywhere_releases_the_lease_on_every_host(lab, fault):
     def part_of_the_role(name: str) -> dict[str, Any]:
-        role = {"name": "quorum.etcd.etcd_cluster", "tasks_from": f"lease/{name}"}
+        role = {"name": "quorum.etcd.etcd_cluster", "tasks_from": f"phases/{name}"}
         return {"name": name, "ansible.builtin.include_role": role}
 
     # All hosts are this machine, so each one gets a directory of its own.
@@ -323,7 +323,8 @@ def test_a_run_that_fails_anywhere_releases_the_lease_on_every_host(lab, fault):
         "module_defaults": {"quorum.etcd.etcd_host_lease": {"directory": f"{lab.folder}/{host}"}},
         "block": [
             {**PARSE_OPTIONS, "vars": {"etcd_cluster__entry_point": "maintain"}},
-            part_of_the_role("take"),
+            {"quorum.etcd.role_step": {"name": "hosts.inspect_briefly"}, "register": "etcd_cluster__observed"},
+            part_of_the_role("lease"),
             fault(lab),
         ],
         "always": [part_of_the_role("release")],

@@ -9,11 +9,11 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 import yaml
-from ansible_collections.quorum.etcd.plugins.action.etcd_member import ROLE
 
 from etcd_testbed import waiting
 from tests.ansible_playbook import PlaybookRun, TaskEnded
 from tests.integration.modules.driver import ensure
+from tests.integration.role.steps import play_of_steps
 from tests.mirror import serving
 
 pytestmark = pytest.mark.expensive
@@ -22,15 +22,18 @@ pytestmark = pytest.mark.expensive
 def run_until_reported(folder, task, word, unblock):
     """Runs the task, calls `unblock` once a line of text has the word, and returns the task's result."""
     (folder / "play.yml").write_text(yaml.safe_dump([{"hosts": "localhost", "gather_facts": False, "tasks": [task]}]))
-    playbook = PlaybookRun([str(folder / "play.yml")], folder)
+    return play_until_reported(folder, [str(folder / "play.yml")], word, unblock)
+
+
+def play_until_reported(folder, arguments, word, unblock):
+    playbook = PlaybookRun(arguments, folder)
     with ThreadPoolExecutor(1) as pool:
         events = pool.submit(list, playbook)
         try:
             waiting.until("a report", lambda: None if word in "".join(playbook.text) else repr(playbook.text), 120)
         finally:
             unblock()
-        (ended,) = (event for event in events.result() if isinstance(event, TaskEnded))
-    return ended
+        return [event for event in events.result() if isinstance(event, TaskEnded)][-1]
 
 
 def test_a_download_reports_its_file(tmp_path):
@@ -65,13 +68,10 @@ def test_a_backup_reports_the_snapshot(etcd_cluster, tmp_path):
 def test_a_promotion_in_the_role_reports_the_learner(etcd_cluster, tmp_path):
     learner = etcd_cluster.members[-1]
     environment = ensure(etcd_cluster, learner)["environment"]
-    options = {
-        "endpoints": [etcd_cluster.leader.client_url],
-        "name": learner.name,
-        "peer_urls": [learner.peer_url],
-        "state": "promoted",
-        "wait_timeout": 180,
-    }
-    task = {"quorum.etcd.etcd_member": options, "vars": {"ansible_role_name": ROLE}}
-    ended = run_until_reported(tmp_path, task, "learner", lambda: learner.start(environment=environment, wait=False))
+    move = {"name": learner.name, "peer_urls": [learner.peer_url]}
+    variables = {"etcd_cluster__move": move, "etcd_cluster_wait_timeout": 180}
+    arguments = play_of_steps(etcd_cluster, tmp_path, ["members.promote"], variables)
+    ended = play_until_reported(
+        tmp_path, arguments, "learner", lambda: learner.start(environment=environment, wait=False)
+    )
     assert (ended.outcome, ended.changed, ended.result["member"]["role"]) == ("ok", True, "voter")

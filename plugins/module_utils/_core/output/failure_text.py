@@ -14,7 +14,7 @@ from .lines import labeled, wrap
 Result = t.Mapping[str, t.Any]
 
 # Ansible puts a prefix of this length before the first line.
-_PREFIX = " " * len("[ERROR]: ")
+_PREFIX = " " * len("[ERROR]: Task failed: ")
 
 
 def failure_text(result: Result) -> str:

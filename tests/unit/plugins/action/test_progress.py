@@ -9,10 +9,9 @@ import threading
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.action import etcd_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _progress
-
-IN_ROLE = {"ansible_role_name": etcd_member.ROLE, "inventory_hostname": "n1"}
+from ansible_collections.quorum.etcd.plugins.plugin_utils._step import Call
+from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import members
 
 
 def test_a_step_is_described_at_intervals_and_a_short_one_not_at_all(monkeypatch):
@@ -32,27 +31,28 @@ def behind(index):
 
 
 @pytest.mark.parametrize(
-    ("variables", "results", "timeouts"),
+    ("results", "timeouts"),
     [
-        (IN_ROLE, [{"changed": True}], [10]),
-        (IN_ROLE, [behind(100), behind(500), {"changed": True}], [10, 10, 10]),
-        (IN_ROLE, [behind(100), behind(100), behind(100)], [10, 10, 40]),
-        (IN_ROLE, [behind(index) for index in range(5)], [10, 10, 10, 10, 20]),
-        ({}, [behind(100)], [60]),
+        ([{"changed": True}], [10]),
+        ([behind(100), behind(500), {"changed": True}], [10, 10, 10]),
+        ([behind(100), behind(100), behind(100)], [10, 10, 40]),
+        ([behind(index) for index in range(5)], [10, 10, 10, 10, 20]),
     ],
-    ids=["ready", "catches up", "stalls", "too slow", "outside the role"],
+    ids=["ready", "catches up", "stalls", "too slow"],
 )
-def test_a_catch_up_is_reported_and_takes_no_longer_than_the_task_allows(monkeypatch, variables, results, timeouts):
-    waited, reports, arguments = [], [], {"state": "promoted", "wait_timeout": 60}
+def test_a_catch_up_is_reported_and_takes_no_longer_than_the_task_allows(monkeypatch, results, timeouts):
+    waited, reports = [], []
 
-    def execute(module_args=arguments, **_options):
-        waited.append(module_args["wait_timeout"])
+    def call(one):
+        waited.append(one.args["wait_timeout"])
         return results[len(waited) - 1]
 
-    monkeypatch.setattr(etcd_member, "time", SimpleNamespace(monotonic=lambda: sum(waited)))
-    monkeypatch.setattr(etcd_member, "report", lambda text, _seconds: reports.append(text))
-    action = object.__new__(etcd_member.ActionModule)
-    action._task, action._execute_module = SimpleNamespace(args=arguments, async_val=0), execute
-    assert action.execute(variables).items() >= results[-1].items()
+    monkeypatch.setattr(members, "time", SimpleNamespace(monotonic=lambda: sum(waited)))
+    monkeypatch.setattr(members, "report", lambda text, _seconds: reports.append(text))
+    monkeypatch.setattr(members.lease, "on_query_host", lambda _step: None)
+    options = {"wait_timeout": 60, "stall_timeout": 30, "accept": []}
+    run = SimpleNamespace(options=options, move={"name": "n4", "peer_urls": []})
+    step = SimpleNamespace(run=run, call=call, etcd=lambda module, **args: Call(module, args))
+    assert members.promote(step) == results[-1]
     assert waited == timeouts
     assert ["of 900" in text for text in reports] == [True] * (len(results) - 1)
