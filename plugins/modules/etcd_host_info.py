@@ -521,6 +521,7 @@ service:
     enabled: true
     state: active
     need_daemon_reload: false
+    unchanged_since_start: true
     sandboxing: true
     marks: {}
   contains:
@@ -544,6 +545,18 @@ service:
       type: bool
       returned: always
       sample: false
+    unchanged_since_start:
+      description:
+        - Whether a restart would start what is running, so that a trial start could find nothing new.
+        - The unit must be ready and use O(program), O(settings_file), O(system_user) and O(system_group). Its files,
+          binary, account, TLS files, O(certificates) and O(expiry_files) must not have changed since the process
+          started.
+        - The certificates must be valid, the listen addresses must exist, and the database must be within its quota.
+        - It is V(false) if any of this cannot be determined, and always with O(supervisor).
+      type: bool
+      returned: always
+      sample: true
+      version_added: 0.2.0
     dependents:
       description: The active units that systemd stops together with the service, and those that a run has stopped so.
       type: list

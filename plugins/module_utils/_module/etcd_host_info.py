@@ -149,6 +149,7 @@ def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
             "enabled": service.is_enabled,
             "state": service.state,
             "need_daemon_reload": service.needs_reload,
+            "unchanged_since_start": bool(pid) and _is_unchanged(params, service),
             "sandboxing": can_sandbox(),
             "marks": marker_variables(pid) if pid else {},
             **_dependents(params, run),
@@ -180,6 +181,25 @@ def _service(params: t.Mapping[str, t.Any], run: Runner) -> Service:
         return Service(state=_RUNNING if is_in_use(params["data_dir"]) else "inactive")
     manifest = None if supervisor["kind"] == SYSTEMD else supervisor["name"]
     return supervisor_of(run, supervisor["name"], manifest, params["data_dir"]).find()
+
+
+def _is_unchanged(params: t.Mapping[str, t.Any], service: Service) -> bool:
+    # Only a running member needs it.
+    from .._operations.service import unchanged  # pylint: disable=import-outside-toplevel
+
+    trial = unchanged.TrialInput(
+        program=params["program"],
+        user=params["system_user"],
+        group=params["system_group"],
+        settings_file=params["settings_file"],
+        first_start_file=params["first_start_file"],
+        certificates=[
+            *(one["path"] for one in params["certificates"]),
+            *filter(os.path.exists, params["expiry_files"]),
+        ],
+        keys=[one["key"] for one in params["certificates"] if one["key"]],
+    )
+    return unchanged.is_unchanged_since_start(service, trial)
 
 
 def _dependents(params: t.Mapping[str, t.Any], run: Runner) -> Result:

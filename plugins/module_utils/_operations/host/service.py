@@ -10,7 +10,7 @@ from __future__ import annotations
 import contextlib
 import os
 import typing as t
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from ..._core.config.architecture import UNSUPPORTED_ARCH
 from ..._core.config.environment import environment_of
@@ -23,7 +23,7 @@ Runner = t.Callable[[t.List[str]], t.Tuple[int, str, str]]
 # The environment variables that concern etcd. Bootstrap variables apply only to the first start, so they never require
 # a restart.
 _MARKER_PREFIX = "QUORUM_ETCD_"
-_PREFIXES = ("ETCD_", _MARKER_PREFIX)
+PREFIXES = ("ETCD_", _MARKER_PREFIX)
 _FIRST_START_ONLY = frozenset(
     (
         "ETCD_INITIAL_CLUSTER",
@@ -36,7 +36,11 @@ Value = t.TypeVar("Value")
 _DATA_DIR, _WAL_DIR = "ETCD_DATA_DIR", "ETCD_WAL_DIR"
 # The kernel appends this to the path of a running binary that was replaced.
 _REPLACED = " (deleted)"
-
+# systemctl fetches all properties anyway, so those that only unchanged.py reads cost nothing.
+_PROPERTIES = (
+    "LoadState,ActiveState,UnitFileState,MainPID,NeedDaemonReload,Type,FragmentPath,DropInPaths,ExecStart,Environment,"
+    "EnvironmentFiles,User,Group,SupplementaryGroups,ExecMainStartTimestamp,ExecMainStartTimestampMonotonic"
+)
 
 # Linux's CAP_SYS_ADMIN (include/uapi/linux/capability.h).
 _SYS_ADMIN = 1 << 21
@@ -54,12 +58,16 @@ class Service:
     state: str = "inactive"
     pid: int = 0
     needs_reload: bool = False
+    properties: t.Sequence[str] = field(default=(), compare=False, repr=False)
+
+    def shown(self, name: str) -> str:
+        """A property as `systemctl show` prints it, with one line for each occurrence."""
+        return "\n".join(line.partition("=")[2] for line in self.properties if line.startswith(f"{name}="))
 
 
 def find_service(run: Runner, name: str) -> Service:
     """Queries systemd for the unit. Without systemd, the unit is reported as unknown."""
-    properties = "--property=LoadState,ActiveState,UnitFileState,MainPID,NeedDaemonReload"
-    code, output, _errors = run(["systemctl", "show", properties, name])
+    code, output, _errors = run(["systemctl", "show", f"--property={_PROPERTIES}", name])
     if code:
         return Service()
     found = dict(line.split("=", 1) for line in output.splitlines() if "=" in line)
@@ -69,6 +77,7 @@ def find_service(run: Runner, name: str) -> Service:
         state=found.get("ActiveState", "inactive"),
         pid=int(found.get("MainPID") or 0),
         needs_reload=found.get("NeedDaemonReload") == "yes",
+        properties=tuple(output.splitlines()),
     )
 
 
@@ -88,7 +97,7 @@ def outdated(pid: int, wanted: t.Mapping[str, str]) -> list[str]:
         entries = environment(pid)
     except FileNotFoundError:
         return []  # the process has exited, and will start with the current settings
-    current = {name: value for name, value in entries.items() if name.startswith(_PREFIXES)}
+    current = {name: value for name, value in entries.items() if name.startswith(PREFIXES)}
     names = {
         name
         for name in {*current, *wanted} - _FIRST_START_ONLY - {UNSUPPORTED_ARCH}
