@@ -26,6 +26,8 @@ from ansible.playbook.play import Play
 from ansible.playbook.task import Task
 
 COLLECTION = "quorum.etcd"
+from tools.interface.extract import PRIVATE_PLUGINS
+
 ROOT = Path(__file__).resolve().parents[1]
 KEYWORDS = {*Task.fattributes, *Block.fattributes, *Play.fattributes, "local_action", "register"}
 SAMPLES: Mapping[str, Any] = {
@@ -64,7 +66,8 @@ class _SpecificationSeen(BaseException):
 
 
 def module_files() -> list[Path]:
-    return sorted((ROOT / "plugins" / "modules").glob("[!_]*.py"))
+    """The modules that belong to the public interface."""
+    return sorted(path for path in (ROOT / "plugins" / "modules").glob("[!_]*.py") if path.stem not in PRIVATE_PLUGINS)
 
 
 @functools.cache

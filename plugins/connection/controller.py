@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: controller
-short_description: Run tasks on the controller as the user who runs Ansible
+short_description: "Internal: Run tasks on the controller as the user who runs Ansible"
 version_added: 0.2.0
 author:
   - The quorum.etcd founders (@quorum-etcd)

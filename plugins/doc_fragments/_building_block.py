@@ -11,6 +11,6 @@ class ModuleDocFragment:
     DOCUMENTATION = r"""
 options: {}
 notes:
-  - This plugin is a building block of the P(quorum.etcd.etcd_cluster#role) role. It is supported, but most playbooks do
-    not need to use it directly.
+  - This plugin is internal to the P(quorum.etcd.etcd_cluster#role) role. Use the role or its playbooks instead.
+    Existing playbooks that call it keep working, because only a major release can remove it.
 """

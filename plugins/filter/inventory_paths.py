@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: inventory_paths
-short_description: Determine where the files that belong to an inventory are stored
+short_description: "Internal: Determine where the files that belong to an inventory are stored"
 version_added: 0.2.0
 author:
   - The quorum.etcd founders (@quorum-etcd)

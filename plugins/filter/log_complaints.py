@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: log_complaints
-short_description: Extract the latest errors and warnings from an etcd log
+short_description: "Internal: Extract the latest errors and warnings from an etcd log"
 version_added: 0.1.0
 author:
   - The quorum.etcd founders (@quorum-etcd)

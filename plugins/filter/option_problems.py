@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: option_problems
-short_description: Validate variables of the etcd_cluster role
+short_description: "Internal: Validate variables of the etcd_cluster role"
 version_added: 0.1.0
 author:
   - The quorum.etcd founders (@quorum-etcd)

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: restore_token
-short_description: Determine the cluster token for a restore
+short_description: "Internal: Determine the cluster token for a restore"
 version_added: 0.2.0
 author:
   - The quorum.etcd founders (@quorum-etcd)

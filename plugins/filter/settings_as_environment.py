@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: settings_as_environment
-short_description: Convert etcd settings to environment variables
+short_description: "Internal: Convert etcd settings to environment variables"
 version_added: 0.1.0
 author:
   - The quorum.etcd founders (@quorum-etcd)

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: backup_program
-short_description: Build the standalone program for scheduled backups
+short_description: "Internal: Build the standalone program for scheduled backups"
 version_added: 0.1.0
 author:
   - The quorum.etcd founders (@quorum-etcd)

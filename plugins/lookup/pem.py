@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: pem
-short_description: Read and normalize certificates, keys and CA bundles for etcd
+short_description: "Internal: Read and normalize certificates, keys and CA bundles for etcd"
 version_added: 0.1.0
 author:
   - The quorum.etcd founders (@quorum-etcd)

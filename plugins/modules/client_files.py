@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: client_files
-short_description: Install the files of an etcd client and reload it
+short_description: "Internal: Install the files of an etcd client and reload it"
 version_added: 0.2.0
 description:
   - Installs the CA bundle, certificate, key and endpoints of one client on its host, reloads the client, and waits

@@ -20,7 +20,6 @@ requirements:
   - cryptography
 extends_documentation_fragment:
   - quorum.etcd._attributes
-  - quorum.etcd._building_block
 attributes:
   check_mode:
     support: full

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_ca_info
-short_description: Retrieve information on the CAs of an etcd cluster
+short_description: "Internal: Retrieve information on the CAs of an etcd cluster"
 version_added: 0.1.0
 description:
   - Returns the CAs that members must trust, the signing CAs, and the current stage of a CA rotation.

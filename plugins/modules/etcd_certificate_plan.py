@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_certificate_plan
-short_description: Plan a certificate renewal or CA rotation for an etcd cluster
+short_description: "Internal: Plan a certificate renewal or CA rotation for an etcd cluster"
 version_added: 0.1.0
 description:
   - Determines which hosts need a new CA bundle or new keys and certificates, and the current stage of a CA rotation.

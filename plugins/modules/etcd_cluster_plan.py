@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_cluster_plan
-short_description: Plan the deployment of an etcd cluster on a group of hosts
+short_description: "Internal: Plan the deployment of an etcd cluster on a group of hosts"
 version_added: 0.1.0
 description:
   - Compares each host's M(quorum.etcd.etcd_host_info) result with the cluster at O(endpoints), and returns the steps

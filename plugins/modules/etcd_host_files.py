@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_host_files
-short_description: Manage the directories and files of an etcd host in a single task
+short_description: "Internal: Manage the directories and files of an etcd host in a single task"
 version_added: 0.1.0
 description:
   - Creates directories and files with the given content, ownership and permissions.

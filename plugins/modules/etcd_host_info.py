@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_host_info
-short_description: Retrieve information on the etcd data directory, service and binary of a host
+short_description: "Internal: Inspect the etcd data directory, service and binary of a host"
 version_added: 0.1.0
 description:
   - Identifies the member and cluster that a data directory belongs to by reading the start of the WAL. This works

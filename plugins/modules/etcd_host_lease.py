@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_host_lease
-short_description: Prevent concurrent Ansible runs from changing an etcd cluster
+short_description: "Internal: Prevent concurrent Ansible runs from changing an etcd cluster"
 version_added: 0.1.0
 description:
   - Acquires a lease on the host for the current Ansible run. While the lease is held, other runs are refused with a

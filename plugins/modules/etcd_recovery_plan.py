@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_recovery_plan
-short_description: Plan the recovery of an etcd cluster that has lost quorum
+short_description: "Internal: Plan the recovery of an etcd cluster that has lost quorum"
 version_added: 0.1.0
 description:
   - Compares the hosts' M(quorum.etcd.etcd_data_dir_info) results, selects the host with the most up-to-date log by the

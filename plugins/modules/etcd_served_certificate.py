@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_served_certificate
-short_description: Verify that etcd members serve and accept a certificate
+short_description: "Internal: Verify that etcd members serve and accept a certificate"
 version_added: 0.1.0
 description:
   - Performs TLS handshakes with the client or peer URLs of running members, and checks the certificates that they

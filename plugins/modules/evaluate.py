@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: evaluate
-short_description: Evaluate and validate templated variables once
+short_description: "Internal: Evaluate and validate templated variables once"
 version_added: 0.1.0
 description:
   - Evaluates variables and returns their values. Ansible templates a variable and all its dependencies on every use,

@@ -18,7 +18,6 @@ author:
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._attributes.info_module
-  - quorum.etcd._building_block
 options:
   certificates:
     description:

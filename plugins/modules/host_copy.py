@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: host_copy
-short_description: Copy a large file to a host, and show progress
+short_description: "Internal: Copy a large file to a host, and show progress"
 version_added: 0.2.0
 description:
   - Runs M(ansible.builtin.copy), and prints the size and the elapsed time at intervals.

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: inventory_variables
-short_description: Add variables to the files of an inventory
+short_description: "Internal: Add variables to the files of an inventory"
 version_added: 0.2.0
 description:
   - Appends variables to the files in C(group_vars) and C(host_vars) on the controller. Existing text is never changed,

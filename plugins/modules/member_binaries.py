@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: member_binaries
-short_description: Unpack the binaries of an etcd release archive
+short_description: "Internal: Unpack the binaries of an etcd release archive"
 version_added: 0.2.0
 description:
   - Brings an archive to the host, verifies its checksum, unpacks C(etcd), C(etcdctl) and C(etcdutl), and runs C(etcd)

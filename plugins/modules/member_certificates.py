@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: member_certificates
-short_description: Issue keys and certificates from the private CAs
+short_description: "Internal: Issue keys and certificates from the private CAs"
 version_added: 0.2.0
 description:
   - Creates a P-256 key and a certificate for each item of O(certificates), and returns them. It writes no file.

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: member_change
-short_description: Stage, activate and roll back the files of an etcd member
+short_description: "Internal: Stage, activate and roll back the files of an etcd member"
 version_added: 0.1.0
 description:
   - Stages settings, a unit file, certificates and binaries next to the live files. After activation, the previous files

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: member_discovery_info
-short_description: Discover the etcd instances on a host
+short_description: "Internal: Discover the etcd instances on a host"
 version_added: 0.2.0
 description:
   - Reads the effective settings of each etcd on the host from its process or, if it is stopped, from its systemd unit

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: member_image_binary
-short_description: Copy the etcd binary of a static pod to the host
+short_description: "Internal: Copy the etcd binary of a static pod to the host"
 version_added: 0.2.0
 description:
   - A restore is rehearsed with the member's own etcd, which on a kubeadm node exists only in a container image.

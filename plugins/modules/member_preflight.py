@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: member_preflight
-short_description: Test a new etcd member configuration before activating it
+short_description: "Internal: Test a new etcd member configuration before activating it"
 version_added: 0.1.0
 description:
   - Tests whether etcd, systemd and the kernel accept a candidate configuration. On failure, the module reports the

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: member_service
-short_description: Start or stop a systemd unit or a static pod
+short_description: "Internal: Start, stop or enable a systemd unit or a static pod"
 version_added: 0.2.0
 description:
   - Starts or stops an etcd member, or a Kubernetes API server, without querying the cluster. To restart a member, use

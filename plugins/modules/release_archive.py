@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: release_archive
-short_description: Download an etcd release archive to the controller
+short_description: "Internal: Download an etcd release archive to the controller"
 version_added: 0.2.0
 description:
   - Gets the archive of a release for Linux from a mirror, and verifies its checksum. It runs on the controller, and

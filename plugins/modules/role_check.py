@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: role_check
-short_description: Run a check of the etcd_cluster role
+short_description: "Internal: Run a check of the etcd_cluster role"
 version_added: 0.2.0
 description:
   - Applies a rule to the options and registered results of the role P(quorum.etcd.etcd_cluster#role), and fails with

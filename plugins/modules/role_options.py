@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: role_options
-short_description: Parse and validate the variables of the etcd_cluster role
+short_description: "Internal: Parse and validate the variables of the etcd_cluster role"
 version_added: 0.2.0
 description:
   - Converts the variables of the P(quorum.etcd.etcd_cluster#role) role to typed values, and reports all validation

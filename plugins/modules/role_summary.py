@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: role_summary
-short_description: Show the summary of a run of the etcd_cluster role
+short_description: "Internal: Show the summary of a run of the etcd_cluster role"
 version_added: 0.2.0
 description:
   - Prints what the run has changed, the health and the client endpoints of the cluster, what to back up, and the next

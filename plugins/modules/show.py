@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: show
-short_description: Print preformatted text
+short_description: "Internal: Print preformatted text"
 version_added: 0.1.0
 description:
   - Prints preformatted text, such as a table, line by line and without quoting.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: same_release
-short_description: Test whether a version string matches an etcd version
+short_description: "Internal: Test whether a version string matches an etcd version"
 version_added: 0.1.0
 author:
   - The quorum.etcd founders (@quorum-etcd)

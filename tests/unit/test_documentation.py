@@ -64,6 +64,14 @@ def test_every_module_documents_its_attributes(documented):
     assert {name for name in ("check_mode", "diff_mode", "idempotent") if "support" not in attributes[name]} == set()
 
 
+def test_a_module_is_marked_internal_unless_it_is_listed_for_users(documented):
+    page = (ROOT / "docs/reference/plugins.md").read_text()
+    for_users, _heading, internal = page.partition("## Building blocks of the role")
+    is_internal = documented.documentation["short_description"].startswith("Internal: ")
+    assert f"| `{documented.name}` |" in (internal if is_internal else for_users)
+    assert is_internal == ("quorum.etcd._building_block" in documented.fragments)
+
+
 def test_every_module_has_version_added(documented):
     assert documented.documentation["version_added"]
 

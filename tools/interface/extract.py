@@ -20,6 +20,8 @@ from .snapshot import Interface
 
 Entries = Iterator[tuple[str, dict[str, Any]]]
 CODE_TABLES = {"CODES": "refusal", "PUBLIC_CODES": "error"}
+# These can change in any release. They have no snapshot entry, ansible-test target or per-module documentation test.
+PRIVATE_PLUGINS = frozenset({"role_host", "role_step"})
 
 
 def extract(root: Path) -> Interface:
@@ -30,7 +32,7 @@ def extract(root: Path) -> Interface:
 def plugins(root: Path) -> Entries:
     for path in [*root.glob("plugins/*/[!_]*.py"), *root.glob("extensions/eda/plugins/*/[!_]*.py")]:
         # An action is public through the module of the same name.
-        if path.parent.name in ("action", "module_utils"):
+        if path.parent.name in ("action", "module_utils") or path.stem in PRIVATE_PLUGINS:
             continue
         name = f"{path.parent.name.removesuffix('s')} {path.stem}"
         constants = _constants(path)

@@ -1,0 +1,5 @@
+---
+minor_changes:
+  - plugins - the short description of each building block of the role starts with ``Internal:``.
+  - etcd_host_info - ``service.unchanged_since_start`` reports whether a restart would start what is already running.
+  - member_service - ``state=enabled`` enables a unit, and reloads systemd if necessary.
