@@ -27,6 +27,14 @@ IN_PLAYBOOK = "etcd_cluster__play_hosts"
 READS_FAILURE = "etcd_cluster__reads_failure"
 
 
+class _Failure(AnsibleActionFail):  # type: ignore[misc]
+    """Keeps the message of its result, which Ansible would replace with the whole text."""
+
+    @property
+    def result_contribution(self) -> Result:
+        return t.cast(Result, self._result)
+
+
 class Action(ActionBase):  # type: ignore[misc]
     """Subclasses implement `execute`."""
 
@@ -47,7 +55,7 @@ class Action(ActionBase):  # type: ignore[misc]
         if result.get("failed") and "module_stderr" not in result and self._is_brief(variables):
             # Since 2.19, Ansible prints the text of a failure itself.
             if hasattr(AnsibleActionFail, "result_contribution"):
-                raise AnsibleActionFail(failure_text(result), result=brief_result(result))
+                raise _Failure(failure_text(result), result=brief_result(result))
             Display().error(failure_text(result), wrap_text=False)
             return brief_result(result)
         return result

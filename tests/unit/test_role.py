@@ -13,8 +13,7 @@ import pytest
 import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role import registry
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.context import PREFIX
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.state import PREFIX
 
 from tests.parsed_options import with_options
 
@@ -77,33 +76,12 @@ def test_the_top_level_task_files_are_the_entry_points():
     assert {path.stem for path in (ROLE / "tasks").glob("*.yml")} == set(ENTRY_POINTS)
 
 
-def test_task_files_and_their_references_match():
-    """The core names the files in moves/, rotation/ and deploy/; its own tests check that they exist."""
-    text = "\n".join(path.read_text() for path in files_of("tasks"))
-    named = set(re.findall(r'(?:_tasks|file): (?:"{{ role_path }}/tasks/)?([\w/]+\.yml)"?$', text, re.MULTILINE)) - {
-        "plan.yml"
-    }
-    nested = {f"{path.parent.name}/{path.name}" for path in files_of("tasks") if path.parent.name != "tasks"}
-    assert named <= nested
-    assert {name for name in nested - named if not name.startswith(("moves/", "rotation/", "deploy/"))} == {
-        "backup/schedule.yml",
-        "download/archive.yml",
-        "download/package.yml",
-    }
-
-
 def test_a_nested_file_imports_by_an_absolute_path():
     """Under include_role, ansible-core 2.18 crashes on a path relative to tasks/ in an included file."""
     nested = (path for path in files_of("tasks") if path.parent.name != "tasks")
     imports = [(path, name) for path in nested for name in re.findall(r"import_tasks: (.*)", path.read_text())]
     assert imports
     assert [(path, name) for path, name in imports if not name.startswith('"{{ role_path }}/tasks/')] == []
-
-
-def test_the_registry_has_exactly_the_rules_that_the_role_calls():
-    text = "\n".join(path.read_text() for path in files_of("tasks", "vars", "templates"))
-    assert set(re.findall(r"(?:role_value', '|^ +value: )(\w+)", text, re.MULTILINE)) == set(registry.VALUES)
-    assert set(re.findall(r"role_check:\s+name: (\w+)", text)) == set(registry.CHECKS)
 
 
 @pytest.mark.parametrize("path", files_of("defaults", "vars", "tasks"), ids=lambda path: str(path.relative_to(ROLE)))
@@ -118,31 +96,8 @@ def test_a_variable_stands_in_one_file():
 
 
 @pytest.mark.parametrize("name", [*DEFAULTS, *INTERNAL])
-def test_a_variable_carries_the_roles_name_or_is_one_of_ansible(name):
-    assert name.startswith("etcd_cluster__" if name in INTERNAL else "etcd_cluster_") or name == "ansible_pipelining"
-
-
-def variables_in_the_role() -> list[str]:
-    """Every mention of a variable in the role's files, and of a private one in its Python rules."""
-    text = "\n".join(path.read_text() for path in files_of("defaults", "vars", "tasks", "templates"))
-    rules = "\n".join(path.read_text() for path in Path(registry.__file__).parent.glob("*.py"))
-    read_by_rules = re.findall(r'(?:context|self)(?:\[|\.results\()"(\w+)"', rules)
-    return re.findall(r"(?<!quorum\.etcd\.)\betcd_cluster_\w+", text) + [PREFIX + name for name in read_by_rules]
-
-
-def test_every_variable_that_the_role_reads_exists():
-    """A rule would read a misspelled name as an empty dictionary."""
-    text = "\n".join(path.read_text() for path in files_of("tasks"))
-    assigned = {
-        *re.findall(r"(?:register|loop_var|index_var): (etcd_cluster_\w+)", text),
-        *re.findall(r"^\s+(etcd_cluster_\w+):", text, re.MULTILINE),
-    }
-    assert set(variables_in_the_role()) - set(OPTIONS) - set(INTERNAL) - assigned == set()
-
-
-def test_every_internal_variable_is_read():
-    mentions = variables_in_the_role()
-    assert [name for name in INTERNAL if mentions.count(name) < 2] == []
+def test_a_variable_carries_the_roles_name(name):
+    assert name.startswith("etcd_cluster__" if name in INTERNAL else "etcd_cluster_")
 
 
 def test_the_ca_interpreter_does_not_refer_to_the_variable_that_it_sets():
@@ -222,43 +177,3 @@ def test_a_host_that_is_called_by_its_address_has_it():
 def test_a_member_listens_at_the_address_and_at_loopback_of_the_same_family(ansible_host, peer, clients):
     assert rendered(DEFAULTS["etcd_cluster_listen_peer_urls"], ansible_host, NOT_GATHERED) == [peer]
     assert rendered(DEFAULTS["etcd_cluster_listen_client_urls"], ansible_host, NOT_GATHERED) == clients
-
-
-MOVES = {path.stem: yaml.safe_load(path.read_text()) for path in sorted((ROLE / "tasks" / "moves").glob("*.yml"))}
-
-
-@pytest.mark.parametrize("move", sorted(set(MOVES) - {"verify_restore"}))
-def test_each_move_renews_the_lease_before_its_first_change(move):
-    """A run that has lost its lease must change nothing."""
-    first = next(
-        task for task in MOVES[move] if task.get("changed_when", True) and "quorum.etcd.role_check" not in task
-    )
-    # The restart begins with the renewal.
-    imported = "moves/restart" if move == "upgrade" else "lease/renew"
-    assert first["ansible.builtin.import_tasks"] == f"{{{{ role_path }}}}/tasks/{imported}.yml"
-
-
-def tasks_in(items):
-    for item in items:
-        yield item
-        yield from tasks_in([task for part in ("block", "rescue", "always") for task in item.get(part, ())])
-
-
-def test_a_task_on_the_controller_uses_the_connection_that_cannot_escalate():
-    connections = {
-        "localhost": "quorum.etcd.controller",
-        "{{ etcd_cluster__desired.ca_host }}": "{{ etcd_cluster__ca_connection }}",
-    }
-    tasks = [task for path in files_of("tasks") for task in tasks_in(yaml.safe_load(path.read_text()))]
-    found = {(task.get("delegate_to"), task.get("vars", {}).get("ansible_connection")) for task in tasks}
-    assert {pair for pair in found if pair[0] in connections} == set(connections.items())
-
-
-def test_modules_that_give_advice_run_through_an_action():
-    """Only an action tells a module that it runs in a playbook."""
-    plugins = ROLE.parents[1] / "plugins"
-    routed = yaml.safe_load((plugins.parent / "meta" / "runtime.yml").read_text())["plugin_routing"]["modules"]
-    tasks = [task for path in files_of("tasks") for task in tasks_in(yaml.safe_load(path.read_text()))]
-    used = {key.rpartition(".")[2] for task in tasks for key in task if key.startswith("quorum.etcd.etcd_")}
-    without_action = used - {*routed, *(path.stem for path in (plugins / "action").glob("*.py"))}
-    assert without_action == {"etcd_ca_extend", "etcd_host_files", "etcd_host_info"}

@@ -15,7 +15,7 @@ from typing import Any
 
 import yaml
 
-from tests.ansible_playbook import PlaybookRun, TaskEnded, TaskStarted
+from tests.ansible_playbook import PlaybookRun, TaskEnded
 from tests.parsed_options import PARSE_OPTIONS
 
 PARTS = ("phases/examine", "tls/provide", "rotation/renew")

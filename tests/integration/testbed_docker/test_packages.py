@@ -13,7 +13,7 @@ from __future__ import annotations
 import json
 import re
 import shutil
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -141,27 +141,6 @@ class AptHost:
         assert self.leftovers == ""
         return failed[-1].result["msg"]
 
-    def stages(self, *given: Mapping[str, object]) -> list[str]:
-        """What the part of the role that stages a release says to each of these variables, all of which are wrong."""
-        none_found = {"etcd_cluster__observed": {"version": None}}
-        role = {
-            "name": "quorum.etcd.etcd_cluster",
-            "tasks_from": "download/{{ etcd_cluster__options.install_from }}.yml",
-        }
-        stage = {"name": "Stage", "ansible.builtin.include_role": role}
-        goes_on = {"name": "Go on", "ansible.builtin.meta": "noop"}
-        tasks: list[dict[str, object]] = [
-            {"name": "Try", "block": [PARSE_OPTIONS, stage], "vars": {**none_found, **one}, "rescue": [goes_on]}
-            for one in given
-        ]
-        (self.folder / "stage.yml").write_text(
-            yaml.safe_dump([{"name": "Stage", "hosts": "etcd", "gather_facts": False, "tasks": tasks}])
-        )
-        ended = run(["-i", str(self.folder / "hosts.yml"), str(self.folder / "stage.yml")], self.folder)
-        assert self.leftovers == ""
-        messages = (task.result.get("msg", "") for task in ended if task.outcome == "failed")
-        return [message for message in messages if message.startswith("Cannot stage")]
-
     @property
     def leftovers(self) -> str:
         return self.root("find /usr /opt -name '.quorum-etcd*' -o -name '.etcd*'")
@@ -254,24 +233,27 @@ def test_a_release_that_fails_is_rolled_back_unless_it_has_migrated_the_data(dep
 def refuses_packages(host: AptHost) -> None:
     words = host.stops("upgrade", release=f"={NEW}*", etcd_cluster_upgrade_to=NEW)
     assert f"is etcd {ANOTHER}+vendor, but etcd {NEW} was requested" in words
-    unknown, too_large = host.stages({"release": "=3.7.9*"}, {"release": f"={TOO_LARGE}*"})
+    unknown, too_large = (
+        host.stops("upgrade", release=f"={version}*", etcd_cluster_upgrade_to=version)
+        for version in ("3.7.9", TOO_LARGE)
+    )
     assert "Version '3.7.9*' for 'etcd-server' was not found" in unknown
     assert "/usr/bin on etcd1: 18.4 TB needed" in too_large
     host.root(PIN, NEW)
-    (pinned,) = host.stages({"release": f"={NEW}-*"})
+    pinned = host.stops("upgrade", release=f"={NEW}-*", etcd_cluster_upgrade_to=NEW)
     assert f"no available installation candidate for etcd-server={NEW}-* (An apt pin" in pinned
     host.root("rm /etc/apt/preferences.d/etcd")
 
 
 def refuses_an_archive_without_room(host: AptHost) -> None:
     archive = archives.pack(host.folder, NEW)
-    host.root("mkdir /opt/less && mount -t tmpfs -o size=5m etcd /opt/less")
+    host.root("mkdir /opt/less && mount -t tmpfs -o size=5m etcd /opt/less && ln -s /usr/bin/etcd /opt/less/")
     variables = {
         "etcd_cluster_install_from": "archive",
         "etcd_cluster_archive": str(archive),
         "etcd_cluster_archive_checksum": archive.with_name(f"{archive.name}.checksum").read_text(),
     }
-    (refused,) = host.stages({**variables, "etcd_cluster_program_dir": "/opt/less"})
+    refused = host.stops("upgrade", etcd_cluster_upgrade_to=NEW, etcd_cluster_program_dir="/opt/less", **variables)
     assert "Not enough disk space for /opt/less/" in refused
     needed, free = map(float, re.findall(r"([0-9.]+) MB", refused))
     assert free == 5.2 < needed

@@ -1,0 +1,118 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The role's task files, and the names with which they refer to files, steps, values and state."""
+
+import inspect
+import re
+from pathlib import Path
+
+import pytest
+import yaml
+from ansible_collections.quorum.etcd.plugins.action.role_step import find_step
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options import parser
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.state import PREFIX, Run
+from ansible_collections.quorum.etcd.plugins.plugin_utils._role_values import VALUES
+
+ROLE = Path(__file__).resolve().parents[2] / "roles" / "etcd_cluster"
+STEP = "quorum.etcd.role_step"
+
+
+def tasks_in(items, inherited=()):
+    """Each task, with the keywords of its blocks."""
+    for item in items:
+        nested = [task for part in ("block", "rescue", "always") for task in item.get(part, ())]
+        own = {name: value for name, value in item.items() if name not in ("block", "rescue", "always")}
+        yield from tasks_in(nested, {**dict(inherited), **own}) if nested else [{**dict(inherited), **own}]
+
+
+def text_of(*folders):
+    return "\n".join(path.read_text() for folder in folders for path in (ROLE / folder).rglob("*") if path.is_file())
+
+
+FILES = {
+    str(path.relative_to(ROLE / "tasks")): list(tasks_in(yaml.safe_load(path.read_text())))
+    for path in sorted((ROLE / "tasks").rglob("*.yml"))
+}
+TASKS = [task for tasks in FILES.values() for task in tasks]
+ENTRY_POINTS = [name for name in FILES if "/" not in name]
+MOVES = [name for name in FILES if name.startswith("moves/")]
+INTERNAL = {name for path in (ROLE / "vars").rglob("*.yml") for name in yaml.safe_load(path.read_text())}
+STATE = {PREFIX + one.name for one in vars(Run).values() if hasattr(one, "shared")}
+
+
+def included(task):
+    name = task.get("ansible.builtin.import_tasks") or task.get("ansible.builtin.include_tasks", "")
+    name = name.removeprefix("{{ role_path }}/tasks/")
+    return MOVES if name.startswith("moves/{{") else [name] if name and "_reboot_tasks" not in name else []
+
+
+def test_only_moves_are_dispatched_by_name_and_every_file_is_used():
+    assert {name for task in TASKS for name in included(task)} | {*ENTRY_POINTS} == set(FILES)
+
+
+@pytest.mark.parametrize("entry_point", ENTRY_POINTS)
+def test_includes_are_at_most_three_levels_deep(entry_point):
+    def depth(name, parents=()):
+        children = {child for task in FILES[name] for child in included(task)}
+        # A second plan is complete, so it is not followed by a third.
+        return max((1 + depth(child, (*parents, name)) for child in children - {name, *parents}), default=0)
+
+    assert depth("plan.yml" if entry_point == "preview.yml" else entry_point) <= 3
+
+
+@pytest.mark.parametrize("step", [task[STEP] for task in TASKS if STEP in task], ids=lambda step: step["name"])
+def test_a_step_exists_and_takes_its_options(step):
+    signature = inspect.signature(find_step(step["name"]))
+    assert signature.bind("step", **step.get("options", {})).arguments["step"] == "step"
+
+
+def test_the_lookup_has_exactly_the_values_that_the_role_uses():
+    assert set(re.findall(r"role_value', '(\w+)", text_of("tasks", "vars", "templates"))) == set(VALUES)
+
+
+def test_every_variable_that_is_read_is_assigned_and_the_reverse():
+    assigned = {task["register"] for task in TASKS if "register" in task} | INTERNAL
+    assigned |= {*re.findall(r"(?:loop_var: |^ +)(etcd_cluster__\w+)(?::|$)", text_of("tasks"), re.MULTILINE)}
+    lines = text_of("defaults", "vars", "tasks", "templates")
+    reads = re.sub(r"(register|loop_var): \w+|^ *etcd_cluster_\w+:", "", lines, flags=re.MULTILINE)
+    read = {*re.findall(r"\betcd_cluster__\w+", reads), *STATE}
+    assert read - assigned == set()
+    # The action role_options reads the mark, and the backup is a released fact.
+    assert assigned - read == {f"{PREFIX}backup"}
+    assert set(re.findall(r"(?<!\.)\betcd_cluster_[a-z]\w+", reads)) <= {*parser.TYPES, *parser.SECRETS}
+
+
+@pytest.mark.parametrize("name", ["options", "observed", "ca", "history"])
+def test_a_result_that_later_steps_need_is_never_replaced_by_a_skip(name):
+    registering = [task for task in TASKS if task.get("register") == PREFIX + name]
+    assert registering
+    assert [task["name"] for task in registering if "when" in task] == []
+
+
+@pytest.mark.parametrize("move", sorted(set(MOVES) - {"moves/verify_restore.yml", "moves/plan_again.yml"}))
+def test_each_move_renews_the_lease_before_its_first_change(move):
+    """A run that has lost its lease must change nothing."""
+    steps = [task[STEP]["name"] for task in FILES[move] if STEP in task]
+    first = next(name for name in steps if ".require_" not in name)
+    assert re.search(r"lease\.(renew|turn|on_query_host)\(step", inspect.getsource(find_step(first)))
+
+
+def test_a_task_on_the_controller_uses_the_connection_that_cannot_escalate():
+    connections = {
+        "localhost": "quorum.etcd.controller",
+        "{{ etcd_cluster__desired.ca_host }}": "{{ etcd_cluster__ca_connection }}",
+    }
+    found = {(task.get("delegate_to"), task.get("vars", {}).get("ansible_connection")) for task in TASKS}
+    assert {pair for pair in found if pair[0] in connections} == set(connections.items())
+
+
+def test_every_step_on_the_cas_runs_on_their_host():
+    steps = [task for task in TASKS if task.get(STEP, {}).get("name", "").startswith("ca.")]
+    elsewhere = {task[STEP]["name"] for task in steps if "ca_host" not in task.get("delegate_to", "")}
+    assert elsewhere == {"ca.read_key"}
+
+
+def test_steps_that_return_private_keys_are_not_logged():
+    secret = [task for task in TASKS if task.get(STEP, {}).get("name") in ("ca.issue", "ca.read_key")]
+    assert {task.get("no_log") for task in secret} == {True}
