@@ -13,7 +13,6 @@ import pytest
 import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.state import PREFIX
 
 from tests.parsed_options import with_options
 

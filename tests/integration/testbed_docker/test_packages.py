@@ -27,7 +27,6 @@ from etcd_testbed.docker.lab import Scenario
 from etcd_testbed.docker.ownership import LAB
 from tests.ansible_playbook import TaskEnded, run
 from tests.integration.testbed_docker.commands import printed_by
-from tests.parsed_options import PARSE_OPTIONS
 
 OLD, NEW = "3.6.16", "3.7.3"
 TOO_LARGE = "3.7.2"

@@ -9,8 +9,16 @@
 - name: Preflight
   ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/preflight.yml"
 
-- name: Plan
-  ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/plan.yml"
+- name: Plan the cluster changes
+  quorum.etcd.role_step: {name: plan.cluster}
+  register: etcd_cluster__plan
+  diff: true
+  run_once: true
+  delegate_to: "{{ etcd_cluster__query_host }}"
+
+- name: Check the plan against the clients and the hosts' certificates
+  ansible.builtin.include_tasks: phases/review.yml
+  when: etcd_cluster__plan.needs_review
 
 - name: Install the prerequisites
   ansible.builtin.include_tasks: phases/install.yml
