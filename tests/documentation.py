@@ -25,9 +25,9 @@ from ansible.playbook.block import Block
 from ansible.playbook.play import Play
 from ansible.playbook.task import Task
 
-COLLECTION = "quorum.etcd"
 from tools.interface.extract import PRIVATE_PLUGINS
 
+COLLECTION = "quorum.etcd"
 ROOT = Path(__file__).resolve().parents[1]
 KEYWORDS = {*Task.fattributes, *Block.fattributes, *Play.fattributes, "local_action", "register"}
 SAMPLES: Mapping[str, Any] = {

@@ -35,7 +35,7 @@ def templates(value, key=""):
 
 def option_in(node):
     is_option = isinstance(node, nodes.Getattr) and getattr(node.node, "name", "") == "etcd_cluster__options"
-    return PREFIX + node.attr if is_option and node.attr not in ("evaluated", "desired", "instance") else ""
+    return PREFIX + node.attr if is_option and node.attr not in ("evaluated", "desired", "explicit") else ""
 
 
 def test_tasks_vars_and_templates_read_only_parsed_options_and_convert_none():

@@ -17,6 +17,9 @@ def play_of_steps(cluster, folder, steps, variables):
         "etcd_cluster_tls": False,
         "etcd_cluster_peer_urls": [member.peer_url],
         "etcd_cluster_client_urls": [member.client_url],
+        # The cluster already has its own ports.
+        "etcd_cluster_listen_peer_urls": ["http://127.0.0.1:1"],
+        "etcd_cluster_listen_client_urls": ["http://127.0.0.1:2"],
         "etcd_cluster_data_dir": "/var/lib/etcd-of-nobody/data",
         **variables,
     }

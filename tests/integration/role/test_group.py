@@ -8,6 +8,7 @@ The hosts are three names of this machine, on which nothing was installed. All r
 
 from __future__ import annotations
 
+import re
 import sys
 from pathlib import Path
 
@@ -109,11 +110,20 @@ def test_an_inventory_without_the_group_is_told(tmp_path):
     assert "-e etcd_cluster_group=NAME" in message
 
 
-@pytest.mark.parametrize(("variables", "files"), [({}, False), ({"ansible_pipelining": False}, True)])
-def test_modules_are_no_files_on_a_host_unless_the_inventory_wants_them(tmp_path, variables, files):
+@pytest.mark.parametrize(
+    ("variables", "environment", "sent_as_files"),
+    [
+        ({}, {}, {"ping"}),
+        ({"ansible_pipelining": False}, {}, {"ping", "role_host"}),
+        ({}, {"ANSIBLE_PIPELINING": "false"}, {"ping", "role_host"}),
+    ],
+)
+def test_only_the_role_uses_pipelining_unless_the_user_has_set_it(tmp_path, variables, environment, sent_as_files):
     python, asked = tmp_path / "python", tmp_path / "asked"
     python.write_text(f'#!/bin/sh\necho "$*" >> {asked}\nexec {sys.executable} "$@"\n')
     python.chmod(0o755)
     hosts = inventory(tmp_path, ansible_python_interpreter=str(python), **variables)
-    assert plans(run(["quorum.etcd.deploy", hosts, "--check"], tmp_path))
-    assert ("AnsiballZ_etcd_host_info.py" in asked.read_text()) == files
+    tasks = [{"import_role": {"name": "quorum.etcd.etcd_cluster", "tasks_from": "status"}}, {"ping": {}}]
+    (tmp_path / "play.yml").write_text(yaml.safe_dump([{"hosts": "etcd[0]", "gather_facts": False, "tasks": tasks}]))
+    assert failures(run([str(tmp_path / "play.yml"), hosts], tmp_path, environment)) == []
+    assert set(re.findall(r"AnsiballZ_(\w+)\.py", asked.read_text())) == sent_as_files

@@ -1,0 +1,64 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A cluster that an earlier release has deployed, and the runs of that release that were killed."""
+
+import subprocess
+from contextlib import closing
+
+import pytest
+
+from tests.ansible_playbook import ROOT, PlaybookRun, TaskEnded, run
+from tests.integration.changes.deployment import NAMES, PREPARE, Deployment
+from tests.integration.site import hosts_with_systemd
+
+pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1800)]
+
+RELEASE = "aa3c181e"
+OPEN_FILES = "grep 'open files' /proc/$(pgrep -x etcd)/limits"
+
+
+@pytest.fixture(scope="module")
+def earlier(tmp_path_factory):
+    """The environment in which Ansible finds the earlier release."""
+    collections = tmp_path_factory.mktemp("earlier")
+    target = collections / "ansible_collections" / "quorum" / "etcd"
+    target.mkdir(parents=True)
+    parts = ("galaxy.yml", "meta", "playbooks", "plugins", "roles")
+    archive = subprocess.run(["git", "archive", RELEASE, *parts], cwd=ROOT, capture_output=True, check=True).stdout
+    subprocess.run(["tar", "--extract"], cwd=target, input=archive, check=True)
+    return {"ANSIBLE_COLLECTIONS_PATH": str(collections)}
+
+
+@pytest.fixture(scope="module")
+def site(tmp_path_factory, earlier):
+    folder = tmp_path_factory.mktemp("site")
+    with hosts_with_systemd(folder, *NAMES) as hosts:
+        deployment = Deployment(folder, hosts, tls=True)
+        deployment.shell(PREPARE)
+        ended = run(deployment.arguments("deploy"), folder, earlier)
+        assert {task.outcome for task in ended} == {"ok", "skipped"}
+        assert "quorum.etcd.role_step" not in {task.result["action"] for task in ended}
+        yield deployment
+
+
+def test_its_cluster_is_neither_changed_nor_restarted(site):
+    before = site.files, site.pids
+    assert [task.name for task in site.run("deploy") if task.changed or task.outcome not in ("ok", "skipped")] == []
+    assert (site.files, site.pids) == before
+
+
+@pytest.mark.parametrize(
+    ("module", "results", "limit"), [("member_change", 3, 10001), ("etcd_restart", 1, 10002)], ids=["staged", "rolling"]
+)
+def test_its_killed_run_is_finished(site, earlier, module, results, limit):
+    change = {"unit_settings": {"LimitNOFILE": limit}}
+    with site.survives():
+        with closing(iter(PlaybookRun(site.arguments("deploy", **change), site.folder, earlier))) as events:
+            done = (event for event in events if isinstance(event, TaskEnded) and event.changed)
+            for _ in range(results):
+                next(task for task in done if task.result["action"] == f"quorum.etcd.{module}")
+        assert any(site.shell("find /etc/etcd -name change.json").values())
+        assert site.failures("deploy", **change) == []
+        assert all(f" {limit} " in line for line in site.shell(OPEN_FILES).values())
+        assert not any(task.changed for task in site.run("deploy", **change))
