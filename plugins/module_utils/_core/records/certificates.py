@@ -1,0 +1,52 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The results of etcd_ca_info, etcd_certificate_plan and member_certificates."""
+
+from __future__ import annotations
+
+import typing as t
+
+from .discovery import Data
+from .hosts import Host
+
+
+class Ca(t.TypedDict):
+    """The dictionaries are by the name of the CA."""
+
+    exists: bool
+    stage: str
+    bundles: dict[str, str]
+    signers: dict[str, str]
+    signing: dict[str, str]
+    keys: dict[str, str]
+    trust_mark: str
+    problems: list[str]
+    exposed: list[str]
+
+
+class HostCertificates(t.TypedDict):
+    name: str
+    installs_ca: bool
+    renews: bool
+    due: bool
+
+
+class CertificatePlan(t.TypedDict):
+    hosts: list[HostCertificates]
+    renews: list[str]
+    rolling: list[str]
+    unusable: list[str]
+    ca_problem: str
+    cut_off: str
+    due: list[Data]
+    has_arrived: bool
+    text: str
+    planned_hosts: list[Host]
+
+
+class Issued(t.TypedDict):
+    certificates: list[str]
+    private_keys: list[str]

@@ -1,0 +1,63 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""An entry of etcd_cluster_clients, and the result of client_files."""
+
+from __future__ import annotations
+
+import typing as t
+
+
+class Client(t.TypedDict):
+    name: str
+    type: str
+    hosts: list[str]
+    dest: str
+    owner: str
+    prefixes: list[str]
+    has_password: bool
+    reload_command: list[str]
+    health_command: list[str]
+    manifest: str
+
+
+class Target(Client):
+    """One client on one of its hosts."""
+
+    host: str
+    label: str
+
+
+class Update(Target):
+    # The index of its new certificate among the issued ones.
+    issued: int | None
+    interrupted: bool
+    force: bool
+
+
+class Process(t.TypedDict):
+    pid: int
+    program: str
+    unit: str
+    type: str
+    endpoints: list[str]
+    has_own_endpoints: bool
+    connected: list[str]
+    has_old_ca: bool
+
+
+class ClientState(t.TypedDict, total=False):
+    """After a failure, it has only `msg` and perhaps `unreachable`."""
+
+    unreachable: bool
+    msg: str
+    installed: bool
+    changed_paths: list[str]
+    interrupted: bool
+    due: str
+    loses_trust: bool
+    tls_problem: str
+    endpoints: list[str]
+    processes: list[Process]

@@ -1,0 +1,74 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The results of etcd_cluster_info, etcd_cluster_plan and etcd_member."""
+
+from __future__ import annotations
+
+import typing as t
+
+
+class Member(t.TypedDict):
+    id: str
+    # Empty until the member has started.
+    name: str
+    peer_urls: list[str]
+    client_urls: list[str]
+    is_learner: bool
+    healthy: bool
+
+
+class Move(t.TypedDict):
+    action: str
+    member: Member
+
+
+class Quorum(t.TypedDict):
+    voters: int
+    size: int
+    healthy: int
+
+
+class Concern(t.TypedDict):
+    code: str
+    message: str
+
+
+class RaftSnapshot(t.TypedDict):
+    name: str
+    entry: int
+    snapshot_count: int
+
+
+class Membership(t.TypedDict):
+    """What every module returns that has read the cluster."""
+
+    members: list[Member]
+    quorum: Quorum | None
+    cluster_id: str | None
+
+
+class Status(Membership):
+    healthy: bool
+    has_quorum: bool
+    concerns: list[Concern]
+    plan: list[Move]
+
+
+class Plan(Membership):
+    changed: bool
+    complete: bool
+    plan: list[Move]
+    # The moves that are made one at a time.
+    sequence: list[Move]
+    bootstrap: list[str]
+    start: list[str]
+    restart: list[str]
+    restore: list[str]
+    upgrade: list[str]
+    downgrade: list[str]
+    connected: list[str]
+    snapshots: list[RaftSnapshot]
+    unlisted: list[Member]

@@ -1,0 +1,122 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The desired state of a host, in the parts from which role/desired.py assembles it."""
+
+from __future__ import annotations
+
+import typing as t
+
+from .discovery import Data, Supervisor
+
+
+class File(t.TypedDict, total=False):
+    """A file or directory to create, or a file to move from `source`."""
+
+    path: str
+    content: str
+    source: str
+    owner: str
+    group: str
+    mode: str
+
+
+class KeyPair(t.TypedDict):
+    certificate: str
+    key: str
+    ca_cert: str
+
+
+class Mode(t.TypedDict):
+    entry_point: str
+    read_only: bool
+    deploys: bool
+    restores: bool
+    installs: bool
+    manages_authentication: bool
+    manages_certificates: bool
+    renew: str
+    version: str
+
+
+class Paths(t.TypedDict):
+    binary: str
+    pki: str
+    unit_file: str
+    settings_file: str
+    change_record: str
+    wal_dir: str
+    first_start_file: str
+    unfinished_file: str
+    snapshot_copy: str
+    staging_dir: str
+    apt_config: str
+    packages_dir: str
+    unpacked_dir: str
+    needrestart_config: str
+    backup_unit_file: str
+    backup_timer_file: str
+    backup_program_file: str
+    backup_config_file: str
+
+
+class Storage(t.TypedDict):
+    disks: list[str]
+    custom_wal_dir: str
+    directories: list[File]
+    private_paths: list[str]
+    data_paths: list[str]
+    unfinished_marker: File
+
+
+class Tls(t.TypedDict):
+    manages_tls: bool
+    host_certificates: bool
+    private_ca: bool
+    given_certificates: bool
+    trust_files: list[str]
+    tls_settings: dict[str, str]
+    credentials: dict[str, str]
+    lacks_client_certificate: bool
+    tls_files: dict[str, KeyPair]
+    ca_host: str
+    ca_is_remote: bool
+    bundle_files: list[str]
+    leaf_files: list[str]
+    certificate_files: list[str]
+
+
+class Network(t.TypedDict):
+    firewall_ports: list[str]
+    scrape_target: Data
+
+
+class Installation(t.TypedDict):
+    packages: list[str]
+    hold_command: list[str]
+    release_command: list[str]
+    archive_version: str
+    uses_mirror: bool
+    former_binary: str
+
+
+class BackupOptions(t.TypedDict):
+    keep: int
+    keep_days: int
+    src: str
+    rehearse_with: str
+
+
+class Desired(Mode, Paths, Storage, Tls, Network, Installation):
+    settings: Data
+    lease_ttl: int
+    is_foreign: bool
+    has_foreign_timer: bool
+    supervisor: Supervisor
+    unit: str
+    manifest: str
+    image: str
+    member_files: list[str]
+    backup: BackupOptions

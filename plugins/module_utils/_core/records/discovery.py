@@ -1,0 +1,105 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The result of member_discovery_info.
+
+Like the other records in this package, these describe JSON, and have only the keys that the role's rules read.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+# Free-form values, such as etcd settings and module arguments.
+Data = t.Dict[str, t.Any]
+
+
+class Supervisor(t.TypedDict):
+    kind: str
+    name: str
+
+
+class Bundle(t.TypedDict):
+    path: str
+    text: str
+
+
+class FoundCa(Bundle):
+    key: str
+    days: int
+    certificate_days: int
+    signs: bool
+    names: list[str]
+
+
+class Instance(t.TypedDict, total=False):
+    """Empty if there is none."""
+
+    supervisor: Supervisor
+    distribution: str
+    managed: bool
+    running: bool
+    enabled: bool
+    settings: dict[str, str]
+    detached: list[str]
+    problem: str
+    image: str
+    unit_binary: str
+    # Each has a file, a variable, and its value or None if the file unsets it.
+    overrides: list[tuple[str, str, str | None]]
+    trusted: dict[str, Bundle]
+    # Only another tool's instance with known settings has the rest.
+    peer_urls: list[str]
+    binary: str
+    uid: int
+    user: str
+    group: str
+    has_keys: bool
+    authentication: bool
+    password_file: str
+    client: dict[str, str]
+    cas: dict[str, FoundCa]
+    next_settings: dict[str, str]
+    start_problem: str
+    companions: list[str]
+    shares_wal_parent: bool
+    lacks_kubelet: bool
+    files: list[str]
+    directives: list[list[str]]
+    variables: dict[str, str]
+    losses: list[list[str]]
+    unused: list[str]
+    drop_ins: list[str]
+    drop_in_keys: list[str]
+    overriding_drop_ins: list[str]
+    schedule: Data
+
+
+class System(t.TypedDict, total=False):
+    """Empty for an unreachable host."""
+
+    architecture: str
+    name: str
+    ids: list[str]
+    version: str
+
+
+class LastRun(t.TypedDict):
+    run_id: str
+    held: bool
+
+
+class Discovery(t.TypedDict, total=False):
+    """Empty for an unreachable host."""
+
+    instances: list[Instance]
+    unknown: list[Instance]
+    timers: list[str]
+    backup_units: list[str]
+    data_dirs: list[str]
+    address: str | None
+    interfaces: Data | None
+    system: System
+    lease: LastRun | None

@@ -1,0 +1,96 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The results of etcd_host_info and member_change."""
+
+from __future__ import annotations
+
+import typing as t
+
+from .discovery import Data
+
+
+class DataDir(t.TypedDict):
+    path: str
+    state: str
+    member_id: str | None
+    reason: str | None
+
+
+class Past(t.TypedDict):
+    unfinished: bool
+
+
+class Host(t.TypedDict):
+    """The form that etcd_cluster_plan takes."""
+
+    name: str
+    peer_urls: list[str]
+    client_urls: list[str]
+    data_dir: DataDir
+    running: bool
+    outdated: list[str]
+    # The old and the new value of each setting.
+    changes: dict[str, list[str | None]]
+    release: str | None
+    past: Past
+    raft_files: Data | None
+
+
+class Service(t.TypedDict):
+    enabled: bool
+    need_daemon_reload: bool
+    dependents: list[str]
+    dependents_recorded: bool
+    marks: dict[str, str]
+
+
+class Trust(t.TypedDict):
+    bundles: list[str]
+    mark: str
+
+
+class Installed(t.TypedDict):
+    user: bool
+    group: bool
+    not_held: list[str]
+
+
+class Certificate(t.TypedDict):
+    path: str
+    usable: bool
+
+
+class Expiring(t.TypedDict):
+    path: str
+    ca: bool
+    days: int
+
+
+class Timer(t.TypedDict):
+    active: bool
+    working: bool
+
+
+class Observed(t.TypedDict):
+    host: Host
+    service: Service
+    trust: Trust | None
+    system: Installed
+    version: str | None
+    set_aside: list[str]
+    # By path, and None if the file does not exist.
+    files: dict[str, str | None]
+    access: dict[str, str | None]
+    contents: dict[str, str | None]
+    certificates: list[Certificate]
+    expiring: list[Expiring]
+    backups: Timer | None
+
+
+class Change(t.TypedDict, total=False):
+    pending: bool
+    staged: dict[str, str]
+    changed_paths: list[str]

@@ -1,0 +1,147 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The result of role_options: a host's parsed variables without their prefix, and what follows from them."""
+
+from __future__ import annotations
+
+import typing as t
+
+from .clients import Client
+from .desired import Desired
+from .discovery import Data, Instance, LastRun, System
+
+
+class Variables(t.TypedDict):
+    """One that is invalid, or has no default, is missing unless the entry point requires it."""
+
+    group: str
+    name: str
+    member_name: str
+    member: str
+    network: str
+    address: str
+    service: str
+    system_user: str
+    system_group: str
+    preset: str
+    version: str
+    upgrade_to: str
+    downgrade_to: str
+    install_from: str
+    mirror: str
+    download_dir: str
+    archive: str
+    archive_checksum: str
+    program_dir: str
+    config_dir: str
+    data_dir: str
+    wal_dir: str
+    certificates: str
+    ca_host: str
+    ca_dir: str
+    ca_cert: str
+    server_cert: str
+    server_key: str
+    client_cert: str
+    client_key: str
+    peer_ca_cert: str
+    peer_cert: str
+    peer_key: str
+    host_ca_cert: str
+    host_client_cert: str
+    host_client_key: str
+    forget: str
+    restore_from: str
+    recover_from: str
+    rehearse_from: str
+    backup_dir: str
+    backup_host_dir: str
+    backup_schedule: str
+    monitoring_dir: str
+    tls: bool
+    validate_certs: bool
+    sandbox: bool
+    hold_packages: bool
+    manage_firewall: bool
+    remove_unlisted: bool
+    wipe_stale_data: bool
+    rotate_ca: bool
+    keep_old_ca: bool
+    pause_rotation: bool
+    upgrade_take_snapshots: bool
+    backup_rehearse: bool
+    peer_port: int
+    client_port: int
+    renew_before_days: int
+    backup_keep: int
+    backup_keep_days: int
+    backup_offsite_timeout: int
+    request_timeout: int
+    wait_timeout: int
+    stall_timeout: int
+    peer_urls: list[str]
+    client_urls: list[str]
+    listen_peer_urls: list[str]
+    listen_client_urls: list[str]
+    metrics_urls: list[str]
+    endpoints: list[str]
+    members: list[str]
+    accept: list[str]
+    packages: list[str]
+    certificate_names: list[str]
+    backup_host_offsite_command: list[str]
+    settings: Data
+    unit_settings: Data
+    reboot_options: Data
+    clients: list[Client]
+
+
+class HostFacts(t.TypedDict):
+    """What discovery has found about the host and the role's own member."""
+
+    is_deployed: bool
+    unit_binary: str
+    own: Instance
+    detached: list[str]
+    timers: list[str]
+    backup_units: list[str]
+    system: System
+    last_run: LastRun | None
+
+
+class Interfaces(t.TypedDict):
+    """The fields of a HostNetwork."""
+
+    interfaces: Data | None
+    login: str
+    gathered: str
+
+
+class Addressing(t.TypedDict):
+    host: Interfaces
+    kept: str
+    selected: str
+    is_unset: bool
+    follows: str
+    must_be_local: bool
+
+
+class Adopted(t.TypedDict):
+    value: t.Any
+    is_default: bool
+
+
+class Options(Variables, HostFacts):
+    desired: Desired
+    # Another tool's instance that the run operates or replaces.
+    instance: Instance
+    # The variables that the user has set.
+    explicit: list[str]
+    other_data: list[str]
+    adopted: dict[str, Adopted]
+    addressing: Addressing
+    takeover: list[str]
+    evaluated: dict[str, str]

@@ -1,0 +1,52 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The results of the modules that save, restore and recover data."""
+
+from __future__ import annotations
+
+import typing as t
+
+
+class Snapshot(t.TypedDict):
+    path: str
+    size: int
+    revision: int
+
+
+class Backup(t.TypedDict):
+    """Of etcd_snapshot and etcd_backup."""
+
+    snapshot: Snapshot
+    rehearsed: bool
+    removed: list[str]
+
+
+class StoredMember(t.TypedDict):
+    id: str
+
+
+class Restored(t.TypedDict):
+    cluster_id: str
+    members: list[StoredMember]
+    revision: int
+    snapshot_revision: int
+    kept: list[str]
+
+
+class Directory(t.TypedDict):
+    """Of etcd_data_dir_info."""
+
+    cluster_id: str
+    revision: int
+    stored_members: list[StoredMember]
+    stored_removed: list[str]
+    damaged: list[str]
+
+
+class Recovery(t.TypedDict):
+    action: str
+    survivor: str
+    database_only: bool

@@ -1,0 +1,133 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""mypy checks the rules against the records. These tests check the records against what produces the values."""
+
+from __future__ import annotations
+
+import ast
+import importlib
+import re
+import typing as t
+from pathlib import Path
+
+import pytest
+import yaml
+from ansible_collections.quorum.etcd.plugins.module_utils._core.records import (
+    certificates,
+    clients,
+    cluster,
+    desired,
+    discovery,
+    hosts,
+    options,
+    snapshots,
+)
+
+ROOT = Path(__file__).resolve().parents[6]
+# Ansible adds these to the result of any module.
+COMMON = {"changed", "msg", "unreachable"}
+# Each record with a module, and the path to it in that module's RETURN.
+DOCUMENTED = [
+    (certificates.Ca, "etcd_ca_info"),
+    (certificates.CertificatePlan, "etcd_certificate_plan"),
+    (certificates.HostCertificates, "etcd_certificate_plan.hosts"),
+    (certificates.Issued, "member_certificates"),
+    (clients.ClientState, "client_files"),
+    (cluster.Concern, "etcd_cluster_info.concerns"),
+    (cluster.Member, "etcd_cluster_info.members"),
+    (cluster.Member, "etcd_member.members"),
+    (cluster.Membership, "etcd_member"),
+    (cluster.Membership, "etcd_restart"),
+    (cluster.Move, "etcd_cluster_plan.plan"),
+    (cluster.Plan, "etcd_cluster_plan"),
+    (cluster.Quorum, "etcd_cluster_info.quorum"),
+    (cluster.RaftSnapshot, "etcd_cluster_plan.snapshots"),
+    (cluster.Status, "etcd_cluster_info"),
+    (discovery.Discovery, "member_discovery_info"),
+    (hosts.Certificate, "etcd_host_info.certificates"),
+    (hosts.Change, "member_change"),
+    (hosts.DataDir, "etcd_host_info.host.data_dir"),
+    (hosts.Expiring, "etcd_host_info.expiring"),
+    (hosts.Host, "etcd_host_info.host"),
+    (hosts.Installed, "etcd_host_info.system"),
+    (hosts.Observed, "etcd_host_info"),
+    (hosts.Past, "etcd_host_info.host.past"),
+    (hosts.Service, "etcd_host_info.service"),
+    (hosts.Timer, "etcd_host_info.backups"),
+    (snapshots.Backup, "etcd_backup"),
+    (snapshots.Backup, "etcd_snapshot"),
+    (snapshots.Directory, "etcd_data_dir_info.directory"),
+    (snapshots.Recovery, "etcd_recovery_plan"),
+    (snapshots.Restored, "etcd_snapshot_restore"),
+    (snapshots.Snapshot, "etcd_snapshot.snapshot"),
+    (snapshots.StoredMember, "etcd_data_dir_info.directory.stored_members"),
+    (snapshots.StoredMember, "etcd_snapshot_restore.members"),
+]
+DISCOVERY = "module_utils/_module/member_discovery_info.py"
+# The records whose keys no RETURN lists, with the files that build them.
+UNDOCUMENTED = [
+    (clients.Client, ["module_utils/_core/options/clients.py"]),
+    (clients.Process, ["module_utils/_core/config/client_processes.py"]),
+    (discovery.Bundle, [DISCOVERY]),
+    (discovery.FoundCa, ["module_utils/_operations/discovery/credentials.py"]),
+    (discovery.Instance, [DISCOVERY, "module_utils/_operations/discovery/details.py"]),
+    (discovery.LastRun, [DISCOVERY]),
+    (discovery.Supervisor, [DISCOVERY]),
+    (discovery.System, ["module_utils/_operations/host/system_facts.py"]),
+    (hosts.Trust, ["module_utils/_module/etcd_host_info.py"]),
+    (options.Adopted, ["plugin_utils/_role_variables.py"]),
+]
+# The rules build these, so mypy checks them.
+BUILT = {clients.Target, clients.Update, options.Addressing, options.HostFacts, options.Interfaces}
+
+
+def annotations(record):
+    return {key: value.__forward_arg__ for key, value in record.__annotations__.items()}
+
+
+def ansible_type(annotation):
+    name = re.match(r"\w+", annotation).group()
+    return name if name in ("str", "int", "bool", "list") else "dict"
+
+
+def written_keys(paths):
+    nodes = [node for path in paths for node in ast.walk(ast.parse((ROOT / "plugins" / path).read_text()))]
+    keys = [key for node in nodes if isinstance(node, ast.Dict) for key in node.keys]
+    keys += [node.slice for node in nodes if isinstance(node, ast.Subscript) and isinstance(node.ctx, ast.Store)]
+    return {key.value for key in keys if isinstance(key, ast.Constant)}
+
+
+@pytest.mark.parametrize(("record", "path"), DOCUMENTED)
+def test_record_matches_the_documented_return_values(record, path):
+    module, *keys = path.split(".")
+    documented = yaml.safe_load(
+        importlib.import_module(f"ansible_collections.quorum.etcd.plugins.modules.{module}").RETURN
+    )
+    for key in keys:
+        documented = documented[key]["contains"]
+    declared = {key: ansible_type(text) for key, text in annotations(record).items() if key not in COMMON}
+    assert declared == {key: documented.get(key, {}).get("type") for key in declared}
+
+
+@pytest.mark.parametrize(("record", "paths"), UNDOCUMENTED)
+def test_record_has_only_keys_that_are_written(record, paths):
+    assert set(annotations(record)) <= written_keys(paths)
+
+
+def test_variables_are_those_of_the_role():
+    specs = yaml.safe_load((ROOT / "roles/etcd_cluster/meta/argument_specs.yml").read_text())["argument_specs"]
+    known = {name.removeprefix("etcd_cluster_") for spec in specs.values() for name in spec["options"]}
+    assert set(annotations(options.Variables)) <= known
+
+
+def test_role_options_adds_the_other_options():
+    added = set(annotations(options.Options)) - {*annotations(options.Variables), *annotations(options.HostFacts)}
+    assert added <= written_keys(["action/role_options.py"])
+
+
+def test_every_record_is_checked():
+    files = (certificates, clients, cluster, discovery, hosts, options, snapshots)
+    records = {one for file in files for one in vars(file).values() if t.is_typeddict(one)}
+    checked = {record for record, _source in (*DOCUMENTED, *UNDOCUMENTED)} | {options.Options, options.Variables}
+    assert {one for one in records if one.__module__ != desired.__name__} == checked | BUILT
