@@ -15,11 +15,15 @@ from ..discovery.instance import SYSTEMD
 from ..discovery.launch import normal_path
 from ..discovery.origins import DATA_DIRS
 from ..options.variables import flag_settings, flags
-from .foreign import foreign_state
+from ..records.desired import BackupOptions, Desired, File, Mode, Network, Paths, Storage, Tls
+from ..records.discovery import Data
+from ..records.options import Options
+from . import operations as ops
+from .foreign import foreign_state, host_credentials
 from .host_certificates import HOST, host_tls_state
 from .installation import installation_state
-from .selection import ADOPT, operates
-from .state import Data, unique
+from .selection import operates
+from .state import unique
 
 _HOURLY_COMPACTION = {"auto-compaction-mode": "periodic", "auto-compaction-retention": "1h"}
 PRESETS: dict[str, Data] = {
@@ -33,13 +37,13 @@ _KEEP_ALL_BACKUPS = 1_000_000
 _REBOOT_TIMEOUT = 600
 
 
-def desired_state(parsed: t.Mapping[str, t.Any], entry_point: str, check_mode: bool) -> Data:
+def desired_state(parsed: t.Mapping[str, t.Any], entry_point: str, check_mode: bool) -> Desired:
     """An option that could not be parsed counts as empty. Only entry points that do not need it get this far."""
-    options: Data = defaultdict(str, parsed)
+    options, operation = t.cast(Options, defaultdict(str, parsed)), ops.OPERATIONS[entry_point]
     paths = _paths(options)
-    mode = _mode(options, "plan" if entry_point == "preview" else entry_point, check_mode)
+    mode = _mode(options, operation, check_mode)
     tls = _tls(options, paths["pki"])
-    desired = {
+    desired: Desired = {
         **mode,
         **paths,
         **_storage(options, paths, tls["manages_tls"]),
@@ -48,7 +52,7 @@ def desired_state(parsed: t.Mapping[str, t.Any], entry_point: str, check_mode: b
         **installation_state(options, mode["version"], paths["binary"]),
         "settings": _settings(options, paths, tls["tls_settings"]),
         # A move waits up to three times, and the lease must outlast it.
-        "lease_ttl": 3 * (options["wait_timeout"] or 0) + 60 + _reboot_seconds(options, entry_point),
+        "lease_ttl": 3 * (options["wait_timeout"] or 0) + 60 + _reboot_seconds(options, operation),
         "is_foreign": False,
         # Another tool's timer may have the name of the scheduled backup.
         "has_foreign_timer": paths["backup_timer_file"] in options["backup_units"],
@@ -57,40 +61,39 @@ def desired_state(parsed: t.Mapping[str, t.Any], entry_point: str, check_mode: b
         "manifest": "",
         "image": "",
         "member_files": [paths["settings_file"], paths["unit_file"], f"{paths['pki']}/server.crt"],
+        "backup": _backup(options, operation, paths["binary"]),
     }
-    if options["instance"] and entry_point == ADOPT:
+    if options["instance"] and operation is ops.ADOPT:
         desired["member_files"] += options["instance"]["files"]
     if operates(options["instance"], entry_point):
-        desired.update(foreign_state(options, desired))
-    return {**desired, "backup": _backup(options, entry_point, desired["binary"])}
+        desired = foreign_state(options, desired)
+        desired["backup"] = _backup(options, operation, desired["binary"])
+    return desired
 
 
-def _reboot_seconds(options: Data, entry_point: str) -> int:
+def _reboot_seconds(options: Options, operation: ops.Operation) -> int:
     """ansible.builtin.reboot applies its timeout twice."""
     seconds = str((options["reboot_options"] or {}).get("reboot_timeout", _REBOOT_TIMEOUT))
-    return 2 * int(seconds) if entry_point == "reboot" and seconds.isdecimal() else 0
+    return 2 * int(seconds) if operation is ops.REBOOT and seconds.isdecimal() else 0
 
 
-def _mode(options: Data, entry_point: str, check_mode: bool) -> Data:
+def _mode(options: Options, operation: ops.Operation, check_mode: bool) -> Mode:
     """The differences between the entry points, which share their task files."""
-    lacks_consent = entry_point == "recover" and not options["recover_from"]
-    deploys = entry_point in ("main", "replace", "migrate_tls", "restore", "recover", ADOPT)
-    restores = entry_point in ("restore", "recover")
+    lacks_consent = operation is ops.RECOVER and not options["recover_from"]
     return {
-        "entry_point": entry_point,
-        "read_only": check_mode or entry_point in ("plan", "status") or lacks_consent,
-        "deploys": deploys,
-        "restores": restores,
-        "installs": deploys or entry_point in ("plan", "upgrade", "downgrade"),
-        # A restored cluster keeps the users and the authentication state of its snapshot.
-        "manages_authentication": (deploys and not restores) or entry_point == "plan",
-        "manages_certificates": entry_point not in ("restart", "reboot", "upgrade", "downgrade"),
-        "renew": ("ca" if options["rotate_ca"] else "all") if entry_point == "rotate_certificates" else "due",
-        "version": options[f"{entry_point}_to"] if entry_point in ("upgrade", "downgrade") else "",
+        "entry_point": operation.name,
+        "read_only": check_mode or operation.is_preview or lacks_consent,
+        "deploys": operation.deploys,
+        "restores": operation.restores,
+        "installs": operation.installs,
+        "manages_authentication": operation.manages_authentication,
+        "manages_certificates": operation.manages_certificates,
+        "renew": ("ca" if options["rotate_ca"] else "all") if operation is ops.ROTATE_CERTIFICATES else "due",
+        "version": {ops.UPGRADE: options["upgrade_to"], ops.DOWNGRADE: options["downgrade_to"]}.get(operation, ""),
     }
 
 
-def _paths(options: Data) -> dict[str, str]:
+def _paths(options: Options) -> Paths:
     config, unit = options["config_dir"], f"/etc/systemd/system/{options['service']}"
     # Beside the binaries, so that a rename installs them. The name is fixed, so that a run finds earlier leftovers.
     staging = f"{options['program_dir']}/.quorum-etcd"
@@ -118,13 +121,14 @@ def _paths(options: Data) -> dict[str, str]:
     }
 
 
-def _storage(options: Data, paths: dict[str, str], manages_tls: bool) -> Data:
+def _storage(options: Options, paths: Paths, manages_tls: bool) -> Storage:
     disks = list(dict.fromkeys(filter(None, (options["data_dir"], options["wal_dir"]))))
     custom_wal_dir = paths["wal_dir"] if options["wal_dir"] else ""
     data = list(filter(None, (f"{options['data_dir']}/member", custom_wal_dir)))
-    shared = {"group": options["system_group"]}
-    private = {**shared, "owner": options["system_user"], "mode": "0700"}
-    directories = [{"path": options["config_dir"], **shared}, *({"path": disk, **private} for disk in disks)]
+    shared: File = {"group": options["system_group"]}
+    private: File = {**shared, "owner": options["system_user"], "mode": "0700"}
+    directories: list[File] = [{"path": options["config_dir"], **shared}]
+    directories += [{"path": disk, **private} for disk in disks]
     # Debian's postinst script makes /var/lib/etcd accessible to its owner only.
     if options["install_from"] == "package" and any(disk.startswith("/var/lib/etcd/") for disk in disks):
         directories.insert(0, {"path": "/var/lib/etcd", **private})
@@ -147,10 +151,10 @@ def _storage(options: Data, paths: dict[str, str], manages_tls: bool) -> Data:
     }
 
 
-def _tls(options: Data, pki: str) -> Data:
+def _tls(options: Options, pki: str) -> Tls:
     source = options["certificates"] if options["tls"] else ""
     if source == HOST:
-        return {**_tls(defaultdict(str), pki), **host_tls_state(options)}
+        return t.cast(Tls, {**_tls(t.cast(Options, defaultdict(str)), pki), **host_tls_state(options)})
     bundles = [f"{pki}/{name}" for name in ("ca.crt", "peer-ca.crt") if options["tls"]]
     leaves = [f"{pki}/{name}" for name in LEAF_FILES if options["tls"]]
     own = {"ca_cert": "ca.crt", "client_cert": "client.crt", "client_key": "client.key"} if options["tls"] else {}
@@ -163,7 +167,7 @@ def _tls(options: Data, pki: str) -> Data:
             for name, flag in flags(certificates=True).items()
             if options["tls"]
         },
-        "credentials": {name: options[f"host_{name}"] or f"{pki}/{file}" for name, file in own.items()},
+        "credentials": {name: host_credentials(options).get(name, f"{pki}/{file}") for name, file in own.items()},
         "lacks_client_certificate": False,
         "tls_files": {
             kind: {"certificate": f"{pki}/{kind}.crt", "key": f"{pki}/{kind}.key", "ca_cert": f"{pki}/{ca}.crt"}
@@ -180,7 +184,7 @@ def _tls(options: Data, pki: str) -> Data:
     }
 
 
-def _network(options: Data) -> Data:
+def _network(options: Options) -> Network:
     urls = (*options["listen_peer_urls"], *options["listen_client_urls"], *options["metrics_urls"])
     external = [url for url in urls if not re.match(r"https?://(127[.]|\[::1\])", url)]
     address = options["address"]
@@ -195,7 +199,7 @@ def _network(options: Data) -> Data:
     }
 
 
-def _settings(options: Data, paths: dict[str, str], tls_settings: Data) -> Data:
+def _settings(options: Options, paths: Paths, tls_settings: dict[str, str]) -> Data:
     # A member that has lost its data must never bootstrap a cluster of its own.
     settings: Data = {"initial-cluster-state": "existing"}
     if options["tls"]:
@@ -204,11 +208,11 @@ def _settings(options: Data, paths: dict[str, str], tls_settings: Data) -> Data:
     return {**settings, **PRESETS.get(options["preset"], {}), **(options["settings"] or {}), **declared}
 
 
-def _backup(options: Data, entry_point: str, binary: str) -> Data:
+def _backup(options: Options, operation: ops.Operation, binary: str) -> BackupOptions:
     """The options of a backup to the controller."""
     # Retention could delete the snapshot that is about to be restored.
-    keeps_all = entry_point == "restore"
-    existing = options["rehearse_from"] if entry_point == "backup" else ""
+    keeps_all = operation is ops.RESTORE
+    existing = options["rehearse_from"] if operation is ops.BACKUP else ""
     return {
         "keep": _KEEP_ALL_BACKUPS if keeps_all else options["backup_keep"],
         "keep_days": 0 if keeps_all else options["backup_keep_days"],
@@ -223,12 +227,12 @@ def discovery_query(
     """The options of member_discovery_info. Those that depend on invalid input are omitted."""
     if not {"config_dir", "data_dir", "peer_urls", "client_urls", "tls"} <= set(parsed):
         return {}
-    desired = desired_state(parsed, "plan", check_mode=True)
+    desired = desired_state(parsed, ops.PLAN.name, check_mode=True)
     nearby = [normal_path(f"{parsed['data_dir']}/{name}") for name in ("..", "default")]
     query = {"pki_dir": desired["pki"], "data_dirs": [*DATA_DIRS, *nearby], "service": parsed.get("service", "")}
     if "data_dir" in explicit:
         query.update(data_dir=parsed["data_dir"], wal_dir=desired["custom_wal_dir"] or None)
-    if entry_point == "main":
+    if ops.OPERATIONS[entry_point] is ops.DEPLOY:
         query["lease"] = parsed.get("service", "")
     address = {
         "settings_file": desired["settings_file"],

@@ -8,22 +8,30 @@
 from __future__ import annotations
 
 from ..discovery.instance import STATIC_POD, SYSTEMD
+from ..records.desired import Desired, KeyPair
+from ..records.options import Options
 from .selection import image_dir
-from .state import Data
 
 
-def foreign_state(options: Data, desired: Data) -> Data:
+def host_credentials(options: Options) -> dict[str, str]:
+    """The files with which modules connect, as far as variables name them."""
+    files = options["host_ca_cert"], options["host_client_cert"], options["host_client_key"]
+    return {name: path for name, path in zip(("ca_cert", "client_cert", "client_key"), files) if path}
+
+
+def foreign_state(options: Options, desired: Desired) -> Desired:
     """Replaces the role's own paths with those of the instance, unless a variable says otherwise."""
     instance = options["instance"]
     settings, supervisor = instance["settings"], instance["supervisor"]
     wal_dir = settings.get("wal-dir", "")
     wal_dir = wal_dir if wal_dir.rpartition("/")[0] == options["wal_dir"] else desired["custom_wal_dir"]
     is_own_binary = instance["binary"].rpartition("/")[0] == options["program_dir"]
-    credentials = {name: options[f"host_{name}"] for name in instance["client"] if options[f"host_{name}"]}
+    credentials = host_credentials(options)
     tls_files = _tls_files(settings, credentials)
     unfinished = f"{options['data_dir']}/restore.unfinished"
     metrics = [*options["metrics_urls"], *filter(None, settings.get("listen-client-http-urls", "").split(","))]
     return {
+        **desired,
         "is_foreign": True,
         "deploys": False,
         "manages_authentication": False,
@@ -62,11 +70,17 @@ def foreign_state(options: Data, desired: Data) -> Data:
     }
 
 
-def _tls_files(settings: Data, credentials: Data) -> Data:
+def _tls_files(settings: dict[str, str], credentials: dict[str, str]) -> dict[str, KeyPair]:
     """The files with which a client and a peer connect. A kind without a certificate is omitted."""
     prefix = "peer-client-" if "peer-client-cert-file" in settings else "peer-"
     kinds = {
-        "client": [credentials.get(name) for name in ("client_cert", "client_key", "ca_cert")],
-        "peer": [settings.get(name) for name in (f"{prefix}cert-file", f"{prefix}key-file", "peer-trusted-ca-file")],
+        "client": [credentials.get(name, "") for name in ("client_cert", "client_key", "ca_cert")],
+        "peer": [
+            settings.get(name, "") for name in (f"{prefix}cert-file", f"{prefix}key-file", "peer-trusted-ca-file")
+        ],
     }
-    return {kind: dict(zip(("certificate", "key", "ca_cert"), files)) for kind, files in kinds.items() if all(files)}
+    return {
+        kind: KeyPair(certificate=crt, key=key, ca_cert=ca)
+        for kind, (crt, key, ca) in kinds.items()
+        if crt and key and ca
+    }

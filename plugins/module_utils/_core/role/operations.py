@@ -9,6 +9,8 @@ from __future__ import annotations
 
 import typing as t
 
+from ..records.options import Options
+
 
 class Operation(t.NamedTuple):
     """`name` is the entry point."""
@@ -83,8 +85,13 @@ UPGRADE = _VERSION_CHANGE._replace(name="upgrade")
 DOWNGRADE = _VERSION_CHANGE._replace(name="downgrade")
 ROTATE_CERTIFICATES = Operation("rotate_certificates")
 
+_ALL = (
+    *(DEPLOY, PLAN, ADOPT, MIGRATE_TLS, REPLACE, STATUS, CHECK, BACKUP, MAINTAIN, REBOOT, MONITOR),
+    *(RESTART, REMOVE, RESTORE, RECOVER, UPGRADE, DOWNGRADE, ROTATE_CERTIFICATES),
+)
 # By entry point, including the deprecated `preview`.
-OPERATIONS: t.Mapping[str, Operation] = {
-    **{one.name: one for one in list(globals().values()) if isinstance(one, Operation) and one.name},
-    "preview": PLAN,
-}
+OPERATIONS: t.Mapping[str, Operation] = {**{one.name: one for one in _ALL}, "preview": PLAN}
+
+
+def operation_of(options: Options) -> Operation:
+    return OPERATIONS[options["desired"]["entry_point"]]

@@ -13,35 +13,35 @@ from ..config.environment import is_on
 from ..discovery.instance import NONE, STATIC_POD, SYSTEMD, host_of, urls_of
 from ..discovery.launch import is_within, normal_path
 from ..discovery.origins import DISTRIBUTIONS
+from ..records.discovery import Discovery, Instance
+from ..records.options import Options, Variables
 from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal, run_checks
 from ..service.listen_addresses import ListenAddress, bind_ip
 from .adoption import adoption_obstacles
-from .selection import ADOPT, OPERATIONS, describe, is_unconfigured, is_unit
-from .state import Data
+from .operations import ADOPT, BACKUP, OPERATIONS, REPLACE, Operation, operation_of
+from .selection import describe, is_unconfigured, is_unit
 from .takeover import check_losses, has_member, replaces_unit
 from .unknown import check_understood, unknown_warnings
 
-_DISTRIBUTION_OPERATIONS = ("status", "check", "backup", "maintain", "reboot")
-_STARTS_MEMBERS = ("restart", "reboot", "replace", "restore", "recover")
-_STOPS_MEMBERS = (*_STARTS_MEMBERS, "remove")
 
-
-def check_ownership(options: Data, found: Data, has_password: bool, unit: str = "") -> Refusal | tuple[str, ...]:
+def check_ownership(
+    options: Options, found: Discovery, has_password: bool, unit: str = ""
+) -> Refusal | tuple[str, ...]:
     """The first refusal, or else the warnings.
 
     `found` is the result of discovery. `unit` is the text of the role's unit, if it replaces another.
     """
-    desired, instance = options["desired"], options["instance"]
+    desired, instance, operation = options["desired"], options["instance"], operation_of(options)
     instances, unknown = found.get("instances", ()), found.get("unknown", ())
     checks: list[t.Callable[[], Refusal | None]] = [lambda: check_understood(options, unknown)]
-    if desired["entry_point"] == ADOPT and instance:
+    if operation is ADOPT and instance:
         checks.append(lambda: _check_adoption(options, has_password))
     if desired["is_foreign"]:
-        checks.append(lambda: _check_operation(instance, desired["entry_point"]))
-    elif desired["deploys"] or desired["entry_point"] not in OPERATIONS:
+        checks.append(lambda: _check_operation(instance, operation))
+    elif desired["deploys"] or not operation.on_foreign:
         checks.append(lambda: _check_other_supervisors(options, instances))
-    if not instance and desired["entry_point"] in (*_STOPS_MEMBERS, ADOPT):
+    if not instance and (operation.stops_members or operation is ADOPT):
         checks.append(lambda: _check_unit_is_free(options, instances))
     if instance and not desired["is_foreign"]:
         checks += [lambda: _check_directories(options), lambda: _check_replaceable(options)]
@@ -53,10 +53,10 @@ def check_ownership(options: Data, found: Data, has_password: bool, unit: str = 
     return (*verdict, *unknown_warnings(options, unknown), *_warnings(options, instances))
 
 
-def _warnings(options: Data, instances: t.Sequence[Data]) -> t.Iterator[str]:
-    instance, entry_point = options["instance"], options["desired"]["entry_point"]
+def _warnings(options: Options, instances: t.Sequence[Instance]) -> t.Iterator[str]:
+    instance, operation = options["instance"], operation_of(options)
     running = [describe(one) for one in instances if one["running"] and one["supervisor"]["kind"] != NONE]
-    uses_defaults = entry_point in OPERATIONS and entry_point != "replace" and not (instance or options["is_deployed"])
+    uses_defaults = operation.on_foreign and operation is not REPLACE and not (instance or options["is_deployed"])
     if running and uses_defaults:
         yield (
             f"No etcd on the host matches the inventory, so the role's defaults apply. It runs {'; '.join(running)}. "
@@ -66,7 +66,7 @@ def _warnings(options: Data, instances: t.Sequence[Data]) -> t.Iterator[str]:
         yield "etcd_cluster_clients is ignored while another tool manages the cluster. See quorum.etcd.adopt."
 
 
-def _check_unit_is_free(options: Data, instances: t.Sequence[Data]) -> Refusal | None:
+def _check_unit_is_free(options: Options, instances: t.Sequence[Instance]) -> Refusal | None:
     """Without an instance, the run would treat the unit of that name as the role's own."""
     for other in (one for one in instances if is_unit(one, options.get("service", "")) and not one["managed"]):
         if other["running"] or other["has_keys"] or not is_unconfigured(other):
@@ -78,26 +78,23 @@ def _check_unit_is_free(options: Data, instances: t.Sequence[Data]) -> Refusal |
     return None
 
 
-def _check_backup_units(options: Data) -> Refusal | None:
+def _check_backup_units(options: Options) -> Refusal | None:
     desired = options["desired"]
-    names = [desired[name].rpartition("/")[2] for name in ("backup_unit_file", "backup_timer_file")]
+    names = [path.rpartition("/")[2] for path in (desired["backup_unit_file"], desired["backup_timer_file"])]
     taken = [path for path in options["backup_units"] if path.rpartition("/")[2] in names]
     if not (taken and options.get("backup_schedule")):
         return None
-    installs = desired["entry_point"] == "backup" if desired["is_foreign"] else desired["deploys"]
+    installs = operation_of(options) is BACKUP if desired["is_foreign"] else desired["deploys"]
     message = f"the scheduled backup would replace {taken[0]}, which the role has not installed"
     step = "Rename or remove that unit, or set etcd_cluster_backup_schedule to an empty string."
     return Refusal(codes.MANAGED_ELSEWHERE, message, step) if installs else None
 
 
-def _check_replaceable(options: Data) -> Refusal | None:
+def _check_replaceable(options: Options) -> Refusal | None:
     """What no takeover can accept."""
     instance = options["instance"]
-    is_adoption = options["desired"]["entry_point"] == ADOPT
-    code, subject = (
-        codes.NOT_ADOPTABLE if is_adoption else codes.MANAGED_ELSEWHERE,
-        f"cannot replace {describe(instance)}",
-    )
+    code = codes.NOT_ADOPTABLE if operation_of(options) is ADOPT else codes.MANAGED_ELSEWHERE
+    subject = f"cannot replace {describe(instance)}"
     if instance["image"]:
         step = "docs/guides/adopt.md lists the playbooks that work without adoption."
         return Refusal(code, f"{subject}: it runs etcd in a container", step)
@@ -107,30 +104,31 @@ def _check_replaceable(options: Data) -> Refusal | None:
     return None
 
 
-def _refuse_distribution(instance: Data, entry_point: str) -> Refusal:
+def _refuse_distribution(instance: Instance, operation: Operation) -> Refusal:
+    supported = ", ".join(name for name, one in OPERATIONS.items() if one.on_distribution)
     return Refusal(
         codes.MANAGED_ELSEWHERE,
-        f"{instance['distribution']} manages this etcd, so only {', '.join(_DISTRIBUTION_OPERATIONS)} work on it",
-        DISTRIBUTIONS[instance["distribution"]].alternative(entry_point),
+        f"{instance['distribution']} manages this etcd, so only {supported} work on it",
+        DISTRIBUTIONS[instance["distribution"]].alternative(operation.name),
     )
 
 
-def _check_operation(instance: Data, entry_point: str) -> Refusal | None:
+def _check_operation(instance: Instance, operation: Operation) -> Refusal | None:
     if instance["distribution"]:
-        return None if entry_point in _DISTRIBUTION_OPERATIONS else _refuse_distribution(instance, entry_point)
-    if entry_point == "replace" and instance["supervisor"]["kind"] == STATIC_POD:
+        return None if operation.on_distribution else _refuse_distribution(instance, operation)
+    if operation is REPLACE and instance["supervisor"]["kind"] == STATIC_POD:
         return Refusal(
             codes.MANAGED_ELSEWHERE,
             f"cannot rebuild a member that runs as {describe(instance)}",
             "Run quorum.etcd.remove -e etcd_cluster_member=NAME -e etcd_cluster_wipe_stale_data=true. Then join the "
             "node again: run kubectl delete node NAME, and on the node kubeadm reset and kubeadm join --control-plane.",
         )
-    problems = _start_problems(instance) if entry_point in _STARTS_MEMBERS else ()
+    problems = _start_problems(instance) if operation.starts_members else ()
     subject = f"cannot safely start {describe(instance)} again"
     return next((Refusal(codes.MANAGED_ELSEWHERE, f"{subject}: {cause}", step) for cause, step in problems), None)
 
 
-def _start_problems(instance: Data) -> t.Iterator[tuple[str, str]]:
+def _start_problems(instance: Instance) -> t.Iterator[tuple[str, str]]:
     now, later = instance["settings"], instance["next_settings"] or instance["settings"]
     if instance["supervisor"]["kind"] == NONE:
         yield "neither systemd nor a kubelet runs it", "Run etcd as a systemd unit first."
@@ -145,7 +143,7 @@ def _start_problems(instance: Data) -> t.Iterator[tuple[str, str]]:
             yield f"its configuration now has another {name}", f"Restore the previous {name}, or move the data first."
 
 
-def _check_adoption(options: Data, has_password: bool) -> Refusal | None:
+def _check_adoption(options: Options, has_password: bool) -> Refusal | None:
     instance = options["instance"]
     if instance["distribution"]:
         return _refuse_distribution(instance, ADOPT)
@@ -154,7 +152,7 @@ def _check_adoption(options: Data, has_password: bool) -> Refusal | None:
     return next((Refusal(codes.NOT_ADOPTABLE, f"{subject}: {cause}", step) for cause, step in problems), None)
 
 
-def _check_other_supervisors(options: Data, instances: t.Sequence[Data]) -> Refusal | None:
+def _check_other_supervisors(options: Options, instances: t.Sequence[Instance]) -> Refusal | None:
     """A stopped instance counts unless it is a disabled unit: it returns at the next boot."""
     is_deployed = options["is_deployed"]
     for other in instances:
@@ -166,7 +164,7 @@ def _check_other_supervisors(options: Data, instances: t.Sequence[Data]) -> Refu
         shares_port = not is_deployed and _shares_port(options, other)
         if ours == theirs or shares_port or (not is_deployed and is_within(ours, theirs)):
             if other["distribution"]:
-                return _refuse_distribution(other, options["desired"]["entry_point"])
+                return _refuse_distribution(other, operation_of(options))
             return Refusal(
                 codes.MANAGED_ELSEWHERE,
                 f"{describe(other)} runs etcd on this host, and the unit {options['service']} would use the same "
@@ -176,7 +174,7 @@ def _check_other_supervisors(options: Data, instances: t.Sequence[Data]) -> Refu
     return None
 
 
-def _other_supervisor_advice(other: Data) -> str:
+def _other_supervisor_advice(other: Instance) -> str:
     second = "For a second cluster, set other ports and another etcd_cluster_data_dir."
     if other["supervisor"]["kind"] != SYSTEMD:
         return (
@@ -187,16 +185,18 @@ def _other_supervisor_advice(other: Data) -> str:
     return f"Take it over with quorum.etcd.adopt, or stop and disable that unit. {second}"
 
 
-def _shares_port(options: Data, other: Data) -> bool:
-    def addresses(urls: Data) -> list[ListenAddress]:
-        pairs = ((bind_ip(host_of(url)), url.rpartition(":")[2]) for kind in kinds for url in urls[kind])
+def _shares_port(options: Options, other: Instance) -> bool:
+    def addresses(urls: list[str]) -> list[ListenAddress]:
+        pairs = ((bind_ip(host_of(url)), url.rpartition(":")[2]) for url in urls)
         return [ListenAddress(ip, int(port)) for ip, port in pairs if ip and port.isdecimal()]
 
-    kinds = ("listen_peer_urls", "listen_client_urls")
-    return any(one.overlaps(used) for one in addresses(options) for used in addresses(urls_of(other["settings"])))
+    urls = urls_of(other["settings"])
+    ours = addresses(options["listen_peer_urls"] + options["listen_client_urls"])
+    theirs = addresses(urls["listen_peer_urls"] + urls["listen_client_urls"])
+    return any(one.overlaps(used) for one in ours for used in theirs)
 
 
-def _check_directories(options: Data) -> Refusal | None:
+def _check_directories(options: Options) -> Refusal | None:
     instance, settings = options["instance"], options["instance"]["settings"]
     wal_dir = settings.get("wal-dir", f"{settings['data-dir']}/member/wal")
     has_same_data = settings["data-dir"] == normal_path(options["data_dir"])
@@ -210,7 +210,7 @@ def _check_directories(options: Data) -> Refusal | None:
     return None
 
 
-def unclaimed_data(options: Data, instances: t.Sequence[Data], with_keys: t.Iterable[str]) -> list[str]:
+def unclaimed_data(options: Variables, instances: t.Sequence[Instance], with_keys: t.Iterable[str]) -> list[str]:
     """The other data directories on the host that hold keys, and that no running or enabled instance uses."""
     stopped = (one["settings"]["data-dir"] for one in instances if one.get("has_keys"))
     in_use = {one["settings"]["data-dir"] for one in instances if one["running"] or one["enabled"]}

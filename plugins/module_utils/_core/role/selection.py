@@ -12,37 +12,35 @@ import typing as t
 
 from ..discovery.instance import NONE, STATIC_POD, SYSTEMD, host_of, reachable_urls, urls_of
 from ..discovery.launch import normal_path
+from ..records.discovery import Data, Discovery, Instance
+from ..records.options import HostFacts, Variables
 from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal
 from ..state.peer_urls import are_loopback
-from .state import Data
+from . import operations
+from .operations import OPERATIONS, REPLACE
 
-# The entry points that work on another tool's cluster, and leave its configuration as it is.
-OPERATIONS = (
-    *("status", "check", "monitor", "backup", "maintain"),
-    *("restart", "reboot", "remove", "replace", "restore", "recover"),
-)
-ADOPT = "adopt"
+ADOPT = operations.ADOPT.name
 _FIRST_LOGIN_UID = 1000
 _CONFIG_DIR = "/etc/quorum-etcd"
 _IMAGE_DIR = "/var/lib/quorum-etcd"
 
 
 def select_instance(
-    instances: t.Sequence[Data],
-    options: Data,
+    instances: t.Sequence[Instance],
+    options: Variables,
     explicit: t.Container[str],
     entry_point: str,
-    unknown: t.Sequence[Data] = (),
-) -> Data | Refusal:
+    unknown: t.Sequence[Instance] = (),
+) -> Instance | Refusal:
     """The instance of another tool that the run operates or replaces; empty if it is about the role's own member.
 
     `explicit` has the names of the options that the user has set. They may describe an `unknown` unit.
     """
     named = [one for one in instances if is_unit(one, options.get("service", ""))]
-    if entry_point not in (*OPERATIONS, ADOPT):
-        return next((one for one in named if not one["managed"]), {})
-    given = {name: value for name, value in options.items() if name in explicit}
+    if not (OPERATIONS[entry_point].on_foreign or entry_point == ADOPT):
+        return next((one for one in named if not one["managed"]), Instance())
+    given: Data = {name: value for name, value in options.items() if name in explicit}
     candidates = [one for one in instances if not one["managed"] and not _is_unused(one) and _matches(one, given)]
     # The role's own member may have lost its settings file.
     is_damaged = any(one["managed"] and is_unit(one, options.get("service", "")) for one in unknown)
@@ -61,27 +59,27 @@ def select_instance(
             "Select one with etcd_cluster_service or etcd_cluster_data_dir.",
         )
     described = (one for one in unknown if one["settings"] and entry_point != ADOPT)
-    return next(iter((*candidates, *described, *(one for one in named if _is_new_host(one, entry_point)))), {})
+    return next(iter((*candidates, *described, *(one for one in named if _is_new_host(one, entry_point)))), Instance())
 
 
-def operates(instance: Data, entry_point: str) -> bool:
+def operates(instance: Instance, entry_point: str) -> bool:
     """Whether the run leaves the selected instance to its tool, and does not replace its unit."""
-    return bool(instance) and entry_point in OPERATIONS and not _is_new_host(instance, entry_point)
+    return bool(instance) and OPERATIONS[entry_point].on_foreign and not _is_new_host(instance, entry_point)
 
 
-def _is_new_host(instance: Data, entry_point: str) -> bool:
+def _is_new_host(instance: Instance, entry_point: str) -> bool:
     """The host that takes a member's place may have the default member of a package."""
-    return entry_point == "replace" and not instance["managed"] and is_unconfigured(instance)
+    return OPERATIONS[entry_point] is REPLACE and not instance["managed"] and is_unconfigured(instance)
 
 
-def host_facts(found: Data, service: str, instance: Data) -> Data:
-    """What discovery has found about the host and the role's own member. `found` is empty for an unreachable host."""
+def host_facts(found: Discovery, service: str, instance: Instance) -> HostFacts:
+    """`found` is empty for an unreachable host."""
     units = (one for one in (*found.get("instances", ()), *found.get("unknown", ())) if is_unit(one, service))
     own = [one for one in units if one["managed"]]
     return {
         "is_deployed": bool(own),
         "unit_binary": own[0]["unit_binary"] if own else "",
-        "own": {name: own[0][name] for name in ("overrides", "trusted")} if own else {},
+        "own": {"overrides": own[0]["overrides"], "trusted": own[0]["trusted"]} if own else {},
         "detached": (own[0] if own else instance).get("detached", []),
         "timers": found.get("timers", []),
         "backup_units": found.get("backup_units", []),
@@ -90,18 +88,18 @@ def host_facts(found: Data, service: str, instance: Data) -> Data:
     }
 
 
-def is_unit(instance: Data, service: str) -> bool:
-    return bool(instance["supervisor"] == {"kind": SYSTEMD, "name": service})
+def is_unit(instance: Instance, service: str) -> bool:
+    return instance["supervisor"] == {"kind": SYSTEMD, "name": service}
 
 
-def describe(instance: Data) -> str:
+def describe(instance: Instance) -> str:
     name = instance["supervisor"]["name"]
     runner = {SYSTEMD: f"the unit {name}", STATIC_POD: f"the static pod {name}", NONE: "a process without a unit"}
     data_dir = f" ({instance['settings']['data-dir']})" if instance["settings"] else ""
     return f"{instance['distribution'] or runner[instance['supervisor']['kind']]}{data_dir}"
 
 
-def is_unconfigured(instance: Data) -> bool:
+def is_unconfigured(instance: Instance) -> bool:
     """Whether it is the default member of a distribution's package, which no other host can reach."""
     urls = [url for some in urls_of(instance["settings"]).values() for url in some]
     is_packaged = "".join(instance["files"][:1]).startswith(("/lib/", "/usr/lib/"))
@@ -109,16 +107,16 @@ def is_unconfigured(instance: Data) -> bool:
     return is_packaged and is_default and are_loopback(urls)
 
 
-def _is_unused(instance: Data) -> bool:
+def _is_unused(instance: Instance) -> bool:
     return not (instance["running"] or instance["has_keys"]) and is_unconfigured(instance)
 
 
-def _is_retired(instance: Data) -> bool:
+def _is_retired(instance: Instance) -> bool:
     """A disabled unit without data counts only if there is nothing else."""
     return instance["supervisor"]["kind"] == SYSTEMD and not any(map(instance.get, ("running", "enabled", "has_keys")))
 
 
-def _is_expected(instance: Data, options: Data) -> bool:
+def _is_expected(instance: Instance, options: Variables) -> bool:
     """Any user can start a process, so one without a supervisor needs a system account and the expected ports."""
     is_plain = instance["supervisor"]["kind"] == NONE and not instance["distribution"]
     return not is_plain or (instance["uid"] < _FIRST_LOGIN_UID and _has_ports_of(instance, options))
@@ -128,12 +126,12 @@ def _ports(urls: t.Iterable[str]) -> set[str]:
     return {url.rpartition(":")[2] for url in urls}
 
 
-def _own_ports(instance: Data, kind: str) -> set[str]:
+def _own_ports(instance: Instance, kind: str) -> set[str]:
     urls = urls_of(instance["settings"])
     return _ports((*urls[f"{kind}_urls"], *urls[f"listen_{kind}_urls"]))
 
 
-def _matches(instance: Data, given: Data) -> bool:
+def _matches(instance: Instance, given: Data) -> bool:
     supervisor, data_dir = instance["supervisor"], instance["settings"]["data-dir"]
     service = (
         re.sub(r".*/|[.][^.]*$", "", supervisor["name"]) if supervisor["kind"] == STATIC_POD else supervisor["name"]
@@ -149,24 +147,24 @@ def _matches(instance: Data, given: Data) -> bool:
     )
 
 
-def _has_ports_of(instance: Data, given: Data) -> bool:
+def _has_ports_of(instance: Instance, given: t.Mapping[str, t.Any]) -> bool:
     kinds = (kind for kind in ("client", "peer") if given.get(f"{kind}_urls"))
     return all(_ports(given[f"{kind}_urls"]) & _own_ports(instance, kind) for kind in kinds)
 
 
-def discovered_variables(instance: Data, entry_point: str) -> Data:
+def discovered_variables(instance: Instance, entry_point: str) -> Data:
     """Values for the variables that the user has not set, by their names without the prefix. `adopt` adds to them."""
     if not instance:
         return {}
     credentials = {f"host_{name}": path for name, path in instance["client"].items()}
-    if entry_point == "replace" and are_loopback(instance["peer_urls"]):
+    if OPERATIONS[entry_point] is REPLACE and are_loopback(instance["peer_urls"]):
         # The data is that of a first start with etcd's defaults. The rebuilt member has the configured URLs.
         instance = {**instance, "peer_urls": urls_of(instance["settings"])["peer_urls"]}
     keeps_layout = entry_point == ADOPT or operates(instance, entry_point)
     return {**credentials, **layout_of(instance)} if keeps_layout else credentials
 
 
-def layout_of(instance: Data) -> Data:
+def layout_of(instance: Instance) -> Data:
     settings, supervisor = instance["settings"], instance["supervisor"]
     urls = {**urls_of(settings), "peer_urls": instance["peer_urls"]}
     address = host_of(next(iter(urls["peer_urls"]), ""))

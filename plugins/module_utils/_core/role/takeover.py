@@ -20,12 +20,13 @@ from ..config.sources import changed_settings
 from ..discovery.contents import Loss
 from ..discovery.launch import normal_path
 from ..discovery.units import Directive, assignments_of, directives_of
+from ..records.options import Options
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import advise, joined
 from ..refusals.refusal import Refusal
-from .selection import ADOPT, describe, is_unconfigured
-from .state import Data
+from .operations import ADOPT, REPLACE, operation_of
+from .selection import describe, is_unconfigured
 from .unit_contents import DEPENDENCY, IMPLIED, OWNED
 
 # The reserved flags whose loss changes how a member runs. The role replaces the others, or needs them only once.
@@ -49,7 +50,7 @@ _ALLOW_LISTS = ("RestrictAddressFamilies", "SystemCallArchitectures", "SystemCal
 _Values = t.Dict[t.Tuple[str, str], t.List[str]]
 
 
-def replaces_unit(options: Data) -> bool:
+def replaces_unit(options: Options) -> bool:
     """Whether the run replaces a unit that is worth keeping."""
     instance, desired = options["instance"], options["desired"]
     if not instance or desired["is_foreign"] or not desired["manages_certificates"]:
@@ -57,20 +58,20 @@ def replaces_unit(options: Data) -> bool:
     return not is_unconfigured(instance) or has_member(options)
 
 
-def has_member(options: Data) -> bool:
+def has_member(options: Options) -> bool:
     """Whether the instance has a member that the run keeps."""
-    instance, desired = options["instance"], options["desired"]
-    is_rebuilt = desired["entry_point"] == "replace" and options.get("member") == options["member_name"]
+    instance = options["instance"]
+    is_rebuilt = operation_of(options) is REPLACE and options.get("member") == options["member_name"]
     return (instance["running"] or instance["has_keys"]) and not is_rebuilt
 
 
-def check_losses(options: Data, unit: str) -> Refusal | None:
+def check_losses(options: Options, unit: str) -> Refusal | None:
     """`unit` is the text of the role's unit."""
     losses = _losses(options, unit)
     if not losses:
         return None
     steps = list(dict.fromkeys(one.next_step for one in losses))
-    adopt = [] if options["desired"]["entry_point"] == ADOPT else ["Run quorum.etcd.adopt, which keeps what it can."]
+    adopt = [] if operation_of(options) is ADOPT else ["Run quorum.etcd.adopt, which keeps what it can."]
     return Refusal(
         codes.WOULD_DROP_SETTINGS,
         f"replacing {describe(options['instance'])} would drop {'; '.join(one.subject for one in losses)}",
@@ -78,7 +79,7 @@ def check_losses(options: Data, unit: str) -> Refusal | None:
     )
 
 
-def takeover_notes(options: Data, unit: str) -> list[str]:
+def takeover_notes(options: Options, unit: str) -> list[str]:
     """What changes, goes or stays besides the settings, which the plan lists anyway."""
     instance = options["instance"]
     old, new = _values(instance["directives"]), _values(directives_of(unit))
@@ -116,7 +117,7 @@ def _values(directives: t.Iterable[t.Sequence[str]]) -> _Values:
     return found
 
 
-def _losses(options: Data, unit: str) -> list[Loss]:
+def _losses(options: Options, unit: str) -> list[Loss]:
     instance = options["instance"]
     found = [*map(Loss._make, instance["losses"]), *_lost_flags(options), *_lost_directives(options, unit)]
     pending = changed_settings(instance["settings"], instance["next_settings"] or instance["settings"])
@@ -128,7 +129,7 @@ def _losses(options: Data, unit: str) -> list[Loss]:
     return found
 
 
-def _lost_directives(options: Data, unit: str) -> t.Iterator[Loss]:
+def _lost_directives(options: Options, unit: str) -> t.Iterator[Loss]:
     """A directive that the inventory changes is not lost."""
     instance, settings = options["instance"], options["unit_settings"]
     new = _values(directives_of(unit))
@@ -146,7 +147,7 @@ def _lost_directives(options: Data, unit: str) -> t.Iterator[Loss]:
         yield Loss(f"a part of {key}, which the role's sandbox extends", "Set etcd_cluster_sandbox to false.")
 
 
-def _lost_flags(options: Data) -> t.Iterator[Loss]:
+def _lost_flags(options: Options) -> t.Iterator[Loss]:
     """A setting that the inventory changes, even to null, is not lost."""
     wanted = options["desired"]["settings"]
     listed = {flags.newest_name(flags.flag_name(name)) for name in wanted}

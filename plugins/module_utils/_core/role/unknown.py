@@ -11,32 +11,32 @@ import typing as t
 
 from ..discovery.instance import SYSTEMD
 from ..options.variables import flags
+from ..records.discovery import Instance
+from ..records.options import Options
 from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal
-from .selection import OPERATIONS, describe, is_unit
-from .state import Data
-
-_ONLY_READ = ("status", "check", "monitor", "backup")
+from .operations import BACKUP, operation_of
+from .selection import describe, is_unit
 
 
-def check_understood(options: Data, unknown: t.Iterable[Data]) -> Refusal | None:
+def check_understood(options: Options, unknown: t.Iterable[Instance]) -> Refusal | None:
     """Refuses a run that writes or stops anything while such an etcd may be the one that it is about."""
-    entry_point = options["desired"]["entry_point"]
-    if entry_point in _ONLY_READ and not (entry_point == "backup" and "backup_schedule" in options["explicit"]):
+    operation = operation_of(options)
+    if operation.only_reads and not (operation is BACKUP and "backup_schedule" in options["explicit"]):
         return None
     for one in _relevant(options, unknown):
         return Refusal(codes.NOT_UNDERSTOOD, _cause(one), _next_step(one, options))
     return None
 
 
-def unknown_warnings(options: Data, unknown: t.Iterable[Data]) -> list[str]:
+def unknown_warnings(options: Options, unknown: t.Iterable[Instance]) -> list[str]:
     """For the runs that only read."""
     return [
         f"{_cause(one)[0].upper()}{_cause(one)[1:]}. {_next_step(one, options)}" for one in _relevant(options, unknown)
     ]
 
 
-def _relevant(options: Data, unknown: t.Iterable[Data]) -> t.Iterator[Data]:
+def _relevant(options: Options, unknown: t.Iterable[Instance]) -> t.Iterator[Instance]:
     instance = options["instance"]
     for one in (one for one in unknown if not one["managed"]):
         if is_unit(one, options.get("service", "")):
@@ -51,7 +51,7 @@ def _relevant(options: Data, unknown: t.Iterable[Data]) -> t.Iterator[Data]:
             yield one
 
 
-def _missing_variables(one: Data, options: Data) -> list[str]:
+def _missing_variables(one: Instance, options: Options) -> list[str]:
     """What the user must set for a unit whose data directory is known. Its database may have supplied the rest."""
     needed = [name for name in ("member_name", "peer_urls", "client_urls") if flags()[name] not in one["settings"]]
     if any(url.startswith("https:") for url in options.get("client_urls", ())) and not one["client"]["ca_cert"]:
@@ -59,11 +59,11 @@ def _missing_variables(one: Data, options: Data) -> list[str]:
     return [f"etcd_cluster_{name}" for name in needed if name not in options["explicit"]]
 
 
-def _cause(one: Data) -> str:
+def _cause(one: Instance) -> str:
     return f"cannot determine the etcd settings of {describe(one)}: {one['problem']}"
 
 
-def _next_step(one: Data, options: Data) -> str:
+def _next_step(one: Instance, options: Options) -> str:
     kind, name = one["supervisor"]["kind"], one["supervisor"]["name"]
     if kind != SYSTEMD:
         return "Correct that. If the run is about another etcd, stop this one and set etcd_cluster_service."
@@ -72,6 +72,6 @@ def _next_step(one: Data, options: Data) -> str:
     start = "Correct that" if one["running"] else f"Run systemctl start {name}, so that its process can be read"
     describe_it = f"set etcd_cluster_service={name} and etcd_cluster_data_dir to its data directory"
     other = "To leave it alone, stop and disable it, and set etcd_cluster_service to another unit."
-    if options["desired"]["entry_point"] in OPERATIONS:
+    if operation_of(options).on_foreign:
         return f"{start}, or {describe_it} (and etcd_cluster_wal_dir, if it has one). {other}"
     return f"{start}. {other}"

@@ -16,7 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.output.lines imp
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import advice, terms
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import Advice, advise, joined, worded
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.context import is_foreign
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.selection import OPERATIONS
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.operations import OPERATIONS
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Member
 
 from tests.next_steps import arguments_in
@@ -46,7 +46,8 @@ MODULE_OPTION = re.compile(
     r"\bstate: |\baccept: |(?<![\w-])(request_timeout|wait_timeout|ca_cert|client_cert|client_key|validate_certs"
     r"|peer_urls|member_id|username|data_dir|wal_dir|max_size|skip_hash_check|database_only)\b|\b(force|learner): "
 )
-MANAGING_PLAYBOOK = re.compile(rf"quorum\.etcd\.({'|'.join(sorted(PLAYBOOKS - set(OPERATIONS)))})\b")
+ON_FOREIGN = {name for name, operation in OPERATIONS.items() if operation.on_foreign}
+MANAGING_PLAYBOOK = re.compile(rf"quorum\.etcd\.({'|'.join(sorted(PLAYBOOKS - ON_FOREIGN))})\b")
 
 
 def called(node):
