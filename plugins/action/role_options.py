@@ -16,15 +16,18 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.config.member_ad
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import controller as role_controller
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import deprecated_names, entry_points, parser
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.report import refusal_result
+from ansible_collections.quorum.etcd.plugins.module_utils._core.records.desired import Desired
+from ansible_collections.quorum.etcd.plugins.module_utils._core.records.discovery import Discovery
+from ansible_collections.quorum.etcd.plugins.module_utils._core.records.options import Options, Variables
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role import addresses
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.adopted_variables import adopted_variables
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.certificates import given_certificate_checks
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.desired import desired_state, discovery_query
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.installation import host_defaults
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.operations import ADOPT, MONITOR, OPERATIONS
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.ownership import check_ownership, unclaimed_data
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.selection import (
-    ADOPT,
     discovered_variables,
     host_facts,
     operates,
@@ -85,6 +88,7 @@ class ActionModule(Action):
 
     def _run(self, arguments: dict[str, t.Any]) -> dict[str, t.Any]:
         entry_point = arguments["entry_point"]
+        operation = OPERATIONS[entry_point]
         # The placeholder shows whether the address is unset, and which URLs are derived from it.
         parsed = self._variables.parse(PLACEHOLDER)
         scope = entry_points.scope_of(entry_point, parsed.values)
@@ -97,9 +101,9 @@ class ActionModule(Action):
         if isinstance(instance, Refusal):
             raise Refused(instance)
         host = host_facts(found, _options(parsed).get("service", ""), instance)
-        adoptable = adopted_variables(instance, _options(parsed)) if instance and entry_point == ADOPT else {}
+        adoptable = adopted_variables(instance, _options(parsed)) if instance and operation is ADOPT else {}
         discovered = {
-            **host_defaults({**_options(parsed), **host}, entry_point),
+            **host_defaults(_options(parsed), host, entry_point),
             **discovered_variables(instance, entry_point),
             **adoptable,
         }
@@ -136,12 +140,12 @@ class ActionModule(Action):
         scope: entry_points.Scope,
         arguments: dict[str, t.Any],
         facts: dict[str, t.Any],
-        found: dict[str, t.Any],
+        found: Discovery,
     ) -> dict[str, t.Any]:
         controller = self._controller(parsed, arguments["unreachable"])
         parsed.values.update(role_controller.absolute_paths(parsed.values, controller))
         secrets = {name: self._variables.evaluate(name, parsed.values) for name in parser.SECRETS}
-        options = {**_options(parsed), **facts}
+        options = t.cast(Options, {**_options(parsed), **facts})
         options["desired"] = desired_state(options, arguments["entry_point"], self._task_vars["ansible_check_mode"])
         all_settings = options["desired"]["settings"] if scope.needs_all_hosts and not parsed.errors else {}
         for warning in parser.unknown_variables(map(str, self._task_vars)):
@@ -179,7 +183,7 @@ class ActionModule(Action):
             "_ansible_verbose_override": True,
         }
 
-    def _check_given_certificates(self, options: dict[str, t.Any]) -> None:
+    def _check_given_certificates(self, options: Options) -> None:
         if not (options["desired"]["given_certificates"] and options["desired"]["manages_certificates"]):
             return
         variables = {**self._task_vars, OPTIONS: options, f"{PREFIX}plan": None}
@@ -190,23 +194,23 @@ class ActionModule(Action):
         """An internal variable of the role, as tasks will see it."""
         return self._variables.evaluate(name, {**parsed.values, OPTIONS: _options(parsed)})
 
-    def _discover(self, query: dict[str, t.Any], scope: entry_points.Scope, entry_point: str) -> dict[str, t.Any]:
+    def _discover(self, query: dict[str, t.Any], scope: entry_points.Scope, entry_point: str) -> Discovery:
         """Empty if the host is unreachable and the entry point can do without it."""
         try:
-            return discover(self._run_discovery, query)
+            return t.cast(Discovery, discover(self._run_discovery, query))
         except AnsibleConnectionFailure:
             if scope.needs_all_hosts:
                 raise
             return {}
         except AnsibleError as error:
-            if entry_point != "monitor":
+            if OPERATIONS[entry_point] is not MONITOR:
                 raise
             Display().warning(f"Cannot read the etcd configuration on {self._task_vars['inventory_hostname']}: {error}")
             # Privilege escalation may be what failed, and gathering facts does not need it.
             self._connection.set_become_plugin(None)
             return {"address": None}
 
-    def _host_network(self, found: dict[str, t.Any], needs_address: bool) -> HostNetwork:
+    def _host_network(self, found: Discovery, needs_address: bool) -> HostNetwork:
         """Gathers facts only if neither the inventory nor the host's routes give an address."""
         login = self._variables.evaluate(DEFAULT_ADDRESS, {"ansible_facts": {}})
         without_login = {"ansible_host": ""}
@@ -219,7 +223,7 @@ class ActionModule(Action):
         gathered = self._variables.evaluate(DEFAULT_ADDRESS, {**without_login, "ansible_facts": facts})
         return HostNetwork(host.interfaces, login, gathered)
 
-    def _ca_connection(self, desired: dict[str, t.Any]) -> str:
+    def _ca_connection(self, desired: Desired) -> str:
         """The connection plugin for the CA host. Another host than the controller keeps the one that it would get."""
         hostvars, name = self._task_vars["hostvars"], "ansible_connection"
         if not desired["ca_is_remote"] or desired["ca_host"] not in hostvars:
@@ -267,5 +271,5 @@ def _absolute_path(path: str) -> str:
     return str(Path(os.path.expanduser(path)).absolute())
 
 
-def _options(parsed: parser.Parsed) -> dict[str, t.Any]:
-    return {name[len(parser.PREFIX) :]: value for name, value in parsed.values.items()}
+def _options(parsed: parser.Parsed) -> Variables:
+    return t.cast(Variables, {name[len(parser.PREFIX) :]: value for name, value in parsed.values.items()})

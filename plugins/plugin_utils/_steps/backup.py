@@ -85,7 +85,8 @@ def unschedule(step: Step) -> Result:
         step.when(pending.backup_schedule(run) == "unschedule", "etcd_cluster_backup_schedule is empty")
     # The systemd_service module fails on a timer whose schedule systemd has rejected.
     if not run.check_mode:
-        flag = "--now" if run.observed["backups"]["active"] else "--quiet"
+        timer = run.observed["backups"]
+        flag = "--now" if timer and timer["active"] else "--quiet"
         step.command("systemctl", "disable", flag, _unit(step, "timer"), changes=True)
     # The timer is removed last, because it shows the next run that work remains.
     paths = (desired["backup_config_file"], desired["backup_program_file"], desired["backup_unit_file"])

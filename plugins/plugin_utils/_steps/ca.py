@@ -157,7 +157,7 @@ def store(step: Step) -> Result:
     """Makes the CAs of an adopted cluster the role's private CAs."""
     run = step.run
     _make_directory(step, run.options["ca_dir"])
-    for key in (one for one in (run.imported_keys or {}).get("results", ()) if "content" in one):
+    for key in (one for one in (run.imported_keys["results"] if run.imported_keys else ()) if "content" in one):
         with step.secret():
             _write(step, f"{key['name']}.key", base64.b64decode(key["content"]).decode(), **_access(step, "key"))
     # Last, because they mark the import as complete.

@@ -11,11 +11,13 @@ import base64
 import time
 import typing as t
 
+from ...module_utils._core.records.cluster import Status
+from ...module_utils._core.records.discovery import Data
 from ...module_utils._core.role import certificates, files, pending
 from ...module_utils._core.role.changes import history
 from ...module_utils._core.role.cluster_checks import healthy_voters
 from ...module_utils._core.role.group import desired_members, query_host
-from ...module_utils._core.role.state import Data, Run
+from ...module_utils._core.role.state import Run
 from .. import _leases
 from .._action import Result
 from .._step import Call, Step
@@ -48,7 +50,7 @@ def stage(step: Step) -> Result:
 def stage_files(step: Step, unpacked: t.Sequence[str] = (), live_settings: str = "") -> Result:
     """Writes the new files beside the live ones and tests them. No live file changes."""
     run, desired = step.run, step.run.desired
-    renews = pending.stages_certificates(run) and certificates.planned_certificates(run).get("renews")
+    renews = pending.stages_certificates(run) and certificates.planned_certificates(run)["renews"]
     args = {
         "program": desired["former_binary"] or desired["binary"],
         "settings_file": desired["settings_file"],
@@ -99,11 +101,11 @@ def commit_certificates(step: Step) -> Result:
     run = step.run
     if run.change and run.change["pending"]:
         step.call(call(step, "committed"))
-    return history(run)
+    return dict(history(run))
 
 
 def record(step: Step) -> Result:
-    return history(step.run)
+    return dict(history(step.run))
 
 
 def _commit_calls(step: Step) -> list[Call]:
@@ -116,7 +118,7 @@ def _commit_calls(step: Step) -> list[Call]:
 
 def commit(step: Step) -> Result:
     step.calls(*_commit_calls(step))
-    return history(step.run)
+    return dict(history(step.run))
 
 
 def _tls_calls(run: Run) -> list[Call]:
@@ -150,5 +152,5 @@ def _verify_members(step: Step, before: list[Call]) -> Result:
         if status.get("failed"):
             time.sleep(1)
             status = step.call(query._replace(required=not left))
-    step.require(healthy_voters(step.run, status))
+    step.require(healthy_voters(step.run, t.cast(Status, status)))
     return status

@@ -8,12 +8,13 @@
 from __future__ import annotations
 
 from ...filter.option_problems import option_problems
+from ...module_utils._core.records.discovery import Data
 from ...module_utils._core.refusals.refusal import Refusal
 from ...module_utils._core.role import addresses, certificates, cluster_checks, files, pending
 from ...module_utils._core.role.deployment import host_differences
 from ...module_utils._core.role.group import needs_raft_files
 from ...module_utils._core.role.operations import DEPLOY
-from ...module_utils._core.role.state import Data, Run
+from ...module_utils._core.role.state import Run
 from ...module_utils._module.etcd_certificate_plan import plan_for_hosts
 from .. import _leases
 from .._action import Result
@@ -150,5 +151,5 @@ def select_address(step: Step) -> Result:
     resolved = {name: [line.split()[0] for line in one.get("stdout_lines", ())] for name, one in found.items()}
     address = addresses.selected_address(run, resolved)
     step.require([address] if isinstance(address, Refusal) else [])
-    args = {"entry_point": run.entry_point, "unreachable": run.unreachable, "selected_address": address}
+    args = {"entry_point": run.operation.name, "unreachable": run.unreachable, "selected_address": address}
     return step.delegate(Call("role_options", args))

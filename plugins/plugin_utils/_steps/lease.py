@@ -10,9 +10,9 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._core.deploy.run_lease import holder_to_dict, is_fresh
+from ...module_utils._core.records.steps import Turn
 from ...module_utils._core.role.group import query_host
 from ...module_utils._core.role.pending import has_dependents
-from ...module_utils._core.role.state import Data
 from .. import _leases
 from .._action import Result
 from .._holder import this_run
@@ -74,7 +74,7 @@ def renew(step: Step, force: bool = False) -> None:
         _leases.update(step.host, renewed_at=now)
 
 
-def turn(step: Step) -> Data:
+def turn(step: Step) -> Turn:
     """Renews the lease on every host, and continues only on the host of the current move."""
     renew(step)
     step.when(step.host == step.run.move["host"], "the move concerns this host's member")

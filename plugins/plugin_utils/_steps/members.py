@@ -11,11 +11,12 @@ import time
 import typing as t
 from urllib.parse import urlsplit
 
+from ...module_utils._core.records.discovery import Data
 from ...module_utils._core.role import pending
 from ...module_utils._core.role.files import first_start_file
 from ...module_utils._core.role.group import query_host
 from ...module_utils._core.role.operations import REMOVE
-from ...module_utils._core.role.state import Data, Run
+from ...module_utils._core.role.state import Run
 from ...module_utils._core.state.versions import same_release
 from .._action import Result
 from .._progress import INTERVAL_SECONDS, report

@@ -7,7 +7,10 @@
 
 from __future__ import annotations
 
+import typing as t
+
 from ...filter.restore_token import restore_token
+from ...module_utils._core.records.steps import Planned
 from ...module_utils._core.role import deployment
 from ...module_utils._core.role.certificates import host_file_checks
 from ...module_utils._core.role.cluster_checks import plan_scope
@@ -109,7 +112,7 @@ def verify_version(step: Step) -> Result:
     """Returns the state of the cluster after an upgrade or downgrade."""
     run, plan = step.run, step.run.plan
     if plan["has_moves"]:
-        plan = _query(step)
+        plan = t.cast(Planned, _query(step))
         step.require([plan["text"]] if plan["plan"] else [])
     # Even if no member changed: an earlier run may have been interrupted here.
     if run.operation is DOWNGRADE and not run.check_mode:
@@ -117,4 +120,4 @@ def verify_version(step: Step) -> Result:
         step.call(step.etcd("etcd_downgrade", state="finished", **args))
     if not plan["changed"]:
         step.show(plan["text"])
-    return plan
+    return dict(plan)

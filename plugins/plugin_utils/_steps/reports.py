@@ -7,8 +7,11 @@
 
 from __future__ import annotations
 
+import typing as t
+
 from ...filter.cluster_findings import cluster_findings
 from ...filter.status_table import status_table
+from ...module_utils._core.records.cluster import Membership
 from ...module_utils._core.role import certificates, changes, cluster_checks
 from ...module_utils._core.role.client_checks import client_findings
 from ...module_utils._core.role.duplicates import cluster_status
@@ -100,9 +103,9 @@ def cancel_downgrade(step: Step) -> Result:
 def summarize(step: Step) -> Result:
     run = step.run
     if run.desired["read_only"]:
-        data = summary(run, {})
+        data = summary(run, None)
         return {"summary": data, **step.show(summary_text(data)), **changes.reported(run)}
     state = known_state(run)
-    data = summary(run, state if state and state.get("quorum") else step.call(_info(step)))
+    data = summary(run, state if state and state.get("quorum") else t.cast(Membership, step.call(_info(step))))
     stats = {"data": {"etcd_clusters": {run.options["group"]: data}}, "per_host": False, "aggregate": True}
     return {"summary": data, **step.show(summary_text(data)), **changes.reported(run), "ansible_stats": stats}

@@ -143,7 +143,7 @@ def passwords(value: t.Any) -> dict[str, str]:
     return {client["name"]: client["password"] for client in _clients(value)}
 
 
-def hosts_of(client: Client, groups: t.Mapping[str, t.Sequence[str]]) -> list[str]:
+def hosts_of(client: t.Mapping[str, t.Any], groups: t.Mapping[str, t.Sequence[str]]) -> list[str]:
     return list(dict.fromkeys(host for name in client["hosts"] for host in groups.get(name, [name])))
 
 

@@ -25,6 +25,10 @@ class Ca(t.TypedDict):
     trust_mark: str
     problems: list[str]
     exposed: list[str]
+    access: dict[str, str]
+    # Input for the plan of the certificates.
+    certificates: Data
+    elsewhere: Data
 
 
 class HostCertificates(t.TypedDict):
@@ -39,6 +43,8 @@ class CertificatePlan(t.TypedDict):
     renews: list[str]
     rolling: list[str]
     unusable: list[str]
+    expired_cas: list[str]
+    restart_together: list[str]
     ca_problem: str
     cut_off: str
     due: list[Data]

@@ -45,6 +45,7 @@ class RaftSnapshot(t.TypedDict):
 class Membership(t.TypedDict):
     """What every module returns that has read the cluster."""
 
+    changed: bool
     members: list[Member]
     quorum: Quorum | None
     cluster_id: str | None
@@ -57,8 +58,15 @@ class Status(Membership):
     plan: list[Move]
 
 
+class Added(Membership):
+    member: Member
+    environment: dict[str, str]
+
+
 class Plan(Membership):
-    changed: bool
+    healthy: bool
+    text: str
+    initial_cluster: str
     complete: bool
     plan: list[Move]
     # The moves that are made one at a time.

@@ -66,6 +66,7 @@ class Instance(t.TypedDict, total=False):
     companions: list[str]
     shares_wal_parent: bool
     lacks_kubelet: bool
+    api_servers: list[str]
     files: list[str]
     directives: list[list[str]]
     variables: dict[str, str]

@@ -40,11 +40,13 @@ class Host(t.TypedDict):
 
 
 class Service(t.TypedDict):
+    known: bool
     enabled: bool
     need_daemon_reload: bool
     dependents: list[str]
     dependents_recorded: bool
     marks: dict[str, str]
+    unchanged_since_start: bool
 
 
 class Trust(t.TypedDict):
@@ -88,9 +90,12 @@ class Observed(t.TypedDict):
     certificates: list[Certificate]
     expiring: list[Expiring]
     backups: Timer | None
+    # The host's clock, which the step adds.
+    time: float
 
 
-class Change(t.TypedDict, total=False):
+class Change(t.TypedDict):
+    changed: bool
     pending: bool
     staged: dict[str, str]
     changed_paths: list[str]

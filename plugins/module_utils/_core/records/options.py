@@ -61,6 +61,8 @@ class Variables(t.TypedDict):
     backup_host_dir: str
     backup_schedule: str
     monitoring_dir: str
+    restore_again: str
+    before_reboot_tasks: str
     tls: bool
     validate_certs: bool
     sandbox: bool
@@ -73,8 +75,10 @@ class Variables(t.TypedDict):
     pause_rotation: bool
     upgrade_take_snapshots: bool
     backup_rehearse: bool
-    peer_port: int
-    client_port: int
+    backup_before_change: bool
+    compact: bool
+    recover_database_only: bool
+    restore_skip_hash_check: bool
     renew_before_days: int
     backup_keep: int
     backup_keep_days: int
@@ -82,6 +86,12 @@ class Variables(t.TypedDict):
     request_timeout: int
     wait_timeout: int
     stall_timeout: int
+    wait_for_run: int
+    ca_days: int
+    certificate_days: int
+    defrag_threshold: int
+    defrag_min_size: int
+    restore_max_size: int
     peer_urls: list[str]
     client_urls: list[str]
     listen_peer_urls: list[str]
@@ -92,6 +102,7 @@ class Variables(t.TypedDict):
     accept: list[str]
     packages: list[str]
     certificate_names: list[str]
+    backup_offsite_command: list[str]
     backup_host_offsite_command: list[str]
     settings: Data
     unit_settings: Data
@@ -115,7 +126,7 @@ class HostFacts(t.TypedDict):
 class Interfaces(t.TypedDict):
     """The fields of a HostNetwork."""
 
-    interfaces: Data | None
+    interfaces: t.Mapping[str, t.Any] | None
     login: str
     gathered: str
 

@@ -19,6 +19,7 @@ class Snapshot(t.TypedDict):
 class Backup(t.TypedDict):
     """Of etcd_snapshot and etcd_backup."""
 
+    changed: bool
     snapshot: Snapshot
     rehearsed: bool
     removed: list[str]
@@ -33,17 +34,20 @@ class Restored(t.TypedDict):
     members: list[StoredMember]
     revision: int
     snapshot_revision: int
+    was_in_place: bool
     kept: list[str]
 
 
 class Directory(t.TypedDict):
-    """Of etcd_data_dir_info."""
-
     cluster_id: str
     revision: int
     stored_members: list[StoredMember]
     stored_removed: list[str]
     damaged: list[str]
+
+
+class DataDirInfo(t.TypedDict):
+    directory: Directory
 
 
 class Recovery(t.TypedDict):

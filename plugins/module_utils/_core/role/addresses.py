@@ -18,15 +18,20 @@ from ..config.address_selection import NewMember, Peer, addresses_on, select_add
 from ..config.host_network import HostNetwork
 from ..config.member_address import PLACEHOLDER, hosts_in, is_routable
 from ..options.values import CHECKS
+from ..records.discovery import Discovery, Instance
+from ..records.hosts import Observed
+from ..records.options import Addressing, Options, Variables
 from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal
-from .state import Data, Run
+from .operations import OPERATIONS
+from .state import Run
 
-_ADDS_MEMBERS = ("main", "plan", "preview", "replace", "restore", "recover")
 _LISTENERS = ("listen_peer_urls", "listen_client_urls", "metrics_urls")
 
 
-def describe_addressing(options: Data, entry_point: str, host: HostNetwork, kept: str, selected: str) -> Data:
+def describe_addressing(
+    options: Variables, entry_point: str, host: HostNetwork, kept: str, selected: str
+) -> Addressing:
     """The option `addressing`. `options` were parsed with the placeholder as the default address.
 
     `kept` is the address of the host's member, and `selected` the result of `selected_address`. Either may be empty.
@@ -39,18 +44,18 @@ def describe_addressing(options: Data, entry_point: str, host: HostNetwork, kept
         "selected": selected,
         "is_unset": is_unset,
         # The URLs that must be on the members' network. Without any, the address is only a name in the certificates.
-        "follows": derived[0] if is_unset and derived and entry_point in _ADDS_MEMBERS else "",
+        "follows": derived[0] if is_unset and derived and OPERATIONS[entry_point].adds_members else "",
         "must_be_local": any(name in derived for name in _LISTENERS),
     }
 
 
-def replaced_address(instance: Data, found: Data) -> str:
+def replaced_address(instance: Instance, found: Discovery) -> str:
     """The address of another tool's member that is taken over; empty unless it is an IP address of the host."""
     host = HostNetwork(found.get("interfaces"))
     return next((ip for ip in _hosts(instance, "peer_urls") if is_routable(ip) and not host.lacks(ip)), "")
 
 
-def first_guess(addressing: Data, network: str) -> str:
+def first_guess(addressing: Addressing, network: str) -> str:
     """Empty if the address is set, or the host has none. A guess that cannot be used is refused later."""
     if not addressing["is_unset"]:
         return ""
@@ -62,12 +67,12 @@ def first_guess(addressing: Data, network: str) -> str:
     return str(found)
 
 
-def is_tentative(addressing: Data) -> bool:
+def is_tentative(addressing: Addressing) -> bool:
     """Whether it is too early to check given certificates against the address."""
     return bool(addressing["follows"]) and not (addressing["kept"] or addressing["selected"])
 
 
-def address_warnings(options: Data) -> t.Iterator[str]:
+def address_warnings(options: Options) -> t.Iterator[str]:
     addressing, network = options["addressing"], options.get("network")
     host, kept = HostNetwork(**addressing["host"]), addressing["kept"]
     is_kept = addressing["follows"] and host.interfaces and options["address"] == kept
@@ -107,7 +112,7 @@ def check_own_address(run: Run) -> t.Iterator[Refusal]:
         )
 
 
-def _is_new(options: Data, observed: Data) -> bool:
+def _is_new(options: Options, observed: Observed) -> bool:
     """Whether the host's address is still to be selected. A join that has failed leaves no claim to an address."""
     addressing, host = options["addressing"], observed["host"]
     if not addressing["follows"]:
@@ -118,7 +123,7 @@ def _is_new(options: Data, observed: Data) -> bool:
     return not addressing["kept"] or bool(host["past"]["unfinished"])
 
 
-def _members(run: Run) -> t.Iterator[tuple[Data, list[str]]]:
+def _members(run: Run) -> t.Iterator[tuple[Options, list[str]]]:
     """The options of each existing member, with the IP addresses or else the names at which it is reached."""
     kind = run.options["addressing"]["follows"]
     for host, options in run.options_of.items() if not run.options["network"] else ():
@@ -146,16 +151,16 @@ def selected_address(run: Run, resolved: t.Mapping[str, t.Sequence[str]]) -> str
     return select_address(new, network, ()) if others and isinstance(found, Refusal) else found
 
 
-def _endpoint_ips(options: Data) -> list[str]:
+def _endpoint_ips(options: Options) -> list[str]:
     urls = (url if "://" in url else f"https://{url}" for url in options["endpoints"])
     return list(filter(is_routable, hosts_in(",".join(urls))))
 
 
-def _new_member(name: str, addressing: Data) -> NewMember:
+def _new_member(name: str, addressing: Addressing) -> NewMember:
     return NewMember(name, HostNetwork(**addressing["host"]), addressing["must_be_local"], addressing["kept"])
 
 
-def _hosts(options: Data, name: str) -> list[str]:
+def _hosts(options: t.Mapping[str, t.Any], name: str) -> list[str]:
     return hosts_in(",".join(options.get(name, ())))
 
 

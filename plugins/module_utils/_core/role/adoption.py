@@ -12,11 +12,15 @@ import typing as t
 
 from ..discovery.instance import SYSTEMD
 from ..options.unit_settings import unit_problems
+from ..records.discovery import Data, Instance
+from ..records.options import Adopted, Options
+from ..records.steps import CaImport
 from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal
 from ..tls.certificates import CAS
 from .host_certificates import HOST, ca_bundle
-from .state import Data, Run
+from .operations import ADOPT
+from .state import Run
 from .unit_contents import unit_settings_of
 
 _KEEP = "Set etcd_cluster_certificates to host, which keeps the existing certificates."
@@ -26,7 +30,7 @@ _IDENTITY = re.compile("member_name|address|certificate_names|.*_urls")
 _SHORT_LIVED_DAYS = 90
 
 
-def adoption_obstacles(options: Data, has_password: bool) -> t.Iterator[tuple[str, str]]:
+def adoption_obstacles(options: Options, has_password: bool) -> t.Iterator[tuple[str, str]]:
     """The cause and the next step for everything that the role could not reproduce."""
     instance, settings = options["instance"], options["instance"]["settings"]
     if instance["supervisor"]["kind"] != SYSTEMD or instance["image"]:
@@ -56,7 +60,7 @@ def adoption_obstacles(options: Data, has_password: bool) -> t.Iterator[tuple[st
         yield from _tls_obstacles(options)
 
 
-def _tls_obstacles(options: Data) -> t.Iterator[tuple[str, str]]:
+def _tls_obstacles(options: Options) -> t.Iterator[tuple[str, str]]:
     instance = options["instance"]
     for name, ca in instance["cas"].items():
         traffic, flag = ("client", "trusted-ca-file") if name == "ca" else ("peer", "peer-trusted-ca-file")
@@ -69,7 +73,7 @@ def _tls_obstacles(options: Data) -> t.Iterator[tuple[str, str]]:
         yield from ((cause, _KEEP) for cause in _issuing_obstacles(instance))
 
 
-def _issuing_obstacles(instance: Data) -> t.Iterator[str]:
+def _issuing_obstacles(instance: Instance) -> t.Iterator[str]:
     for ca in (ca for ca in instance["cas"].values() if not ca["signs"]):
         yield f"its certificate was not signed by the first CA in {ca['path']}"
     for name in (name for name in _NAME_CHECKS if name in instance["settings"]):
@@ -85,20 +89,20 @@ def keeps_certificates(run: Run) -> bool:
     return is_short_lived or any(map(any, map(_issuing_obstacles, instances))) or bool(_missing_keys(run))
 
 
-def _missing_keys(run: Run) -> list[Data]:
+def _missing_keys(run: Run) -> list[CaImport]:
     return [one for one in ca_imports(run) if not one["key"] and one["name"] not in run.ca["keys"]]
 
 
-def _instances(run: Run) -> dict[str, Data]:
+def _instances(run: Run) -> dict[str, Instance]:
     return {host: one["instance"] for host, one in run.options_of.items() if one.get("instance")}
 
 
-def ca_imports(run: Run) -> list[Data]:
-    """The CAs to copy to the CA directory. `host` and `key` locate a key that it does not have yet."""
+def ca_imports(run: Run) -> list[CaImport]:
+    """The CAs to copy to the CA directory."""
     instances = _instances(run)
     if not (instances and run.desired["private_ca"]) or run.ca["exists"]:
         return []
-    imports = []
+    imports: list[CaImport] = []
     for name in CAS:
         found = {host: instance["cas"][name] for host, instance in instances.items()}
         host = next((host for host, ca in found.items() if ca["key"]), next(iter(found)))
@@ -132,7 +136,7 @@ def adoptable_group(run: Run) -> t.Iterator[Refusal]:
 def check_trusted_cas(run: Run) -> t.Iterator[Refusal]:
     """A member that gets its CAs from other files, as in a takeover, must keep trusting them."""
     options, desired, instance = run.options, run.desired, run.options["instance"]
-    is_imported = run.entry_point == "adopt" and desired["private_ca"] and not run.ca["exists"]
+    is_imported = run.operation is ADOPT and desired["private_ca"] and not run.ca["exists"]
     has_member = (instance["running"] or instance["has_keys"]) if instance else options["is_deployed"]
     if not (has_member and options["tls"] and desired["manages_certificates"]) or is_imported:
         return
@@ -173,7 +177,7 @@ def saved_variables(run: Run) -> Data:
         if shared and (len(hosts) > 1 or not _IDENTITY.fullmatch(name)):
             group[name] = shared[0]
 
-    def is_inherited(name: str, one: Data) -> bool:
+    def is_inherited(name: str, one: Adopted) -> bool:
         return bool(group[name] == one["value"] if name in group else one["is_default"])
 
     own = {

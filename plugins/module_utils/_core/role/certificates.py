@@ -11,22 +11,30 @@ import hashlib
 import typing as t
 from urllib.parse import urlsplit
 
+from ..records.certificates import Ca, CertificatePlan, HostCertificates
+from ..records.discovery import Data
 from .clients import certificates_to_issue
-from .state import Data, Run, find_named, unique
+from .host_certificates import key_pair
+from .operations import CHECK
+from .state import Run, find_named, unique
 
 CA_BY_KIND = {"server": "ca", "peer": "peer-ca", "client": "ca"}
 TRUST_MARK = "QUORUM_ETCD_TRUST"
+_Urls = t.Literal["peer_urls", "client_urls"]
 # The results of etcd_ca_info and etcd_certificate_plan if the role does not manage TLS.
-NO_CA: Data = {"exists": False, "keys": {}, "signing": {}, "exposed": [], "problems": [], "trust_mark": ""}
-NO_CERTIFICATES: Data = {
-    **{name: [] for name in ("hosts", "due", "renews", "rolling", "unusable", "expired_cas")},
-    **dict.fromkeys(("cut_off", "ca_problem", "text"), ""),
-}
+NO_CA: Ca = {
+    "exists": False, "stage": "", "trust_mark": "", "exposed": [], "problems": [], "access": {},
+    "keys": {}, "signing": {}, "signers": {}, "bundles": {}, "certificates": {}, "elsewhere": {},
+}  # fmt: skip
+NO_CERTIFICATES: CertificatePlan = {
+    "hosts": [], "due": [], "renews": [], "rolling": [], "unusable": [], "expired_cas": [], "restart_together": [],
+    "planned_hosts": [], "has_arrived": True, "cut_off": "", "ca_problem": "", "text": "",
+}  # fmt: skip
 
 
-def planned_certificates(run: Run) -> Data:
-    """The result of etcd_certificate_plan for this host. Empty without TLS."""
-    return find_named(run.certificate_plan["hosts"], run.member_name)
+def planned_certificates(run: Run) -> HostCertificates:
+    found = find_named(run.certificate_plan["hosts"], run.member_name)
+    return found or {"name": run.member_name, "installs_ca": False, "renews": False, "due": False}
 
 
 def keys_to_encrypt(run: Run) -> list[str]:
@@ -34,11 +42,12 @@ def keys_to_encrypt(run: Run) -> list[str]:
     return plain if plain and run.ca_passphrase else []
 
 
-def _current_urls(run: Run, kind: str) -> list[str]:
-    return list(find_named(run.maybe_plan["members"] if run.maybe_plan else (), run.member_name).get(kind, ()))
+def _current_urls(run: Run, kind: _Urls) -> list[str]:
+    member = find_named(run.plan["members"], run.member_name) if run.maybe_plan else None
+    return member[kind] if member else []
 
 
-def _url_names(run: Run, kind: str) -> list[str]:
+def _url_names(run: Run, kind: _Urls) -> list[str]:
     """The names at which the member is reached now, and after its next start."""
     return unique(urlsplit(url).hostname or "" for url in (*run.options[kind], *_current_urls(run, kind)))
 
@@ -114,15 +123,7 @@ def _usage(run: Run, kind: str) -> Data:
 
 
 def given_certificate_checks(run: Run) -> list[Data]:
-    return [
-        {
-            "certificate": run.options[f"{kind}_cert"],
-            "key": run.options[f"{kind}_key"],
-            "ca_cert": run.options["peer_ca_cert" if kind == "peer" else "ca_cert"],
-            **_usage(run, kind),
-        }
-        for kind in CA_BY_KIND
-    ]
+    return [{**key_pair(run.options, kind), **_usage(run, kind)} for kind in CA_BY_KIND]
 
 
 def staged_certificate_checks(run: Run) -> list[Data]:
@@ -133,27 +134,30 @@ def _https(urls: t.Iterable[str]) -> list[str]:
     return [url for url in urls if url.startswith("https:")]
 
 
+def _connected_peers(run: Run) -> list[str]:
+    return _https(
+        url for one in run.plan["members"] if one["name"] in run.plan["connected"] for url in one["peer_urls"]
+    )
+
+
 def host_file_checks(run: Run) -> Data:
     """The options of the modules that verify the certificates on a host before its member starts with them."""
     options, files = run.options, run.desired["tls_files"]
     server = {**files["client"], "certificate": options["server_cert"], "key": options["server_key"]}
-    connected = [member for member in run.plan["members"] if member["name"] in run.plan["connected"]]
     return {
         "certificates": [
             {**server, "usages": ["serverAuth"], **_usage(run, "server")},
             {**files["peer"], **_usage(run, "peer")},
             {**files["client"], "ca_cert": options["ca_cert"], "usages": ["clientAuth"]},
         ],
-        "handshakes": [{**files["peer"], "accepted_by": _https(url for one in connected for url in one["peer_urls"])}],
+        "handshakes": [{**files["peer"], "accepted_by": _connected_peers(run)}],
     }
 
 
 def renewal_handshakes(run: Run) -> Data:
     """The options of etcd_served_certificate before and after a running member's certificates are replaced."""
-    connected = [member for member in run.plan["members"] if member["name"] in run.plan["connected"]]
     # A host can reach every peer URL, but perhaps only its own client URLs.
-    peers = _https(url for member in connected for url in member["peer_urls"])
-    own = _https(_current_urls(run, "client_urls"))
+    peers, own = _connected_peers(run), _https(_current_urls(run, "client_urls"))
     certificates = {
         "before": [
             {**_files(run, kind, with_ca=False, staged=True), "accepted_by": peers if kind == "peer" else own}
@@ -173,9 +177,9 @@ def renewal_handshakes(run: Run) -> Data:
 def handshakes(run: Run) -> list[Data]:
     """The TLS handshakes of a client and a peer. `check` omits the members that it reports as unhealthy anyway."""
     hosts = run.hosts
-    if run.entry_point == "check":
-        members = run.status.get("members", ())
-        hosts = [host for host in hosts if find_named(members, host["name"]).get("healthy")]
+    if run.operation is CHECK:
+        healthy = [member["name"] for member in run.status.get("members", ()) if member["healthy"]]
+        hosts = [host for host in hosts if host["name"] in healthy]
     if not find_named(hosts, run.member_name):
         return []
     urls = {"client": run.options["client_urls"], "peer": [url for host in hosts for url in host["peer_urls"]]}

@@ -11,8 +11,10 @@ import hashlib
 import json
 import typing as t
 
+from ..records.steps import History, Outcome
+from .operations import REBOOT
 from .pending import stages_certificates
-from .state import Data, Run
+from .state import Run
 
 _JOINED = ("bootstrap", "restore", "add_learner", "add_voter", "promote")
 # In the order of the summary.
@@ -35,7 +37,7 @@ _WORDS = {
     "files": "Updated the files of",
 }
 # The registered results that show a change on their own.
-_RESULTS: dict[str, t.Callable[[Run], Data | None]] = {
+_RESULTS: dict[str, t.Callable[[Run], Outcome | None]] = {
     "Created new private CAs.": lambda run: run.ca_created,
     "Enabled authentication.": lambda run: run.enabled,
     "Updated the clients.": lambda run: run.client_results,
@@ -52,32 +54,31 @@ def applied(run: Run) -> list[list[str]]:
     return list(run.history["applied"]) if run.history else []
 
 
-def history(run: Run) -> Data:
+def history(run: Run) -> History:
     """The earlier history, and the moves and files that were just applied."""
     moves = () if run.certificates_only else run.plan["plan"]
     found = [[move["action"], move["member"]["name"] or move["member"]["id"]] for move in moves]
     for host in run.certificate_plan["hosts"] if stages_certificates(run) else ():
-        found += [
-            [action, host["name"]] for action, key in (("renew", "renews"), ("trust", "installs_ca")) if host[key]
-        ]
+        due = {"renew": host["renews"], "trust": host["installs_ca"]}
+        found += [[action, host["name"]] for action in due if due[action]]
     for one in run.everywhere:
         if one.change and one.change["changed_paths"] and is_new(run, one.change):
             found.append(["files", one.member_name])
     return {"applied": applied(run) + found, "reported": run.history["reported"] if run.history else {}}
 
 
-def reported(run: Run) -> Data:
+def reported(run: Run) -> History:
     """The history after a summary. The results that it has covered remain defined if the play uses the role again."""
     results = [read(one) for one in run.everywhere for read in _RESULTS.values()]
     results += [run.maybe_backup_run, *(one.change for one in run.everywhere)]
     return {"applied": [], "reported": {_digest(one): True for one in results if one}}
 
 
-def _digest(result: Data) -> str:
+def _digest(result: Outcome) -> str:
     return hashlib.sha256(json.dumps(result, sort_keys=True, default=str).encode()).hexdigest()
 
 
-def is_new(run: Run, result: Data | None) -> bool:
+def is_new(run: Run, result: Outcome | None) -> bool:
     """Whether it is the result of a change that no summary has covered."""
     return bool(result and result.get("changed") and not (run.history and _digest(result) in run.history["reported"]))
 
@@ -100,4 +101,4 @@ def _notable(run: Run) -> t.Iterator[tuple[str, str]]:
     implied = {"start": joined, "renew": joined, "trust": joined, "files": joined | explained}
     for action, name in recorded:
         if action in _WORDS and name not in implied.get(action, ()):
-            yield "reboot" if (run.entry_point, action) == ("reboot", "restart") else action, name
+            yield "reboot" if (run.operation, action) == (REBOOT, "restart") else action, name

@@ -10,6 +10,7 @@ from __future__ import annotations
 import typing as t
 
 from ..config.client_config import PATRONI
+from ..records.clients import ClientState, Process, Target
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import advise
@@ -18,11 +19,12 @@ from ..tls.certificates import TAKING_OVER, TRUSTED
 from .client_use import Found, describe, how_to_restart, outdated, with_old_ca, without_endpoint
 from .clients import client_updates, endangered, has_clients, inspected, is_draining, unreachable_clients
 from .endpoints import remaining_urls, transition
+from .operations import CHECK
 from .pending import changed_parts
-from .state import Data, Run
+from .state import Run
 
 
-def _has_failed(result: Data) -> bool:
+def _has_failed(result: ClientState) -> bool:
     return "installed" not in result and not result.get("unreachable")
 
 
@@ -35,7 +37,7 @@ def _lock_out(run: Run, message: str, next_step: str) -> t.Iterator[Refusal]:
 def inspected_clients(run: Run) -> t.Iterator[str]:
     """`check` reports these failures as findings."""
     failed = [(target, state) for target, state in inspected(run) if _has_failed(state)]
-    if failed and run.entry_point != "check":
+    if failed and run.operation is not CHECK:
         yield from (f"Cannot update the client {target['label']}: {state['msg']}" for target, state in failed)
         yield "To run without the clients, add -e etcd_cluster_clients=[]."
 
@@ -79,7 +81,7 @@ def _closing_endpoints(run: Run) -> t.Iterator[Refusal]:
         yield from _needs_restart(run, [one for one in found if one not in reloaded], step)
 
 
-def _may_restart(target: Data, process: Data) -> bool:
+def _may_restart(target: Target, process: Process) -> bool:
     return bool(target["reload_command"] or target["manifest"]) and process["type"] != PATRONI
 
 
@@ -181,7 +183,7 @@ def client_findings(run: Run) -> list[str]:
     return [f"The client {target['label']} {problem}" for target, problem in problems] + _outdated_processes(run)
 
 
-def _problems(state: Data) -> t.Iterator[str]:
+def _problems(state: ClientState) -> t.Iterator[str]:
     if state.get("unreachable"):
         yield "cannot be reached."
     elif _has_failed(state):

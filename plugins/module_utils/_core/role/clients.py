@@ -10,23 +10,26 @@ from __future__ import annotations
 from ..config import client_config
 from ..config.client_config import CA_FILE, CERTIFICATE_FILE, GENERIC, KEY_FILE, KUBE_APISERVER, ClientConfig
 from ..options.clients import hosts_of, passwords
+from ..records.clients import Client, ClientState, Target, Update
+from ..records.discovery import Data
 from ..refusals.refusal import WOULD_LOCK_OUT_CLIENTS
 from .client_use import Found, outdated, without_endpoint
 from .endpoints import client_endpoints, transition
 from .host_certificates import ca_bundle
-from .state import Data, Run
+from .operations import CHECK, DEPLOY, REMOVE
+from .state import Run
 
 # Long enough to see a client that connects for each request, and to tell a connection that a member rejects.
 _WATCH_SECONDS = 2
 
 
-def managed_clients(run: Run) -> list[Data]:
+def managed_clients(run: Run) -> list[Client]:
     """The role has neither the CA nor the membership of another tool's cluster under its control."""
     is_foreign = any(options["desired"]["is_foreign"] for options in run.options_of.values())
     return [] if is_foreign else list(run.options.get("clients", ()))
 
 
-def client_targets(run: Run) -> list[Data]:
+def client_targets(run: Run) -> list[Target]:
     return [
         {**client, "host": host, "label": f"{client['name']} on {host}"}
         for client in managed_clients(run)
@@ -38,7 +41,7 @@ def has_clients(run: Run) -> bool:
     return bool(run.options.get("clients") and managed_clients(run))
 
 
-def inspected(run: Run) -> list[tuple[Data, Data]]:
+def inspected(run: Run) -> list[tuple[Target, ClientState]]:
     """Each target with its result of the last inspection."""
     return list(zip(client_targets(run), run.client_states["results"] if run.client_states else ()))
 
@@ -64,18 +67,18 @@ def is_draining(run: Run) -> bool:
     return run.handover or run.draining or bool(run.maybe_move)
 
 
-def _config(run: Run, target: Data) -> ClientConfig:
+def _config(run: Run, target: Target) -> ClientConfig:
     password = passwords(run.raw_clients)[target["name"]] if target["has_password"] else ""
     return ClientConfig(target["name"], target["type"], target["dest"], tuple(client_endpoints(run)), password)
 
 
 def _changes_certificates(run: Run) -> bool:
     """`remove` changes only the endpoints, so that it needs no CA."""
-    return bool(run.options["tls"]) and run.entry_point != "remove"
+    return run.options["tls"] and run.operation is not REMOVE
 
 
 def _bundle(run: Run) -> str:
-    if run.entry_point != "check" or run.desired["host_certificates"]:
+    if run.operation is not CHECK or run.desired["host_certificates"]:
         return ca_bundle(run, "ca")
     # A health check has no access to the CA directory, but the members have the same bundle.
     bundles = (text for result in run.reachable.values() for text in result["contents"].values())
@@ -90,9 +93,10 @@ def client_request(run: Run) -> Data:
     files, secrets = ({}, settings) if config.password else (settings, {})
     if _changes_certificates(run) and _bundle(run):
         files[CA_FILE] = _bundle(run)
-    if target.get("issued") is not None:
-        files[CERTIFICATE_FILE] = run.issued["certificates"][target["issued"]]
-        secrets[KEY_FILE] = run.issued["private_keys"][target["issued"]]
+    index = target.get("issued")
+    if index is not None:
+        files[CERTIFICATE_FILE] = run.issued["certificates"][index]
+        secrets[KEY_FILE] = run.issued["private_keys"][index]
     return {
         "files": files,
         "secrets": secrets,
@@ -104,15 +108,15 @@ def client_request(run: Run) -> Data:
     }
 
 
-def _watch(run: Run, target: Data) -> int:
+def _watch(run: Run, target: Target) -> int:
     """The other types are recognized by their program."""
-    is_decisive = run.entry_point == "check" or is_draining(run) or transition(run).closing
+    is_decisive = run.operation is CHECK or is_draining(run) or transition(run).closing
     return _WATCH_SECONDS if is_decisive and target["type"] == GENERIC else 0
 
 
 def _requirements(run: Run, config: ClientConfig) -> Data:
-    required = {"renew_before_days": run.options["renew_before_days"]}
-    if run.entry_point == "check":
+    required: Data = {"renew_before_days": run.options["renew_before_days"]}
+    if run.operation is CHECK:
         healthy = [member for member in run.status.get("members", ()) if member["healthy"]]
         addresses = {url.partition("://")[2] for member in healthy for url in member["client_urls"]}
         urls = [url for url in config.endpoints if url.startswith("https:") and url.partition("://")[2] in addresses]
@@ -124,18 +128,23 @@ def _requirements(run: Run, config: ClientConfig) -> Data:
     return {**required, "ca": run.ca["signing"].get("ca", ""), "common_name": config.common_name}
 
 
-def client_updates(run: Run) -> list[Data]:
+def client_updates(run: Run) -> list[Update]:
     """The targets to update, in order. One whose reload failed is first, so that a second one is not taken down."""
     issues = run.desired["private_ca"] and _changes_certificates(run)
-    updates: list[Data] = []
+    updates: list[Update] = []
     issued = 0
     # A handover reloads an endangered client even if it has its files, because its reload command may have changed.
     forced = {target["label"] for target, _process in endangered(run)} if run.handover else set()
     is_selective = run.handover and not transition(run).affects_all
     for target, state in inspected(run):
-        if state.get("unreachable") or (run.entry_point == "remove" and not state["installed"]):
+        if state.get("unreachable") or (run.operation is REMOVE and not state["installed"]):
             continue
-        update = {**target, "issued": None, "interrupted": state["interrupted"], "force": target["label"] in forced}
+        update: Update = {
+            **target,
+            "interrupted": state["interrupted"],
+            "force": target["label"] in forced,
+            "issued": None,
+        }
         if is_selective and not (update["force"] or state["interrupted"]):
             continue
         if issues and (state["due"] or run.desired["renew"] == "all"):
@@ -148,8 +157,8 @@ def client_updates(run: Run) -> list[Data]:
 
 def certificates_to_issue(run: Run) -> list[str]:
     """The common name of each new client certificate, in the order of `issued`."""
-    due = sorted((one for one in client_updates(run) if one["issued"] is not None), key=lambda one: one["issued"])
-    return [_config(run, one).common_name for one in due]
+    due = {one["issued"]: one for one in client_updates(run) if one["issued"] is not None}
+    return [_config(run, due[index]).common_name for index in sorted(due)]
 
 
 def client_accounts(run: Run) -> list[Data]:
@@ -171,7 +180,7 @@ def client_phase(run: Run) -> str:
     """When to update the clients: `before` or `after` authentication is enabled, or empty for not at all."""
     if run.check_mode or not has_clients(run):
         return ""
-    if run.entry_point == "main" and not (run.plan["plan"] or clients_need_work(run)):
+    if run.operation is DEPLOY and not (run.plan["plan"] or clients_need_work(run)):
         return ""
     # Running clients need their credentials first. New ones must not write before, or the cluster would count as used.
     return "before" if WOULD_LOCK_OUT_CLIENTS in run.options["accept"] else "after"

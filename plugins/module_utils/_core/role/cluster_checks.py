@@ -9,22 +9,24 @@ from __future__ import annotations
 
 import typing as t
 
+from ..records.cluster import Member, Status
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.refusal import Refusal
 from .certificates import keys_to_encrypt
 from .client_checks import unattended_clients
 from .duplicates import duplicated_member
-from .group import query_host
+from .group import first_host, query_host
 from .host_checks import client_certificate, host_preflight
+from .operations import ADOPT, CHECK, MIGRATE_TLS, REBOOT, REPLACE, RESTART, ROTATE_CERTIFICATES, STATUS
 from .rebuild import check_same_host, mixed_group_steps, rebuilds_foreign
-from .state import Data, Run, find_named
+from .state import Run, find_named
 
 _DEPLOY_PLAINTEXT = "Run quorum.etcd.deploy with -e etcd_cluster_tls=false -e etcd_cluster_allow_plaintext=true first."
 
 
 def tls_options(run: Run) -> t.Iterator[str]:
-    rotates = run.entry_point == "rotate_certificates"
+    rotates = run.operation is ROTATE_CERTIFICATES
     if not run.options["tls"]:
         yield (
             "etcd_cluster_tls is false, so there are no certificates to renew."
@@ -59,7 +61,7 @@ def monitoring_targets(run: Run) -> t.Iterator[str]:
 
 def reachable_hosts(run: Run) -> t.Iterator[str | Refusal]:
     duplicated = duplicated_member(run)
-    if duplicated and run.entry_point not in ("status", "check"):
+    if duplicated and run.operation not in (STATUS, CHECK):
         yield duplicated
     if not run.hosts:
         yield f"No host in the group {run.options['group']} is reachable. Check the network and Ansible's login."
@@ -72,7 +74,7 @@ def preflight(run: Run, settings_problems: t.Callable[[], list[str]]) -> list[st
     duplicated = duplicated_member(run)
     problems: list[str | Refusal] = [duplicated] if duplicated else list(cluster_preflight(run))
     if problems:
-        return problems if run.host == next(iter(run.reachable)) else []
+        return problems if run.host == first_host(run) else []
     return list(host_preflight(run, settings_problems))
 
 
@@ -95,22 +97,21 @@ def cluster_preflight(run: Run) -> t.Iterator[str | Refusal]:
     elif not desired["manages_certificates"] and certificates["ca_problem"]:
         yield certificates["ca_problem"]
     unknown = [name for name in run.options["members"] if name not in run.host_of]
-    if unknown and run.entry_point in ("restart", "reboot"):
+    if unknown and run.operation.selects_members:
         yield (
             f"etcd_cluster_members names {', '.join(unknown)}, but the members of the group "
             f"{run.options['group']} are {', '.join(sorted(run.host_of))}. Correct the names."
         )
 
 
-def started_members(run: Run, members: t.Sequence[Data]) -> t.Iterator[str]:
-    for name in run.host_of:
-        if not find_named(members, name).get("client_urls"):
-            yield f"{name} is not a started member. {_DEPLOY_PLAINTEXT}"
+def started_members(run: Run, members: t.Sequence[Member]) -> t.Iterator[str]:
+    started = [member["name"] for member in members if member["client_urls"]]
+    return (f"{name} is not a started member. {_DEPLOY_PLAINTEXT}" for name in run.host_of if name not in started)
 
 
 def plan_scope(run: Run) -> t.Iterator[str | Refusal]:
     """The plan must contain only what the entry point is meant to do."""
-    plan, entry_point = run.plan, run.entry_point
+    plan, operation = run.plan, run.operation
     actions = {move["action"] for move in plan["plan"]}
     if plan["bootstrap"] and codes.UNCLAIMED_DATA not in run.options["accept"]:
         yield from _unclaimed_data(run)
@@ -120,15 +121,15 @@ def plan_scope(run: Run) -> t.Iterator[str | Refusal]:
             "The members were started but do not respond. Check their logs (journalctl --unit "
             f"{run.options['service']}), and run the playbook again."
         )
-    elif entry_point == "replace":
+    elif operation is REPLACE:
         yield from _replacement(run)
-    elif entry_point == "reboot":
+    elif operation is REBOOT:
         yield from _reboot(run, actions)
-    elif entry_point == "migrate_tls" and actions - {"restart", "update_peer_urls"}:
+    elif operation is MIGRATE_TLS and actions - {"restart", "update_peer_urls"}:
         yield f"The cluster differs from the inventory in more than TLS. {_DEPLOY_PLAINTEXT}"
-    elif entry_point == "adopt" or (entry_point == "restart" and run.desired["is_foreign"]):
+    elif operation is ADOPT or (operation is RESTART and run.desired["is_foreign"]):
         yield from _only_existing_members(run)
-    elif entry_point in ("restart", "rotate_certificates") and actions - {"restart"}:
+    elif operation in (RESTART, ROTATE_CERTIFICATES) and actions - {"restart"}:
         yield (
             "The cluster differs from the inventory. Run quorum.etcd.deploy, which also restarts members whose "
             "settings have changed."
@@ -166,7 +167,7 @@ def _only_existing_members(run: Run) -> t.Iterator[str]:
     """Members with data may be restarted, or started if they are stopped."""
     plan = run.plan
     # etcd ignores a changed peer URL in its configuration, which only a single member survives.
-    updates = run.entry_point == "adopt" and (len(plan["members"]) == 1 or "peer_urls" in run.options["explicit"])
+    updates = run.operation is ADOPT and (len(plan["members"]) == 1 or "peer_urls" in run.options["explicit"])
     other = [
         move for move in plan["sequence"] if move["action"] not in ("restart", "update_peer_urls" if updates else "")
     ]
@@ -210,12 +211,12 @@ def _replacement(run: Run) -> t.Iterator[str | Refusal]:
         )
 
 
-def removed_member(run: Run, members: t.Sequence[Data]) -> t.Iterator[str]:
+def removed_member(run: Run, members: t.Sequence[Member]) -> t.Iterator[str]:
     """The host's member may be unnamed because it never started, or may run under another name."""
     name = run.options["member"]
     host = find_named(run.hosts, name)
-    for member in members if host else ():
-        if member["id"] == host["data_dir"]["member_id"] or member["peer_urls"] == host["peer_urls"]:
+    for member in members:
+        if host and (member["id"] == host["data_dir"]["member_id"] or member["peer_urls"] == host["peer_urls"]):
             yield (
                 f"The cluster has no member {name}, but the host of that name belongs to the member "
                 f"{member['name'] or 'without a name'} ({member['id']}). Nothing was stopped. Correct "
@@ -223,7 +224,7 @@ def removed_member(run: Run, members: t.Sequence[Data]) -> t.Iterator[str]:
             )
 
 
-def healthy_voters(run: Run, status: Data) -> t.Iterator[str]:
+def healthy_voters(run: Run, status: Status) -> t.Iterator[str]:
     """Every host must have a healthy voting member. Members without a host may remain."""
     unfinished = {move["action"] for move in status["plan"]} - {"remove", "move_leader"}
     unhealthy = any(not member["healthy"] for member in status["members"] if member["name"] in run.host_of)

@@ -9,9 +9,11 @@ from __future__ import annotations
 
 import typing as t
 
-from .clients import client_accounts, has_clients
+from ..records.steps import Conditions
+from .clients import has_clients
 from .files import files_are_current
 from .group import lacks_binaries
+from .operations import RECOVER
 from .pending import (
     backup_schedule,
     certificates_are_due,
@@ -43,7 +45,7 @@ def can_plan_first(run: Run) -> bool:
 
 def is_first_plan_current(run: Run, previous_runs: t.Mapping[str, str]) -> bool:
     """Discovery has read the last holder of each lease. If this run has followed it, nothing changed in between."""
-    last_runs = {host: options["last_run"]["run_id"] for host, options in run.options_of.items()}
+    last_runs = {host: one["last_run"] and one["last_run"]["run_id"] for host, one in run.options_of.items()}
     return run.maybe_plan is not None and (run.check_mode or previous_runs == last_runs)
 
 
@@ -56,12 +58,11 @@ def checks_host_certificates(run: Run) -> bool:
     return bool(run.plan["plan"]) and any(one.desired["host_certificates"] for one in run.everywhere)
 
 
-def conditions(run: Run) -> dict[str, bool]:
-    """They are the same on all hosts, and are registered with the plan."""
+def conditions(run: Run) -> Conditions:
     plan, work = run.plan, [installation(one) for one in run.everywhere]
-    plans_clients = has_clients(run) and (run.entry_point in ("main", "plan", "replace") or run.whole_rotation)
+    plans_clients = has_clients(run) and (run.operation.plans_clients or run.whole_rotation)
     has_schedule = any(one.options.get("backup_schedule") or one.observed["backups"] for one in run.everywhere)
-    has_features = authenticates(run) or has_clients(run) or client_accounts(run)
+    has_features = authenticates(run) or has_clients(run)
     return {
         "has_work": bool(plan["changed"] or any(one.checked["differences"] for one in run.everywhere)),
         "has_quorum": has_quorum(plan),
@@ -74,7 +75,7 @@ def conditions(run: Run) -> dict[str, bool]:
         # Whether a new member can join, or read a snapshot, depends on the version that is installed.
         "needs_version": lacks_binaries(run)
         and not run.check_mode
-        and bool(plan["cluster_id"] or run.entry_point == "recover"),
+        and bool(plan["cluster_id"] or run.operation is RECOVER),
         "needs_staging": any(map(needs_staging, run.everywhere)),
         "needs_completion": bool(has_schedule or (has_features and not run.check_mode)),
     }

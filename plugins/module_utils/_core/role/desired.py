@@ -154,7 +154,7 @@ def _storage(options: Options, paths: Paths, manages_tls: bool) -> Storage:
 def _tls(options: Options, pki: str) -> Tls:
     source = options["certificates"] if options["tls"] else ""
     if source == HOST:
-        return t.cast(Tls, {**_tls(t.cast(Options, defaultdict(str)), pki), **host_tls_state(options)})
+        return host_tls_state(options, _tls(t.cast(Options, defaultdict(str)), pki))
     bundles = [f"{pki}/{name}" for name in ("ca.crt", "peer-ca.crt") if options["tls"]]
     leaves = [f"{pki}/{name}" for name in LEAF_FILES if options["tls"]]
     own = {"ca_cert": "ca.crt", "client_cert": "client.crt", "client_key": "client.key"} if options["tls"] else {}

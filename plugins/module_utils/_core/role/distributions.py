@@ -10,6 +10,8 @@ from __future__ import annotations
 import re
 import typing as t
 
+from ..records.discovery import System
+
 
 class Family(t.NamedTuple):
     """Without `packages`, the family has no etcd that the role supports. Package names follow `hold` and `release`."""
@@ -35,8 +37,7 @@ _FIRST_RELEASES = {"debian": 12, "ubuntu": 23}
 _VERSION_OR_SUITE = re.compile(r"[=/<>].*|-[0-9].*")
 
 
-def family_of(system: t.Mapping[str, t.Any]) -> Family:
-    """`system` is what member_discovery_info returns, or empty for an unreachable host."""
+def family_of(system: System) -> Family:
     ids = system.get("ids") or [""]
     family = next((_FAMILIES[name] for name in ids if name in _FAMILIES), Family())
     major = system.get("version", "").partition(".")[0]

@@ -8,19 +8,20 @@
 from __future__ import annotations
 
 from ..health.concerns import split_concern
+from ..records.cluster import Status
 from ..refusals.advice import PLAYBOOK
 from ..refusals.duplicates import check_hosts_distinct
 from ..refusals.refusal import Refusal
-from .state import Data, Run
+from .state import Run
 
 
 def duplicated_member(run: Run) -> Refusal | None:
     return check_hosts_distinct((host, result["host"]) for host, result in run.reachable.items())
 
 
-def cluster_status(run: Run) -> Data:
+def cluster_status(run: Run) -> Status:
     """The result of etcd_cluster_info, corrected by what the hosts show."""
-    status, duplicated = dict(run.status), duplicated_member(run)
+    status, duplicated = run.status, duplicated_member(run)
     if duplicated is None or "concerns" not in status:
         return status
     found = split_concern(duplicated, PLAYBOOK)

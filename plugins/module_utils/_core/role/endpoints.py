@@ -10,18 +10,20 @@ from __future__ import annotations
 import re
 import typing as t
 
-from .state import Data, Run
+from ..records.cluster import Member, Move
+from .operations import CHECK, MIGRATE_TLS, REMOVE
+from .state import Run
 
 _LOOPBACK = re.compile(r"(?i)https?://(127[.]|localhost[:/]|\[::1\])")
 
 
 def _inventory_urls(run: Run) -> dict[str, list[str]]:
     """By member name. During a TLS migration, these are the https URLs that the members do not advertise yet."""
-    options = run.before_migration["final_options"] if run.entry_point == "migrate_tls" else run.options_of
+    options = run.before_migration["final_options"] if run.operation is MIGRATE_TLS else run.options_of
     return {name: list(options[host]["client_urls"]) for name, host in run.host_of.items()}
 
 
-def _voters(members: t.Iterable[Data]) -> dict[str, list[str]]:
+def _voters(members: t.Iterable[Member]) -> dict[str, list[str]]:
     """By member ID. A learner rejects most requests."""
     return {member["id"]: list(member["client_urls"]) for member in members if not member["is_learner"]}
 
@@ -33,7 +35,7 @@ def _endpoints(run: Run, members: t.Iterable[t.Sequence[str]]) -> list[str]:
     return sorted({url for url in urls if not _LOOPBACK.match(url)} or urls)
 
 
-def endpoints_after(run: Run, moves: t.Iterable[Data]) -> list[str]:
+def endpoints_after(run: Run, moves: t.Iterable[Move]) -> list[str]:
     """The endpoints after these moves of the plan."""
     members = _voters(run.plan["members"])
     for move in moves:
@@ -45,14 +47,14 @@ def endpoints_after(run: Run, moves: t.Iterable[Data]) -> list[str]:
     return _endpoints(run, members.values())
 
 
-def voter_endpoints(run: Run, members: t.Iterable[Data]) -> list[str]:
+def voter_endpoints(run: Run, members: t.Iterable[Member]) -> list[str]:
     return _endpoints(run, _voters(members).values())
 
 
 def client_endpoints(run: Run) -> list[str]:
     """Empty if the members are unknown."""
-    if run.entry_point in ("check", "remove"):
-        members = (run.status if run.entry_point == "check" else run.removal).get("members", ())
+    if run.operation in (CHECK, REMOVE):
+        members = (run.status if run.operation is CHECK else run.removal).get("members", ())
         return voter_endpoints(run, members)
     if run.maybe_move:
         return list(run.move["endpoints"])
@@ -74,7 +76,7 @@ def _served(run: Run, urls: t.Iterable[str], is_deployed: bool) -> set[str]:
             port = ":" + url.rpartition(":")[2]
             schemes[url.partition("://")[2]] = [one.partition("://")[0] for one in listeners if one.endswith(port)]
     # These two do not inspect the members' settings.
-    members = run.status.get("members", ()) if run.entry_point in ("check", "remove") else ()
+    members = run.status.get("members", ()) if run.operation in (CHECK, REMOVE) else ()
     for scheme, _separator, address in (url.partition("://") for member in members for url in member["client_urls"]):
         schemes.setdefault(address, []).append(scheme)
     parts = [url.partition("://") for url in urls]
@@ -111,7 +113,7 @@ class Transition(t.NamedTuple):
 
 def transition(run: Run) -> Transition:
     """The URLs of a member that is down work no longer, so its repair closes nothing."""
-    if run.entry_point in ("check", "remove") or not run.plan["plan"]:
+    if run.operation in (CHECK, REMOVE) or not run.plan["plan"]:
         return Transition(set(), set(), [])
     serving = [one for one in run.plan["members"] if one["healthy"] or one["name"] in run.plan["connected"]]
     before, final = served_now(run, voter_endpoints(run, serving)), _final_endpoints(run)

@@ -12,19 +12,21 @@ import re
 import typing as t
 
 from ..config.architecture import architecture_environment
+from ..records.desired import File
+from ..records.discovery import Data
 from .certificates import CA_BY_KIND, TRUST_MARK, planned_certificates
 from .desired import LEAF_FILES
 from .group import connection
 from .pending import changed_parts, stages_certificates
-from .state import PREFIX, Data, Run
+from .state import PREFIX, Run
 
 
-def _trust_mark(run: Run) -> Data:
+def _trust_mark(run: Run) -> dict[str, str]:
     """The environment variable that records which CA bundles a process was started with."""
     return {TRUST_MARK: run.ca["trust_mark"]} if run.desired["manages_tls"] else {}
 
 
-def process_marks(run: Run) -> Data:
+def process_marks(run: Run) -> dict[str, str]:
     """The environment variables of a process that was started with the desired unit and CA bundles."""
     if run.desired["is_foreign"]:
         return {}
@@ -32,25 +34,31 @@ def process_marks(run: Run) -> Data:
     return {"QUORUM_ETCD_UNIT": unit_mark, **_trust_mark(run)}
 
 
-def extra_environment(run: Run) -> Data:
+def extra_environment(run: Run) -> dict[str, str]:
     """The variables in the settings file that are not flags."""
     release = run.desired["version"] or run.observed["version"] or ""
     return {**_next_trust_mark(run), **architecture_environment(run.options["system"]["architecture"], release)}
 
 
-def _next_trust_mark(run: Run) -> Data:
+def _next_trust_mark(run: Run) -> dict[str, str]:
     """A run that installs no CA bundles keeps the mark of the running process."""
     if run.options["tls"] and not run.desired["manages_certificates"] and run.observed["host"]["running"]:
         return {name: value for name, value in run.observed["service"]["marks"].items() if name == TRUST_MARK}
-    return {TRUST_MARK: run.observed["trust"]["mark"]} if run.desired["host_certificates"] else _trust_mark(run)
+    trust = run.observed["trust"]
+    return {TRUST_MARK: trust["mark"]} if trust else _trust_mark(run)
 
 
 def inspected_files(run: Run) -> list[str]:
     """The files whose checksum or existence the role needs."""
     desired = run.desired
-    names = ("settings_file", "change_record", "backup_config_file", "needrestart_config", "unit_file")
-    paths = (*(desired[name] for name in names), _needrestart_file(run))
-    return [*desired["bundle_files"], *desired["leaf_files"], *paths]
+    paths = desired["settings_file"], desired["change_record"], desired["backup_config_file"], desired["unit_file"]
+    return [
+        *desired["bundle_files"],
+        *desired["leaf_files"],
+        *paths,
+        desired["needrestart_config"],
+        _needrestart_file(run),
+    ]
 
 
 def inspected_directories(run: Run) -> list[str]:
@@ -68,7 +76,7 @@ def _obsolete_directory(run: Run) -> str:
 
 def files_are_current(run: Run) -> bool:
     """True only if staging is certain to find no difference. The host makes the exact comparison."""
-    if planned_certificates(run).get("due"):
+    if planned_certificates(run)["due"]:
         return False
     checksums, access = run.observed["files"], run.observed["access"]
     files = staged_files(run)
@@ -80,15 +88,15 @@ def files_are_current(run: Run) -> bool:
     )
 
 
-def _access(item: Data, mode: str) -> str:
+def _access(item: File, mode: str) -> str:
     return f"{item.get('owner', 'root')}:{item.get('group', 'root')} {item.get('mode', mode)}"
 
 
-def staged_files(run: Run, live_settings: str = "") -> list[Data]:
+def staged_files(run: Run, live_settings: str = "") -> list[File]:
     """`live_settings` is the text of the settings file, if only its mark of the trusted CAs is to change."""
     desired, options, parts = run.desired, run.options, changed_parts(run)
     files = _certificate_files(run) if stages_certificates(run) else []
-    settings = {"path": desired["settings_file"], "group": options["system_group"], "mode": "0640"}
+    settings: File = {"path": desired["settings_file"], "group": options["system_group"], "mode": "0640"}
     if "settings" in parts:
         files.append({**settings, "content": run.settings_text})
     elif live_settings:
@@ -103,28 +111,28 @@ def staged_files(run: Run, live_settings: str = "") -> list[Data]:
     return files
 
 
-def _certificate_files(run: Run) -> list[Data]:
+def _certificate_files(run: Run) -> list[File]:
     pki, planned = run.desired["pki"], planned_certificates(run)
-    files: list[Data] = []
-    if planned.get("installs_ca"):
+    files: list[File] = []
+    if planned["installs_ca"]:
         files += [{"path": f"{pki}/{ca}.crt", "content": run.ca["bundles"][ca]} for ca in ("ca", "peer-ca")]
-    if planned.get("renews"):
+    if planned["renews"]:
         certificates = run.given_certificates or run.issued["certificates"]
         for kind, certificate in zip(CA_BY_KIND, certificates):
             # The client certificate is for administrators, and belongs to root.
-            owner = {} if kind == "client" else {"owner": run.options["system_user"]}
+            owner: File = {} if kind == "client" else {"owner": run.options["system_user"]}
             files.append({"path": f"{pki}/{kind}.key", "mode": "0600", **owner})
             files.append({"path": f"{pki}/{kind}.crt", "content": certificate, **owner})
     return files
 
 
-def first_start_file(run: Run, variables: t.Mapping[str, t.Any]) -> Data:
+def first_start_file(run: Run, variables: t.Mapping[str, t.Any]) -> File:
     lines = [
         "# Made by the role quorum.etcd.etcd_cluster, which overwrites changes.",
         "# Deleted by the unit as soon as the member is ready for the first time.",
         *(f'{name}="{value}"' for name, value in sorted(variables.items())),
     ]
-    access = {"group": run.options["system_group"], "mode": "0640"}
+    access: File = {"group": run.options["system_group"], "mode": "0640"}
     return {"path": run.desired["first_start_file"], "content": "\n".join([*lines, ""]), **access}
 
 
@@ -149,13 +157,13 @@ def preflight_options(run: Run) -> Data:
 
 def staged_keys(run: Run) -> dict[str, str]:
     """Private keys by path. They are kept apart from `staged_files` so that Ansible hides them."""
-    if not (stages_certificates(run) and planned_certificates(run).get("renews")):
+    if not (stages_certificates(run) and planned_certificates(run)["renews"]):
         return {}
     keys = run.given_keys or run.issued["private_keys"]
     return {f"{run.desired['pki']}/{kind}.key": key for kind, key in zip(CA_BY_KIND, keys)}
 
 
-def staged_binaries(run: Run, unpacked: t.Iterable[str]) -> list[Data]:
+def staged_binaries(run: Run, unpacked: t.Iterable[str]) -> list[File]:
     """The renames that install the binaries of an archive, or those of packages."""
     root = run.options["program_dir"] if run.options["install_from"] == "archive" else ""
     return [

@@ -7,8 +7,11 @@
 
 from __future__ import annotations
 
+from ..records.discovery import Data
+from ..records.hosts import Host
 from ..state.versions import minor_of
-from .state import Data, Run, unique
+from .operations import REMOVE, UPGRADE
+from .state import Run, unique
 
 # The newer version of each pair cannot read every WAL entry of the older one.
 _WAL_CHANGES = (((3, 5), (3, 6)), ((3, 6), (3, 7)))
@@ -33,7 +36,7 @@ def lacks_binaries(run: Run) -> bool:
 
 def needs_raft_files(run: Run) -> bool:
     """Whether a newer etcd is about to read the members' WAL entries. Inspecting them takes seconds."""
-    if run.entry_point == "upgrade":
+    if run.operation is UPGRADE:
         return any(minor_of(run.desired["version"]) in pair for pair in _WAL_CHANGES)
     installed = {minor_of(host["release"] or "") for host in run.hosts}
     joining = {minor_of(host["release"] or "") for host in run.hosts if host["data_dir"]["state"] != "data"}
@@ -43,9 +46,9 @@ def needs_raft_files(run: Run) -> bool:
 def query_host(run: Run) -> str:
     """The host from which to query the cluster: preferably a running member, which has valid certificates."""
     unusable, options = run.certificate_plan["unusable"] if run.maybe_checked else (), run.options_of
-    leaving = run.options["member"] if run.entry_point == "remove" else None
+    leaving = run.options["member"] if run.operation is REMOVE else None
 
-    def drawbacks(host: Data) -> tuple[bool, ...]:
+    def drawbacks(host: Host) -> tuple[bool, ...]:
         desired = options[run.host_of[host["name"]]]["desired"]
         is_unusable = host["name"] in unusable or desired["lacks_client_certificate"]
         return desired["is_foreign"], host["name"] == leaving, is_unusable, not host["running"]
@@ -58,11 +61,10 @@ def connection(run: Run, host: str) -> Data:
     """The connection options of a module that runs on `host`, whose certificates may have paths of their own."""
     options = run.of(host).options
     # While members come and go, one without a host in the group may be the only one that responds.
-    healthy = (
-        [member for member in run.plan["members"] if member["healthy"]] if run.maybe_move and run.maybe_plan else []
-    )
-    urls = [url for member in run.hosts + healthy for url in member["client_urls"]]
-    result = {"endpoints": unique([*options["endpoints"], *urls]), "request_timeout": options["request_timeout"]}
+    members = run.plan["members"] if run.maybe_move and run.maybe_plan else []
+    urls = [url for one in run.hosts for url in one["client_urls"]]
+    urls += [url for member in members if member["healthy"] for url in member["client_urls"]]
+    result: Data = {"endpoints": unique([*options["endpoints"], *urls]), "request_timeout": options["request_timeout"]}
     result.update({name: path for name, path in options["desired"]["credentials"].items() if path})
     if not options["validate_certs"]:
         result["validate_certs"] = False

@@ -8,7 +8,9 @@
 from __future__ import annotations
 
 from ..options.variables import flags
-from .state import Data, Run
+from ..records.desired import KeyPair, Tls
+from ..records.options import Variables
+from .state import Run
 
 HOST = "host"
 FLAGS = flags(certificates=True)
@@ -17,27 +19,39 @@ FLAGS = flags(certificates=True)
 def ca_bundle(run: Run, name: str) -> str:
     """The certificates of `ca` or `peer-ca` that the members are to trust, wherever they come from."""
     if not run.desired["host_certificates"]:
-        return str(run.ca["bundles"][name])
+        return run.ca["bundles"][name]
     observed = run.reachable.get(run.host) or next(iter(run.reachable.values()))
-    return str(observed["trust"]["bundles"][name != "ca"])
+    return observed["trust"]["bundles"][name != "ca"] if observed["trust"] else ""
 
 
-def host_tls_state(options: Data) -> Data:
-    """The part of the desired state that differs. The role writes none of these files."""
-    kind = next(kind for kind in ("host_client", "client", "server") if options[f"{kind}_cert"] or kind == "server")
-    client = {"certificate": options[f"{kind}_cert"], "key": options[f"{kind}_key"]}
+def key_pair(options: Variables, kind: str) -> KeyPair:
+    """The files that the variables name for `server`, `peer` or `client`."""
+    files = {
+        "server": (options["server_cert"], options["server_key"], options["ca_cert"]),
+        "peer": (options["peer_cert"], options["peer_key"], options["peer_ca_cert"]),
+        "client": (options["client_cert"], options["client_key"], options["ca_cert"]),
+    }[kind]
+    return {"certificate": files[0], "key": files[1], "ca_cert": files[2]}
+
+
+def host_tls_state(options: Variables, without_tls: Tls) -> Tls:
+    """The role writes none of these files."""
+    client = key_pair(options, "client" if options["client_cert"] else "server")
+    if options["host_client_cert"]:
+        client.update({"certificate": options["host_client_cert"], "key": options["host_client_key"]})
     client["ca_cert"] = options["host_ca_cert"] or options["ca_cert"]
-    peer = {"certificate": options["peer_cert"], "key": options["peer_key"], "ca_cert": options["peer_ca_cert"]}
-    certificates = {options[name] for name in FLAGS if name.endswith("_cert")} | {client["certificate"]}
+    settings = {flag: str(options.get(name, "")) for name, flag in FLAGS.items()}
+    certificates = {path for flag, path in settings.items() if "key" not in flag} | {client["certificate"]}
     return {
+        **without_tls,
         "host_certificates": True,
         "credentials": {
             "ca_cert": client["ca_cert"],
             "client_cert": client["certificate"],
             "client_key": client["key"],
         },
-        "tls_files": {"client": client, "peer": peer},
-        "tls_settings": {flag: options[name] for name, flag in FLAGS.items()},
+        "tls_files": {"client": client, "peer": key_pair(options, "peer")},
+        "tls_settings": settings,
         "trust_files": [options["ca_cert"], options["peer_ca_cert"]],
         "certificate_files": sorted(filter(None, certificates)),
     }

@@ -12,6 +12,8 @@ import typing as t
 
 from ..config.architecture import UNSUPPORTED_ARCH
 from ..config.environment import environment_of
+from ..records.options import Options
+from ..records.snapshots import Directory, Restored
 from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal
 from ..state.sizes import size_text
@@ -19,7 +21,8 @@ from ..state.versions import same_release
 from .addresses import check_own_address
 from .adoption import check_trusted_cas
 from .installation import check_source
-from .state import Data, Run
+from .operations import PLAN
+from .state import Run
 
 # etcd preallocates the current and the next WAL file.
 _WAL_BYTES = 2 * 64_000_000
@@ -33,7 +36,7 @@ _VERSION_REMEDIES = {
 }
 
 
-def client_certificate(host: str, options: Data) -> t.Iterator[str]:
+def client_certificate(host: str, options: Options) -> t.Iterator[str]:
     if options["desired"]["lacks_client_certificate"]:
         yield (
             f"etcd requires a client certificate, and no valid one was found on {host}. Renew it if it has expired, or "
@@ -50,7 +53,7 @@ def host_preflight(run: Run, settings_problems: t.Callable[[], list[str]]) -> t.
         return
     yield from check_trusted_cas(run)
     yield from _overridden_settings(run)
-    yield from check_own_address(run) if run.desired["deploys"] or run.entry_point == "plan" else ()
+    yield from check_own_address(run) if run.desired["deploys"] or run.operation is PLAN else ()
     yield from check_source(run) if run.desired["installs"] else ()
     # etcd silently ignores unknown settings. A version change has checked them against its target.
     if run.options["settings"] and observed["version"] and not run.desired["version"]:
@@ -129,7 +132,7 @@ def disk_space(run: Run, path: str, needed: int, free: int) -> t.Iterator[str]:
 def restore_bytes(run: Run, copy_size: int | None = None) -> int:
     """The copy of the snapshot and the restored data exist together. An interrupted run may have left the copy."""
     size = run.snapshot["snapshot"]["size"]
-    return 0 if copy_size == size else int((2 if copy_size is None else 1) * size + _WAL_BYTES)
+    return 0 if copy_size == size else (2 if copy_size is None else 1) * size + _WAL_BYTES
 
 
 def download_failure(run: Run, cause: str, free: int | None) -> str:
@@ -140,7 +143,7 @@ def download_failure(run: Run, cause: str, free: int | None) -> str:
     return f"Cannot stage the etcd binaries on {run.host}. No member was restarted. {cause}"
 
 
-def restored_data(run: Run, found: Data, restored: Data) -> t.Iterator[str]:
+def restored_data(run: Run, found: Directory, restored: Restored) -> t.Iterator[str]:
     """Members of the old cluster that remain in the data directory would reappear in a later upgrade."""
     ids = sorted(member["id"] for member in found["stored_members"])
     expected = sorted(member["id"] for member in restored["members"])

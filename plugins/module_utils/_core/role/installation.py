@@ -9,25 +9,28 @@ from __future__ import annotations
 
 import typing as t
 
+from ..records.desired import Installation
+from ..records.discovery import Data
+from ..records.options import HostFacts, Options, Variables
 from ..state.versions import same_release
 from .distributions import family_of, with_packages
-from .state import Data, Run
+from .operations import OPERATIONS
+from .state import Run
 
 # The names in etcd's archives, by the output of `uname -m`.
 _ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64", "arm64": "arm64", "ppc64le": "ppc64le", "s390x": "s390x"}
-_VERSION_CHANGES = ("upgrade", "downgrade")
 
 
-def host_defaults(options: Data, entry_point: str) -> Data:
+def host_defaults(options: Variables, host: HostFacts, entry_point: str) -> Data:
     """The defaults that differ on this host, by their names without the prefix."""
-    defaults: Data = {"packages": list(family_of(options["system"]).packages)}
+    defaults: Data = {"packages": list(family_of(host["system"]).packages)}
     # Setting a version changes the default directory. A binary there would upgrade the member without any check.
-    if options.get("version") and entry_point not in _VERSION_CHANGES:
-        defaults["program_dir"] = options["unit_binary"].rpartition("/")[0]
+    if options.get("version") and not OPERATIONS[entry_point].changes_version:
+        defaults["program_dir"] = host["unit_binary"].rpartition("/")[0]
     return {name: value for name, value in defaults.items() if value and value != options.get(name)}
 
 
-def installation_state(options: Data, target: str, binary: str) -> Data:
+def installation_state(options: Options, target: str, binary: str) -> Installation:
     """A part of the desired state. `target` is the version of an upgrade or downgrade."""
     family, source = family_of(options["system"] or {}), options["install_from"]
     packages = options["packages"] if source == "package" else []
@@ -48,7 +51,7 @@ def hold_command(run: Run) -> list[str]:
     return with_packages(run.desired["hold_command"], run.desired["packages"])
 
 
-def _release(options: Data) -> Data:
+def _release(options: Options) -> Data:
     return {
         "version": options["desired"]["archive_version"],
         "architecture": _ARCHITECTURES.get(options["system"]["architecture"], ""),
@@ -64,7 +67,7 @@ def releases(run: Run) -> list[Data]:
     return [one for index, one in enumerate(wanted) if one["architecture"] and one not in wanted[:index]]
 
 
-def archive(run: Run) -> Data:
+def archive(run: Run) -> dict[str, str]:
     """The path or URL of this host's archive, and its checksum."""
     if not run.desired["uses_mirror"]:
         return {"path": run.options["archive"], "checksum": run.options["archive_checksum"]}

@@ -42,6 +42,8 @@ class Operation(t.NamedTuple):
     shows_certificates: bool = False
     # It restarts the members in etcd_cluster_members.
     selects_members: bool = False
+    # Its plan shows and checks what changes for the clients.
+    plans_clients: bool = False
 
     @property
     def playbook(self) -> str:
@@ -64,12 +66,12 @@ _RESTORE = _DEPLOYMENT._replace(
 )
 _VERSION_CHANGE = Operation("", installs=True, changes_version=True, manages_certificates=False)
 
-DEPLOY = _DEPLOYMENT._replace(name="main", adds_members=True, shows_certificates=True)
+DEPLOY = _DEPLOYMENT._replace(name="main", adds_members=True, shows_certificates=True, plans_clients=True)
 PLAN = DEPLOY._replace(name="plan", is_preview=True, deploys=False)
 ADOPT = _DEPLOYMENT._replace(name="adopt", shows_certificates=True)
 MIGRATE_TLS = _DEPLOYMENT._replace(name="migrate_tls")
 REPLACE = _DEPLOYMENT._replace(
-    name="replace", on_foreign=True, stops_members=True, starts_members=True, adds_members=True
+    name="replace", on_foreign=True, stops_members=True, starts_members=True, adds_members=True, plans_clients=True
 )
 STATUS = _REPORT._replace(name="status", is_preview=True)
 CHECK = _REPORT._replace(name="check")

@@ -10,11 +10,26 @@ from __future__ import annotations
 import typing as t
 
 from ..discovery.pods import parked_path
+from ..tls.certificates import SIGNING, TRUSTED
 from ..tls.expiry import expiring_on, expiry_lines
 from .changes import applied, is_new
 from .client_checks import client_notes
 from .clients import has_clients
 from .installation import version_difference
+from .operations import (
+    ADOPT,
+    BACKUP,
+    DEPLOY,
+    DOWNGRADE,
+    MIGRATE_TLS,
+    PLAN,
+    RECOVER,
+    REMOVE,
+    REPLACE,
+    RESTORE,
+    ROTATE_CERTIFICATES,
+    UPGRADE,
+)
 from .rebuild import data_location, rebuilds_foreign
 from .state import Run
 
@@ -120,8 +135,8 @@ def _recover(run: Run) -> Notes:
 
 def _remove(run: Run) -> Notes:
     name, is_removed = run.options["member"], run.removal["changed"]
-    desired = run.options_of.get(run.host_of.get(name, ""), {}).get("desired", {})
-    meant = run.options_of.get(name, {}).get("member_name", name)
+    desired = run.of(run.host_of[name]).desired if name in run.host_of else None
+    meant = run.of(name).member_name if name in run.options_of else name
     if meant != name and not is_removed:
         yield _next(f"Nothing was removed: {name} is an inventory hostname. Did you mean the member {meant}?")
     if is_removed and not run.check_mode:
@@ -130,7 +145,7 @@ def _remove(run: Run) -> Notes:
     yield from _removed_data(run, name) if name in run.host_of else ()
     if run.check_mode:
         return
-    if desired.get("is_foreign"):
+    if desired and desired["is_foreign"]:
         pod = f" Its manifest is now {parked_path(desired['manifest'])}." if desired["manifest"] else ""
         yield _next(
             f"{name} is no longer a member.{pod} Remove {run.host_of[name]} from the inventory, from the tool that "
@@ -147,14 +162,14 @@ def _remove(run: Run) -> Notes:
 def _rotate_certificates(run: Run) -> Notes:
     if not run.options["rotate_ca"]:
         return
-    if run.ca["stage"] == "new_ca_trusted":
+    if run.ca["stage"] == TRUSTED:
         yield _next(
             f"Both the old and the new CAs are trusted, and the old CAs sign. Copy {run.desired['pki']}/ca.crt "
             "from a member to every client that is not in etcd_cluster_clients, and reload those clients. Then run "
             "the playbook again with etcd_cluster_keep_old_ca instead of etcd_cluster_pause_rotation."
         )
-    elif run.ca["stage"] == "new_ca_signs":
-        pauses = [f"etcd_cluster_{name}" for name in ("keep_old_ca", "pause_rotation") if run.options[name]]
+    elif run.ca["stage"] == SIGNING:
+        pauses = [f"etcd_cluster_{name}" for name in ("keep_old_ca", "pause_rotation") if run.options.get(name)]
         yield _next(
             "Both the old and the new CAs are trusted, and the new CAs sign. Issue every client that is not in "
             f"etcd_cluster_clients a certificate from {run.options['ca_dir']}/new-signing/ca.crt, then run the "
@@ -186,29 +201,29 @@ def _adopt(run: Run) -> Notes:
         yield _next("The members keep their certificates, which the role does not renew. See docs/guides/tls.md.")
 
 
-_BY_ENTRY_POINT = {
-    **dict.fromkeys(("main", "plan", "replace"), _deploy),
-    **dict.fromkeys(("upgrade", "downgrade"), _version_change),
-    "adopt": _adopt,
-    "backup": _backup,
-    "migrate_tls": _migrate_tls,
-    "recover": _recover,
-    "remove": _remove,
-    "restore": _restore,
-    "rotate_certificates": _rotate_certificates,
+_BY_OPERATION = {
+    **dict.fromkeys((DEPLOY, PLAN, REPLACE), _deploy),
+    **dict.fromkeys((UPGRADE, DOWNGRADE), _version_change),
+    ADOPT: _adopt,
+    BACKUP: _backup,
+    MIGRATE_TLS: _migrate_tls,
+    RECOVER: _recover,
+    REMOVE: _remove,
+    RESTORE: _restore,
+    ROTATE_CERTIFICATES: _rotate_certificates,
 }
 
 
 def preview_notes(run: Run) -> list[str]:
     """The next steps that hold even if nothing was applied."""
-    rule = _BY_ENTRY_POINT.get(run.entry_point)
+    rule = _BY_OPERATION.get(run.operation)
     if rule is _deploy:
         return list(version_difference(run))
     return [text for _kind, text in _remove(run)] if rule is _remove else []
 
 
 def notes(run: Run) -> Notes:
-    yield from _BY_ENTRY_POINT.get(run.entry_point, lambda _run: ())(run)
+    yield from _BY_OPERATION.get(run.operation, lambda _run: ())(run)
     if is_new(run, run.maybe_backup_run) and not run.desired["backup"]["src"]:
         yield _change(f"This run has backed up the cluster to {run.backup_run['snapshot']['path']}.")
     if is_new(run, run.maybe_backup_run) and run.backup_run.get("removed"):

@@ -10,12 +10,14 @@ from __future__ import annotations
 import hashlib
 import typing as t
 
+from ..records.cluster import Plan
 from ..state.versions import same_release
 from .addresses import needs_address
 from .certificates import TRUST_MARK, keys_to_encrypt, planned_certificates
 from .group import needs_raft_files
+from .operations import BACKUP, ROTATE_CERTIFICATES
 from .rebuild import rebuilds_foreign
-from .state import Data, Run
+from .state import Run
 
 
 def _is_configured(run: Run) -> bool:
@@ -79,7 +81,7 @@ def installation(run: Run) -> Installation:
         create_account=manages_accounts and not (observed["system"]["user"] and observed["system"]["group"]),
         create_directories=applies and is_vacant and not rebuilds_foreign(run),
         create_ca=issues and not run.ca["exists"] and certificates_are_due(run),
-        issue_certificates=issues and planned_certificates(run).get("renews", False),
+        issue_certificates=issues and planned_certificates(run)["renews"],
         binaries=not (observed["version"] or desired["is_foreign"]),
     )
 
@@ -112,7 +114,7 @@ def can_test(run: Run) -> bool:
     if not run.check_mode:
         return _is_configured(run) or "settings" in changed_parts(run)
     is_installed = bool(observed["version"] and observed["system"]["user"] and observed["system"]["group"])
-    return _is_configured(run) and is_installed and not planned_certificates(run).get("due")
+    return _is_configured(run) and is_installed and not planned_certificates(run)["due"]
 
 
 def needs_commit(run: Run) -> bool:
@@ -133,7 +135,7 @@ def rolling_renewals(run: Run) -> list[str]:
     """The members that switch to new certificates one at a time. One that is down or isolated cannot verify them."""
     rolling = run.certificate_plan["rolling"] if stages_certificates(run) else ()
     # A rotation has waited for all members, including those that were unhealthy when it was planned.
-    all_healthy = run.entry_point == "rotate_certificates"
+    all_healthy = run.operation is ROTATE_CERTIFICATES
     return [name for name in rolling if all_healthy or name in run.plan["connected"]]
 
 
@@ -145,13 +147,13 @@ def unused_tls_files(run: Run) -> list[str]:
     host, planned = run.observed["host"], planned_certificates(run)
     if not (stages_certificates(run) and host["running"]):
         return []
-    if planned.get("renews") and run.member_name not in rolling_renewals(run):
+    if planned["renews"] and run.member_name not in rolling_renewals(run):
         return [*run.desired["bundle_files"], *run.desired["leaf_files"]]
-    return run.desired["bundle_files"] if planned.get("installs_ca") and TRUST_MARK not in host["outdated"] else []
+    return run.desired["bundle_files"] if planned["installs_ca"] and TRUST_MARK not in host["outdated"] else []
 
 
-def has_quorum(plan: Data) -> bool:
-    return bool(plan["quorum"]) and plan["quorum"]["healthy"] >= plan["quorum"]["size"]
+def has_quorum(plan: Plan) -> bool:
+    return plan["quorum"] is not None and plan["quorum"]["healthy"] >= plan["quorum"]["size"]
 
 
 def has_unfinished_change(run: Run) -> bool:
@@ -193,7 +195,7 @@ def backup_schedule(run: Run) -> str:
     timer, is_foreign = run.observed["backups"], run.desired["is_foreign"]
     # Without `deploy`, another tool's cluster gets its schedule from `backup`. That must not remove one by omission.
     is_requested = is_foreign and "backup_schedule" in run.options["explicit"]
-    if not (is_requested if run.entry_point == "backup" else not is_foreign):
+    if not (is_requested if run.operation is BACKUP else not is_foreign):
         return ""
     if not run.options["backup_schedule"]:
         return "" if timer is None else "unschedule"

@@ -10,28 +10,31 @@ from __future__ import annotations
 import typing as t
 
 from ..discovery.instance import urls_of
+from ..records.desired import Desired
+from ..records.hosts import DataDir, Host
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import PLAYBOOK, wording
 from ..refusals.refusal import Refusal
 from ..state.hosts import ABSENT, EMPTY, INCOMPLETE
 from ..state.peer_urls import addresses
-from .state import Data, Run, find_named
+from .operations import REPLACE
+from .state import Run, find_named
 
 
 def rebuilds_foreign(run: Run) -> bool:
-    return run.entry_point == "replace" and bool(run.desired["is_foreign"])
+    return run.operation is REPLACE and run.desired["is_foreign"]
 
 
-def data_location(desired: Data) -> str:
+def data_location(desired: Desired) -> str:
     return " and ".join(path for path in desired["data_paths"] if not path.endswith(".new"))
 
 
-def usable_data(run: Run, host: Data) -> Data:
+def usable_data(run: Run, host: Host) -> DataDir:
     """The host's data directory. Files that the running member does not write to are not its data."""
     detached = run.options_of[run.host_of[host["name"]]]["detached"]
     if not detached:
-        return t.cast(Data, host["data_dir"])
+        return host["data_dir"]
     reason = f"etcd is running on files that were deleted, moved or replaced: {', '.join(detached)}"
     return {**host["data_dir"], "state": INCOMPLETE, "reason": reason}
 
@@ -67,7 +70,7 @@ def check_same_host(run: Run) -> t.Iterator[Refusal]:
 
 def mixed_group_steps(run: Run, others: t.Iterable[str]) -> t.Iterator[str]:
     """What to do instead of `replace` if another tool manages all but these hosts. `adopt` needs all data."""
-    if run.entry_point != "replace":
+    if run.operation is not REPLACE:
         return
     if any(run.options_of[host]["is_deployed"] for host in others):
         yield (

@@ -13,19 +13,27 @@ from __future__ import annotations
 import re
 import typing as t
 
-from .state import Data, Run, find_named
+from ..records.cluster import Member
+from .state import Run, find_named
 
 
-def can_stop_first(run: Run, members: t.Sequence[Data], leaving: Data) -> bool:
+def can_stop_first(run: Run, members: t.Sequence[Member], leaving: Member) -> bool:
     """With an odd number of voting members, all healthy, the stop costs no more fault tolerance than the removal."""
     voters = {member["id"]: member["healthy"] for member in members if not member["is_learner"]}
     # The removal must then go through another member that has a host in this run.
     with_host = {host["data_dir"]["member_id"]: host["name"] for host in run.hosts}
-    is_own_host = bool(leaving) and leaving["id"] in voters and with_host.get(leaving["id"]) == leaving["name"]
+    is_own_host = leaving["id"] in voters and with_host.get(leaving["id"]) == leaving["name"]
     return is_own_host and len(voters.keys() & with_host) > 1 and len(voters) % 2 == 1 and all(voters.values())
 
 
-def leaving_member(run: Run) -> Data:
+class Leaving(t.TypedDict):
+    name: str
+    id: str
+    is_healthy: bool
+    stops_first: bool
+
+
+def leaving_member(run: Run) -> Leaving:
     """The member that `remove` is about to remove. An ID selects one that has no name, or shares it with others."""
     given, members = run.options["member"], run.status.get("members", ())
     member = find_named(members, given)
@@ -33,6 +41,6 @@ def leaving_member(run: Run) -> Data:
     return {
         "name": "" if is_id else given,
         "id": given if is_id else "",
-        "is_healthy": member.get("healthy", False),
-        "stops_first": can_stop_first(run, members, member),
+        "is_healthy": member is not None and member["healthy"],
+        "stops_first": member is not None and can_stop_first(run, members, member),
     }

@@ -10,31 +10,33 @@ from __future__ import annotations
 import re
 
 from ..config.sources import changed_settings
+from ..records.discovery import Data
+from ..records.hosts import Host
+from .operations import DOWNGRADE, MIGRATE_TLS, REBOOT, RECOVER, REPLACE, UPGRADE
 from .rebuild import rebuild_notes, usable_data
-from .state import Data, Run, find_named, unique
+from .state import Run, unique
 
 
 def plan_request(run: Run) -> Data:
     """The options of etcd_cluster_plan apart from its connection and its restore token."""
-    options, entry_point, is_first = run.options, run.entry_point, not run.second_pass
-    rebuilds = entry_point == "replace" and options["member"] in run.host_of
-    shows_certificates = is_first and entry_point in ("main", "plan", "restore", "recover", "adopt")
+    options, operation, is_first = run.options, run.operation, not run.second_pass
+    rebuilds = operation is REPLACE and options["member"] in run.host_of
     return {
         "hosts": planned_hosts(run),
         "cluster_name": options["name"],
         "wipe_stale_data": options["wipe_stale_data"],
-        "upgrade_to": run.desired["version"] if entry_point == "upgrade" else None,
-        "downgrade_to": run.desired["version"] if entry_point == "downgrade" else None,
+        "upgrade_to": run.desired["version"] if operation is UPGRADE else None,
+        "downgrade_to": run.desired["version"] if operation is DOWNGRADE else None,
         "restore_from": run.snapshot["snapshot"] if run.desired["restores"] else None,
-        "assume_stopped": entry_point == "recover",
-        "remove_unlisted": not rebuilds if entry_point == "replace" else options["remove_unlisted"],
+        "assume_stopped": operation is RECOVER,
+        "remove_unlisted": not rebuilds if operation is REPLACE else options["remove_unlisted"],
         "rebuild": options["member"] if rebuilds else None,
-        "certificates": run.certificate_plan["due"] if shows_certificates else [],
+        "certificates": run.certificate_plan["due"] if is_first and operation.shows_certificates else [],
         "ca_dir": options["ca_dir"] if run.desired["private_ca"] and run.ca["exists"] else None,
         # Consent to a recovery gives up the rest of the old cluster.
-        "forget": options["name"] if entry_point == "recover" else options["forget"],
-        "take_snapshots": is_first and entry_point == "upgrade" and options["upgrade_take_snapshots"],
-        "serve_both": entry_point == "migrate_tls" and _current_scheme(run, "client_urls") == "http:",
+        "forget": options["name"] if operation is RECOVER else options["forget"],
+        "take_snapshots": is_first and operation is UPGRADE and options["upgrade_take_snapshots"],
+        "serve_both": operation is MIGRATE_TLS and _current_scheme(run) == "http:",
     }
 
 
@@ -43,9 +45,9 @@ def planned_hosts(run: Run) -> list[Data]:
     if run.whole_rotation:
         return [_with_notes(run, host) for host in run.certificate_plan["planned_hosts"]]
     hosts = [{**_with_notes(run, host), "changes": _changes(run, host)} for host in run.hosts]
-    if run.entry_point not in ("restart", "reboot"):
+    if not run.operation.selects_members:
         return hosts
-    reason = "reboot" if run.entry_point == "reboot" else "requested"
+    reason = "reboot" if run.operation is REBOOT else "requested"
     names = run.options["members"] or run.host_of
     return [
         *({**host, "outdated": [reason]} for host in hosts if host["name"] in names),
@@ -53,7 +55,7 @@ def planned_hosts(run: Run) -> list[Data]:
     ]
 
 
-def _with_notes(run: Run, host: Data) -> Data:
+def _with_notes(run: Run, host: Host) -> Data:
     """Adds what discovery knows about its data, and what else changes when its member is stopped or started."""
     name = run.host_of[host["name"]]
     options = run.options_of[name]
@@ -63,7 +65,7 @@ def _with_notes(run: Run, host: Data) -> Data:
     return {**host, "data_dir": usable_data(run, host), "notes": notes}
 
 
-def _changes(run: Run, host: Data) -> Data:
+def _changes(run: Run, host: Host) -> dict[str, list[str | None]]:
     options = run.options_of[run.host_of[host["name"]]]
     instance, desired = options["instance"], options["desired"]
     if instance and not desired["manages_certificates"]:
@@ -88,24 +90,25 @@ def survivor_host(run: Run) -> str:
     return run.host_of[run.recovery["survivor"]]
 
 
-def _current_scheme(run: Run, kind: str) -> str:
-    urls = find_named(run.before_migration["members"], run.member_name)[kind]
+def _current_scheme(run: Run, of_peers: bool = False) -> str:
+    member = next(one for one in run.before_migration["members"] if one["name"] == run.member_name)
+    urls = member["peer_urls"] if of_peers else member["client_urls"]
     return "https:" if all(url.startswith("https:") for url in urls) else "http:"
 
 
 def migration_options(run: Run) -> Data:
     """The options that a stage of the TLS migration overrides. A member that uses https already keeps it."""
-    final, client = run.before_migration["final_options"][run.host], _current_scheme(run, "client_urls")
-    peer = "https:" if run.migration_stage == "peers" else _current_scheme(run, "peer_urls")
+    final, client = run.before_migration["final_options"][run.host], _current_scheme(run)
+    peer = "https:" if run.migration_stage == "peers" else _current_scheme(run, of_peers=True)
 
-    def urls(name: str, scheme: str) -> list[str]:
-        return [re.sub("(?i)^https:", scheme, url) for url in final[name]]
+    def urls(https: list[str], scheme: str) -> list[str]:
+        return [re.sub("(?i)^https:", scheme, url) for url in https]
 
     return {
         "allow_plaintext": True,
         "address": final["address"],
-        "peer_urls": urls("peer_urls", peer),
-        "listen_peer_urls": urls("listen_peer_urls", peer),
-        "client_urls": urls("client_urls", client),
-        "listen_client_urls": unique([*final["listen_client_urls"], *urls("listen_client_urls", client)]),
+        "peer_urls": urls(final["peer_urls"], peer),
+        "listen_peer_urls": urls(final["listen_peer_urls"], peer),
+        "client_urls": urls(final["client_urls"], client),
+        "listen_client_urls": unique([*final["listen_client_urls"], *urls(final["listen_client_urls"], client)]),
     }

@@ -17,10 +17,8 @@ from ..records.options import HostFacts, Variables
 from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal
 from ..state.peer_urls import are_loopback
-from . import operations
-from .operations import OPERATIONS, REPLACE
+from .operations import ADOPT, OPERATIONS, REPLACE
 
-ADOPT = operations.ADOPT.name
 _FIRST_LOGIN_UID = 1000
 _CONFIG_DIR = "/etc/quorum-etcd"
 _IMAGE_DIR = "/var/lib/quorum-etcd"
@@ -38,7 +36,7 @@ def select_instance(
     `explicit` has the names of the options that the user has set. They may describe an `unknown` unit.
     """
     named = [one for one in instances if is_unit(one, options.get("service", ""))]
-    if not (OPERATIONS[entry_point].on_foreign or entry_point == ADOPT):
+    if not (OPERATIONS[entry_point].on_foreign or OPERATIONS[entry_point] is ADOPT):
         return next((one for one in named if not one["managed"]), Instance())
     given: Data = {name: value for name, value in options.items() if name in explicit}
     candidates = [one for one in instances if not one["managed"] and not _is_unused(one) and _matches(one, given)]
@@ -58,7 +56,7 @@ def select_instance(
             f"the host has {len(candidates)} etcd instances: {'; '.join(map(describe, candidates))}",
             "Select one with etcd_cluster_service or etcd_cluster_data_dir.",
         )
-    described = (one for one in unknown if one["settings"] and entry_point != ADOPT)
+    described = (one for one in unknown if one["settings"] and OPERATIONS[entry_point] is not ADOPT)
     return next(iter((*candidates, *described, *(one for one in named if _is_new_host(one, entry_point)))), Instance())
 
 
@@ -160,7 +158,7 @@ def discovered_variables(instance: Instance, entry_point: str) -> Data:
     if OPERATIONS[entry_point] is REPLACE and are_loopback(instance["peer_urls"]):
         # The data is that of a first start with etcd's defaults. The rebuilt member has the configured URLs.
         instance = {**instance, "peer_urls": urls_of(instance["settings"])["peer_urls"]}
-    keeps_layout = entry_point == ADOPT or operates(instance, entry_point)
+    keeps_layout = OPERATIONS[entry_point] is ADOPT or operates(instance, entry_point)
     return {**credentials, **layout_of(instance)} if keeps_layout else credentials
 
 

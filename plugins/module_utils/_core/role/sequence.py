@@ -9,12 +9,15 @@ from __future__ import annotations
 
 import typing as t
 
+from ..records.cluster import Member
+from ..records.steps import Turn
 from .clients import has_clients
 from .endpoints import endpoints_after
+from .operations import REBOOT, RECOVER
 from .pending import rolling_renewals, unused_tls_files
 from .rebuild import joining_members, rebuilds_foreign
 from .removal import can_stop_first
-from .state import Data, Run, find_named
+from .state import Run, find_named
 
 _TASK_FILES = {
     **dict.fromkeys(("bootstrap", "start_all", "start_existing"), "start"),
@@ -23,7 +26,7 @@ _TASK_FILES = {
 }
 
 
-def moves(run: Run) -> list[Data]:
+def moves(run: Run) -> list[Turn]:
     """Each move names a file of tasks/moves. `plan_again` makes the moves of a new plan."""
     planned = [] if run.check_mode or run.certificates_only else planned_moves(run)
     first = [_step(run, "activate_tls")] if any(map(unused_tls_files, run.everywhere)) else []
@@ -33,16 +36,18 @@ def moves(run: Run) -> list[Data]:
     return first + ([*early, _step(run, "plan_again")] if early else planned)
 
 
-def planned_moves(run: Run) -> list[Data]:
+def planned_moves(run: Run) -> list[Turn]:
     plan = run.plan
-    actions = [action for action, key in (("bootstrap", "bootstrap"), ("start_existing", "start")) if plan[key]]
+    actions = [
+        action for action, names in (("bootstrap", plan["bootstrap"]), ("start_existing", plan["start"])) if names
+    ]
     if plan["restore"]:
-        actions += ["save_survivor"] if run.entry_point == "recover" else []
+        actions += ["save_survivor"] if run.operation is RECOVER else []
         actions += ["restore", "start_all", "verify_restore"]
     return [*(_step(run, action) for action in actions), *_sequence(run)]
 
 
-def _sequence(run: Run) -> t.Iterator[Data]:
+def _sequence(run: Run) -> t.Iterator[Turn]:
     """Clients stop using a running member before it is removed, which would fail their open requests."""
     sequence = run.plan["sequence"]
     healthy = [member["id"] for member in run.plan["members"] if member["healthy"]]
@@ -57,20 +62,20 @@ def _sequence(run: Run) -> t.Iterator[Data]:
         yield _member_move(run, move["action"], move["member"])
 
 
-def _step(run: Run, action: str, name: str = "") -> Data:
+def _step(run: Run, action: str, name: str = "") -> Turn:
     return {
         "action": action,
-        "file": "reboot" if (run.entry_point, action) == ("reboot", "restart") else _TASK_FILES.get(action, action),
+        "file": "reboot" if (run.operation, action) == (REBOOT, "restart") else _TASK_FILES.get(action, action),
         "name": name,
         "host": run.host_of.get(name, ""),
         "label": f"{action} {name}".strip(),
     }
 
 
-def _member_move(run: Run, action: str, member: Data) -> Data:
+def _member_move(run: Run, action: str, member: Member) -> Turn:
     plan, name = run.plan, member["name"] or ""
     updated = [move["member"]["id"] for move in plan["sequence"] if move["action"] == "update_peer_urls"]
-    return {
+    turn: Turn = {
         **_step(run, action, name),
         "label": f"{action} {name or ' '.join(member['peer_urls'])}".strip(),
         "id": member["id"],
@@ -78,5 +83,6 @@ def _member_move(run: Run, action: str, member: Data) -> Data:
         "has_new_peer_urls": member["id"] in updated,
         "is_restarted": name in (*plan["restart"], *plan["start"]),
         "stops_first": action == "remove" and can_stop_first(run, plan["members"], member),
-        "snapshot": find_named(plan["snapshots"], name),
     }
+    snapshot = find_named(plan["snapshots"], name)
+    return {**turn, "snapshot": snapshot} if snapshot else turn

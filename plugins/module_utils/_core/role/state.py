@@ -10,10 +10,32 @@ from __future__ import annotations
 import typing as t
 from functools import cached_property
 
-from .operations import OPERATIONS, Operation
+from ..records.certificates import Ca, CertificatePlan, HostCertificates, Issued
+from ..records.clients import Update
+from ..records.cluster import Added, Member, Membership, Plan, RaftSnapshot, Status
+from ..records.desired import Desired
+from ..records.discovery import Data
+from ..records.hosts import Change, Host, Observed
+from ..records.options import Options
+from ..records.snapshots import Backup, DataDirInfo, Recovery, Restored
+from ..records.steps import (
+    CaImport,
+    CaKeys,
+    Checked,
+    ClientStates,
+    Downloads,
+    History,
+    Migration,
+    Outcome,
+    Planned,
+    Saved,
+    Turn,
+    Wiped,
+)
+from .operations import ADOPT, Operation, operation_of
 
-Data = t.Dict[str, t.Any]
 T = t.TypeVar("T")
+_Named = t.TypeVar("_Named", Member, Host, HostCertificates, RaftSnapshot)
 
 PREFIX = "etcd_cluster__"
 OPTIONS = f"{PREFIX}options"
@@ -60,57 +82,58 @@ class Run:
     """What a run knows on one host. `of` gives the same for another host of the group."""
 
     # The registered results. Those named `maybe_` are None until their task has run.
-    options = _Required[Data]("desired")
-    maybe_options = _Optional[Data]("desired", name="options")
-    observed = _Required[Data]("host")
-    maybe_observed = _Optional[Data]("host", name="observed")
-    checked = _Required[Data]("certificates")
-    maybe_checked = _Optional[Data]("certificates", name="checked")
-    ca = _Required[Data]("exists", shared=True)
-    plan = _Required[Data]("plan", shared=True)
-    maybe_plan = _Optional[Data]("plan", shared=True, name="plan")
-    verified = _Optional[Data]("plan", shared=True)
+    options = _Required[Options]("desired")
+    maybe_options = _Optional[Options]("desired", name="options")
+    observed = _Required[Observed]("host")
+    maybe_observed = _Optional[Observed]("host", name="observed")
+    checked = _Required[Checked]("certificates")
+    maybe_checked = _Optional[Checked]("certificates", name="checked")
+    ca = _Required[Ca]("exists", shared=True)
+    plan = _Required[Planned]("plan", shared=True)
+    maybe_plan = _Optional[Planned]("plan", shared=True, name="plan")
+    verified = _Optional[Plan]("plan", shared=True)
     # Without members if the cluster cannot be queried.
-    status = _Required[Data](shared=True)
-    history = _Optional[Data]("reported")
-    downloads = _Required[Data]("archives", shared=True)
-    issued = _Required[Data]("certificates")
-    change = _Optional[Data]("staged")
-    started = _Optional[Data]("staged")
-    joining = _Required[Data]("environment")
+    status = _Required[Status](shared=True)
+    history = _Optional[History]("reported")
+    downloads = _Required[Downloads]("archives", shared=True)
+    issued = _Required[Issued]("certificates")
+    change = _Optional[Change]("staged")
+    started = _Optional[Outcome]("staged")
+    joining = _Required[Added]("environment")
     update = _Required[Data]()
-    restart = _Optional[Data]("version")
-    removal = _Required[Data]("members", shared=True)
-    wiped = _Optional[Data]("deleted")
-    backup_run = _Required[Data](shared=True)
-    snapshot = _Required[Data]("snapshot", shared=True)
-    staged_data = _Required[Data]("was_in_place")
-    restored = _Optional[Data]("cluster_id")
-    activated = _Required[Data]("cluster_id", name="restored")
-    data_dir = _Required[Data]("directory")
-    recovery = _Required[Data]("action", shared=True)
-    before_migration = _Required[Data]("members", shared=True)
-    saved = _Optional[Data]("files", shared=True)
-    imported_keys = _Optional[Data]("results", shared=True)
-    client_states = _Optional[Data]("results", shared=True)
-    client_plan = _Optional[Data]("handover", shared=True)
-    client_results = _Optional[Data]("results", shared=True)
+    restart = _Optional[Membership]("version")
+    removal = _Required[Membership]("members", shared=True)
+    wiped = _Optional[Wiped]("deleted")
+    backup_run = _Required[Backup](shared=True)
+    snapshot = _Required[Backup]("snapshot", shared=True)
+    staged_data = _Required[Restored]("was_in_place")
+    restored = _Optional[Restored]("cluster_id")
+    activated = _Required[Restored]("cluster_id", name="restored")
+    data_dir = _Required[DataDirInfo]("directory")
+    recovery = _Required[Recovery]("action", shared=True)
+    before_migration = _Required[Migration]("members", shared=True)
+    saved = _Optional[Saved]("files", shared=True)
+    imported_keys = _Optional[CaKeys]("results", shared=True)
+    client_states = _Optional[ClientStates]("results", shared=True)
+    client_plan = _Optional[Outcome]("handover", shared=True)
+    client_results = _Optional[ClientStates]("results", shared=True)
     handshakes = _Optional[Data]()
     # The summary needs only to know whether these have changed.
-    ca_created = _Optional[Data](shared=True)
-    enabled = _Optional[Data](shared=True)
-    scheduled = _Optional[Data]("changed_paths")
-    unscheduled = _Optional[Data]()
-    alarms = _Optional[Data](shared=True)
-    defrag = _Optional[Data](shared=True)
-    cancelled = _Optional[Data](shared=True)
-    maybe_backup_run = _Optional[Data](shared=True, name="backup_run")
+    ca_created = _Optional[Outcome](shared=True)
+    enabled = _Optional[Outcome](shared=True)
+    scheduled = _Optional[Outcome]("changed_paths")
+    unscheduled = _Optional[Outcome]()
+    alarms = _Optional[Outcome](shared=True)
+    defrag = _Optional[Outcome](shared=True)
+    cancelled = _Optional[Outcome](shared=True)
+    maybe_backup_run = _Optional[Backup](shared=True, name="backup_run")
 
     # The current items of loops.
-    move = _Required[Data](shared=True)
-    maybe_move = _Optional[Data](shared=True, name="move")
-    client = _Required[Data](shared=True)
-    ca_import = _Required[Data](shared=True)
+    move = _Required[Turn](shared=True)
+    maybe_move = _Optional[Turn](shared=True, name="move")
+    # While the clients are only inspected, it has only the keys of a Target.
+    client = _Required[Update](shared=True)
+    ca_import = _Required[CaImport](shared=True)
     migration_stage = _Required[str](shared=True)
 
     # Set by a task for the file that it includes.
@@ -160,24 +183,20 @@ class Run:
         return Run({**self._variables, **{PREFIX + name: one for name, one in results.items()}}, self._evaluate)
 
     @property
-    def desired(self) -> Data:
-        return t.cast(Data, self.options["desired"])
-
-    @property
-    def entry_point(self) -> str:
-        return str(self.desired["entry_point"])
+    def desired(self) -> Desired:
+        return self.options["desired"]
 
     @property
     def operation(self) -> Operation:
-        return OPERATIONS[self.entry_point]
+        return operation_of(self.options)
 
     @property
     def member_name(self) -> str:
-        return str(self.options["member_name"])
+        return self.options["member_name"]
 
     @property
-    def certificate_plan(self) -> Data:
-        return t.cast(Data, self.checked["certificates"])
+    def certificate_plan(self) -> CertificatePlan:
+        return self.checked["certificates"]
 
     @property
     def groups(self) -> t.Mapping[str, t.Sequence[str]]:
@@ -193,12 +212,12 @@ class Run:
         return list(self.groups.get(self.options["group"], ()))
 
     @cached_property
-    def options_of(self) -> dict[str, Data]:
+    def options_of(self) -> dict[str, Options]:
         """The options of each host. `recover` has none for unreachable hosts."""
         return {host: options for host in self.group for options in [self.of(host).maybe_options] if options}
 
     @cached_property
-    def reachable(self) -> dict[str, Data]:
+    def reachable(self) -> dict[str, Observed]:
         """The result of etcd_host_info for each host that responded."""
         return {host: found for host in self.options_of for found in [self.of(host).maybe_observed] if found}
 
@@ -208,7 +227,7 @@ class Run:
         return [self.of(host) for host in self.reachable]
 
     @cached_property
-    def hosts(self) -> list[Data]:
+    def hosts(self) -> list[Host]:
         """The reachable hosts in the form that etcd_cluster_plan takes."""
         return [result["host"] for result in self.reachable.values()]
 
@@ -218,15 +237,15 @@ class Run:
         return {result["host"]["name"]: host for host, result in self.reachable.items()}
 
 
-def is_foreign(options: Data) -> bool:
+def is_foreign(options: Options | None) -> bool:
     """Whether another tool manages the host's member, which is so until an adoption has finished."""
-    desired = options.get("desired", {})
-    return bool(desired.get("is_foreign") or (desired.get("entry_point") == "adopt" and options["instance"]))
+    if options is None or "desired" not in options:
+        return False
+    return options["desired"]["is_foreign"] or (operation_of(options) is ADOPT and bool(options["instance"]))
 
 
-def find_named(items: t.Iterable[Data], name: str) -> Data:
-    """The first item with this name, or an empty dictionary."""
-    return next((item for item in items if item["name"] == name), {})
+def find_named(items: t.Iterable[_Named], name: str) -> _Named | None:
+    return next((item for item in items if item["name"] == name), None)
 
 
 def unique(items: t.Iterable[str]) -> list[str]:

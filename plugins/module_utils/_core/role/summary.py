@@ -10,25 +10,28 @@ from __future__ import annotations
 import typing as t
 
 from ..output.lines import labeled
+from ..records.cluster import Membership
+from ..records.steps import Summary
 from ..state.quorum import Quorum
 from .changes import changes
 from .endpoints import voter_endpoints
 from .group import query_host
+from .operations import ADOPT, BACKUP, RECOVER, REMOVE, RESTART, UPGRADE
 from .outcomes import CHANGE, NEXT_STEP, notes, preview_notes
-from .state import Data, Run
+from .state import Run
 
 
-def known_state(run: Run) -> Data | None:
+def known_state(run: Run) -> Membership | None:
     """The last result that describes the cluster, if no change has followed it."""
-    entry_point = run.entry_point
-    if entry_point in ("main", "adopt", "replace", "restore", "migrate_tls") and run.maybe_plan:
+    operation = run.operation
+    if operation.deploys and operation is not RECOVER and run.maybe_plan:
         history = run.of(query_host(run)).history
-        return (history or {}).get("status") if run.plan["plan"] else run.plan
-    if entry_point == "restart" and run.plan["restart"]:
+        return (history.get("status") if history else None) if run.plan["plan"] else run.plan
+    if operation is RESTART and run.plan["restart"]:
         return run.of(run.host_of[run.plan["restart"][-1]]).restart
-    if entry_point == "remove":
+    if operation is REMOVE:
         return run.removal
-    return run.verified if entry_point == "upgrade" else None
+    return run.verified if operation is UPGRADE else None
 
 
 def _to_back_up(run: Run) -> t.Iterator[str]:
@@ -36,9 +39,9 @@ def _to_back_up(run: Run) -> t.Iterator[str]:
     if desired["private_ca"]:
         host = f" on {desired['ca_host']}" if desired["ca_is_remote"] else ""
         yield from [f"The CA keys: {options['ca_dir']}{host}"] if options.get("ca_dir") else ()
-    if run.entry_point == "adopt" and run.saved and run.saved["files"]:
+    if run.operation is ADOPT and run.saved and run.saved["files"]:
         yield f"The variables: {', '.join(run.saved['files'])}"
-    if run.entry_point == "backup":
+    if run.operation is BACKUP:
         yield f"The snapshots: {options['backup_dir']}"
     elif options.get("backup_schedule"):
         yield f"The snapshots: {options['backup_host_dir']} on the hosts"
@@ -46,33 +49,33 @@ def _to_back_up(run: Run) -> t.Iterator[str]:
         yield "The data: run quorum.etcd.backup, or schedule backups."
 
 
-def summary(run: Run, state: Data) -> Data:
+def summary(run: Run, state: Membership | None) -> Summary:
     """`state` describes the cluster at the end. Check mode and other previews have only next steps."""
     if run.desired["read_only"]:
-        return {NEXT_STEP: preview_notes(run)}
-    own = list(notes(run))
+        return {"next_steps": preview_notes(run)}
+    own, members = list(notes(run)), state.get("members", []) if state else []
     return {
         "name": run.options.get("name", ""),
         "playbook": run.operation.playbook,
-        CHANGE: [*changes(run), *(text for kind, text in own if kind == CHANGE)],
-        "quorum": state.get("quorum"),
-        "unhealthy": [member["name"] or member["id"] for member in state.get("members", ()) if not member["healthy"]],
-        "endpoints": voter_endpoints(run, state.get("members", ())),
+        "changes": [*changes(run), *(text for kind, text in own if kind == CHANGE)],
+        "quorum": state.get("quorum") if state else None,
+        "unhealthy": [member["name"] or member["id"] for member in members if not member["healthy"]],
+        "endpoints": voter_endpoints(run, members),
         "back_up": list(_to_back_up(run)),
-        NEXT_STEP: [text for kind, text in own if kind == NEXT_STEP],
+        "next_steps": [text for kind, text in own if kind == NEXT_STEP],
     }
 
 
-def summary_text(data: Data) -> str:
-    if CHANGE not in data:
-        return "\n".join(labeled({"Next": data[NEXT_STEP]}))
+def summary_text(data: Summary) -> str:
+    if "changes" not in data:
+        return "\n".join(labeled({"Next": data["next_steps"]}))
     quorum = data["quorum"]
     health = str(Quorum(quorum["voters"], quorum["healthy"])) if quorum else "Unknown. Run quorum.etcd.status."
     sections = {
-        "Changes": data[CHANGE] or ["No member was changed."],
+        "Changes": data["changes"] or ["No member was changed."],
         "Health": [health, *([f"Unhealthy: {', '.join(data['unhealthy'])}"] if data["unhealthy"] else ())],
         "Endpoints": [",".join(data["endpoints"])] if data["endpoints"] else [],
-        "Back up": data["back_up"] if data[CHANGE] else [],
-        "Next": data[NEXT_STEP],
+        "Back up": data["back_up"] if data["changes"] else [],
+        "Next": data["next_steps"],
     }
     return "\n".join(labeled(sections))

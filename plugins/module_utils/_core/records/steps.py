@@ -1,0 +1,141 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The results of the role's own steps, and the items of its loops."""
+
+from __future__ import annotations
+
+import typing as t
+
+from .certificates import CertificatePlan
+from .clients import ClientState
+from .cluster import Plan, Quorum, RaftSnapshot, Status
+from .discovery import Bundle, Data
+from .options import Variables
+
+
+class Outcome(t.TypedDict):
+    """A result of which the rules read only whether it is that of a change."""
+
+    changed: bool
+
+
+class Checked(t.TypedDict):
+    preparations: list[str]
+    certificates: CertificatePlan
+    differences: list[str]
+
+
+class Conditions(t.TypedDict):
+    """The conditions of the tasks that follow a plan. They are the same on all hosts."""
+
+    has_work: bool
+    has_quorum: bool
+    has_moves: bool
+    has_due_certificates: bool
+    plans_clients: bool
+    needs_review: bool
+    needs_installation: bool
+    needs_certificates: bool
+    needs_version: bool
+    needs_staging: bool
+    needs_completion: bool
+
+
+class Planned(Plan, Conditions):
+    is_checked: bool
+
+
+class _Verified(t.TypedDict, total=False):
+    # Only on the query host, after a deployment with moves.
+    status: Status
+
+
+class History(_Verified):
+    # Pairs of an action and a member.
+    applied: list[list[str]]
+    # The digests of the results that a summary has covered.
+    reported: dict[str, bool]
+
+
+class _Details(t.TypedDict, total=False):
+    # Only `update_clients` has this.
+    endpoints: list[str]
+    # Only the moves of the plan's sequence have the rest.
+    id: str
+    peer_urls: list[str]
+    has_new_peer_urls: bool
+    is_restarted: bool
+    stops_first: bool
+    snapshot: RaftSnapshot
+
+
+class Turn(_Details):
+    """A move as the role makes it. `name` and `host` are empty unless it concerns one member."""
+
+    action: str
+    file: str
+    name: str
+    host: str
+    label: str
+
+
+class Download(t.TypedDict):
+    path: str
+    checksum: str
+    # The arguments of release_archive.
+    release: Data
+
+
+class Downloads(t.TypedDict):
+    archives: list[Download]
+
+
+class Wiped(t.TypedDict):
+    deleted: list[str]
+
+
+class Saved(t.TypedDict):
+    files: list[str]
+
+
+class Migration(Status):
+    """The cluster before a TLS migration, and each host's address and URLs in the inventory."""
+
+    final_options: dict[str, Variables]
+
+
+class CaImport(Bundle):
+    """`host` and `key` locate a key that the CA directory does not have yet."""
+
+    name: str
+    host: str
+    key: str
+
+
+class CaKey(t.TypedDict, total=False):
+    name: str
+    content: str
+
+
+class CaKeys(t.TypedDict):
+    results: list[CaKey]
+
+
+class ClientStates(Outcome):
+    results: list[ClientState]
+
+
+class Summary(t.TypedDict, total=False):
+    """A preview has only `next_steps`."""
+
+    name: str
+    playbook: str
+    changes: list[str]
+    quorum: Quorum | None
+    unhealthy: list[str]
+    endpoints: list[str]
+    back_up: list[str]
+    next_steps: list[str]
