@@ -22,11 +22,14 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.records import (
     hosts,
     options,
     snapshots,
+    steps,
 )
 
 ROOT = Path(__file__).resolve().parents[6]
 # Ansible adds these to the result of any module.
 COMMON = {"changed", "msg", "unreachable"}
+# The step that inspects a host adds its clock.
+ADDED = {*COMMON, "time"}
 # Each record with a module, and the path to it in that module's RETURN.
 DOCUMENTED = [
     (certificates.Ca, "etcd_ca_info"),
@@ -34,6 +37,7 @@ DOCUMENTED = [
     (certificates.HostCertificates, "etcd_certificate_plan.hosts"),
     (certificates.Issued, "member_certificates"),
     (clients.ClientState, "client_files"),
+    (cluster.Added, "etcd_member"),
     (cluster.Concern, "etcd_cluster_info.concerns"),
     (cluster.Member, "etcd_cluster_info.members"),
     (cluster.Member, "etcd_member.members"),
@@ -57,6 +61,7 @@ DOCUMENTED = [
     (hosts.Timer, "etcd_host_info.backups"),
     (snapshots.Backup, "etcd_backup"),
     (snapshots.Backup, "etcd_snapshot"),
+    (snapshots.DataDirInfo, "etcd_data_dir_info"),
     (snapshots.Directory, "etcd_data_dir_info.directory"),
     (snapshots.Recovery, "etcd_recovery_plan"),
     (snapshots.Restored, "etcd_snapshot_restore"),
@@ -106,7 +111,7 @@ def test_record_matches_the_documented_return_values(record, path):
     )
     for key in keys:
         documented = documented[key]["contains"]
-    declared = {key: ansible_type(text) for key, text in annotations(record).items() if key not in COMMON}
+    declared = {key: ansible_type(text) for key, text in annotations(record).items() if key not in ADDED}
     assert declared == {key: documented.get(key, {}).get("type") for key in declared}
 
 
@@ -124,6 +129,17 @@ def test_variables_are_those_of_the_role():
 def test_role_options_adds_the_other_options():
     added = set(annotations(options.Options)) - {*annotations(options.Variables), *annotations(options.HostFacts)}
     assert added <= written_keys(["action/role_options.py"])
+
+
+def test_steps_write_the_keys_of_their_results():
+    paths = [
+        path
+        for folder in ("plugin_utils/_steps", "module_utils/_core/role")
+        for path in (ROOT / "plugins" / folder).glob("*.py")
+    ]
+    records = [one for one in vars(steps).values() if t.is_typeddict(one) and one.__module__ == steps.__name__]
+    inherited = {*annotations(cluster.Plan), *annotations(cluster.Status), "results"}
+    assert {key for record in records for key in annotations(record)} - inherited <= written_keys(paths)
 
 
 def test_every_record_is_checked():

@@ -9,12 +9,14 @@ from pathlib import Path
 
 import yaml
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.host_network import HostNetwork
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role import state
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.addresses import describe_addressing
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.adopted_variables import adopted_variables
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.context import PREFIX, Context
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.certificates import NO_CERTIFICATES
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.desired import desired_state
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.files import inspected_directories, inspected_files
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.selection import discovered_variables
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.summary import known_state, summary
 
 ROLE = Path(__file__).resolve().parents[6] / "roles" / "etcd_cluster"
 DEFAULTS = {
@@ -44,6 +46,15 @@ def move(action, number, **fields):
     return {"action": action, "member": member(number, **fields)}
 
 
+def summarized(context):
+    return summary(context, None if context.desired["read_only"] else known_state(context))
+
+
+def change(*paths, staged=None):
+    """The result of staging these files."""
+    return {"changed": bool(paths), "pending": bool(paths), "changed_paths": list(paths), "staged": staged or {}}
+
+
 class Run:
     """Host hN has the member nN. `of[host]` holds its private variables, and `shared` the results of run_once tasks."""
 
@@ -51,7 +62,7 @@ class Run:
         self.check_mode = check_mode
         self.plan = {
             **{key: [] for key in ("plan", "sequence", "bootstrap", "start", "restore", "restart", "snapshots")},
-            "unlisted": [],
+            **{key: [] for key in ("unlisted", "upgrade", "downgrade")},
             "changed": False,
             "complete": True,
             "cluster_id": "c1",
@@ -71,11 +82,13 @@ class Run:
             "trust_mark": "abcd",
         }
         hosts = [{"name": f"n{number}", "due": False, "renews": False, "installs_ca": False} for number in (1, 2, 3)]
-        self.certificates = {"hosts": hosts, "renews": [], "rolling": [], "due": [], "has_arrived": True}
-        self.shared = {"plan": self.plan, "ca": self.ca, "certificate_plan": self.certificates}
+        self.certificates = {**NO_CERTIFICATES, "hosts": hosts}
+        self.shared = {"plan": self.plan, "ca": self.ca, "status": {}, "root_password": "", "ca_passphrase": ""}
+        self.shared.update(given_certificates=[], given_keys=[])
         self.of = {host: _host(number, entry_point, check_mode, options) for number, host in enumerate(HOSTS, 1)}
         self.variables = {"groups": {"etcd": list(HOSTS)}, "ansible_play_hosts_all": list(HOSTS)}
         for host in HOSTS:
+            self.of[host]["checked"] = {"preparations": [], "certificates": self.certificates, "differences": []}
             self.observed(host)["files"] = dict.fromkeys(inspected_files(self.context(host)))
             self.observed(host)["files"][SETTINGS] = "checksum"
             self.observed(host)["access"] = dict.fromkeys(inspected_directories(self.context(host)))
@@ -112,18 +125,18 @@ class Run:
 
     def context(self, host="h1", **private):
         hostvars = {
-            name: {PREFIX + key: value for key, value in {**self.shared, **own}.items()}
+            name: {state.PREFIX + key: value for key, value in {**self.shared, **own}.items()}
             for name, own in self.of.items()
         }
         variables = {
             **self.variables,
             **hostvars[host],
-            **{PREFIX + key: value for key, value in private.items()},
+            **{state.PREFIX + key: value for key, value in private.items()},
             "hostvars": hostvars,
             "inventory_hostname": host,
             "ansible_check_mode": self.check_mode,
         }
-        return Context(variables, str)
+        return state.Run(variables, lambda value: value)
 
 
 def _host(number, entry_point, check_mode, overrides):
@@ -151,7 +164,7 @@ def _host(number, entry_point, check_mode, overrides):
         "adopted": {},
         "own": {"overrides": [], "trusted": {}},
         **{name: [] for name in ("timers", "backup_units", "takeover", "detached")},
-        "evaluated": {f"{PREFIX}unit_mark": "1234"},
+        "evaluated": {f"{state.PREFIX}unit_mark": "1234"},
         **overrides,
     }
     options["desired"] = desired_state(options, entry_point, check_mode)
@@ -169,6 +182,8 @@ def _host(number, entry_point, check_mode, overrides):
         "version": "3.6.16",
         "system": {"user": True, "group": True, "not_held": []},
         "service": {
+            "known": True,
+            "unchanged_since_start": True,
             "enabled": True,
             "need_daemon_reload": False,
             "marks": {},
@@ -178,6 +193,7 @@ def _host(number, entry_point, check_mode, overrides):
         "certificates": [],
         "expiring": [],
         "backups": None,
+        "trust": None,
         "set_aside": [],
     }
     return {"options": options, "observed": observed}

@@ -34,12 +34,12 @@ def joining(state="absent", unfinished=False, options=None, **fields):
     return run
 
 
-def outcome(run, **private):
-    context = run.context(**private)
+def outcome(run, resolved=None):
+    context = run.context()
     if not addresses.needs_address(context):
         return "unchanged"
-    refusals = [refusal.code for refusal in addresses.selectable_address(context)]
-    return refusals[0] if refusals else addresses.selected_address(context)
+    found = addresses.selected_address(context, resolved or {})
+    return getattr(found, "code", found)
 
 
 @pytest.mark.parametrize(
@@ -110,9 +110,7 @@ def test_host_names_are_resolved_unless_the_listen_urls_show_the_address():
     for name in HOSTS[1:]:
         run.of[name]["options"]["listen_peer_urls"] = ANYWHERE
     assert addresses.member_host_names(run.context()) == ["h2.example", "h3.example"]
-    found = {"etcd_cluster__item": "h2.example", "stdout_lines": ["10.0.0.2  STREAM h2.example", "10.0.0.2  DGRAM"]}
-    missing = {"etcd_cluster__item": "h3.example"}
-    assert [outcome(run, resolved={"results": some}) for some in ([found, missing], [missing])] == ["10.0.0.4", SSH]
+    assert [outcome(run, {"h2.example": ips, "h3.example": []}) for ips in (["10.0.0.2"] * 2, [])] == ["10.0.0.4", SSH]
 
 
 @pytest.mark.parametrize(("network", "count"), [("", 0), ("eth0", 0), ("eth1", 1)])

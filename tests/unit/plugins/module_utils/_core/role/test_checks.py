@@ -6,22 +6,18 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.registry import CHECKS, VALUES
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role import cluster_checks, host_checks
 
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, PKI, Run, member, move
 
 
-def check(name, run, **private):
-    return "\n".join(CHECKS[name](run.context(**private)))
+def check(rule, run, *arguments, **private):
+    return "\n".join(rule(run.context(**private), *arguments))
 
 
 def assert_names(message, word):
     """An empty word stands for success."""
     assert (word in message) if word else (message == "")
-
-
-def free(size):
-    return {"rc": 0, "stdout_lines": ["Avail", str(size)]}
 
 
 @pytest.mark.parametrize(
@@ -34,49 +30,49 @@ def free(size):
     ],
 )
 def test_tls_options(entry_point, options, word):
-    assert_names(check("tls_options", Run(entry_point, **options)), word)
+    assert_names(check(cluster_checks.tls_options, Run(entry_point, **options)), word)
 
 
 def test_monitoring_needs_a_directory_and_the_whole_group():
-    assert "etcd_cluster_monitoring_dir" in check("monitoring_targets", Run("monitor"))
+    assert "etcd_cluster_monitoring_dir" in check(cluster_checks.monitoring_targets, Run("monitor"))
     run = Run("monitor", monitoring_dir="/m")
-    assert check("monitoring_targets", run) == ""
+    assert check(cluster_checks.monitoring_targets, run) == ""
     run.variables["ansible_play_hosts_all"] = ["h1", "h3"]
-    assert "h2" in check("monitoring_targets", run)
+    assert "h2" in check(cluster_checks.monitoring_targets, run)
 
 
 def test_one_reachable_host_is_enough():
     run = Run("status")
     for host in HOSTS:
-        assert check("reachable_hosts", run) == ""
+        assert check(cluster_checks.reachable_hosts, run) == ""
         run.of[host]["observed"] = {"unreachable": True}
-    assert check("reachable_hosts", run)
+    assert check(cluster_checks.reachable_hosts, run)
 
 
 def test_ca_keys_are_needed_only_to_sign():
     run = Run()
     run.ca["problems"] = ["no key"]
-    assert check("preflight", run) == ""
+    assert check(cluster_checks.preflight, run, list) == ""
     run.certificates["renews"] = ["n1"]
-    assert check("preflight", run) == "no key"
+    assert check(cluster_checks.preflight, run, list) == "no key"
 
 
 def test_only_the_first_host_reports_a_problem_of_the_cluster():
     run = Run("restart", members=["unknown"], settings={"a": 1})
-    assert [len(CHECKS["preflight"](run.context(host, settings_problems=["own"]))) for host in HOSTS] == [1, 0, 0]
+    assert [len(cluster_checks.preflight(run.context(host), lambda: ["own"])) for host in HOSTS] == [1, 0, 0]
 
 
 def test_restart_refuses_an_expired_ca_and_unknown_members():
     run = Run("restart", members=["n1"])
-    assert check("preflight", run) == ""
+    assert check(cluster_checks.preflight, run, list) == ""
     run.certificates["ca_problem"] = "expired"
-    assert check("preflight", run) == "expired"
-    assert "h1" in check("preflight", Run("restart", members=["h1"]))
+    assert check(cluster_checks.preflight, run, list) == "expired"
+    assert "h1" in check(cluster_checks.preflight, Run("restart", members=["h1"]), list)
 
 
 def test_a_migration_needs_started_members():
-    before = {"members": [member(1), member(2, client_urls=[])]}
-    lines = check("started_members", Run("migrate_tls"), before_migration=before).splitlines()
+    before = [member(1), member(2, client_urls=[])]
+    lines = check(cluster_checks.started_members, Run("migrate_tls"), before).splitlines()
     assert [line.split()[0] for line in lines] == ["n2", "n3"]
 
 
@@ -94,31 +90,31 @@ def test_a_migration_needs_started_members():
 def test_an_entry_point_makes_only_its_own_moves(entry_point, action, word):
     run = Run(entry_point)
     run.moves(move(action, 1))
-    assert_names(check("plan_scope", run), word)
+    assert_names(check(cluster_checks.plan_scope, run), word)
 
 
 def test_a_reboot_needs_running_members_on_separate_hosts():
     run = Run("reboot")
     run.moves(move("restart", 1))
-    assert not check("plan_scope", run)
+    assert not check(cluster_checks.plan_scope, run)
     run.of["h3"]["options"]["address"] = "10.0.0.1"
-    assert_names(check("plan_scope", run), "n1 and n3")
+    assert_names(check(cluster_checks.plan_scope, run), "n1 and n3")
     run = Run("reboot")
     run.moves(move("start", 1))
-    assert_names(check("plan_scope", run), "quorum.etcd.status")
+    assert_names(check(cluster_checks.plan_scope, run), "quorum.etcd.status")
 
 
 def test_the_second_plan_must_be_complete():
     run = Run()
     run.plan["complete"] = False
-    assert check("plan_scope", run) == ""
-    assert "journalctl" in check("plan_scope", run, second_pass=True)
+    assert check(cluster_checks.plan_scope, run) == ""
+    assert "journalctl" in check(cluster_checks.plan_scope, run, second_pass=True)
 
 
 def test_a_ca_rotation_would_disconnect_an_unlisted_member():
     run = Run("rotate_certificates", rotate_ca=True)
     run.plan["unlisted"] = [member(4)]
-    assert "n4" in check("plan_scope", run)
+    assert "n4" in check(cluster_checks.plan_scope, run)
 
 
 REMOVE, REMOVE_ANOTHER, START, JOIN = move("remove", 4), move("remove", 5), move("start", 2), move("start", 3)
@@ -137,7 +133,7 @@ REMOVE, REMOVE_ANOTHER, START, JOIN = move("remove", 4), move("remove", 5), move
 def test_replace_removes_only_the_named_member_and_only_for_a_new_host(plan, sequence, complete, word):
     run = Run("replace", member="n4")
     run.plan.update(plan=plan, sequence=sequence, complete=complete)
-    assert_names(check("plan_scope", run), word)
+    assert_names(check(cluster_checks.plan_scope, run), word)
 
 
 @pytest.mark.parametrize(("name", "word"), [("n3", ""), (None, "a3")])
@@ -145,7 +141,7 @@ def test_replace_may_remove_the_learner_of_its_new_host(name, word):
     run = Run("replace", member="n4")
     run.plan["members"][2]["is_learner"] = True
     run.moves(move("remove", 3, name=name), move("start", 3))
-    assert_names(check("plan_scope", run), word)
+    assert_names(check(cluster_checks.plan_scope, run), word)
 
 
 @pytest.mark.parametrize(
@@ -158,7 +154,7 @@ def test_replace_may_remove_the_learner_of_its_new_host(name, word):
     ],
 )
 def test_remove_does_not_stop_a_host_that_is_still_a_member(name, remaining, word):
-    assert_names(check("removed_member", Run("remove", member=name), removal={"members": [remaining]}), word)
+    assert_names(check(cluster_checks.removed_member, Run("remove", member=name), [remaining]), word)
 
 
 @pytest.mark.parametrize(
@@ -172,13 +168,13 @@ def test_remove_does_not_stop_a_host_that_is_still_a_member(name, remaining, wor
 )
 def test_every_host_ends_with_a_healthy_voting_member(status, word):
     healthy = {"plan": [], "members": [], "has_quorum": True, "concerns": [{"message": "the concern"}]}
-    assert_names(check("healthy_voters", Run(), status={**healthy, **status}), word)
+    assert_names(check(cluster_checks.healthy_voters, Run(), {**healthy, **status}), word)
 
 
 def test_a_version_change_checks_the_settings_only_against_its_target():
-    options, problems = {"settings": {"max-learners": 2}, "upgrade_to": "3.7.3"}, {"settings_problems": ["unknown"]}
-    assert check("host_preflight", Run(**options), **problems) == "unknown"
-    assert check("host_preflight", Run("upgrade", **options), **problems) == ""
+    options, problems = {"settings": {"max-learners": 2}, "upgrade_to": "3.7.3"}, lambda: ["unknown"]
+    assert check(host_checks.host_preflight, Run(**options), problems) == "unknown"
+    assert check(host_checks.host_preflight, Run("upgrade", **options), problems) == ""
 
 
 @pytest.mark.parametrize(
@@ -194,59 +190,37 @@ def test_a_member_is_not_restarted_with_an_unusable_certificate(entry_point, nam
     run = Run(entry_point)
     run.observed()["certificates"] = [{"path": f"{PKI}/{name}.crt", "usable": False}]
     run.observed()["files"][f"{PKI}/{name}.crt"] = checksum
-    assert_names(check("host_preflight", run), word)
+    assert_names(check(host_checks.host_preflight, run, list), word)
 
 
 @pytest.mark.parametrize(("version", "word"), [("3.7.3+vendor", ""), ("3.7.2", "3.7.2"), (None, "/new/etcd")])
 def test_binary_version(version, word):
     run = Run("upgrade", upgrade_to="3.7.3")
-    assert_names(check("binary_version", run, binary="/new/etcd", binary_info={"version": version}), word)
+    assert_names(check(host_checks.binary_version, run, "/new/etcd", version), word)
 
 
-def test_unpacking_space():
-    run, listing = Run(), {"stdout_lines": ["1", "", "1"]}
-    assert check("unpacking_space", run, listing=listing, df=free(2048)) == ""
-    assert "/usr/bin" in check("unpacking_space", run, listing=listing, df=free(2047))
+def test_disk_space():
+    assert check(host_checks.disk_space, Run(), "/usr/bin", 2048, 2048) == ""
+    assert "/usr/bin" in check(host_checks.disk_space, Run(), "/usr/bin", 2048, 2047)
 
 
-SNAPSHOT = {"snapshot": {"size": 1000}}
-
-
-@pytest.mark.parametrize(
-    ("copy", "needed"), [({"exists": False}, 128_002_000), ({"exists": True, "size": 1}, 128_001_000)]
-)
-def test_restore_space(copy, needed):
-    private = {"snapshot": SNAPSHOT, "stat": {"stat": copy}}
-    assert check("restore_space", Run("restore"), df=free(needed), **private) == ""
-    assert "/var/lib/etcd/data" in check("restore_space", Run("restore"), df=free(needed - 1), **private)
-
-
-def test_a_resumed_restore_needs_no_more_space():
-    stat = {"stat": {"exists": True, "size": 1000}}
-    assert check("restore_space", Run("restore"), snapshot=SNAPSHOT, stat=stat, df=free(0)) == ""
-
-
-def test_a_recovery_checks_the_space_while_a_member_still_runs():
-    run = Run("recover")
-    for host in HOSTS:
-        assert check("recovery_space", run, snapshot=SNAPSHOT, df=free(0))
-        run.host(host)["running"] = False
-    assert check("recovery_space", run, snapshot=SNAPSHOT, df=free(0)) == ""
+@pytest.mark.parametrize(("copy_size", "needed"), [(None, 128_002_000), (1, 128_001_000), (1000, 0)])
+def test_a_restore_needs_less_space_if_it_has_begun_to_copy(copy_size, needed):
+    context = Run("restore").context(snapshot={"snapshot": {"size": 1000}})
+    assert host_checks.restore_bytes(context, copy_size) == needed
 
 
 @pytest.mark.parametrize(
-    ("failed", "word"),
+    ("cause", "word"),
     [
-        (None, "h1"),
-        ({"msg": "rc 2", "stderr": "tar: bad header"}, "tar: bad header"),
-        ({"msg": "No space left on device"}, "5.0 MB"),
-        ({"msg": "no available installation candidate"}, "apt-cache policy"),
+        ("tar: bad header", "tar: bad header"),
+        ("No space left on device", "5.0 MB"),
+        ("no available installation candidate", "apt-cache policy"),
     ],
 )
-def test_a_failed_download_reports_its_cause(failed, word):
-    run = Run()
-    run.variables["ansible_failed_result"] = failed
-    assert word in check("download_failure", run, df=free(5_000_000))
+def test_a_failed_download_reports_its_host_and_its_cause(cause, word):
+    message = host_checks.download_failure(Run().context(), cause, 5_000_000)
+    assert ("h1" in message, word in message) == (True, True)
 
 
 @pytest.mark.parametrize(
@@ -255,13 +229,11 @@ def test_a_failed_download_reports_its_cause(failed, word):
 def test_restored_data_must_match_the_restore(difference):
     restored = {"cluster_id": "c2", "members": [member(1)], "revision": 7}
     found = {**restored, "stored_members": [member(1)], "stored_removed": [], "damaged": [], **difference}
-    assert bool(check("restored_data", Run("restore"), restored=restored, data_dir={"directory": found})) is bool(
-        difference
-    )
+    assert bool(check(host_checks.restored_data, Run("restore"), found, restored)) is bool(difference)
 
 
 def test_check_reports_units_that_a_run_has_left_stopped():
     run = Run("check")
     run.observed("h2")["service"].update(dependents=["app.service"], dependents_recorded=True)
     run.observed("h3")["service"].update(dependents=["running.service"])
-    assert ["app.service" in one for one in VALUES["dependent_findings"](run.context())] == [True]
+    assert ["app.service" in one for one in host_checks.dependent_findings(run.context())] == [True]

@@ -23,7 +23,7 @@ from tests.unit.plugins.module_utils._core.role.test_clients import (
 
 HTTPS = urls(1, 2, 3)
 HTTP = [url.replace("https", "http") for url in HTTPS]
-HANDOVER = {"handover": True, "draining": True}
+HANDOVER = {"handover": True}
 FIRST = ["10.0.0.1:2379"]
 
 
@@ -79,7 +79,7 @@ def handed_over(run):
 )
 def test_plaintext_closes_only_after_a_verified_handover(state, refused):
     run = closing_http(state)
-    assert clients.client_plan_steps(run.context()) == ["moves/update_clients"]
+    assert clients.needs_handover(run.context())
     assert preflight(run) == (ACCEPT if state is UNREACHABLE else [])
     assert verified(run, **HANDOVER) == refused
     assert verified(closing_http(state, accept=ACCEPT), **HANDOVER) == []
@@ -115,27 +115,26 @@ def test_an_interrupted_deploy_protects_the_last_plaintext_member(kind, refused)
 def test_check_mode_predicts_the_refusal(states, refused):
     run = closing_http(*states, check_mode=True)
     assert preflight(run) == refused
-    for has_quorum, steps in ((True, ["clients/accounts"]), (False, [])):
-        assert clients.client_plan_steps(run.context(pending={"has_quorum": has_quorum})) == steps
+    assert not clients.needs_handover(run.context())
 
 
 @pytest.mark.parametrize(("state", "refused"), [(running(HTTP), ACCEPT), (CURRENT, [])])
 def test_endpoints_that_do_not_work_yet_are_not_handed_over(state, refused):
     run = closing_http(state, serves=["http"])
-    assert (preflight(run), clients.client_plan_steps(run.context())) == (refused, [])
+    assert (preflight(run), clients.needs_handover(run.context())) == (refused, False)
 
 
 def test_the_last_original_member_is_not_removed():
     run = removing(running(urls(1, 9), changed_paths=["/k/client.env"]), UNREACHABLE, running(urls(8, 9), "patroni"))
     assert (preflight(run), handed_over(run), verified(run, **HANDOVER)) == ([], [("pg", True)], ACCEPT)
     assert client_endpoints(run.context(**HANDOVER)) == HTTPS
-    assert clients.client_plan_steps(removing(running(urls(1, 9)), UNREACHABLE).context()) == []
+    assert not clients.needs_handover(removing(running(urls(1, 9)), UNREACHABLE).context())
 
 
 @pytest.mark.parametrize(("endpoints", "refused"), [(urls(9), ACCEPT), ([], [])])
 def test_a_repair_is_not_blocked_but_fails_afterwards_if_a_client_is_cut_off(endpoints, refused):
     run = removing(running(endpoints, "patroni"), healthy=False)
-    assert (preflight(run), clients.client_plan_steps(run.context()), verified(run)) == ([], [], refused)
+    assert (preflight(run), clients.needs_handover(run.context()), verified(run)) == ([], False, refused)
 
 
 def test_remove_during_a_migration_leaves_plaintext_open():

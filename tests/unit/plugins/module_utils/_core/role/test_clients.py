@@ -9,9 +9,8 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options.clients import convert
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role import client_checks, clients
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.certificates import certificate_requests
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.deployment import deployment_steps, final_steps
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.endpoints import client_endpoints
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.rotation import rotation_steps, rotation_text
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.rotation import rotation_stages, rotation_text
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.sequence import moves
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.summary import summary
 
@@ -41,7 +40,6 @@ def with_clients(entry_point="main", *states, **options):
     run = Run(entry_point, clients=convert(RAW), **options)
     run.variables["groups"]["cp"] = ["cp1", "cp2"]
     run.shared.update(raw_clients=RAW, client_states={"results": [*states, *[CURRENT] * (3 - len(states))]})
-    run.certificates.update(cut_off="", text="")
     return run
 
 
@@ -77,8 +75,8 @@ def test_endpoints_are_the_voters_without_loopback_addresses():
 
 def test_a_tls_migration_delivers_https_and_check_agrees():
     run = with_clients("migrate_tls", client_urls=["http://stage:2379"])
-    for number, host in enumerate(HOSTS, 1):
-        run.of[host]["final_options"] = {"client_urls": urls(number)}
+    final = {host: {"client_urls": urls(number)} for number, host in enumerate(HOSTS, 1)}
+    run.shared["before_migration"] = {"members": [], "final_options": final}
     advertised = [member(number, client_urls=[f"http://10.0.0.{number}:2379"]) for number in (1, 2, 3)]
     checked = with_clients("check").context(status={"members": advertised})
     assert client_endpoints(run.context()) == client_endpoints(checked) == urls(1, 2, 3)
@@ -96,7 +94,7 @@ def test_clients_leave_a_running_member_before_its_removal(sequence, healthy, ex
     run = with_clients("replace")
     run.plan["members"] = [member(1), member(2), member(9, healthy=healthy)]
     run.moves(*sequence)
-    steps = moves(run.context())["final_pass"]
+    steps = moves(run.context())
     drains = [index for index, step in enumerate(steps) if step["file"] == "update_clients"]
     assert [client_endpoints(run.context(move=steps[index])) for index in drains] == expected
     assert all(steps[index + 1]["file"] == "remove" for index in drains)
@@ -113,7 +111,6 @@ def test_files_with_a_password_or_key_are_secrets():
         ("api", True),
         ("", False),
     ]
-    assert clients.client_password(run.context(client={"name": "db"})) == "secret"
     assert [account["name"] for account in clients.client_accounts(run.context())] == ["api"]
 
 
@@ -139,7 +136,7 @@ def test_check_needs_no_ca_and_connects_only_to_healthy_members():
 def test_an_interrupted_host_is_first_and_keeps_its_own_certificate():
     run = with_clients("main", DUE, UNREACHABLE, {**DUE, "interrupted": True})
     assert updates(run) == [("pg", 1), ("cp1", 0)]
-    issued = certificate_requests(run.context(for_clients=True))
+    issued = certificate_requests(run.context(), for_clients=True)
     assert [(one["common_name"], one["usages"]) for one in issued] == [("api", ["clientAuth"]), ("", ["clientAuth"])]
 
 
@@ -215,29 +212,11 @@ def test_a_host_that_is_lost_or_fails_during_its_update_stops_the_run(result):
     assert "cp2" in problem
 
 
-@pytest.mark.parametrize(
-    ("stage", "pause", "steps"),
-    [
-        ("settled", {}, "create_ca roll_out C switch_ca renew C replace_ca roll_out C"),
-        ("settled", {"pause_rotation": True}, "create_ca roll_out C"),
-        ("new_ca_trusted", {"pause_rotation": True, "keep_old_ca": True}, "roll_out C"),
-        ("new_ca_trusted", {"keep_old_ca": True}, "roll_out C switch_ca renew C"),
-        ("new_ca_signs", {"pause_rotation": True}, "roll_out C"),
-        ("new_ca_signs", {}, "roll_out C replace_ca roll_out C"),
-        ("new_ca_takes_over", {"pause_rotation": True}, "replace_ca roll_out C"),
-    ],
-)
-def test_clients_complete_each_stage_before_the_next(stage, pause, steps):
-    run = with_clients("rotate_certificates", rotate_ca=True, **pause)
-    run.ca["stage"] = stage
-    assert rotation_steps(run.context()) == steps.replace("C", "update_clients").split()
-
-
 @pytest.mark.parametrize(("state", "begins"), [(OLD_BUNDLE, False), ({**OLD_BUNDLE, "installed": False}, True)])
 def test_a_client_that_still_trusts_the_old_ca_finishes_that_rotation(state, begins):
     run = with_clients("rotate_certificates", state, rotate_ca=True)
     run.certificates["text"] = "CREATE"
-    assert ("create_ca" in rotation_steps(run.context()), "CREATE" in rotation_text(run.context())) == (begins, begins)
+    assert (rotation_stages(run.context()).create_ca, "CREATE" in rotation_text(run.context())) == (begins, begins)
 
 
 @pytest.mark.parametrize(
@@ -255,14 +234,7 @@ def test_findings(state, count):
     assert ["api on cp2" in finding for finding in findings] == [True] * count
 
 
-@pytest.mark.parametrize(("accept", "first"), [([], "deploy/enable_authentication"), (ACCEPT, "clients/update")])
-def test_running_clients_get_their_credentials_before_authentication_is_enabled(accept, first):
-    run = with_clients("main", DUE, accept=accept)
-    assert deployment_steps(run.context()) == ["deploy/change"]
-    assert final_steps(run.context(root_password="x"))[1:3] == ["clients/accounts", first]
-
-
 def test_the_summary_repeats_what_the_clients_still_need():
-    assert ["cp2" in step for step in summary(with_clients("main", CURRENT, UNREACHABLE).context())["next_steps"]] == [
-        True
-    ]
+    assert [
+        "cp2" in step for step in summary(with_clients("main", CURRENT, UNREACHABLE).context(), None)["next_steps"]
+    ] == [True]

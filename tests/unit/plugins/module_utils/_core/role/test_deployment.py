@@ -9,9 +9,9 @@ import hashlib
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role import deployment
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.group import cleanup
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.pending import preparations
 
-from tests.unit.plugins.module_utils._core.role.runs import HOSTS, PKI, ROLE, SETTINGS, Run, move
+from tests.unit.plugins.module_utils._core.role.runs import HOSTS, PKI, SETTINGS, Run, move
 
 UNIT = "/etc/systemd/system/etcd.service"
 TEXTS = {"settings_text": "settings", "unit_text": "unit"}
@@ -23,7 +23,6 @@ ACCESS = {
     "/var/lib/etcd": "etcd:etcd 0700",
     "/var/lib/etcd/data": "etcd:etcd 0700",
 }
-IDLE = {"prepare": False, "change": False}
 
 
 def converged(**options):
@@ -34,7 +33,6 @@ def converged(**options):
         }
         run.observed(host)["files"].update(checksums)
         run.observed(host)["access"].update(ACCESS)
-        run.of[host].update(checked={"value": dict(IDLE)}, lease={"previous_run": "earlier"})
     return run
 
 
@@ -52,80 +50,70 @@ def converged(**options):
 )
 def test_any_drift_of_a_host_is_work(part, key, value):
     run = converged()
-    assert deployment.host_work(run.context(**TEXTS)) == IDLE
+    assert deployment.host_differences(run.context(**TEXTS)) == []
     run.observed()[part][key] = value
-    assert deployment.host_work(run.context(**TEXTS))["change"]
+    assert deployment.host_differences(run.context(**TEXTS))
 
 
 def test_due_certificates_are_work_before_they_are_issued():
     run = converged()
     run.certificates["hosts"][0].update(due=True, installs_ca=True)
-    assert deployment.host_work(run.context())["change"]
+    assert deployment.host_differences(run.context())
 
 
-@pytest.mark.parametrize("options", [{"manage_firewall": True}, {"backup_schedule": "daily"}])
-def test_a_host_that_must_be_prepared_defers_the_plan(options):
-    run = converged(**options)
-    assert deployment.can_plan_first(run.context())
-    run.of["h2"]["checked"]["value"] = deployment.host_work(run.context("h2", **TEXTS))
-    assert not deployment.can_plan_first(run.context())
+def test_a_new_backup_schedule_is_work():
+    assert deployment.host_differences(converged(backup_schedule="daily").context()) == ["backup schedule"]
 
 
-def test_unusable_certificates_and_skipped_checks_defer_the_plan():
-    run = converged()
-    assert not deployment.can_plan_first(run.context(certificate_plan={"unusable": ["n1"]}))
-    run.of["h3"]["checked"] = {"skipped": True}
-    assert not deployment.can_plan_first(run.context())
+def test_preparations_and_unusable_certificates_defer_the_plan():
+    unprepared, unusable = converged(), converged()
+    assert deployment.can_plan_first(unprepared.context())
+    unprepared.of["h1"]["checked"]["preparations"] = ["h2: the WAL must be read"]
+    unusable.certificates["unusable"] = ["n1"]
+    assert [deployment.can_plan_first(run.context()) for run in (unprepared, unusable)] == [False, False]
 
 
-def test_another_run_or_its_unfinished_change_on_any_host_defers_everything():
-    held, unfinished = converged(), converged()
-    assert deployment.is_undisturbed(held.context())
+def test_every_host_knows_the_preparations_of_the_others():
+    held, unfinished, firewall = converged(), converged(), converged()
+    assert preparations(held.context()) == []
     held.of["h3"]["options"]["last_run"] = {"run_id": "other", "held": True}
     unfinished.observed("h2")["files"]["/etc/etcd/change.json"] = "checksum"
-    assert [deployment.is_undisturbed(run.context()) for run in (held, unfinished)] == [False, False]
+    firewall.of["h2"]["options"]["manage_firewall"] = True
+    found = [preparations(run.context()) for run in (held, unfinished, firewall)]
+    assert [[one.partition(":")[0] for one in some] for some in found] == [["h3"], ["h2"], ["h2"]]
 
 
-@pytest.mark.parametrize(
-    ("options", "private", "steps"),
-    [
-        ({"tls": False}, {}, []),
-        ({}, {"root_password": "x"}, ["tls/verify", "deploy/authentication"]),
-        ({"check_mode": True}, {}, []),
-        ({}, {"plan": {"skipped": True}}, ["deploy/change"]),
-        ({}, {"plan": {"plan": [], "changed": True}}, ["deploy/change"]),
-    ],
-)
-def test_the_steps_after_the_first_plan(options, private, steps):
-    assert deployment.deployment_steps(converged(**options).context(**private)) == steps
-    assert all((ROLE / "tasks" / f"{step}.yml").is_file() for step in steps)
+def test_a_converged_cluster_meets_no_condition_for_work():
+    found = deployment.conditions(converged().context())
+    assert {name for name in found if found[name]} == {"has_quorum", "needs_staging"}
 
 
-def test_all_hosts_take_the_lease_if_one_has_work():
-    run = converged()
-    run.of["h3"]["checked"]["value"]["change"] = True
-    assert [deployment.deployment_steps(run.context(host)) for host in HOSTS] == [["deploy/change"]] * 3
+def test_all_hosts_take_the_lease_if_the_plan_or_one_host_has_work():
+    differs, planned = converged(), converged()
+    differs.of["h3"]["checked"]["differences"] = ["files"]
+    planned.plan["changed"] = True
+    assert all(deployment.conditions(run.context(host))["has_work"] for run in (differs, planned) for host in HOSTS)
+
+
+def test_all_hosts_enter_a_phase_that_one_of_them_needs():
+    """These phases plan for the whole group."""
+    run = Run()
+    run.make_new("h3")
+    found = deployment.conditions(run.context("h1"))
+    assert (found["needs_installation"], found["needs_version"]) == (True, True)
 
 
 @pytest.mark.parametrize("check_mode", [False, True])
 def test_the_first_plan_is_void_if_another_run_has_held_any_lease_since(check_mode):
-    run = converged(check_mode=check_mode)
-    assert deployment.plan_is_current(run.context())
-    assert not deployment.plan_is_current(run.context(plan={"skipped": True}))
-    run.of["h3"]["lease"]["previous_run"] = "other"
-    assert deployment.plan_is_current(run.context()) is check_mode
+    run, previous = converged(check_mode=check_mode), dict.fromkeys(HOSTS, "earlier")
+    assert deployment.is_first_plan_current(run.context(), previous)
+    assert not deployment.is_first_plan_current(run.context(plan={"skipped": True}), previous)
+    assert deployment.is_first_plan_current(run.context(), {**previous, "h3": "other"}) is check_mode
 
 
-@pytest.mark.parametrize(("check_mode", "count"), [(False, 3), (True, 0)])
-def test_the_final_steps_have_task_files(check_mode, count):
+@pytest.mark.parametrize("check_mode", [False, True])
+def test_check_mode_makes_no_moves_and_enables_no_authentication(check_mode):
     run = Run(check_mode=check_mode)
     run.moves(move("restart", 1))
-    steps = deployment.final_steps(run.context(root_password="x"))
-    assert [(ROLE / "tasks" / f"{step}.yml").is_file() for step in steps] == [True] * count
-
-
-@pytest.mark.parametrize(("change", "hosts"), [({}, ["h1"]), ({"staged": {"a": "b"}}, []), ({"skipped": True}, [])])
-def test_unpacked_binaries_are_removed_unless_they_were_staged(change, hosts):
-    run = Run("upgrade")
-    run.of["h1"].update(unpacked={"binaries": ["etcd"]}, change=change)
-    assert cleanup(run.context())["downloads"] == hosts
+    found = deployment.conditions(run.context(root_password="x"))
+    assert {found["has_moves"], found["needs_completion"]} == {not check_mode}

@@ -40,7 +40,7 @@ def test_a_cluster_that_grew_from_the_defaults_gets_the_next_step_for_a_copy():
 
 def test_the_preflight_refuses_once():
     run = running(DEFAULT, DEFAULT)
-    assert [[one.code for one in preflight(run.context(host))] for host in HOSTS] == [["split_brain"], [], []]
+    assert [[one.code for one in preflight(run.context(host), list)] for host in HOSTS] == [["split_brain"], [], []]
 
 
 @pytest.mark.parametrize("entry_point", ["backup", "maintain", "remove", "status", "check"])

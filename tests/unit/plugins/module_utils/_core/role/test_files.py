@@ -24,15 +24,15 @@ GIVEN = {
 }
 
 
-def staged(context):
-    return {file["path"]: file for file in files.staged_files(context)}
+def staged(context, live_settings=""):
+    return {file["path"]: file for file in files.staged_files(context, live_settings)}
 
 
 def test_a_certificate_names_the_current_and_the_future_addresses():
     run = Run(address="2001:db8::1", peer_urls=["https://[2001:db8::1]:2380"], certificate_names=["Etcd.example", "H1"])
-    server, peer, client = certificates.certificate_requests(run.context())
+    server, peer, client = certificates.certificate_requests(run.context(), for_clients=False)
     assert set(server["names"]) == {"2001:db8::1", "10.0.0.1", "127.0.0.1", "::1", "h1", "localhost", "Etcd.example"}
-    assert certificates.vaulted_keys(run.context()) == [peer["ca_key"]] == ["/ca/peer-ca.key"]
+    assert certificates.vaulted_keys(run.context(), [server, peer]) == [peer["ca_key"]] == ["/ca/peer-ca.key"]
     assert (client["names"], client["usages"]) == ([], ["clientAuth"])
 
 
@@ -104,7 +104,7 @@ def test_needrestart_is_configured_only_where_it_is_installed():
 
 def test_an_expired_ca_changes_only_the_trust_mark():
     live = 'ETCD_NAME="old"\nQUORUM_ETCD_TRUST="0123"\n'
-    found = staged(Run().context(**TEXTS, certificates_only=True, live_settings_text=live))
+    found = staged(Run().context(**TEXTS, certificates_only=True), live)
     assert found[SETTINGS]["content"] == live.replace("0123", "abcd")
 
 
@@ -135,19 +135,14 @@ def test_etcd_is_allowed_to_start_on_an_architecture_that_it_does_not_support(ma
 @pytest.mark.parametrize(("source", "folder"), [("archive", ""), ("package", "usr/bin/")])
 def test_etcd_is_the_last_binary_to_be_installed(source, folder):
     run = Run("upgrade", upgrade_to="3.7.3", install_from=source)
-    run.plan["upgrade"] = ["n1"]
-    unpacked = {
-        "stdout_lines" if folder else "binaries": [
-            folder + name for name in ("etcd", "README.md", "etcdutl", "etcdctl")
-        ]
-    }
-    paths = [one["path"] for one in files.staged_binaries(run.context(unpacked=unpacked))]
+    unpacked = [folder + name for name in ("etcd", "README.md", "etcdutl", "etcdctl")]
+    paths = [one["path"] for one in files.staged_binaries(run.context(), unpacked)]
     assert paths == ["/usr/bin/etcdutl", "/usr/bin/etcdctl", "/usr/bin/etcd"]
-    assert files.staged_binaries(run.context("h2", unpacked=unpacked)) == []
+    assert ("/usr/bin/.quorum-etcd" in files.obsolete_files(run.context(), has_unpacked=True)) is (source == "archive")
 
 
 def test_only_the_former_staging_directory_is_obsolete():
-    *inside, directory = files.obsolete_files(Run().context())
+    *inside, directory = files.obsolete_files(Run().context(), has_unpacked=False)
     assert directory == f"{PKI}/new"
     assert {path.rpartition("/")[0] for path in inside} == {directory}
 
@@ -169,3 +164,9 @@ def test_a_scheduled_backup_uses_credentials_that_the_service_user_can_read(tls,
 def test_a_scheduled_backup_does_not_keep_a_discovered_ca_file(explicit, expected):
     run = Run("adopt", host_ca_cert="/old/ca.pem", explicit=explicit)
     assert files.backup_config(run.context())["connection"]["ca_cert"] == expected
+
+
+def test_the_file_for_the_first_start_has_one_variable_per_line():
+    found = files.first_start_file(Run().context(), {"ETCD_B": 2, "ETCD_A": "n1=x"})
+    assert found["content"].endswith('\nETCD_A="n1=x"\nETCD_B="2"\n')
+    assert (found["path"], found["mode"]) == ("/etc/etcd/first_start.env", "0640")

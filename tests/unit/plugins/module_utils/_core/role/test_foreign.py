@@ -15,7 +15,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role import (
     host_checks,
     pending,
     requests,
-    summary,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.certificates import (
     handshakes,
@@ -23,7 +22,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.certificate
 )
 
 from tests.unit.plugins.module_utils._core.role.instances import POD, cas, instance, pem
-from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, move
+from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, move, summarized
 
 NO_CLIENT = {"client": {"ca_cert": "/ssl/ca.pem", "client_cert": "", "client_key": ""}}
 STATIC_POD = instance(supervisor=POD, image="example.org/etcd:3.6", binary="", files=[])
@@ -38,9 +37,9 @@ def test_nothing_is_installed_or_staged(entry_point):
     run = Run(entry_point).discover(instance())
     run.observed()["version"] = None
     run.plan["restart"] = ["n1"]
-    context = run.context(change={"changed": True})
-    assert not any(pending.pending(context)[name] for name in ("stage", "test_configuration", "enable_unit", "parts"))
-    assert not pending.phases(context)["install"]
+    context = run.context()
+    assert not any(rule(context) for rule in (pending.needs_staging, pending.needs_enabling, pending.changed_parts))
+    assert not any(pending.installation(context))
     assert (pending.backup_schedule(context), files.process_marks(context), required_certificates(context)) == (
         "",
         {},
@@ -72,8 +71,8 @@ def test_the_binary_of_a_pod_is_copied_unless_the_host_has_one():
 def test_a_query_uses_the_certificate_of_the_host_that_sends_it():
     run = Run("restart").discover(instance(), "h1", "h3").discover(instance(), "h2", host_client_cert="/h2.pem")
     run.host("h1")["running"] = False
-    assert group.connection(run.context())["client_cert"] == "/h2.pem"
-    assert group.local_connection(run.context())["client_cert"] == "/ssl/admin.pem"
+    assert group.connection(run.context(), group.query_host(run.context()))["client_cert"] == "/h2.pem"
+    assert group.connection(run.context(), "h1")["client_cert"] == "/ssl/admin.pem"
 
 
 def test_the_password_stays_on_the_host_unless_it_is_given():
@@ -90,7 +89,7 @@ def test_the_password_stays_on_the_host_unless_it_is_given():
 def test_a_missing_client_certificate_matters_where_it_is_needed():
     run = Run("restart").discover(instance()).discover(instance(**NO_CLIENT), "h1")
     assert (group.query_host(run.context()), list(cluster_checks.reachable_hosts(run.context()))) == ("h2", [])
-    assert [len(list(host_checks.host_preflight(run.context(host)))) for host in HOSTS] == [1, 0, 0]
+    assert [len(list(host_checks.host_preflight(run.context(host), list))) for host in HOSTS] == [1, 0, 0]
     assert [one["certificate"] for one in handshakes(run.context())] == ["/ssl/member.cert"]
     assert list(cluster_checks.reachable_hosts(run.discover(instance(**NO_CLIENT)).context()))
 
@@ -98,7 +97,7 @@ def test_a_missing_client_certificate_matters_where_it_is_needed():
 def test_a_member_needs_its_binary_and_valid_certificates():
     run = Run("restore").discover(instance())
     run.observed().update(version=None, expiring=[{"path": "/c", "days": days, "ca": False} for days in (-1, 3)])
-    assert len(list(host_checks.host_preflight(run.context()))) == 2
+    assert len(list(host_checks.host_preflight(run.context(), list))) == 2
 
 
 def test_a_partly_adopted_group_is_not_restarted():
@@ -142,7 +141,7 @@ def test_backup_changes_the_schedule_only_on_request(explicit, expected):
 
 @pytest.mark.parametrize(("found", "names_manifest"), [(instance(), False), (STATIC_POD, True)])
 def test_a_removal_says_where_the_manifest_is(found, names_manifest):
-    text = str(summary.summary(Run("remove", member="n3").discover(found).context(removal={"changed": True})))
+    text = str(summarized(Run("remove", member="n3").discover(found).context(removal={"members": [], "changed": True})))
     assert ("/manifests/.etcd.yaml.stopped" in text) is names_manifest
 
 
@@ -168,7 +167,7 @@ def test_no_cluster_is_created_beside_other_data(accept, expected):
 def test_a_member_that_is_taken_over_keeps_its_cas(old, new, expected):
     run = Run().discover(instance(cas=cas(text=old)))
     run.ca["bundles"] = {"ca": new, "peer-ca": new}
-    assert set(codes(host_checks.host_preflight(run.context()))) == expected
+    assert set(codes(host_checks.host_preflight(run.context(), list))) == expected
 
 
 def without_cas(found):
@@ -226,6 +225,6 @@ def test_the_identity_of_a_single_member_is_not_saved_for_the_group():
 
 
 def test_the_summary_of_an_adoption_names_what_to_keep():
-    text = str(summary.summary(Run("adopt").context(saved={"files": ["/inventory/group_vars/etcd.yml"]}))["back_up"])
+    text = str(summarized(Run("adopt").context(saved={"files": ["/inventory/group_vars/etcd.yml"]}))["back_up"])
     assert ["/inventory/group_vars/etcd.yml" in text, "/ca" in text] == [True, True]
-    assert "/" not in str(summary.summary(Run("adopt", tls=False).context())["back_up"])
+    assert "/" not in str(summarized(Run("adopt", tls=False).context())["back_up"])

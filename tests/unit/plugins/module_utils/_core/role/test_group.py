@@ -8,10 +8,11 @@ from __future__ import annotations
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role import requests
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.group import (
-    cleanup,
     connection,
-    group,
-    host_results,
+    desired_members,
+    first_host,
+    needs_raft_files,
+    other_host,
     query_host,
 )
 
@@ -21,9 +22,9 @@ from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, member
 def test_unreachable_hosts_are_left_out():
     run = Run("status")
     run.of["h1"]["observed"] = {"unreachable": True}
-    found = group(run.context("h2"))
-    assert (found["unreachable"], found["first_host"], found["other_host"]) == (["h1"], "h2", "h3")
-    assert host_results(run.context()) == [run.observed("h2"), run.observed("h3")]
+    assert (first_host(run.context("h3")), other_host(run.context("h2"))) == ("h2", "h3")
+    assert run.context().reachable == {"h2": run.observed("h2"), "h3": run.observed("h3")}
+    assert [one["name"] for one in desired_members(run.context())] == ["n2", "n3"]
 
 
 @pytest.mark.parametrize(
@@ -43,12 +44,12 @@ def test_wals_are_read_only_for_a_newer_joining_member(members, joining, is_read
     run.make_new("h3")
     for host, version in zip(HOSTS, [*members, joining]):
         run.host(host)["release"] = version
-    assert group(run.context())["needs_raft_files"] is is_read
+    assert needs_raft_files(run.context()) is is_read
 
 
 @pytest.mark.parametrize(("target", "is_read"), [("3.4.37", False), ("3.5.34", True), ("3.7.3", True)])
 def test_wals_are_read_for_an_upgrade(target, is_read):
-    assert group(Run("upgrade", upgrade_to=target).context())["needs_raft_files"] is is_read
+    assert needs_raft_files(Run("upgrade", upgrade_to=target).context()) is is_read
 
 
 def test_the_query_host_is_a_running_member_with_valid_certificates():
@@ -69,51 +70,26 @@ def test_unlisted_members_are_endpoints_only_while_moves_are_applied():
     run = Run()
     run.plan["members"] += [member(4), member(5, healthy=False)]
     listed = [f"https://10.0.0.{number}:2379" for number in (1, 2, 3)]
-    assert connection(run.context())["endpoints"] == listed
-    assert connection(run.context(applying=True))["endpoints"] == [*listed, "https://10.0.0.4:2379"]
+    assert connection(run.context(), "h1")["endpoints"] == listed
+    assert connection(run.context(move={"action": "restart"}), "h1")["endpoints"] == [*listed, "https://10.0.0.4:2379"]
 
 
 def test_the_connection_has_only_the_configured_credentials():
-    assert set(connection(Run(tls=False).context())) == {"endpoints", "request_timeout"}
-    assert connection(Run(validate_certs=False).context())["validate_certs"] is False
-    found = connection(Run().context(root_password="123456"))
+    assert set(connection(Run(tls=False).context(), "h1")) == {"endpoints", "request_timeout"}
+    assert connection(Run(validate_certs=False).context(), "h1")["validate_certs"] is False
+    found = connection(Run().context(root_password="123456"), "h1")
     assert (found["username"], found["password"], found["client_key"]) == ("root", "123456", "/etc/etcd/pki/client.key")
 
 
-@pytest.fixture
-def failed_run():
-    run = Run("upgrade", upgrade_to="3.7.3")
-    for host in HOSTS:
-        run.of[host].update(lease={"holder": {"run_id": "1"}}, change={"pending": True}, unpacked={"stdout_lines": []})
-    return run
-
-
-def test_a_failed_run_cleans_up_on_every_reachable_host(failed_run):
-    assert cleanup(failed_run.context(unreachable=["h3"])) == {
-        name: ["h1", "h2"] for name in ("leases", "changes", "downloads")
-    }
-
-
-def test_a_run_that_lost_its_lease_leaves_the_files_alone(failed_run):
-    failed_run.of["h2"]["lease"] = {"refusal": {"code": "lease_lost"}}
-    assert cleanup(failed_run.context()) == {"leases": ["h1", "h3"], "changes": [], "downloads": []}
-
-
-def test_a_read_only_run_releases_no_other_runs_lease():
-    run = Run("plan")
-    run.of["h1"]["lease"] = {"holder": {"run_id": "another"}}
-    assert cleanup(run.context())["leases"] == []
-
-
-@pytest.mark.parametrize(("name", "expected"), [("n2", (False, "n2")), ("n4", (True, ""))])
+@pytest.mark.parametrize(("name", "expected"), [("n2", (False, "n2")), ("n4", (True, None))])
 def test_replace_rebuilds_a_listed_member_and_removes_an_unlisted_one(name, expected):
     request = requests.plan_request(Run("replace", member=name).context())
     assert (request["remove_unlisted"], request["rebuild"]) == expected
 
 
 def test_only_a_recovery_forgets_the_old_cluster_by_itself():
-    assert requests.plan_request(Run("recover", name="orders").context())["forget"] == "orders"
-    assert requests.plan_request(Run("restore", name="orders").context())["forget"] == ""
+    assert requests.plan_request(Run("recover", name="orders").context(snapshot={"snapshot": {}}))["forget"] == "orders"
+    assert requests.plan_request(Run("restore", name="orders").context(snapshot={"snapshot": {}}))["forget"] == ""
 
 
 def test_snapshots_are_not_planned_twice():
@@ -141,9 +117,9 @@ def test_a_recovery_uses_each_hosts_own_data():
     run.of["h2"]["options"]["data_dir"] = "/srv/other"
     for host in HOSTS:
         run.of[host]["data_dir"] = {"directory": {"path": host}}
-    context = run.context(recovery={"survivor": "n2"})
+    context = run.context(recovery={"action": "recover", "survivor": "n2"})
     assert [host["directory"]["path"] for host in requests.recovery_hosts(context)] == list(HOSTS)
-    assert (requests.survivor(context)["host"], requests.survivor(context)["data_dir"]) == ("h2", "/srv/other")
+    assert context.of(requests.survivor_host(context)).options["data_dir"] == "/srv/other"
 
 
 @pytest.mark.parametrize(
@@ -153,7 +129,9 @@ def test_a_recovery_uses_each_hosts_own_data():
 def test_a_tls_migration_never_goes_back_to_plaintext(current, step, peer, listeners):
     run = Run("migrate_tls")
     before = member(1, peer_urls=[f"{current}://10.0.0.1:2380"], client_urls=[f"{current}://10.0.0.1:2379"])
-    context = run.context(final_options=run.of["h1"]["options"], before_migration={"members": [before]}, step=step)
+    context = run.context(
+        before_migration={"members": [before], "final_options": {"h1": run.of["h1"]["options"]}}, migration_stage=step
+    )
     options = requests.migration_options(context)
     assert options["peer_urls"] == [f"{peer}://10.0.0.1:2380"]
     assert options["client_urls"] == before["client_urls"]

@@ -12,11 +12,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role import (
     certificates,
     cluster_checks,
     files,
-    summary,
 )
 
 from tests.unit.plugins.module_utils._core.role.instances import cas, instance, pem
-from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run
+from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, summarized
 
 FILES = {
     name: f"/ssl/{name}" for name in ("ca_cert", "server_cert", "server_key", "peer_ca_cert", "peer_cert", "peer_key")
@@ -25,14 +24,15 @@ FILES = {
 
 def run_of(entry_point="main", **options):
     run = Run(entry_point, certificates="host", **FILES, **options)
-    run.shared.update(ca={"skipped": True}, certificate_plan={"skipped": True})
+    run.shared["ca"] = certificates.NO_CA
+    run.certificates.update(certificates.NO_CERTIFICATES)
     for host in HOSTS:
         run.observed(host)["trust"] = {"mark": "1a", "bundles": [pem("CA"), pem("PEER")]}
     return run
 
 
 def test_the_role_writes_and_owns_none_of_the_files():
-    context = run_of().context(settings_text="", unit_text="")
+    context = run_of().context(settings_text="", unit_text="", environment={})
     written = [one["path"] for one in (*files.staged_files(context), *context.desired["directories"])]
     assert not [path for path in (*written, *context.desired["private_paths"]) if "ssl" in path or "pki" in path]
     assert context.desired["settings"]["peer-key-file"] == "/ssl/peer_key"
@@ -61,7 +61,7 @@ def test_they_are_reported_but_not_renewed():
     assert len(list(cluster_checks.tls_options(run_of("rotate_certificates").context()))) == 1
     run = run_of("adopt")
     run.observed("h2")["expiring"] = [{"path": "/ssl/server_cert", "days": 3, "ca": False, "common_name": ""}]
-    assert "server_cert on n2" in str(summary.summary(run.context())["next_steps"])
+    assert "server_cert on n2" in str(summarized(run.context())["next_steps"])
 
 
 @pytest.mark.parametrize(

@@ -36,7 +36,7 @@ def system(ids, version=""):
 )
 def test_each_family_has_its_packages_or_asks_for_a_version(ids, version, packages, hold):
     options = Run(system=system(ids, version)).context().options
-    run = Run(system=system(ids, version), **installation.host_defaults(options, "main"))
+    run = Run(system=system(ids, version), **installation.host_defaults(options, options, "main"))
     assert list(installation.check_source(run.context())) == []
     run.make_new()
     assert ["etcd_cluster_version" in one for one in installation.check_source(run.context())] == [True] * (
@@ -59,7 +59,8 @@ def test_each_architecture_is_downloaded_once():
     run = Run(**RELEASE)
     run.of["h2"]["options"]["system"] = {**DEBIAN, "architecture": "aarch64"}
     assert [one["architecture"] for one in installation.releases(run.context())] == ["amd64", "arm64"]
-    downloads = {"results": [{"path": name, "checksum": "sha256:0"} for name in ("amd64", "arm64")]}
+    found = installation.releases(run.context())
+    downloads = {"archives": [{"path": one["architecture"], "checksum": "sha256:0", "release": one} for one in found]}
     paths = [installation.archive(run.context(host, downloads=downloads))["path"] for host in run.of]
     assert paths == ["amd64", "arm64", "amd64"]
     run.of["h2"] = {}
@@ -92,10 +93,8 @@ def test_a_given_archive_is_used_instead_of_the_mirror():
 @pytest.mark.parametrize("entry_point", ["main", "restart", "backup", "upgrade", "downgrade"])
 def test_only_a_version_change_moves_a_member_to_another_directory(entry_point):
     run = Run(entry_point, **RELEASE, upgrade_to="3.7.3", downgrade_to="3.7.3")
-    moves = entry_point.endswith("grade")
-    assert installation.host_defaults(run.context().options, entry_point) == (
-        {} if moves else {"program_dir": "/usr/bin"}
-    )
+    moves, options = entry_point.endswith("grade"), run.context().options
+    assert installation.host_defaults(options, options, entry_point) == ({} if moves else {"program_dir": "/usr/bin"})
     assert run.context().desired["former_binary"] == ("/usr/bin/etcd" if moves else "")
     assert not moves or changed_parts(run.context()) == ["settings", "unit"]
 

@@ -8,37 +8,26 @@ from __future__ import annotations
 import hashlib
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.pending import (
-    backup_schedule,
-    has_dependents,
-    pending,
-    phases,
-)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role import pending
 
-from tests.unit.plugins.module_utils._core.role.runs import PKI, Run, move
+from tests.unit.plugins.module_utils._core.role.runs import PKI, SETTINGS, Run, change
 
 BUNDLES = [f"{PKI}/ca.crt", f"{PKI}/peer-ca.crt"]
 CREATIONS = ("create_account", "create_directories", "create_ca", "issue_certificates")
-
-
-def test_a_converged_host_skips_the_optional_phases():
-    context = Run().context()
-    assert phases(context) == {"install": False, "apply": False}
 
 
 @pytest.mark.parametrize(("restart", "commits"), [([], True), (["n1"], False)])
 def test_a_change_is_committed_unless_a_restart_has_done_that(restart, commits):
     run = Run()
     run.plan["restart"] = restart
-    assert pending(run.context(change={"pending": True}))["commit"] is commits
+    assert pending.needs_commit(run.context(change=change(SETTINGS))) is commits
 
 
 @pytest.mark.parametrize(("others", "commits"), [([], False), ([PKI], True)])
 def test_a_renewal_commits_only_the_certificates(others, commits):
     run = Run()
     run.certificates["rolling"] = ["n1"]
-    change = {"pending": True, "changed_paths": [f"{PKI}/peer.crt", *others]}
-    assert pending(run.context(change=change))["commit"] is commits
+    assert pending.needs_commit(run.context(change=change(f"{PKI}/peer.crt", *others))) is commits
 
 
 @pytest.mark.parametrize("check_mode", [False, True])
@@ -47,28 +36,21 @@ def test_a_new_host_gets_everything_except_in_check_mode(check_mode):
     run.make_new()
     run.ca["exists"] = False
     run.certificates["hosts"][0].update(due=True, renews=True)
-    found = pending(run.context(change={"changed": True}))
-    assert {found[name] for name in (*CREATIONS, "stage", "test_configuration")} == {not check_mode}
-
-
-def test_all_hosts_enter_a_phase_that_one_of_them_needs():
-    """These phases renew the lease and plan for the whole group."""
-    run = Run()
-    run.make_new("h3")
-    run.of["h3"]["change"] = {"pending": True}
-    assert phases(run.context("h1")) == {"install": True, "apply": True}
+    context = run.context()
+    found = [getattr(pending.installation(context), name) for name in CREATIONS]
+    assert {*found, pending.needs_staging(context), pending.can_test(context)} == {not check_mode}
 
 
 @pytest.mark.parametrize(("hold", "resumes"), [(True, True), (False, False)])
 def test_packages_that_lost_their_hold_are_held_again(hold, resumes):
     run = Run(hold_packages=hold)
     run.observed()["system"]["not_held"] = ["etcd-server"]
-    assert pending(run.context())["resume_installation"] is resumes
+    assert pending.installation(run.context()).resume is resumes
 
 
 def test_plain_ca_keys_are_encrypted_once_there_is_a_passphrase():
-    assert not pending(Run().context())["protect_ca"]
-    assert pending(Run().context(ca_passphrase="sesame"))["protect_ca"]
+    assert not pending.installation(Run().context()).protect_ca
+    assert pending.installation(Run().context(ca_passphrase="sesame")).protect_ca
 
 
 @pytest.mark.parametrize(
@@ -84,21 +66,7 @@ def test_plain_ca_keys_are_encrypted_once_there_is_a_passphrase():
 def test_the_files_that_an_entry_point_manages(entry_point, outdated, private, parts):
     run = Run(entry_point, upgrade_to="3.7.3")
     run.host()["outdated"] = outdated
-    assert pending(run.context(**private))["parts"] == parts
-
-
-@pytest.mark.parametrize(("staged", "when"), [({"/usr/bin/etcd": "/new"}, "after"), ({}, "before")])
-def test_packages_are_installed_after_the_restart_if_their_binary_is_staged(staged, when):
-    run = Run("upgrade", upgrade_to="3.7.3")
-    run.plan["upgrade"] = ["n1"]
-    found = pending(run.context(change={"staged": staged}))
-    assert [key for key in found if key.startswith("packages_") and found[key]] == [f"packages_{when}_restart"]
-    assert not pending(run.context("h2"))["download"]
-
-
-def test_packages_are_installed_if_a_run_was_killed_after_the_restart():
-    found = pending(Run("upgrade", upgrade_to="3.6.16").context())
-    assert (found["resume_packages"], found["download"]) == (True, False)
+    assert pending.changed_parts(run.context(**private)) == parts
 
 
 @pytest.mark.parametrize(
@@ -116,29 +84,23 @@ def test_tls_files_become_live_early_only_if_the_member_does_not_use_them(planne
     run.certificates["hosts"][0].update(planned)
     run.certificates["rolling"] = rolling
     run.host()["outdated"] = outdated
-    files = pending(run.context())["unused_tls_files"]
+    files = pending.unused_tls_files(run.context())
     assert (len(files), files[:2]) == (count, BUNDLES[:count])
-
-
-def test_check_mode_makes_no_moves():
-    run = Run(check_mode=True)
-    run.moves(move("restart", 1))
-    assert not phases(run.context())["apply"]
 
 
 @pytest.mark.parametrize(("quorum", "expected"), [(None, False), ({"healthy": 1, "size": 2}, False)])
 def test_a_cluster_that_is_new_or_down_has_no_quorum(quorum, expected):
     run = Run()
-    assert pending(run.context())["has_quorum"]
+    assert pending.has_quorum(run.plan)
     run.plan["quorum"] = quorum
-    assert pending(run.context())["has_quorum"] is expected
+    assert pending.has_quorum(run.plan) is expected
 
 
 RUNNING, STOPPED = {"active": True, "working": True}, {"active": False, "working": True}
 
 
 @pytest.mark.parametrize(
-    ("schedule", "timer", "installed", "change"),
+    ("schedule", "timer", "installed", "expected"),
     [
         ("", None, "", ""),
         ("daily", None, "", "schedule"),
@@ -151,11 +113,11 @@ RUNNING, STOPPED = {"active": True, "working": True}, {"active": False, "working
         ("", STOPPED, "", "unschedule"),
     ],
 )
-def test_backup_schedule(schedule, timer, installed, change):
+def test_backup_schedule(schedule, timer, installed, expected):
     run = Run(backup_schedule=schedule)
     run.observed()["backups"] = timer
     run.observed()["files"]["/etc/etcd/backup.conf"] = hashlib.sha256(installed.encode()).hexdigest()
-    assert backup_schedule(run.context(backup_config_text="config")) == change
+    assert pending.backup_schedule(run.context(backup_config_text="config")) == expected
 
 
 @pytest.mark.parametrize(
@@ -164,4 +126,22 @@ def test_backup_schedule(schedule, timer, installed, change):
 def test_only_a_real_run_starts_dependent_units(check_mode, units, expected):
     run = Run(check_mode=check_mode)
     run.observed()["service"]["dependents"] = units
-    assert has_dependents(run.context()) is expected
+    assert pending.has_dependents(run.context()) is expected
+
+
+def test_only_a_member_whose_version_changes_downloads_and_stages_it():
+    run = Run("upgrade", upgrade_to="3.7.3")
+    run.plan["upgrade"] = ["n1", "n3"]
+    run.observed("h3")["version"] = "3.7.3"
+    assert [pending.needs_download(one) for one in run.context().everywhere] == [True, False, False]
+    assert [pending.needs_staging(one) for one in run.context().everywhere] == [True, False, True]
+
+
+@pytest.mark.parametrize(
+    ("restart", "is_unchanged", "is_tested"), [(["n1"], True, False), (["n1"], False, True), ([], False, False)]
+)
+def test_a_restart_tests_only_what_has_changed_since_the_last_start(restart, is_unchanged, is_tested):
+    run = Run("restart")
+    run.plan["restart"] = restart
+    run.observed()["service"]["unchanged_since_start"] = is_unchanged
+    assert pending.needs_staging(run.context()) is is_tested

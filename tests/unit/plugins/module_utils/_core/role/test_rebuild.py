@@ -6,9 +6,9 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role import pending
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.changes import history
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.cluster_checks import cluster_preflight, plan_scope
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.pending import pending
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.rebuild import data_findings
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.requests import planned_hosts
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.selection import (
@@ -17,10 +17,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.selection i
     select_instance,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.sequence import moves
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.summary import summary
 
 from tests.unit.plugins.module_utils._core.role.instances import instance, packaged
-from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, member, move
+from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, member, move, summarized
 
 DATABASE = "/var/lib/etcd/member/snap/db"
 KEPT = "/var/lib/etcd/member-before-restore-1"
@@ -74,7 +73,7 @@ def test_the_default_member_of_a_package_marks_a_new_host_unless_there_is_anothe
 def test_the_member_is_fenced_before_its_removal_and_keeps_its_data_until_it_joins():
     run = foreign()
     run.moves(*REBUILD)
-    assert [step["file"] for step in moves(run.context())["final_pass"]] == ["fence", "remove", "join", "promote"]
+    assert [step["file"] for step in moves(run.context())] == ["fence", "remove", "join", "promote"]
     assert list(plan_scope(run.context())) == []
 
 
@@ -85,8 +84,8 @@ def test_the_unit_of_another_tool_shows_an_adoption_that_the_host_was_a_member()
 def test_nothing_of_the_role_is_installed():
     run = foreign()
     run.host("h2")["data_dir"]["state"] = "absent"
-    work = pending(run.context("h2"))
-    assert not any(work[name] for name in ("create_directories", "create_account", "stage", "enable_unit"))
+    context = run.context("h2")
+    assert not any((*pending.installation(context), pending.needs_staging(context), pending.needs_enabling(context)))
     assert not run.context().desired["manages_authentication"]
 
 
@@ -129,35 +128,42 @@ def test_several_members_of_the_group_may_be_rebuilt_together():
 def test_the_summary_names_a_disabled_unit_and_earlier_data():
     run = foreign()
     run.moves(*REBUILD)
-    run.shared.update(history=history(run.context()), status={**STATUS, "quorum": run.plan["quorum"]})
-    assert summary(run.context())["next_steps"] == []
+    run.shared.update(history=history(run.context()))
+    assert summarized(run.context())["next_steps"] == []
     run.observed("h2")["service"]["enabled"] = False
     run.observed("h2")["set_aside"] = run.observed("h3")["set_aside"] = [KEPT]
-    remains, disabled = summary(run.context())["next_steps"]
+    remains, disabled = summarized(run.context())["next_steps"]
     assert (KEPT in remains, "systemctl enable etcd" in disabled) == (True, True)
 
 
 def test_a_repeated_removal_reports_what_it_deletes_and_what_remains():
     run = Run("remove", member="n2", wipe_stale_data=True)
     run.observed("h2").update(set_aside=[KEPT], backups={"active": False})
-    run.of["h2"]["wiped"] = {"results": [{"path": "/staged", "changed": False}, {"path": "/member", "changed": True}]}
-    data = summary(run.context(removal={"changed": False}))
+    run.of["h2"]["wiped"] = {"deleted": ["/member"]}
+    data = summarized(run.context(removal={"members": [], "changed": False}))
     (change,) = data["changes"]
-    assert ("/member" in change, "/staged" in change) == (True, False)
+    assert "/member" in change
     assert all(path in str(data["next_steps"]) for path in (KEPT, run.context().options["backup_host_dir"]))
 
 
 @pytest.mark.parametrize(("check_mode", "wipes", "named"), [(False, False, 1), (True, True, 1), (False, True, 0)])
 def test_a_removal_names_the_data_that_it_has_not_deleted(check_mode, wipes, named):
     run = Run("remove", check_mode, member="n2", wipe_stale_data=wipes)
-    assert str(summary(run.context(removal={"changed": True}))["next_steps"]).count("data/member") == named
+    assert (
+        str(summarized(run.context(removal={"members": [], "changed": True}))["next_steps"]).count("data/member")
+        == named
+    )
 
 
 def test_a_restore_names_the_previous_data_and_a_backup_the_files_that_it_deletes():
     run = Run("restore", restore_from="/old.db")
     run.plan["restore"] = ["n1", "n2", "n3"]
-    run.of["h2"]["restored"] = {"kept": [KEPT]}
-    assert KEPT in str(summary(run.context(restored={"cluster_id": "c2", "snapshot_revision": 7}))["next_steps"])
+    run.of["h2"]["restored"] = {"cluster_id": "c2", "kept": [KEPT]}
+    assert KEPT in str(
+        summarized(run.context(restored={"cluster_id": "c2", "snapshot_revision": 7, "kept": []}))["next_steps"]
+    )
     run = Run("backup")
-    run.shared.update(backup={"path": "/2.db"}, backup_run={"changed": True, "rehearsed": False, "removed": ["/1.db"]})
-    assert "/1.db" in summary(run.context())["changes"][-1]
+    run.shared.update(
+        backup_run={"snapshot": {"path": "/2.db"}, "changed": True, "rehearsed": False, "removed": ["/1.db"]}
+    )
+    assert "/1.db" in summarized(run.context())["changes"][-1]

@@ -8,15 +8,15 @@ from __future__ import annotations
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.changes import history, reported
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.summary import (
-    needs_final_state,
+    known_state,
     summary,
     summary_text,
 )
 
-from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, member, move
+from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, change, member, move, summarized
 
-BACKUP = {"backup": {"path": "/backups/1.db"}, "backup_run": {"changed": True, "rehearsed": False}}
-RESTORED = {"cluster_id": "c2", "snapshot_revision": 7}
+BACKUP = {"backup_run": {"changed": True, "rehearsed": False, "snapshot": {"path": "/backups/1.db"}}}
+RESTORED = {"cluster_id": "c2", "snapshot_revision": 7, "kept": []}
 DEGRADED = {
     "quorum": {"voters": 3, "healthy": 2},
     "members": [member(1), member(2, healthy=False), member(4, is_learner=True)],
@@ -26,15 +26,15 @@ DEGRADED = {
 def applied(run, *moves, **private):
     run.moves(*moves)
     run.shared["history"] = history(run.context(**private))
-    return summary(run.context())
+    return summarized(run.context())
 
 
 def text(run, **private):
-    return " ".join(summary_text(summary(run.context(**private))).split())
+    return " ".join(summary_text(summarized(run.context(**private))).split())
 
 
 def test_a_run_without_changes_reports_the_health_and_the_endpoints_of_its_plan():
-    data = summary(Run().context())
+    data = summarized(Run().context())
     assert (data["changes"], data["next_steps"], data["quorum"]["healthy"], len(data["endpoints"])) == ([], [], 3, 3)
     assert [line.partition(":")[0] for line in summary_text(data).splitlines()] == ["Changes", "Health", "Endpoints"]
 
@@ -44,7 +44,7 @@ def test_a_change_that_another_one_implies_is_omitted():
     run.certificates["hosts"][1].update(renews=True)
     run.certificates["hosts"][2].update(renews=True, installs_ca=True)
     for host in HOSTS:
-        run.of[host]["change"] = {"changed_paths": ["/etc/etcd/etcd.env"]}
+        run.of[host]["change"] = change("/etc/etcd/etcd.env")
     data = applied(run, move("add_learner", 3), move("start", 3), move("promote", 3), move("move_leader", 1))
     assert data["changes"] == ["Added n3.", "Renewed the certificates of n2.", "Updated the files of n1."]
     assert len(data["next_steps"]) == 1
@@ -65,25 +65,32 @@ def test_the_restarts_that_a_renewal_does_not_make_are_not_reported():
 def test_a_second_use_of_the_role_does_not_repeat_the_changes_of_the_first():
     run = Run()
     run.shared.update(BACKUP, enabled={"changed": True})
-    assert len(summary(run.context())["changes"]) == 2
-    assert summary(run.context(history={"reported": reported(run.context())}))["changes"] == []
+    assert len(summarized(run.context())["changes"]) == 2
+    assert summarized(run.context(history=reported(run.context())))["changes"] == []
 
 
 @pytest.mark.parametrize(
-    ("entry_point", "source"), [("main", "status"), ("restart", "restart"), ("remove", "removal"), ("reboot", "final")]
+    ("entry_point", "source", "result"),
+    [
+        ("main", "history", {"applied": [], "reported": {}, "status": DEGRADED}),
+        ("restart", "restart", {**DEGRADED, "version": "3.6.16"}),
+        ("remove", "removal", DEGRADED),
+        ("upgrade", "verified", {**DEGRADED, "plan": []}),
+    ],
 )
-def test_the_health_is_that_after_the_last_change(entry_point, source):
+def test_the_health_is_that_after_the_last_change(entry_point, source, result):
     run = Run(entry_point, member="n9")
     run.moves(move("restart", 1), move("restart", 2))
     run.plan["restart"] = ["n1", "n2"]
-    (run.of["h2"] if source == "restart" else run.shared)[source] = {**DEGRADED, "changed": True}
-    data = summary(run.context())
-    assert needs_final_state(run.context()) is (source == "final")
+    run.of["h2" if source == "restart" else "h1"][source] = {**result, "changed": True}
+    data = summarized(run.context())
     assert (data["quorum"]["healthy"], data["unhealthy"], len(data["endpoints"])) == (2, ["n2"], 2)
 
 
 def test_a_failed_query_is_not_reported_as_health():
-    assert "quorum.etcd.status" in text(Run("maintain"), final={"msg": "no member responds"})
+    context = Run("reboot").context()
+    assert known_state(context) is None
+    assert "quorum.etcd.status" in summary_text(summary(context, {"msg": "no member responds"}))
 
 
 @pytest.mark.parametrize(
@@ -95,7 +102,7 @@ def test_a_failed_query_is_not_reported_as_health():
     ],
 )
 def test_what_to_back_up(entry_point, options, words):
-    found = summary(Run(entry_point, **options).context(**BACKUP))["back_up"]
+    found = summarized(Run(entry_point, **options).context(**BACKUP))["back_up"]
     assert all(word in line for word, line in zip(words, found, strict=True))
 
 
@@ -103,8 +110,8 @@ def test_what_to_back_up(entry_point, options, words):
 @pytest.mark.parametrize("existing", ["", "/backups/1.db"])
 def test_backup(existing, rehearsed):
     run = Run("backup", rehearse_from=existing)
-    run.shared.update(BACKUP, backup_run={"changed": True, "rehearsed": rehearsed})
-    changes = summary(run.context())["changes"]
+    run.shared["backup_run"] = {**BACKUP["backup_run"], "rehearsed": rehearsed}
+    changes = summarized(run.context())["changes"]
     assert ("/backups/1.db" in str(changes), len(changes)) == (True, 1 + rehearsed)
 
 
@@ -130,20 +137,22 @@ def test_a_recovery_names_the_hosts_that_it_could_not_stop(unreachable):
 
 @pytest.mark.parametrize(("action", "count"), [("start", 1), ("none", 0)])
 def test_a_recovery_that_rebuilds_nothing(action, count):
-    assert len(summary(Run("recover", recover_from="n1").context(recovery={"action": action}))["changes"]) == count
+    assert len(summarized(Run("recover", recover_from="n1").context(recovery={"action": action}))["changes"]) == count
 
 
 @pytest.mark.parametrize(("name", "changed", "named"), [("n2", True, True), ("h2", False, True), ("n4", True, False)])
 def test_remove_names_a_listed_member_or_the_likely_one(name, changed, named):
-    steps = str(summary(Run("remove", member=name).context(removal={"changed": changed}))["next_steps"])
+    steps = str(
+        summarized(Run("remove", member=name).context(removal={"members": [], "changed": changed}))["next_steps"]
+    )
     assert ("n2" in steps, "endpoints" in steps) == (named, changed)
 
 
 def test_rotation():
     run = Run("rotate_certificates", rotate_ca=True)
-    assert summary(run.context())["next_steps"]
-    run.shared["ca_requests"] = {"changed": True}
-    assert summary(run.context())["next_steps"] == []
+    assert summarized(run.context())["next_steps"]
+    run.shared["ca_created"] = {"changed": True}
+    assert summarized(run.context())["next_steps"] == []
     run.ca["stage"] = "new_ca_trusted"
     assert "/etc/etcd/pki/ca.crt" in text(run)
     run.ca["stage"] = "new_ca_signs"
@@ -153,14 +162,14 @@ def test_rotation():
 @pytest.mark.parametrize(("scheme", "count"), [("http", 1), ("https", 0)])
 def test_a_migration_asks_for_a_deploy_only_if_clients_used_http(scheme, count):
     run = Run("migrate_tls")
-    run.shared["final_options"] = {"client_urls": []}
     before = {"members": [member(1, client_urls=[f"{scheme}://10.0.0.1:2379"])]}
-    assert len(summary(run.context(before_migration=before))["next_steps"]) == count
+    before["final_options"] = {host: {"client_urls": []} for host in HOSTS}
+    assert len(summarized(run.context(before_migration=before))["next_steps"]) == count
 
 
 @pytest.mark.parametrize(("version", "count"), [("", 0), ("3.7.3", 0), ("3.6.16", 1)])
 def test_an_upgrade_to_another_version_than_that_of_the_inventory(version, count):
-    assert len(summary(Run("upgrade", upgrade_to="3.7.3", version=version).context())["next_steps"]) == count
+    assert len(summarized(Run("upgrade", upgrade_to="3.7.3", version=version).context())["next_steps"]) == count
 
 
 @pytest.mark.parametrize(
@@ -169,6 +178,6 @@ def test_an_upgrade_to_another_version_than_that_of_the_inventory(version, count
 )
 def test_check_mode_shows_only_next_steps(entry_point, options, word):
     run = Run(entry_point, check_mode=True, **options)
-    assert list(summary(run.context(removal={"changed": False}))) == ["next_steps"]
-    found = text(run, removal={"changed": False})
+    assert list(summarized(run.context(removal={"members": [], "changed": False}))) == ["next_steps"]
+    found = text(run, removal={"members": [], "changed": False})
     assert (word in found, bool(found)) == (True, bool(word))

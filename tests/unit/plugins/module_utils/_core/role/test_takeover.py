@@ -141,6 +141,6 @@ def test_the_plan_lists_what_changes_goes_and_stays():
 )
 def test_a_deployment_is_refused_if_its_settings_would_not_apply(name, value, is_refused):
     own = {"overrides": [["/a.conf", name, value]], "trusted": {}}
-    found = [one.code for one in host_checks.host_preflight(Run(own=own).context())]
+    found = [one.code for one in host_checks.host_preflight(Run(own=own).context(), list)]
     assert found == (["settings_overridden"] if is_refused else [])
-    assert list(host_checks.host_preflight(Run("restart", own=own).context())) == []
+    assert list(host_checks.host_preflight(Run("restart", own=own).context(), list)) == []

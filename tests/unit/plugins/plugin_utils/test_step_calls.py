@@ -1,0 +1,146 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which modules a step of the role calls, and in which order."""
+
+from __future__ import annotations
+
+from types import SimpleNamespace
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.sequence import moves
+from ansible_collections.quorum.etcd.plugins.plugin_utils import _leases
+from ansible_collections.quorum.etcd.plugins.plugin_utils._step import End, Step
+from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import (
+    clients,
+    install,
+    lease,
+    members,
+    packages,
+    restore,
+)
+
+from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, change, move
+from tests.unit.plugins.module_utils._core.role.test_clients import RAW, with_clients
+
+LOST = {"failed": True, "msg": "lost"}
+HELD = _leases.Held("etcd", "/run", 60, 10, "", None, False, "/change.json", "/staging")
+
+
+class Recorder(Step):
+    """`results` has the result of a module by its name, or by its name and its state."""
+
+    def __init__(self, run, **results):
+        super().__init__(SimpleNamespace(_task=SimpleNamespace(delegate_to=None)), {"inventory_hostname": run.host})
+        self.run, self.results, self.made = run, results, []
+
+    def calls(self, *calls):
+        self.made += calls
+        found = (
+            self.results.get(f"{one.module}_{one.args.get('state')}", self.results.get(one.module)) for one in calls
+        )
+        return [dict(one or {}) for one in found]
+
+    def free_bytes(self, _path):
+        return self.results["free"]
+
+    @property
+    def modules(self):
+        return [one.module for one in self.made]
+
+
+@pytest.fixture(autouse=True)
+def _no_leases(monkeypatch, tmp_path):
+    monkeypatch.setattr(_leases, "_directory", lambda: tmp_path)
+    monkeypatch.setattr(lease, "this_run", lambda _task: SimpleNamespace(run_id="1"))
+    monkeypatch.setattr(lease, "holder_to_dict", vars)
+
+
+@pytest.mark.parametrize(("renewal", "removes"), [({}, ["ansible.legacy.file"]), (LOST, [])])
+def test_a_failed_run_cleans_up_unless_it_has_lost_its_lease(renewal, removes):
+    _leases.store("h1", HELD)
+    step = Recorder(Run().context(), etcd_host_lease_renewed=renewal)
+    lease.release(step)
+    assert step.modules == ["member_change", "etcd_host_lease", *removes, "etcd_host_lease"]
+    # With this, the module leaves the change of a later run alone.
+    assert step.made[0].args["run_id"] == "1"
+    assert _leases.hosts() == []
+
+
+def test_a_read_only_run_releases_no_other_runs_lease():
+    step = Recorder(Run("plan").context(), etcd_host_lease={"holder": {"run_id": "another"}})
+    lease.take(step)
+    lease.release(step)
+    assert [one.check_mode for one in step.made] == [True]
+
+
+def test_a_member_with_a_later_move_is_awaited_by_that_move():
+    run = Run()
+    run.moves(move("promote", 3))
+    run.plan["start"] = ["n2", "n3"]
+    step = Recorder(run.context(move=moves(run.context())[0]))
+    members.await_started(step)
+    assert [one.args["name"] for one in step.made] == ["n2"]
+
+
+@pytest.mark.parametrize(
+    ("source", "staged", "modules"),
+    [
+        ("package", {"/usr/bin/etcd": "/new"}, ["etcd_restart", "packages"]),
+        ("package", {}, ["packages", "etcd_restart"]),
+        ("archive", {}, ["etcd_restart"]),
+    ],
+)
+def test_packages_are_installed_after_the_restart_if_their_binary_is_staged(monkeypatch, source, staged, modules):
+    monkeypatch.setattr(
+        packages, "install_downloaded", lambda step: step.made.append(SimpleNamespace(module="packages"))
+    )
+    run = Run("upgrade", upgrade_to="3.7.3", install_from=source)
+    run.moves(move("upgrade", 1))
+    run.plan["upgrade"] = ["n1"]
+    state = run.context(move=moves(run.context())[0], change=change(staged=staged))
+    step = Recorder(state, etcd_restart={"version": "3.7.3"})
+    members.restart(step)
+    assert step.modules == modules
+
+
+def test_packages_are_installed_if_a_run_was_killed_after_the_restart(monkeypatch):
+    installed = []
+    monkeypatch.setattr(packages, "install", installed.append)
+    step = Recorder(Run("upgrade", upgrade_to="3.6.16").context())
+    install.stage_version(step)
+    assert (installed, step.made) == ([step], [])
+
+
+@pytest.mark.parametrize(("free", "word"), [(2047, "/usr/bin"), (2048, "Cannot unpack")])
+def test_packages_are_unpacked_only_if_there_is_space(free, word):
+    step = Recorder(Run().context(), free=free)
+    step.command = lambda *_argv: {"stdout_lines": ["1", "", "1"], "stdout": "etcd.deb", "stderr": ""}
+    with pytest.raises(End) as end:
+        packages._unpack(step)
+    assert word in end.value.result["msg"]
+
+
+@pytest.mark.parametrize(("running", "outcome"), [(["h3"], "failed"), ([], "skipped")])
+def test_a_recovery_checks_the_space_while_a_member_still_runs(running, outcome):
+    run = Run("recover")
+    for host in HOSTS:
+        run.host(host)["running"] = host in running
+    with pytest.raises(End) as end:
+        restore.require_recovery_space(Recorder(run.context(snapshot={"snapshot": {"size": 1000}}), free=0))
+    assert end.value.result[outcome]
+
+
+@pytest.mark.parametrize(("has_quorum", "modules"), [(True, ["etcd_role", "etcd_user"]), (False, [])])
+def test_check_mode_plans_the_accounts_of_a_cluster_with_quorum(has_quorum, modules):
+    run = with_clients(check_mode=True)
+    run.plan["has_quorum"] = has_quorum
+    step = Recorder(run.context())
+    clients.plan(step)
+    assert step.modules == modules
+
+
+def test_a_user_gets_the_password_of_its_client():
+    step = Recorder(with_clients().context(raw_clients=[{**RAW[1], "name": "api"}]))
+    clients.create_accounts(step)
+    assert step.made[-1].args["user_password"] == "secret"
