@@ -12,7 +12,7 @@ from ...module_utils._core.records.discovery import Data
 from ...module_utils._core.refusals.refusal import Refusal
 from ...module_utils._core.role import addresses, certificates, cluster_checks, files, pending
 from ...module_utils._core.role.deployment import host_differences
-from ...module_utils._core.role.group import needs_raft_files
+from ...module_utils._core.role.group import first_host, needs_raft_files
 from ...module_utils._core.role.operations import DEPLOY
 from ...module_utils._core.role.state import Run
 from ...module_utils._module.etcd_certificate_plan import plan_for_hosts
@@ -110,7 +110,8 @@ def check(step: Step, is_prepared: bool = False) -> Result:
     preparations = [] if is_prepared else pending.preparations(step.run)
     checked = {"preparations": preparations, "certificates": certificates.NO_CERTIFICATES, "differences": []}
     step.when(not preparations, "the hosts need no preparation", keep=checked)
-    if step.run.desired["manages_tls"]:
+    # The first host has read the CAs. The preflight refuses a group that another tool manages in part.
+    if step.run.desired["manages_tls"] and step.run.of(first_host(step.run)).desired["manages_tls"]:
         checked["certificates"] = _plan_certificates(step)
     run = step.run.updated(checked=checked)
     if run.desired["manages_certificates"] and pending.backup_schedule(run) == "schedule":

@@ -75,7 +75,8 @@ def host(step: Step) -> Result:
         _resume(step)
     if run.check_mode or not work.binaries:
         step.calls(*_account(step, work))
-        return dict(run.observed)
+        # The task that registered it may have been skipped.
+        return {**run.observed, "skipped": False}
     if source == "present":
         step.fail(
             f"There is no etcd at {run.desired['binary']}. Install it there, correct etcd_cluster_program_dir, or set "

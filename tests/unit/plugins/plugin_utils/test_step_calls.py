@@ -8,11 +8,13 @@ from __future__ import annotations
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.certificates import NO_CA
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.sequence import moves
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _leases
 from ansible_collections.quorum.etcd.plugins.plugin_utils._step import End, Step
 from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import (
     clients,
+    hosts,
     install,
     lease,
     members,
@@ -20,6 +22,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import (
     restore,
 )
 
+from tests.unit.plugins.module_utils._core.role.instances import instance
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, change, move
 from tests.unit.plugins.module_utils._core.role.test_clients import RAW, with_clients
 
@@ -144,3 +147,19 @@ def test_a_user_gets_the_password_of_its_client():
     step = Recorder(with_clients().context(raw_clients=[{**RAW[1], "name": "api"}]))
     clients.create_accounts(step)
     assert step.made[-1].args["user_password"] == "secret"
+
+
+def test_a_partly_adopted_group_is_refused_although_its_first_host_has_read_no_cas():
+    run = Run("restart").discover(instance(), "h1")
+    run.shared["ca"] = NO_CA
+    hosts.check(Recorder(run.context("h2")))
+    with pytest.raises(End) as end:
+        hosts.check(Recorder(run.context("h1")))
+    assert "quorum.etcd.adopt" in end.value.result["msg"]
+
+
+def test_an_installation_does_not_inherit_the_skip_of_an_inspection():
+    run = Run()
+    run.observed().update(skipped=True, system={"user": False, "group": False, "not_held": []})
+    step = Recorder(run.context())
+    assert (install.host(step).get("skipped", False), step.modules) == (False, ["etcd_host_files"])
