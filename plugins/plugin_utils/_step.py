@@ -53,13 +53,16 @@ class Step:
         self.time = 0.0
         self._collected: dict[str, list[t.Any]] = {"because": [], "diff": [], "warnings": []}
         self.facts: Result = {}
+        self._skip: Result = {}
 
     @cached_property
     def run(self) -> Run:
         return Run(self.variables, self.action._templar.template)
 
     def result(self, returned: t.Mapping[str, t.Any]) -> Result:
-        own = {name: value for name, value in returned.items() if name not in (*self._collected, "ansible_facts")}
+        # It may be an earlier result, whose task was skipped.
+        replaced = (*self._collected, "ansible_facts", "skipped", "skip_reason")
+        own = {**{name: value for name, value in returned.items() if name not in replaced}, **self._skip}
         collected: Result = {name: found for name, found in self._collected.items() if found}
         if len(self._collected["diff"]) == 1:
             collected["diff"] = self._collected["diff"][0]
@@ -68,7 +71,8 @@ class Step:
     def when(self, is_true: t.Any, condition: str, keep: t.Mapping[str, t.Any] | None = None) -> None:
         """Skips the task unless the condition holds. -v shows it either way. `keep` stays registered after a skip."""
         if not is_true:
-            raise End({**(keep or {}), "skipped": True, "skip_reason": f"Not the case: {condition}"})
+            self._skip = {"skipped": True, "skip_reason": f"Not the case: {condition}"}
+            raise End(dict(keep or {}))
         self._collected["because"].append(condition)
 
     def require(self, problems: t.Iterable[str | Refusal]) -> None:

@@ -75,8 +75,7 @@ def host(step: Step) -> Result:
         _resume(step)
     if run.check_mode or not work.binaries:
         step.calls(*_account(step, work))
-        # The task that registered it may have been skipped.
-        return {**run.observed, "skipped": False}
+        return dict(run.observed)
     if source == "present":
         step.fail(
             f"There is no etcd at {run.desired['binary']}. Install it there, correct etcd_cluster_program_dir, or set "

@@ -11,10 +11,11 @@ from unittest import mock
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.environment import environment_of
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.settings import problems
+from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_host_info
 
 from etcd_testbed import Cluster
 from etcd_testbed.member import Member
-from tests.integration.modules.driver import MODULES, run_main
+from tests.integration.modules.driver import run_main
 
 WAY = ["3.5.34", "3.6.16", "3.7.3"]
 # As someone wrote them for 3.5, and as someone did for 3.7. 3.7 reads no log of 3.5, so there has to be a snapshot.
@@ -74,7 +75,7 @@ def outdated(member: Member, release: str, settings: dict) -> list[str]:
         return 0, f"etcd Version: {release}\n", ""
 
     host = {"name": "n1", "peer_urls": [member.peer_url], "data_dir": str(member.data_dir), "settings": settings}
-    with mock.patch(f"{MODULES}.etcd_host_info.runner_of", return_value=run):
+    with mock.patch(f"{etcd_host_info.__name__}.runner_of", return_value=run):
         return run_main("etcd_host_info", host)["host"]["outdated"]
 
 

@@ -129,9 +129,10 @@ def test_a_recovery_checks_the_space_while_a_member_still_runs(running, outcome)
     run = Run("recover")
     for host in HOSTS:
         run.host(host)["running"] = host in running
+    step = Recorder(run.context(snapshot={"snapshot": {"size": 1000}}), free=0)
     with pytest.raises(End) as end:
-        restore.require_recovery_space(Recorder(run.context(snapshot={"snapshot": {"size": 1000}}), free=0))
-    assert end.value.result[outcome]
+        restore.require_recovery_space(step)
+    assert step.result(end.value.result)[outcome]
 
 
 @pytest.mark.parametrize(("has_quorum", "modules"), [(True, ["etcd_role", "etcd_user"]), (False, [])])
@@ -162,4 +163,4 @@ def test_an_installation_does_not_inherit_the_skip_of_an_inspection():
     run = Run()
     run.observed().update(skipped=True, system={"user": False, "group": False, "not_held": []})
     step = Recorder(run.context())
-    assert (install.host(step).get("skipped", False), step.modules) == (False, ["etcd_host_files"])
+    assert (step.result(install.host(step)).get("skipped", False), step.modules) == (False, ["etcd_host_files"])
