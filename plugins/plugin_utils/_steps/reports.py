@@ -14,7 +14,7 @@ from ...filter.status_table import status_table
 from ...module_utils._core.records.cluster import Membership
 from ...module_utils._core.role import certificates, changes, cluster_checks
 from ...module_utils._core.role.client_checks import client_findings
-from ...module_utils._core.role.duplicates import cluster_status
+from ...module_utils._core.role.cluster_checks import cluster_status
 from ...module_utils._core.role.group import desired_members
 from ...module_utils._core.role.host_checks import dependent_findings
 from ...module_utils._core.role.rebuild import data_findings

@@ -14,7 +14,7 @@ import typing as t
 from ..records.steps import History, Outcome
 from .operations import REBOOT
 from .pending import stages_certificates
-from .state import Run
+from .state import Run, label
 
 _JOINED = ("bootstrap", "restore", "add_learner", "add_voter", "promote")
 # In the order of the summary.
@@ -57,7 +57,7 @@ def applied(run: Run) -> list[list[str]]:
 def history(run: Run) -> History:
     """The earlier history, and the moves and files that were just applied."""
     moves = () if run.certificates_only else run.plan["plan"]
-    found = [[move["action"], move["member"]["name"] or move["member"]["id"]] for move in moves]
+    found = [[move["action"], label(move["member"])] for move in moves]
     for host in run.certificate_plan["hosts"] if stages_certificates(run) else ():
         due = {"renew": host["renews"], "trust": host["installs_ca"]}
         found += [[action, host["name"]] for action in due if due[action]]

@@ -9,30 +9,30 @@ from __future__ import annotations
 
 import typing as t
 
+from ..health.concerns import split_concern
 from ..records.cluster import Member, Status
 from ..refusals import refusal as codes
 from ..refusals import terms
+from ..refusals.advice import PLAYBOOK
+from ..refusals.duplicates import check_hosts_distinct
 from ..refusals.refusal import Refusal
 from .certificates import keys_to_encrypt
 from .client_checks import unattended_clients
-from .duplicates import duplicated_member
 from .group import first_host, query_host
 from .host_checks import client_certificate, host_preflight
 from .operations import ADOPT, CHECK, MIGRATE_TLS, REBOOT, REPLACE, RESTART, ROTATE_CERTIFICATES, STATUS
 from .rebuild import check_same_host, mixed_group_steps, rebuilds_foreign
-from .state import Run, find_named
+from .state import Run, find_named, label
 
 _DEPLOY_PLAINTEXT = "Run quorum.etcd.deploy with -e etcd_cluster_tls=false -e etcd_cluster_allow_plaintext=true first."
 
 
 def tls_options(run: Run) -> t.Iterator[str]:
     rotates = run.operation is ROTATE_CERTIFICATES
-    if not run.options["tls"]:
-        yield (
-            "etcd_cluster_tls is false, so there are no certificates to renew."
-            if rotates
-            else "etcd_cluster_tls is false. Set it to true in the inventory, and run the playbook again."
-        )
+    if rotates and not run.options["tls"]:
+        yield "etcd_cluster_tls is false, so there are no certificates to renew."
+    elif not run.options["tls"]:
+        yield "etcd_cluster_tls is false. Set it to true in the inventory, and run the playbook again."
     elif rotates and run.desired["host_certificates"]:
         yield (
             "etcd_cluster_certificates is host, so the role writes no certificates. Renew them with the tool that "
@@ -57,6 +57,21 @@ def monitoring_targets(run: Run) -> t.Iterator[str]:
             f"This run excludes {', '.join(missing)} of the group {run.options['group']}, which Prometheus would "
             "no longer scrape. Run the playbook without --limit."
         )
+
+
+def duplicated_member(run: Run) -> Refusal | None:
+    """Finds hosts that run as the same member. The cluster's endpoints may lead to only one of them."""
+    return check_hosts_distinct((host, result["host"]) for host, result in run.reachable.items())
+
+
+def cluster_status(run: Run) -> Status:
+    """The result of etcd_cluster_info, corrected by what the hosts show."""
+    status, duplicated = run.status, duplicated_member(run)
+    if duplicated is None or "concerns" not in status:
+        return status
+    found = split_concern(duplicated, PLAYBOOK)
+    others = [one for one in status["concerns"] if one["code"] != found.code]
+    return {**status, "healthy": False, "concerns": [{"code": found.code, "message": found.message}, *others]}
 
 
 def reachable_hosts(run: Run) -> t.Iterator[str | Refusal]:
@@ -135,7 +150,7 @@ def plan_scope(run: Run) -> t.Iterator[str | Refusal]:
             "settings have changed."
         )
     elif run.desired["renew"] == "ca" and plan["unlisted"]:
-        names = ", ".join(member["name"] or member["id"] for member in plan["unlisted"])
+        names = ", ".join(label(member) for member in plan["unlisted"])
         yield f"{names} has no host in the group and would not get the new CAs. Add its host, or remove the member."
 
 
@@ -168,12 +183,10 @@ def _only_existing_members(run: Run) -> t.Iterator[str]:
     plan = run.plan
     # etcd ignores a changed peer URL in its configuration, which only a single member survives.
     updates = run.operation is ADOPT and (len(plan["members"]) == 1 or "peer_urls" in run.options["explicit"])
-    other = [
-        move for move in plan["sequence"] if move["action"] not in ("restart", "update_peer_urls" if updates else "")
-    ]
-    if other or plan["bootstrap"]:
-        names = sorted({move["member"]["name"] or move["member"]["id"] for move in other} | {*plan["bootstrap"]})
-        yield _mismatch(names)
+    allowed = ("restart", "update_peer_urls") if updates else ("restart",)
+    names = {label(move["member"]) for move in plan["sequence"] if move["action"] not in allowed} | {*plan["bootstrap"]}
+    if names:
+        yield _mismatch(sorted(names))
 
 
 def _mismatch(names: t.Iterable[str]) -> str:
@@ -187,7 +200,7 @@ def _replacement(run: Run) -> t.Iterator[str | Refusal]:
     plan, name = run.plan, run.options["member"]
     # A member with a host joins again: its data is lost, which the user has accepted, or it is a misplaced learner.
     removed = [move["member"] for move in plan["plan"] if move["action"] == "remove"]
-    others = [member["name"] or member["id"] for member in removed if member["name"] not in (name, *run.host_of)]
+    others = [label(member) for member in removed if member["name"] not in (name, *run.host_of)]
     moved = [move["member"]["name"] for move in plan["plan"] if move["action"] == "update_peer_urls"]
     if rebuilds_foreign(run) and moved:
         yield _mismatch(moved)

@@ -45,11 +45,11 @@ def needs_raft_files(run: Run) -> bool:
 
 def query_host(run: Run) -> str:
     """The host from which to query the cluster: preferably a running member, which has valid certificates."""
-    unusable, options = run.certificate_plan["unusable"] if run.maybe_checked else (), run.options_of
+    unusable = run.certificate_plan["unusable"] if run.maybe_checked else ()
     leaving = run.options["member"] if run.operation is REMOVE else None
 
     def drawbacks(host: Host) -> tuple[bool, ...]:
-        desired = options[run.host_of[host["name"]]]["desired"]
+        desired = run.of_member(host["name"]).desired
         is_unusable = host["name"] in unusable or desired["lacks_client_certificate"]
         return desired["is_foreign"], host["name"] == leaving, is_unusable, not host["running"]
 
@@ -68,8 +68,7 @@ def connection(run: Run, host: str) -> Data:
     result.update({name: path for name, path in options["desired"]["credentials"].items() if path})
     if not options["validate_certs"]:
         result["validate_certs"] = False
-    password = run.root_password
-    if password:
+    if run.root_password:
         result.pop("root_password_file", None)
-        result.update(username="root", password=password)
+        result.update(username="root", password=run.root_password)
     return result

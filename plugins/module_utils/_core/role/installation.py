@@ -12,6 +12,7 @@ import typing as t
 from ..records.desired import Installation
 from ..records.discovery import Data
 from ..records.options import HostFacts, Options, Variables
+from ..records.steps import Download
 from ..state.versions import same_release
 from .distributions import family_of, with_packages
 from .operations import OPERATIONS
@@ -67,12 +68,11 @@ def releases(run: Run) -> list[Data]:
     return [one for index, one in enumerate(wanted) if one["architecture"] and one not in wanted[:index]]
 
 
-def archive(run: Run) -> dict[str, str]:
+def archive(run: Run) -> Download:
     """The path or URL of this host's archive, and its checksum."""
     if not run.desired["uses_mirror"]:
-        return {"path": run.options["archive"], "checksum": run.options["archive_checksum"]}
-    result = next(one for one in run.downloads["archives"] if one["release"] == _release(run.options))
-    return {"path": result["path"], "checksum": result["checksum"]}
+        return {"path": run.options["archive"], "checksum": run.options["archive_checksum"], "release": {}}
+    return next(one for one in run.downloads["archives"] if one["release"] == _release(run.options))
 
 
 def check_source(run: Run) -> t.Iterator[str]:

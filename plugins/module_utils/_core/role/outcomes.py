@@ -61,10 +61,9 @@ def _deploy(run: Run) -> Notes:
 
 
 def _disabled_units(run: Run, names: t.Container[str]) -> Notes:
-    for name, host in run.host_of.items():
-        if name in names and not run.reachable[host]["service"]["enabled"]:
-            unit = run.options_of[host]["service"]
-            yield _next(f"{name} does not start at boot. Run systemctl enable {unit} on {host}.")
+    for name, one in ((name, run.of_member(name)) for name in run.host_of):
+        if name in names and not one.observed["service"]["enabled"]:
+            yield _next(f"{name} does not start at boot. Run systemctl enable {one.options['service']} on {one.host}.")
 
 
 def _remaining_data(run: Run, names: t.Iterable[str]) -> Notes:
@@ -78,9 +77,8 @@ def _remaining_data(run: Run, names: t.Iterable[str]) -> Notes:
 
 def _removed_data(run: Run, name: str) -> Notes:
     """What `remove` has deleted on the member's host, and what it has left there."""
-    host = run.host_of[name]
-    options, observed = run.options_of[host], run.reachable[host]
-    wiped = run.of(host).wiped
+    own = run.of_member(name)
+    host, options, observed, wiped = own.host, own.options, own.observed, own.wiped
     if wiped and wiped["deleted"]:
         yield _change(f"Deleted the data of {name}: {', '.join(wiped['deleted'])} on {host}.")
     paths = data_location(options["desired"])
@@ -135,7 +133,7 @@ def _recover(run: Run) -> Notes:
 
 def _remove(run: Run) -> Notes:
     name, is_removed = run.options["member"], run.removal["changed"]
-    desired = run.of(run.host_of[name]).desired if name in run.host_of else None
+    desired = run.of_member(name).desired if name in run.host_of else None
     meant = run.of(name).member_name if name in run.options_of else name
     if meant != name and not is_removed:
         yield _next(f"Nothing was removed: {name} is an inventory hostname. Did you mean the member {meant}?")

@@ -32,7 +32,7 @@ def data_location(desired: Desired) -> str:
 
 def usable_data(run: Run, host: Host) -> DataDir:
     """The host's data directory. Files that the running member does not write to are not its data."""
-    detached = run.options_of[run.host_of[host["name"]]]["detached"]
+    detached = run.of_member(host["name"]).options["detached"]
     if not detached:
         return host["data_dir"]
     reason = f"etcd is running on files that were deleted, moved or replaced: {', '.join(detached)}"
@@ -41,9 +41,9 @@ def usable_data(run: Run, host: Host) -> DataDir:
 
 def data_findings(run: Run) -> list[str]:
     """For `check` and `status`: the members that could not start again. etcd reports a running one as healthy."""
-    found, options = [], run.options_of
+    found = []
     for host in run.hosts:
-        own, data = options[run.host_of[host["name"]]], usable_data(run, host)
+        own, data = run.of_member(host["name"]).options, usable_data(run, host)
         is_known = own["is_deployed"] or own["desired"]["is_foreign"]
         is_member = find_named(run.status.get("members", ()), host["name"])
         if is_known and is_member and data["state"] in (ABSENT, EMPTY, INCOMPLETE):
@@ -93,11 +93,10 @@ def rebuild_notes(run: Run, name: str) -> t.Iterator[str]:
     """For the plan. A member without data knows the leader's address only from the leader's own setting."""
     if not (rebuilds_foreign(run) and name == run.options["member"]):
         return
-    options = run.options_of
-    desired = options[run.host_of[name]]["desired"]
+    desired = run.of_member(name).desired
     yield f"- the data in {data_location(desired)} is deleted; the unit {desired['unit']} is not changed"
     for other in (host for host in run.hosts if host["name"] != name):
-        configured = urls_of(options[run.host_of[other["name"]]]["instance"]["settings"])["peer_urls"]
+        configured = urls_of(run.of_member(other["name"]).options["instance"]["settings"])["peer_urls"]
         if not addresses(configured) & addresses(other["peer_urls"]):
             yield (
                 f"! it must reach {other['name']} at {', '.join(configured)} (initial-advertise-peer-urls) if that is "

@@ -57,16 +57,15 @@ def planned_hosts(run: Run) -> list[Data]:
 
 def _with_notes(run: Run, host: Host) -> Data:
     """Adds what discovery knows about its data, and what else changes when its member is stopped or started."""
-    name = run.host_of[host["name"]]
-    options = run.options_of[name]
-    units = (*run.reachable[name]["service"]["dependents"], *options["instance"].get("companions", ()))
+    own = run.of_member(host["name"])
+    units = (*own.observed["service"]["dependents"], *own.options["instance"].get("companions", ()))
     stops = (f"~ {unit} stops with etcd, and is started again" for unit in units)
-    notes = [*rebuild_notes(run, host["name"]), *stops, *options["takeover"]]
+    notes = [*rebuild_notes(run, host["name"]), *stops, *own.options["takeover"]]
     return {**host, "data_dir": usable_data(run, host), "notes": notes}
 
 
 def _changes(run: Run, host: Host) -> dict[str, list[str | None]]:
-    options = run.options_of[run.host_of[host["name"]]]
+    options = run.of_member(host["name"]).options
     instance, desired = options["instance"], options["desired"]
     if instance and not desired["manages_certificates"]:
         # The other tool's configuration may have been edited since the member started.
@@ -76,13 +75,8 @@ def _changes(run: Run, host: Host) -> dict[str, list[str | None]]:
 
 def recovery_hosts(run: Run) -> list[Data]:
     return [
-        {
-            "name": result["host"]["name"],
-            "running": result["host"]["running"],
-            "state": result["host"]["data_dir"]["state"],
-            "directory": run.of(host).data_dir["directory"],
-        }
-        for host, result in run.reachable.items()
+        {"name": host["name"], "running": host["running"], "state": host["data_dir"]["state"], "directory": found}
+        for host, found in zip(run.hosts, (one.data_dir["directory"] for one in run.everywhere))
     ]
 
 

@@ -178,6 +178,9 @@ class Run:
             other.host, other._own, other._runs = host, self._variables["hostvars"][host], self._runs
         return self._runs[host]
 
+    def of_member(self, name: str) -> Run:
+        return self.of(self.host_of[name])
+
     def updated(self, **results: t.Any) -> Run:
         """The state of the task's host once these results are registered."""
         return Run({**self._variables, **{PREFIX + name: one for name, one in results.items()}}, self._evaluate)
@@ -246,6 +249,10 @@ def is_foreign(options: Options | None) -> bool:
 
 def find_named(items: t.Iterable[_Named], name: str) -> _Named | None:
     return next((item for item in items if item["name"] == name), None)
+
+
+def label(member: Member) -> str:
+    return member["name"] or member["id"]
 
 
 def unique(items: t.Iterable[str]) -> list[str]:

@@ -18,7 +18,7 @@ from .endpoints import voter_endpoints
 from .group import query_host
 from .operations import ADOPT, BACKUP, RECOVER, REMOVE, RESTART, UPGRADE
 from .outcomes import CHANGE, NEXT_STEP, notes, preview_notes
-from .state import Run
+from .state import Run, label
 
 
 def known_state(run: Run) -> Membership | None:
@@ -28,7 +28,7 @@ def known_state(run: Run) -> Membership | None:
         history = run.of(query_host(run)).history
         return (history.get("status") if history else None) if run.plan["plan"] else run.plan
     if operation is RESTART and run.plan["restart"]:
-        return run.of(run.host_of[run.plan["restart"][-1]]).restart
+        return run.of_member(run.plan["restart"][-1]).restart
     if operation is REMOVE:
         return run.removal
     return run.verified if operation is UPGRADE else None
@@ -59,7 +59,7 @@ def summary(run: Run, state: Membership | None) -> Summary:
         "playbook": run.operation.playbook,
         "changes": [*changes(run), *(text for kind, text in own if kind == CHANGE)],
         "quorum": state.get("quorum") if state else None,
-        "unhealthy": [member["name"] or member["id"] for member in members if not member["healthy"]],
+        "unhealthy": [label(member) for member in members if not member["healthy"]],
         "endpoints": voter_endpoints(run, members),
         "back_up": list(_to_back_up(run)),
         "next_steps": [text for kind, text in own if kind == NEXT_STEP],

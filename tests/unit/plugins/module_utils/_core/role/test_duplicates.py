@@ -6,8 +6,12 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.cluster_checks import preflight, reachable_hosts
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.duplicates import cluster_status, duplicated_member
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.cluster_checks import (
+    cluster_status,
+    duplicated_member,
+    preflight,
+    reachable_hosts,
+)
 
 from .runs import HOSTS, Run
 
