@@ -75,7 +75,7 @@ class Role:
         task.args = {"entry_point": entry_point}
         templar = Templar(loader=self._loader, variables=known)
         action = action_loader.get("quorum.etcd.role_options", task, mock.Mock(), None, self._loader, templar, None)
-        with mock.patch.object(action, "_execute_module", return_value={"address": None}):
+        with mock.patch.object(action, "_execute_module", return_value={"results": [{"address": None}]}):
             return action.run(task_vars=known)
 
 
