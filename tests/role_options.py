@@ -73,6 +73,7 @@ class Role:
         task = Task(block=Block(play=Play()))
         entry_point = next((ENTRY_POINTS[name] for name in variables if name in ENTRY_POINTS), "main")
         task.args = {"entry_point": entry_point}
+        task.get_search_path = lambda: [str(ROLE)]
         templar = Templar(loader=self._loader, variables=known)
         action = action_loader.get("quorum.etcd.role_options", task, mock.Mock(), None, self._loader, templar, None)
         with mock.patch.object(action, "_execute_module", return_value={"results": [{"address": None}]}):
