@@ -32,6 +32,10 @@
       loop: [clients, peers]
       loop_control:
         loop_var: etcd_cluster__migration_stage
+
+    - name: Set up authentication, the clients and the scheduled backup
+      ansible.builtin.include_tasks: phases/complete.yml
+      when: etcd_cluster__plan.needs_completion
   always:
     - name: Release the lease
       ansible.builtin.import_tasks: phases/release.yml

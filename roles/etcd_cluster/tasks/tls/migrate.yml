@@ -38,7 +38,3 @@
 - name: Commit the change and verify the result
   quorum.etcd.role_step: {name: change.finish, options: {release: false}}
   register: etcd_cluster__history
-
-- name: Set up authentication, the clients and the scheduled backup
-  ansible.builtin.include_tasks: phases/complete.yml
-  when: etcd_cluster__plan.needs_completion
