@@ -17,3 +17,18 @@ action_groups:
     - etcd_role
     - etcd_snapshot
     - etcd_user
+plugin_routing:
+  modules:
+    evaluate:
+      deprecation:
+        removal_version: 10.0.0
+        warning_text: Use ansible.builtin.set_fact and ansible.builtin.assert.
+    role_check:
+      deprecation:
+        removal_version: 10.0.0
+        warning_text: Run the role, which makes its checks itself.
+  filter:
+    log_complaints:
+      deprecation:
+        removal_version: 10.0.0
+        warning_text: Read the log with journalctl. The role reports the cause of a failed start itself.

@@ -8,6 +8,10 @@ DOCUMENTATION = r"""
 name: log_complaints
 short_description: "Internal: Extract the latest errors and warnings from an etcd log"
 version_added: 0.1.0
+deprecated:
+  removed_in: 10.0.0
+  why: The role no longer uses it.
+  alternative: Read the log with C(journalctl). The role reports the cause of a failed start itself.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 description:

@@ -12,6 +12,10 @@ version_added: 0.1.0
 description:
   - Evaluates variables and returns their values. Ansible templates a variable and all its dependencies on every use,
     which later tasks can avoid by reading the registered result.
+deprecated:
+  removed_in: 10.0.0
+  why: The role no longer uses it.
+  alternative: Use M(ansible.builtin.set_fact) and M(ansible.builtin.assert).
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:

@@ -12,6 +12,10 @@ version_added: 0.2.0
 description:
   - Applies a rule to the options and registered results of the role P(quorum.etcd.etcd_cluster#role), and fails with
     the problems that it finds. It runs on the controller and works only inside that role.
+deprecated:
+  removed_in: 10.0.0
+  why: The role no longer uses it.
+  alternative: Run the role, which makes its checks itself.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
