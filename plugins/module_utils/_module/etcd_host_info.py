@@ -25,7 +25,6 @@ from .._operations.discovery.host_files import read_text
 from .._operations.host.data_dir import has_wal, inspect_data_dir, is_in_use, set_aside, wal_directory
 from .._operations.host.file_facts import CertificateSpec, certificate_due, checksum, expiring, is_usable, text_of
 from .._operations.host.host_files import access_of
-from .._operations.host.raft_files import examine_raft_files
 from .._operations.host.service import (
     DataPaths,
     Runner,
@@ -301,6 +300,9 @@ def _database(data_dir: str) -> DatabaseContent | None:
 
 
 def _raft_files(params: t.Mapping[str, t.Any]) -> Result:
+    # Only an upgrade needs it.
+    from .._operations.host.raft_files import examine_raft_files  # pylint: disable=import-outside-toplevel
+
     found = examine_raft_files(params["data_dir"], params["wal_dir"] or "")
     content = _database(params["data_dir"])
     return {

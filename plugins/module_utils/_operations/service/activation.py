@@ -18,7 +18,6 @@ from ..._client.tcp import open_tcp
 from ..._core.config.sources import settings_not_in_effect
 from ..._core.rollout import rollback
 from ..._core.service.etcd_log import failure_cause
-from ..host.offline import read_database
 from ..host.service import (
     Runner,
     binary_version,
@@ -242,6 +241,9 @@ class Activation:
             if "etcd" not in map(os.path.basename, change.previous.created):
                 return ""
             binary = change.program
+        # Only a rollback needs the database readers, which are slow to compile.
+        from ..host.offline import read_database  # pylint: disable=import-outside-toplevel
+
         database = read_database(change.data_dir)
         local = (database.storage_version, database.cluster_version) if database else ()
         return rollback.storage_obstacle(binary_version(self._run, binary), filter(None, (*local, *versions)))
