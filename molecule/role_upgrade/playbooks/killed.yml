@@ -8,7 +8,7 @@
   vars:
     killed_runs:
       - [no task at all, --check, --diff]
-      - [Stage and test the changed files]
+      - [Stage and test the new version]
       - [Restart etcd]
       - [Verify that all members run]
       - [no task at all]
