@@ -22,7 +22,7 @@
     runs:
       - {playbook: quorum.etcd.restore, says: + etcd1  restore, arguments: [--check, --diff]}
       - {playbook: quorum.etcd.restore, killed_at: Activate the restored data}
-      - {playbook: quorum.etcd.restore, killed_at: Check that another host reaches etcd}
+      - {playbook: quorum.etcd.restore, killed_at: Wait until the started members}
       - {playbook: quorum.etcd.restore}
       - {playbook: quorum.etcd.restore, changes: false}
       - playbook: quorum.etcd.restore

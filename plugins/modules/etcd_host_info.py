@@ -551,6 +551,7 @@ service:
         - The unit must be ready and use O(program), O(settings_file), O(system_user) and O(system_group). Its files,
           binary, account, TLS files, O(certificates) and O(expiry_files) must not have changed since the process
           started.
+        - A deleted drop-in is detected only if it has set the command, the account or a setting of etcd.
         - The certificates must be valid, the listen addresses must exist, and the database must be within its quota.
         - It is V(false) if any of this cannot be determined, and always with O(supervisor).
       type: bool

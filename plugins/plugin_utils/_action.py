@@ -8,6 +8,7 @@
 from __future__ import annotations
 
 import contextlib
+import gc
 import typing as t
 
 from ansible import constants
@@ -45,11 +46,14 @@ class Action(ActionBase):  # type: ignore[misc]
         variables = task_vars or {}
         context = self._advice_context(variables)
         if context != advice.MODULE:
+            # The worker ends with its task. Collections would take a third of the time that it needs to pack a module.
+            gc.disable()
             self._prefer_pipelining(variables)
             given = self._task.environment or []
             self._task.environment = [
                 *(given if isinstance(given, list) else [given]),
-                {advice.CONTEXT_VARIABLE: context},
+                # An unbuffered Python would read a pipelined module one byte at a time.
+                {advice.CONTEXT_VARIABLE: context, "PYTHONUNBUFFERED": ""},
             ]
         result: Result = advice.worded({**super().run(tmp, task_vars), **self.execute(variables)}, context)
         if result.get("failed") and "module_stderr" not in result and self._is_brief(variables):

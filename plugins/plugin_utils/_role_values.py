@@ -27,7 +27,6 @@ VALUES: t.Mapping[str, t.Callable[[Run], t.Any]] = {
     "leased_hosts": lambda _run: _leases.hosts(),
     "migration_options": requests.migration_options,
     "moves": sequence.moves,
-    "other_host": group.other_host,
     "plan_is_current": lambda run: deployment.is_first_plan_current(
         run, {host: held.previous_run for host in _leases.hosts() for held in [_leases.find(host)] if held}
     ),

@@ -33,6 +33,7 @@ if t.TYPE_CHECKING:
         member_discovery_info,
         member_preflight,
         member_service,
+        open_port,
     )
 
 MODULES = (
@@ -52,6 +53,7 @@ MODULES = (
     "member_discovery_info",
     "member_preflight",
     "member_service",
+    "open_port",
 )
 
 _CALL = {

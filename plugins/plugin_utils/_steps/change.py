@@ -133,20 +133,15 @@ def verify_tls(step: Step) -> Result:
 def finish(step: Step, release: bool = True) -> Result:
     """Commits the change and verifies the result. Returns the history of the run."""
     step.when(step.run.maybe_plan, "the cluster could be planned", keep=step.run.history)
-    run, calls, verified = step.run, _commit_calls(step), {}
-    if run.operation.deploys and run.plan["has_moves"] and step.host == query_host(run):
-        verified, calls = {"status": _verify_members(step, calls)}, []
-    calls += _tls_calls(run)
-    if release:
-        lease.release_after(step, *calls)
-    else:
-        step.calls(*calls)
-    return {**history(run), **verified}
+    run = step.run
+    verifies = run.operation.deploys and run.plan["has_moves"] and step.host == query_host(run)
+    query = step.etcd("etcd_cluster_info", expires_within_days=0, desired_members=desired_members(run))
+    calls = [*_commit_calls(step), *_tls_calls(run), *([query._replace(required=False)] if verifies else [])]
+    results = lease.release_after(step, *calls) if release else step.calls(*calls)
+    return {**history(run), **({"status": _verify_members(step, query, results[-1])} if verifies else {})}
 
 
-def _verify_members(step: Step, before: list[Call]) -> Result:
-    query = step.etcd("etcd_cluster_info", expires_within_days=0, desired_members=desired_members(step.run))
-    status = step.calls(*before, query._replace(required=False))[-1]
+def _verify_members(step: Step, query: Call, status: Result) -> Result:
     # Right after a change, a busy member may miss one request.
     for left in reversed(range(_QUERY_RETRIES)):
         if status.get("failed"):

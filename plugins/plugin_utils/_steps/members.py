@@ -14,7 +14,7 @@ from urllib.parse import urlsplit
 from ...module_utils._core.records.discovery import Data
 from ...module_utils._core.role import pending
 from ...module_utils._core.role.files import first_start_file
-from ...module_utils._core.role.group import query_host
+from ...module_utils._core.role.group import other_host, query_host
 from ...module_utils._core.role.operations import REMOVE
 from ...module_utils._core.role.state import Run
 from ...module_utils._core.state.versions import same_release
@@ -85,11 +85,14 @@ def restart_together(step: Step) -> Result:
     return step.call(_start(step, "if_changed"))
 
 
-def check_reachable(step: Step) -> Result:
-    """Runs on another host than the one that it checks."""
-    run, options = step.run, step.run.options
-    is_due = run.started and step.host != run.host and not run.desired["is_foreign"]
-    step.when(is_due, "the role's unit was started on this host, and the group has another host")
+def _reach_calls(step: Step) -> list[Call]:
+    """The role's units that were just started, and that this host checks."""
+    started = (one for one in step.run.everywhere if one.started and not one.desired["is_foreign"])
+    return [_reach(step, one) for one in started if one.host != step.host and other_host(one) == step.host]
+
+
+def _reach(step: Step, run: Run) -> Call:
+    options = run.options
     peer, client = urlsplit(options["peer_urls"][0]), urlsplit(options["client_urls"][0])
     message = (
         f"etcd is listening on {run.host}, but {step.host} cannot reach it at {options['peer_urls'][0]}. A firewall is "
@@ -97,19 +100,25 @@ def check_reachable(step: Step) -> Result:
         f"{client.port} from clients. For firewalld and ufw, set etcd_cluster_manage_firewall. If etcd has exited, see "
         f"journalctl --unit {options['service']}."
     )
-    args = {"host": peer.hostname, "port": peer.port, "timeout": _REACH_SECONDS, "msg": message}
-    return step.call(Call("ansible.legacy.wait_for", args))
+    return Call("open_port", {"host": peer.hostname, "port": peer.port, "timeout": _REACH_SECONDS, "msg": message})
+
+
+def check_reachable(step: Step) -> Result:
+    step.when(_reach_calls(step), "this host checks a member that was started")
+    return step.calls(*_reach_calls(step))[-1]
 
 
 def await_started(step: Step) -> Result:
-    run = step.run
-    lease.on_query_host(step)
-    if run.move["action"] != "start_existing":
-        return step.call(gate(step, "running"))
-    # A learner to promote, or a member with new peer URLs, is awaited by its later move.
-    later = [move["member"]["name"] for move in run.plan["sequence"]]
-    step.calls(*(gate(step, "started", name) for name in run.plan["start"] if name not in later))
-    return {}
+    run, calls = step.run, _reach_calls(step)
+    lease.renew(step)
+    if step.host == query_host(run) and run.move["action"] != "start_existing":
+        calls.append(gate(step, "running"))
+    elif step.host == query_host(run):
+        # A learner to promote, or a member with new peer URLs, is awaited by its later move.
+        later = [move["member"]["name"] for move in run.plan["sequence"]]
+        calls += [gate(step, "started", name) for name in run.plan["start"] if name not in later]
+    step.when(calls, "this host checks a member that was started, or queries the cluster")
+    return step.calls(*calls)[-1]
 
 
 def restart(step: Step) -> Result:

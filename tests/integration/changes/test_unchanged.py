@@ -59,7 +59,7 @@ CHANGES = {
     "unit_not_reloaded": ("", f"touch {UNIT}"),
     "unit_reloaded": ("", f"touch {UNIT} && {RELOAD}"),
     "drop_in_added": ("", drop_in("ExecStartPre=/bin/false")),
-    "drop_in_deleted": (drop_in("LimitNOFILE=9000"), f"rm -r {UNIT}.d && {RELOAD}"),
+    "drop_in_deleted": (drop_in("Environment=ETCD_LOG_LEVEL=warn"), f"rm -r {UNIT}.d && {RELOAD}"),
     "key_owner": ("", f"chown nobody {PKI}/server.key"),
     "key_deleted": ("", f"rm {PKI}/peer.key"),
     "certificate_overwritten": ("", f"echo >> {PKI}/server.crt"),

@@ -25,8 +25,6 @@ from ..._formats.x509 import read_certificates
 from ..host.file_facts import read_bytes
 from ..host.service import PREFIXES, Service, command_line, environment, outdated, read_environment_file, read_proc
 
-# Where administrators and `systemctl set-property` put units and drop-ins.
-_UNIT_DIRECTORIES = tuple(f"/{root}/systemd/system{kind}" for root in ("etc", "run") for kind in ("", ".control"))
 _MAX_LINKS = 40
 
 
@@ -90,14 +88,10 @@ class _Proof:
                     sock.bind((address.ip, 0))
 
     def _check_unit(self) -> None:
+        """A deleted drop-in matters to a trial only through the command, settings and account, which are compared."""
         fragment = self._service.shown("FragmentPath")
         for path in (fragment, *self._service.shown("DropInPaths").split()):
             self._check_file(path)
-        # After a daemon-reload, only its former directory shows that a drop-in was deleted.
-        for directory in {*_UNIT_DIRECTORIES, os.path.dirname(fragment)}:
-            for name in ("", f"{os.path.basename(fragment)}.d", "service.d"):
-                path = os.path.join(directory, name)
-                _require(not os.path.exists(path) or self._is_old(os.stat(path)))
 
     def _check_binary(self) -> None:
         pid = self._service.pid

@@ -9,4 +9,3 @@
 
 - name: Check that another host reaches etcd
   quorum.etcd.role_step: {name: members.check_reachable}
-  delegate_to: "{{ lookup('quorum.etcd.role_value', 'other_host') }}"

@@ -3,9 +3,5 @@
   quorum.etcd.role_step: {name: members.start}
   register: etcd_cluster__started
 
-- name: Check that another host reaches etcd
-  quorum.etcd.role_step: {name: members.check_reachable}
-  delegate_to: "{{ lookup('quorum.etcd.role_value', 'other_host') }}"
-
-- name: Wait until the started members are healthy
+- name: Wait until the started members are reachable and healthy
   quorum.etcd.role_step: {name: members.await_started}

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import os
+import socket
 import subprocess
 import sys
 import time
@@ -120,3 +121,16 @@ def test_only_called_modules_are_imported(tmp_path):
     prepare = "import atexit; atexit.register(lambda: print(*sys.modules, file=sys.stderr))"
     _result, log = run("role_host", {"calls": [write(tmp_path / "file")]}, prepare)
     assert [name for name in MODULES if f"{PACKAGE}.module_utils._module.{name}" in log.split()] == ["etcd_host_files"]
+
+
+def test_a_port_is_open_only_while_something_listens():
+    def is_open(port):
+        args = {"host": "127.0.0.1", "port": port, "timeout": 1, "msg": "closed"}
+        (result,) = results_of({"module": "open_port", "args": args})
+        return not result.get("failed")
+
+    with socket.socket() as server:
+        server.bind(("127.0.0.1", 0))
+        assert not is_open(server.getsockname()[1])
+        server.listen()
+        assert is_open(server.getsockname()[1])
