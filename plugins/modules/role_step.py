@@ -22,6 +22,8 @@ attributes:
     support: full
   diff_mode:
     support: full
+  idempotent:
+    support: full
 options:
   name:
     description: The file and the function.
