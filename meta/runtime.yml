@@ -32,3 +32,8 @@ plugin_routing:
       deprecation:
         removal_version: 10.0.0
         warning_text: Read the log with journalctl. The role reports the cause of a failed start itself.
+  test:
+    same_release:
+      deprecation:
+        removal_version: 10.0.0
+        warning_text: Use ansible.builtin.version.

@@ -5,4 +5,4 @@ minor_changes:
   - member_service - ``state=enabled`` enables a unit, and reloads systemd if necessary.
 deprecated_features:
   - evaluate, role_check - the role no longer uses these modules. They will be removed in 10.0.0.
-  - log_complaints filter - the role no longer uses it. It will be removed in 10.0.0.
+  - log_complaints filter, same_release test - the role no longer uses them. They will be removed in 10.0.0.

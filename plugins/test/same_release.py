@@ -8,6 +8,10 @@ DOCUMENTATION = r"""
 name: same_release
 short_description: "Internal: Test whether a version string matches an etcd version"
 version_added: 0.1.0
+deprecated:
+  removed_in: 10.0.0
+  why: The role no longer uses it.
+  alternative: Use P(ansible.builtin.version#test).
 author:
   - The quorum.etcd founders (@quorum-etcd)
 description:

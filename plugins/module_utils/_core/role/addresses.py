@@ -17,7 +17,7 @@ import typing as t
 from ..config.address_selection import NewMember, Peer, addresses_on, select_address
 from ..config.host_network import HostNetwork
 from ..config.member_address import PLACEHOLDER, hosts_in, is_routable
-from ..options.values import CHECKS
+from ..options import checks
 from ..records.discovery import Discovery, Instance
 from ..records.hosts import Observed
 from ..records.options import Addressing, Options, Variables
@@ -60,7 +60,7 @@ def first_guess(addressing: Addressing, network: str) -> str:
     if not addressing["is_unset"]:
         return ""
     new = _new_member("", addressing)
-    is_valid = not CHECKS["etcd_cluster_network"](network)
+    is_valid = not checks.network(network)
     found = addressing["selected"] or addressing["kept"] or select_address(new, network if is_valid else "", ())
     if isinstance(found, Refusal):
         return next(filter(None, (new.default, *(one.ip for one in new.host.addresses), new.host.login)), "")

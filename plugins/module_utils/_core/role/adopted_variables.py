@@ -13,7 +13,7 @@ import typing as t
 from ..config.environment import is_on
 from ..config.settings import RESERVED_FLAGS
 from ..discovery.instance import host_of, reachable_urls, urls_of
-from ..options.values import MAX_DAYS
+from ..options.checks import MAX_DAYS
 from ..records.discovery import Data, Instance
 from ..records.options import Variables
 from ..state.peer_urls import are_loopback

@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.host_network import HostNetwork
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.member_address import PLACEHOLDER
-from ansible_collections.quorum.etcd.plugins.module_utils._core.options.values import CHECKS
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options.variables import VARIABLES
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role import addresses
 
 from tests.unit.plugins.module_utils._core.config.test_address_selection import PUBLIC, SSH, host
@@ -145,4 +145,4 @@ def test_a_member_that_is_taken_over_keeps_an_address_of_its_host(host, expected
     ("network", "is_valid"), [("10.0.0.0/24", True), ("fd00::/64", True), ("eth1", True), ("10.0.0.1", False)]
 )
 def test_a_network_is_a_subnet_or_an_interface(network, is_valid):
-    assert (CHECKS["etcd_cluster_network"](network) == "") is is_valid
+    assert (VARIABLES["etcd_cluster_network"].check(network) == "") is is_valid
