@@ -27,11 +27,6 @@ plugin_routing:
       deprecation:
         removal_version: 10.0.0
         warning_text: Run the role, which makes its checks itself.
-  filter:
-    log_complaints:
-      deprecation:
-        removal_version: 10.0.0
-        warning_text: Read the log with journalctl. The role reports the cause of a failed start itself.
   test:
     same_release:
       deprecation:

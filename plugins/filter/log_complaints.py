@@ -59,11 +59,15 @@ _value:
 import typing as t
 
 from ansible.errors import AnsibleFilterError
+from ansible.utils.display import Display
 from ansible_collections.quorum.etcd.plugins.module_utils._core.service.etcd_log import complaints
 
 
 def log_complaints(lines: t.Sequence[str], most: int = 4) -> list[str]:
     """The last `most` distinct errors and warnings in these lines, the oldest first."""
+    # Not in meta/runtime.yml: Ansible would warn whenever it loads any filter of the collection.
+    message = "The filter log_complaints is deprecated. Read the log with journalctl."
+    Display().deprecated(message, version="10.0.0", collection_name="quorum.etcd")
     if isinstance(lines, str) or not isinstance(lines, t.Sequence):
         raise AnsibleFilterError(f"log_complaints requires a list of log lines, not {type(lines).__name__}")
     return complaints(lines)[-most:]

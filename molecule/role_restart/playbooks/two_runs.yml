@@ -10,7 +10,7 @@
           - "{{ ansible_playbook_python }}"
           - "{{ lookup('ansible.builtin.env', 'MOLECULE_SCENARIO_DIRECTORY') }}/../shared/two_runs.py"
           - quorum.etcd.restart
-          - Renew the lease
+          - Make the planned moves
           - "{{ expected | to_json }}"
           - --inventory={{ lookup('ansible.builtin.env', 'MOLECULE_EPHEMERAL_DIRECTORY') }}/inventory
           - --extra-vars={{ restart_variables | to_json }}

@@ -12,3 +12,7 @@
     - name: Delete all that was ever written there
       ansible.builtin.command: rm --recursive /var/lib/etcd/data /etc/etcd /etc/systemd/system/etcd.service
       changed_when: true
+
+    - name: Make systemd forget the deleted unit
+      ansible.builtin.systemd_service:
+        daemon_reload: true

@@ -6,8 +6,8 @@
   gather_facts: false
   vars:
     killed_at:
+      - Stage and test
       - Make the planned moves
-      - after Add
       - Start
       - Wait until
       - no task at all

@@ -18,7 +18,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
 DEFAULT_CALLBACK = {"ANSIBLE_STDOUT_CALLBACK": "default"}
 LEASE = "/run/quorum-etcd/etcd.lease"
-MOST_LINES = 46
+MOST_TASKS = 12
 # These lines appear only on a slow machine.
 PROGRESS = re.compile(r": in progress on \S+ \(\d+ s\)$")
 
@@ -40,7 +40,9 @@ def lines_of(site, playbook, *options, stats=False, **variables):
 
 def test_a_deploy_with_nothing_to_do_is_short_and_writes_nothing(site):
     before = site.files, site.shell(f"cat {LEASE}")
-    assert len(lines_of(site, "deploy")) <= MOST_LINES
+    lines = lines_of(site, "deploy")
+    assert sum(line.startswith("TASK [") for line in lines) <= MOST_TASKS
+    assert [line for line in lines if "WARNING" in line] == []
     assert (site.files, site.shell(f"cat {LEASE}")) == before
 
 
