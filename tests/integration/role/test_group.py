@@ -123,7 +123,7 @@ def test_only_the_role_uses_pipelining_unless_the_user_has_set_it(tmp_path, vari
     python.write_text(f'#!/bin/sh\necho "$*" >> {asked}\nexec {sys.executable} "$@"\n')
     python.chmod(0o755)
     hosts = inventory(tmp_path, ansible_python_interpreter=str(python), **variables)
-    tasks = [{"import_role": {"name": "quorum.etcd.etcd_cluster", "tasks_from": "status"}}, {"ping": {}}]
-    (tmp_path / "play.yml").write_text(yaml.safe_dump([{"hosts": "etcd[0]", "gather_facts": False, "tasks": tasks}]))
+    tasks = [{"import_role": {"name": "quorum.etcd.etcd_cluster", "tasks_from": "plan"}}, {"ping": {}}]
+    (tmp_path / "play.yml").write_text(yaml.safe_dump([{"hosts": "etcd", "gather_facts": False, "tasks": tasks}]))
     assert failures(run([str(tmp_path / "play.yml"), hosts], tmp_path, environment)) == []
     assert set(re.findall(r"AnsiballZ_(\w+)\.py", asked.read_text())) == sent_as_files
