@@ -39,6 +39,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.ex
 from ansible_collections.quorum.etcd.plugins.plugin_utils._action import IN_PLAYBOOK, Action, Result
 from ansible_collections.quorum.etcd.plugins.plugin_utils._discovery import discover
 from ansible_collections.quorum.etcd.plugins.plugin_utils._given_certificates import check_given
+from ansible_collections.quorum.etcd.plugins.plugin_utils._host_code import with_code
 from ansible_collections.quorum.etcd.plugins.plugin_utils._role_variables import DEFAULT_ADDRESS, RoleVariables
 from ansible_collections.quorum.etcd.plugins.plugin_utils._templating import as_data
 
@@ -234,7 +235,7 @@ class ActionModule(Action):
     def _run_discovery(self, name: str, arguments: dict[str, t.Any]) -> dict[str, t.Any]:
         """Through role_host, which Ansible then has packed for all later tasks."""
         call = {"module": name.rpartition(".")[2], "args": arguments}
-        (result,) = self._run_module("quorum.etcd.role_host", {"calls": [call]})["results"]
+        (result,) = self._run_module("quorum.etcd.role_host", with_code([call]))["results"]
         if result.get("failed"):
             raise AnsibleActionFail(result["msg"])
         return t.cast(Result, result)

@@ -37,15 +37,11 @@ _raw:
 """
 
 import base64
-import io
-import re
 import typing as t
-import zipfile
-from pathlib import Path, PurePosixPath
 
 from ansible.plugins.lookup import LookupBase
+from ansible_collections.quorum.etcd.plugins.plugin_utils._bundle import archive, sources
 
-PARTS = Path(__file__).resolve().parents[1] / "module_utils"
 ENTRY = "_module.scheduled_backup"
 PACKAGE = "quorum_etcd"
 MAIN = f"""\
@@ -56,49 +52,10 @@ from {PACKAGE}.{ENTRY} import main
 
 raise SystemExit(main(sys.argv[1:]))
 """
-# Type-only imports are not needed on a host.
-FOR_TYPES = re.compile(r"^if t\.TYPE_CHECKING:\n(?:(?: +.*)?\n)+", re.MULTILINE)
-IMPORT = re.compile(r"^ *from (\.+)([\w.]*) import ([\w, ]+|\([^)]*\))", re.MULTILINE)
-
-
-def needed(name: str) -> dict[str, str]:
-    """The source of a module and of its transitive relative imports, by dotted name below PARTS."""
-    found: dict[str, str] = {}
-    missing = [name]
-    while missing:
-        one = missing.pop()
-        if one not in found and _file_of(one).is_file():
-            found[one] = _file_of(one).read_text("utf-8")
-            missing += _imports(one, found[one])
-    return found
-
-
-def _file_of(name: str) -> Path:
-    return PARTS / f"{name.replace('.', '/')}.py"
-
-
-def _imports(name: str, text: str) -> t.Iterator[str]:
-    """Candidate module names, covering both `from .model import Member` and `from . import model`."""
-    for dots, module, names in IMPORT.findall(FOR_TYPES.sub("", text)):
-        package = [*name.split(".")[: -len(dots)], *filter(None, [module])]
-        yield ".".join(package)
-        yield from (".".join([*package, one]) for one in re.findall(r"\w+", names))
 
 
 def program() -> bytes:
-    """Build the archive. It is uncompressed, because zlib output differs between implementations."""
-    parts = needed(ENTRY)
-    folders = {str(PACKAGE / folder) for name in parts for folder in PurePosixPath(*name.split(".")).parents}
-    files = {
-        "__main__.py": MAIN,
-        **{f"{folder}/__init__.py": "" for folder in folders},
-        **{f"{PACKAGE}/{name.replace('.', '/')}.py": text for name, text in parts.items()},
-    }
-    made = io.BytesIO()
-    with zipfile.ZipFile(made, "w") as archive:
-        for path in sorted(files):
-            archive.writestr(zipfile.ZipInfo(path), files[path])
-    return made.getvalue()
+    return archive({"__main__.py": MAIN, **sources([ENTRY], PACKAGE)})
 
 
 class LookupModule(LookupBase):  # type: ignore[misc]

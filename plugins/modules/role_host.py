@@ -52,11 +52,16 @@ options:
           - Whether a failure of this call skips the remaining calls.
         type: bool
         default: true
+  code:
+    description:
+      - The called modules and their imports, as a Base64-encoded zip archive. The role's action plugins build it.
+    type: str
 """
 
 EXAMPLES = r"""
 - name: Enable and start etcd
   quorum.etcd.role_host:
+    code: "{{ archive }}"
     calls:
       - module: member_service
         args: {state: enabled}

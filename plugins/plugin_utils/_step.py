@@ -21,6 +21,7 @@ from ..module_utils._core.role.group import connection
 from ..module_utils._core.role.state import Run
 from ..module_utils._module.role_host import MODULES
 from ._action import READS_FAILURE, Action, Result
+from ._host_code import with_code
 from ._progress import progress
 from ._templating import as_data
 
@@ -107,7 +108,7 @@ class Step:
         calls = tuple(one._replace(args=self._arguments(one)) for one in calls)
         with progress(lambda: f"{self.task.name}: in progress on {self.host}"):
             if calls and all(one.module in MODULES for one in calls):
-                batch = self._execute(Call("role_host", {"calls": [one._asdict() for one in calls]}))
+                batch = self._execute(Call("role_host", with_code([one._asdict() for one in calls])))
                 if "results" not in batch:
                     raise End(batch)
                 self._collect({name: batch[name] for name in ("warnings", "ansible_facts") if name in batch})

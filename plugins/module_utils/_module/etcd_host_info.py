@@ -15,7 +15,7 @@ import typing as t
 
 from .._core.config.environment import environment_of, settings_for
 from .._core.config.sources import changed_settings, process_settings
-from .._core.discovery.instance import NONE, STATIC_POD, SYSTEMD
+from .._core.discovery.supervisors import NONE, STATIC_POD, SYSTEMD
 from .._core.state.hosts import DATA
 from .._core.state.model import hex_id
 from .._core.tls.trust import TRUST_MARK, bundle_digest

@@ -12,9 +12,10 @@ import typing as t
 
 from .._core.config.member_address import kept_address
 from .._core.deploy.run_lease import Lease
-from .._core.discovery.instance import SYSTEMD, Instance, find_instances
+from .._core.discovery.instance import Instance, find_instances
 from .._core.discovery.launch import is_within
 from .._core.discovery.overrides import overrides_of
+from .._core.discovery.supervisors import SYSTEMD
 from .._formats.pem import certificates_only
 from .._formats.x509 import NoCertificate, read_certificate
 from .._operations.discovery.host_files import HostFiles, read_text

@@ -7,34 +7,17 @@
 
 from __future__ import annotations
 
+import base64
+import contextlib
+import gc
 import importlib
+import sys
+import tempfile
 import time
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.common.parameters import remove_values
-
-if t.TYPE_CHECKING:
-    # Ansible packs what it finds in import statements. The host compiles only the modules that are called.
-    from . import (  # noqa: F401  # pylint: disable=unused-import
-        etcd_authentication,
-        etcd_certificate_check,
-        etcd_cluster_info,
-        etcd_cluster_plan,
-        etcd_data_dir_info,
-        etcd_gate,
-        etcd_host_files,
-        etcd_host_info,
-        etcd_host_lease,
-        etcd_restart,
-        etcd_served_certificate,
-        member_binaries,
-        member_change,
-        member_discovery_info,
-        member_preflight,
-        member_service,
-        open_port,
-    )
 
 MODULES = (
     "etcd_authentication",
@@ -67,10 +50,34 @@ Result = t.Dict[str, t.Any]
 
 
 def main() -> None:
+    # Nearly all objects come from imports and live until the exit. Collecting them takes a tenth of a short task.
+    gc.set_threshold(200_000)
     host = _Host(
-        argument_spec={"calls": {"type": "list", "elements": "dict", "required": True, "options": _CALL}},
+        argument_spec={
+            "calls": {"type": "list", "elements": "dict", "required": True, "options": _CALL},
+            "code": {"type": "str"},
+        },
         supports_check_mode=True,
     )
+    with _importable(host.code):
+        results = _run_calls(host)
+    gc.freeze()
+    changed = any(result.get("changed") for result in results)
+    host.exit_json(changed=changed, results=results, time=time.time(), invocation={})
+
+
+@contextlib.contextmanager
+def _importable(code: str) -> t.Iterator[None]:
+    """Takes all further imports of module_utils from this archive."""
+    with tempfile.NamedTemporaryFile(prefix="ansible_quorum.etcd_", suffix=".zip") as file:
+        file.write(base64.b64decode(code))
+        file.flush()
+        for depth, directory in ((2, "module_utils"), (1, "module_utils/_module")):
+            sys.modules[__name__.rsplit(".", depth)[0]].__path__ = [f"{file.name}/{directory}"]
+        yield
+
+
+def _run_calls(host: _Host) -> list[Result]:
     results = []
     for call in host.params["calls"]:
         params = {name: value for name, value in (call["args"] or {}).items() if value is not None}
@@ -80,8 +87,7 @@ def main() -> None:
         results.append(_Call(call["module"], params).run())
         if results[-1].get("failed") and call["required"]:
             break
-    changed = any(result.get("changed") for result in results)
-    host.exit_json(changed=changed, results=results, time=time.time(), invocation={})
+    return results
 
 
 class _Host(AnsibleModule):  # type: ignore[misc]
@@ -89,6 +95,8 @@ class _Host(AnsibleModule):  # type: ignore[misc]
 
     def _load_params(self) -> None:
         super()._load_params()
+        # Validation would copy and search the text several times.
+        self.code = self.params.pop("code", "")
         self.task_settings = {name: value for name, value in self.params.items() if name.startswith("_ansible_")}
 
     def log(self, msg: str, log_args: t.Any = None) -> None:

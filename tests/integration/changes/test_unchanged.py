@@ -9,6 +9,7 @@ import json
 from datetime import datetime
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.plugin_utils._host_code import with_code
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
@@ -82,7 +83,7 @@ def site(tmp_path_factory):
 
 
 def call(site, *calls, host="n1"):
-    play = {"hosts": host, "gather_facts": False, "tasks": [{"quorum.etcd.role_host": {"calls": calls}}]}
+    play = {"hosts": host, "gather_facts": False, "tasks": [{"quorum.etcd.role_host": with_code(calls)}]}
     (site.folder / "play.yml").write_text(json.dumps([play]))
     (task,) = run(["-i", str(site.folder / "hosts.yml"), str(site.folder / "play.yml")], site.folder)
     assert [one for one in task.result["results"] if one.get("failed")] == []

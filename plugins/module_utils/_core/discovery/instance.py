@@ -17,12 +17,8 @@ from .launch import Launch, effective_settings, is_within
 from .origins import DISTRIBUTIONS
 from .pods import etcd_pod
 from .start import NotAMember, Start, start_of
+from .supervisors import NONE, STATIC_POD, SYSTEMD
 from .units import Unit, readable_variables
-
-# Kinds of supervisors. An instance without one is a plain process, or part of a Kubernetes distribution.
-SYSTEMD = "systemd"
-STATIC_POD = "static_pod"
-NONE = "none"
 
 _DEFAULT_URLS = {"peer": "http://localhost:2380", "client": "http://localhost:2379"}
 

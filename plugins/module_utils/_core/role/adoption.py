@@ -10,7 +10,7 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ..discovery.instance import SYSTEMD
+from ..discovery.supervisors import SYSTEMD
 from ..options.unit_settings import unit_problems
 from ..records.discovery import Data, Instance
 from ..records.options import Adopted, Options

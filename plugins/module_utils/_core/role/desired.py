@@ -11,9 +11,9 @@ import re
 import typing as t
 from collections import defaultdict
 
-from ..discovery.instance import SYSTEMD
 from ..discovery.launch import normal_path
 from ..discovery.origins import DATA_DIRS
+from ..discovery.supervisors import SYSTEMD
 from ..options.variables import flag_settings, flags
 from ..records.desired import BackupOptions, Desired, File, Mode, Network, Paths, Storage, Tls
 from ..records.discovery import Data

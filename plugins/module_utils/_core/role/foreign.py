@@ -7,7 +7,7 @@
 
 from __future__ import annotations
 
-from ..discovery.instance import STATIC_POD, SYSTEMD
+from ..discovery.supervisors import STATIC_POD, SYSTEMD
 from ..records.desired import Desired, KeyPair
 from ..records.options import Options
 from .selection import image_dir

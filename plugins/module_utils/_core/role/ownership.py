@@ -10,9 +10,10 @@ from __future__ import annotations
 import typing as t
 
 from ..config.environment import is_on
-from ..discovery.instance import NONE, STATIC_POD, SYSTEMD, host_of, urls_of
+from ..discovery.instance import host_of, urls_of
 from ..discovery.launch import is_within, normal_path
 from ..discovery.origins import DISTRIBUTIONS
+from ..discovery.supervisors import NONE, STATIC_POD, SYSTEMD
 from ..records.discovery import Discovery, Instance
 from ..records.options import Options, Variables
 from ..refusals import refusal as codes

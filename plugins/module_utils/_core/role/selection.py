@@ -10,8 +10,9 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ..discovery.instance import NONE, STATIC_POD, SYSTEMD, host_of, reachable_urls, urls_of
+from ..discovery.instance import host_of, reachable_urls, urls_of
 from ..discovery.launch import normal_path
+from ..discovery.supervisors import NONE, STATIC_POD, SYSTEMD
 from ..records.discovery import Data, Discovery, Instance
 from ..records.options import HostFacts, Variables
 from ..refusals import refusal as codes

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..discovery.instance import SYSTEMD
+from ..discovery.supervisors import SYSTEMD
 from ..options.variables import flags
 from ..records.discovery import Instance
 from ..records.options import Options

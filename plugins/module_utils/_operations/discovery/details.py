@@ -18,10 +18,11 @@ from ..._core.config.flags import known_to, supported_version
 from ..._core.config.sources import CONFIG_FILE
 from ..._core.discovery.contents import Contents, contents_of, drop_in_directives
 from ..._core.discovery.files import Files
-from ..._core.discovery.instance import STATIC_POD, Instance, host_of, urls_of
+from ..._core.discovery.instance import Instance, host_of, urls_of
 from ..._core.discovery.origins import PASSWORD_FILE
 from ..._core.discovery.overrides import overriding_drop_ins
 from ..._core.discovery.pods import is_api_server_of
+from ..._core.discovery.supervisors import STATIC_POD
 from ..._core.discovery.units import Unit
 from ..host.data_dir import has_stored_keys, inspect_data_dir
 from ..host.local_address import is_local

@@ -14,6 +14,7 @@ import time
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._module.role_host import MODULES
+from ansible_collections.quorum.etcd.plugins.plugin_utils._host_code import with_code
 
 from tests.documentation import ROOT
 
@@ -33,6 +34,8 @@ LOGIN = {"root_password": SECRET, "endpoints": f"https://{SECRET}"}
 
 def run(module, arguments, prepare="", **environment):
     """The result and the syslog lines."""
+    if module == "role_host":
+        arguments = {**arguments, **with_code(arguments["calls"])}
     done = subprocess.run(
         [sys.executable, "-c", PROGRAM.format(package=PACKAGE, module=module, prepare=prepare)],
         input=json.dumps({"ANSIBLE_MODULE_ARGS": arguments}),
@@ -134,3 +137,11 @@ def test_a_port_is_open_only_while_something_listens():
         assert not is_open(server.getsockname()[1])
         server.listen()
         assert is_open(server.getsockname()[1])
+
+
+def test_code_comes_from_the_archive_which_is_then_deleted(tmp_path):
+    module = f"sys.modules['{PACKAGE}.module_utils._operations.host.host_files']"
+    prepare = f"import atexit; atexit.register(lambda: print({module}.__file__, file=sys.stderr))"
+    _result, log = run("role_host", {"calls": [write(tmp_path / "file")]}, prepare, TMPDIR=str(tmp_path))
+    assert log.splitlines()[-1].startswith(str(tmp_path))
+    assert list(tmp_path.iterdir()) == [tmp_path / "file"]
