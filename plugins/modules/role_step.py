@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: role_step
-short_description: "Internal: run a step of the etcd_cluster role"
+short_description: "Internal: Run a step of the etcd_cluster role"
 version_added: 0.2.0
 description:
   - Runs one function of C(plugins/plugin_utils/_steps), which builds the arguments of its modules from the state of

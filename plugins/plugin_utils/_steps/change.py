@@ -126,8 +126,9 @@ def _tls_calls(run: Run) -> list[Call]:
 
 
 def verify_tls(step: Step) -> Result:
+    """Also releases the lease, if the run holds it."""
     step.when(_tls_calls(step.run), "the cluster uses TLS, and this is not check mode")
-    return step.calls(*_tls_calls(step.run))[0]
+    return lease.release_after(step, *_tls_calls(step.run))[0]
 
 
 def finish(step: Step, release: bool = True) -> Result:

@@ -73,7 +73,7 @@
       ansible.builtin.include_tasks: rotation/roll_out.yml
       when: etcd_cluster__rotation.replace_ca
 
-    - name: Verify TLS connections between members and from clients
+    - name: Verify TLS connections and release the lease
       quorum.etcd.role_step: {name: change.verify_tls}
   always:
     - name: Release the lease
