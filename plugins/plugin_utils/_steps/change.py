@@ -132,13 +132,14 @@ def verify_tls(step: Step) -> Result:
 
 
 def finish(step: Step, release: bool = True) -> Result:
-    """Commits the change and verifies the result. Returns the history of the run."""
+    """Commits the change, verifies the result, and releases the lease unless work follows. Returns the history."""
     step.when(step.run.maybe_plan, "the cluster could be planned", keep=step.run.history)
     run = step.run
     verifies = run.operation.deploys and run.plan["has_moves"] and step.host == query_host(run)
     query = step.etcd("etcd_cluster_info", expires_within_days=0, desired_members=desired_members(run))
     calls = [*_commit_calls(step), *_tls_calls(run), *([query._replace(required=False)] if verifies else [])]
-    results = lease.release_after(step, *calls) if release else step.calls(*calls)
+    is_last = release and not (run.operation.deploys and run.plan["needs_completion"])
+    results = lease.release_after(step, *calls) if is_last else step.calls(*calls)
     return {**history(run), **({"status": _verify_members(step, query, results[-1])} if verifies else {})}
 
 

@@ -58,13 +58,8 @@
         - etcd_cluster__options.backup_before_change and not ansible_check_mode
         - etcd_cluster__plan.restart | length > 0
 
-    - name: Install the prerequisites
-      ansible.builtin.include_tasks: phases/install.yml
-      when: etcd_cluster__plan.needs_installation
-
-    - name: Stage and test the changed files
-      quorum.etcd.role_step: {name: change.stage}
-      register: etcd_cluster__change
+    - name: Install the prerequisites and stage the files
+      ansible.builtin.import_tasks: phases/stage.yml
 
     - name: Make the planned moves
       ansible.builtin.include_tasks: moves/{{ etcd_cluster__move.file }}.yml
@@ -74,7 +69,7 @@
         label: "{{ etcd_cluster__move.label }}"
 
     - name: Commit the change and verify the result
-      quorum.etcd.role_step: {name: change.finish, options: {release: false}}
+      quorum.etcd.role_step: {name: change.finish}
       register: etcd_cluster__history
 
     - name: Set up authentication, the clients and the scheduled backup

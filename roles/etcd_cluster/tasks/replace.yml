@@ -14,13 +14,8 @@
     - name: Plan
       ansible.builtin.import_tasks: phases/plan.yml
 
-    - name: Install the prerequisites
-      ansible.builtin.include_tasks: phases/install.yml
-      when: etcd_cluster__plan.needs_installation
-
-    - name: Stage and test the changed files
-      quorum.etcd.role_step: {name: change.stage}
-      register: etcd_cluster__change
+    - name: Install the prerequisites and stage the files
+      ansible.builtin.import_tasks: phases/stage.yml
 
     - name: Make the planned moves
       ansible.builtin.include_tasks: moves/{{ etcd_cluster__move.file }}.yml
@@ -30,7 +25,7 @@
         label: "{{ etcd_cluster__move.label }}"
 
     - name: Commit the change and verify the result
-      quorum.etcd.role_step: {name: change.finish, options: {release: false}}
+      quorum.etcd.role_step: {name: change.finish}
       register: etcd_cluster__history
 
     - name: Set up authentication, the clients and the scheduled backup

@@ -32,13 +32,8 @@
         - etcd_cluster__options.backup_before_change and not ansible_check_mode
         - etcd_cluster__plan.restore | length > 0 and etcd_cluster__plan.has_quorum
 
-    - name: Install the prerequisites
-      ansible.builtin.include_tasks: phases/install.yml
-      when: etcd_cluster__plan.needs_installation
-
-    - name: Stage and test the changed files
-      quorum.etcd.role_step: {name: change.stage}
-      register: etcd_cluster__change
+    - name: Install the prerequisites and stage the files
+      ansible.builtin.import_tasks: phases/stage.yml
 
     - name: Make the planned moves
       ansible.builtin.include_tasks: moves/{{ etcd_cluster__move.file }}.yml
@@ -51,7 +46,7 @@
       quorum.etcd.role_step: {name: restore.finish_foreign}
 
     - name: Commit the change and verify the result
-      quorum.etcd.role_step: {name: change.finish, options: {release: false}}
+      quorum.etcd.role_step: {name: change.finish}
       register: etcd_cluster__history
 
     - name: Set up the clients and the scheduled backup

@@ -37,7 +37,6 @@ class Conditions(t.TypedDict):
     has_due_certificates: bool
     plans_clients: bool
     needs_review: bool
-    needs_installation: bool
     needs_certificates: bool
     needs_version: bool
     needs_staging: bool

@@ -70,7 +70,6 @@ def conditions(run: Run) -> Conditions:
         "has_due_certificates": certificates_are_due(run),
         "plans_clients": plans_clients,
         "needs_review": plans_clients or checks_host_certificates(run),
-        "needs_installation": any(map(any, work)),
         "needs_certificates": any(one.protect_ca or one.create_ca or one.issue_certificates for one in work),
         # Whether a new member can join, or read a snapshot, depends on the version that is installed.
         "needs_version": lacks_binaries(run)

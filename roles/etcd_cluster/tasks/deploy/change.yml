@@ -8,32 +8,24 @@
       ansible.builtin.include_tasks: deploy/plan.yml
       when: not lookup('quorum.etcd.role_value', 'plan_is_current')
 
-    - name: Apply the plan
+    - name: Check the plan against the clients and the hosts' certificates
+      ansible.builtin.include_tasks: phases/review.yml
+      when: etcd_cluster__plan.needs_review
+
+    - name: Install the prerequisites and stage the files
+      ansible.builtin.include_tasks: phases/stage.yml
       when: not etcd_cluster__plan.is_cut_off
-      block:
-        - name: Check the plan against the clients and the hosts' certificates
-          ansible.builtin.include_tasks: phases/review.yml
-          when: etcd_cluster__plan.needs_review
 
-        - name: Install the prerequisites
-          ansible.builtin.include_tasks: phases/install.yml
-          when: etcd_cluster__plan.needs_installation
-
-        - name: Stage and test the changed files
-          quorum.etcd.role_step: {name: change.stage}
-          register: etcd_cluster__change
-
-        - name: Make the planned moves
-          ansible.builtin.include_tasks: moves/{{ etcd_cluster__move.file }}.yml
-          loop: "{{ lookup('quorum.etcd.role_value', 'moves') }}"
-          loop_control:
-            loop_var: etcd_cluster__move
-            label: "{{ etcd_cluster__move.label }}"
+    - name: Make the planned moves
+      ansible.builtin.include_tasks: moves/{{ etcd_cluster__move.file }}.yml
+      loop: "{{ lookup('quorum.etcd.role_value', 'moves') }}"
+      loop_control:
+        loop_var: etcd_cluster__move
+        label: "{{ etcd_cluster__move.label }}"
+      when: not etcd_cluster__plan.is_cut_off
 
     - name: Commit the change and verify the result
-      quorum.etcd.role_step:
-        name: change.finish
-        options: {release: "{{ not etcd_cluster__plan.needs_completion }}"}
+      quorum.etcd.role_step: {name: change.finish}
       register: etcd_cluster__history
 
     - name: Set up authentication, the clients and the scheduled backup

@@ -20,13 +20,8 @@
   ansible.builtin.include_tasks: phases/review.yml
   when: etcd_cluster__plan.needs_review
 
-- name: Install the prerequisites
-  ansible.builtin.include_tasks: phases/install.yml
-  when: etcd_cluster__plan.needs_installation
-
-- name: Stage and test the changed files
-  quorum.etcd.role_step: {name: change.stage}
-  register: etcd_cluster__change
+- name: Install the prerequisites and stage the files
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/stage.yml"
 
 - name: Make the planned moves
   ansible.builtin.include_tasks: moves/{{ etcd_cluster__move.file }}.yml

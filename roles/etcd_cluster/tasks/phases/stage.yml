@@ -1,5 +1,5 @@
 ---
-# Provides what a member needs before it can be configured: certificates, an account, directories and binaries.
+# Provides all that the moves of a deployment need. No running member changes.
 - name: Download and verify the archives on the controller
   quorum.etcd.role_step: {name: install.download}
   register: etcd_cluster__downloads
@@ -16,3 +16,7 @@
 - name: Plan again with the installed version
   ansible.builtin.include_tasks: phases/plan_installed.yml
   when: etcd_cluster__plan.needs_version
+
+- name: Stage and test the changed files
+  quorum.etcd.role_step: {name: change.stage}
+  register: etcd_cluster__change
