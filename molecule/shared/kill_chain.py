@@ -4,11 +4,9 @@
 """Kills runs of a playbook one after the other, each at a point that no run before it came to, until one comes to its
 end.
 
-A point lies between two tasks: after one that ran and may have changed something on some host, and before the next one
-begins. Kills elsewhere leave the hosts as a kill at the point before them does. The same task is another point in the
-turn of each member. Each run starts from what the killed one has left, so it plans anew, passes the points of the runs
-before it, and is killed at the first one beyond: no two tasks of the hop are left between which no run was killed,
-including the tasks that finish what a killed run has left.
+A point follows each task that may have changed a host, and lies between the modules of a step that has changed one.
+A kill elsewhere leaves the same state as one at the previous point. A task is a separate point in each member's turn.
+Each run resumes from what the killed one has left, passes the known points, and is killed at the first new one.
 
 `--draw N` kills no more than N runs. How many new points each of them passes first is drawn by a seed, which is
 printed. The seed is fixed; set QUORUM_ETCD_KILL_SEED to draw other points.

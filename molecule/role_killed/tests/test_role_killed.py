@@ -28,6 +28,7 @@ def test_each_hop_was_killed_in_the_turn_of_each_member(nodes, capsys):
         found = points(hop)
         with capsys.disabled():
             print(f"\n[measured] {' → '.join(hop)}: killed at {len(found)} points")
+        assert any("within " in point for point in found)
         for node in nodes:
             assert [point for point in found if f"grade {node.name}: " in point and "(Restart " in point]
 

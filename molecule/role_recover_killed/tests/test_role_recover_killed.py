@@ -18,3 +18,4 @@ def test_it_was_killed_while_the_new_data_took_the_place_of_the_old(capsys):
     with capsys.disabled():
         print(f"\n[measured] killed at {len(points)} points")
     assert any("Activate the restored data" in point for point in points)
+    assert any("within moves/restore.yml" in point for point in points)

@@ -8,10 +8,12 @@ from __future__ import annotations
 import os
 import re
 import signal
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
 from ansible.plugins.callback import CallbackBase
+from ansible_collections.quorum.etcd.plugins.plugin_utils._step import Call, End, Step
 
 LEASE_STEPS = ("lease.take", "lease.join", "hosts.inspect")
 """The steps that can take the lease, which they do not report as a change."""
@@ -34,17 +36,39 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         self._file = Path(os.environ["QUORUM_ETCD_KILL_POINTS"])
         self._been_at = set(self._file.read_text().splitlines()) if self._file.exists() else set()
         self._left = int(os.environ["QUORUM_ETCD_KILL_AT"])
-        self._point = ""
+        self._point = self._interrupted_at = ""
         self._takes_lease = self._has_changed = False
+        self._calls = 0
+        if not os.environ.get("QUORUM_ETCD_KILL_AFTER"):
+            for method in ("_execute", "delegate"):
+                setattr(Step, method, self._interrupting(getattr(Step, method)))
+
+    def _interrupting(self, run_module: Callable[[Step, Call], Any]) -> Callable[[Step, Call], Any]:
+        """Runs in the workers. A step ends before a module that follows a change, and the run is then killed."""
+
+        def run_or_end(step: Step, call: Call) -> Any:
+            modules = [one["module"] for one in call.args.get("calls", ())] or [call.module]
+            if step.changed and not all(name.endswith("_info") for name in modules):
+                self._calls += 1
+                point = f"{place_of(step.task, 'within')} before {'+'.join(modules)} #{self._calls}"
+                if self._left == 1 and point not in self._been_at:
+                    raise End({"interrupted_at": point})
+            return run_module(step, call)
+
+        return run_or_end
 
     def v2_playbook_on_task_start(self, task: Any, is_conditional: bool) -> None:  # noqa: ARG002
+        if self._interrupted_at:
+            self._come_to(self._interrupted_at)
         if self._has_changed and re.search(os.environ.get("QUORUM_ETCD_KILL_AFTER", ""), self._point):
             self._come_to(self._point)
-        self._point, self._has_changed = point_after(task), False
+        self._point, self._has_changed = f"{place_of(task, 'after')} ({task.name})", False
         self._takes_lease = task.args.get("name") in LEASE_STEPS
 
     def v2_runner_on_ok(self, result: Any) -> None:
         self._has_changed |= self._takes_lease or result.is_changed()
+        for one in (result._result, *result._result.get("results", ())):
+            self._interrupted_at = one.get("interrupted_at", self._interrupted_at)
 
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
         if not ignore_errors:
@@ -75,9 +99,9 @@ def failures_beside(points: Path) -> Path:
     return points.with_name(points.name + ".failed")
 
 
-def point_after(task: Any) -> str:
+def place_of(task: Any, position: str) -> str:
     """The task by its place and, within the moves of a plan, by the move that it is part of."""
     file, _, line = task.get_path().rpartition(":")
     move = task.get_vars().get("etcd_cluster__move")
     turn = f"{move['action']} {move['name'] or 'cluster'}: " if move else ""
-    return f"{turn}after {Path(file).parent.name}/{Path(file).name}:{line} ({task.name})"
+    return f"{turn}{position} {Path(file).parent.name}/{Path(file).name}:{line}"
