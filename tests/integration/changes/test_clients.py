@@ -145,7 +145,8 @@ def test_a_rotation_that_is_killed_before_the_last_clients_does_not_begin_anothe
 
 def test_remove_updates_the_reachable_clients_and_check_reports_the_others(site):
     site.reloads()
-    assert any(name.endswith("Inspect the clients") for name in site.changes("remove", "--check", member="n4"))
+    planned = [one for task in site.run("remove", "--check", member="n4") for one in task.result.get("results", ())]
+    assert len([one for one in planned if one["changed"] and one["changed_paths"]]) == len(TARGETS)
     site.unreachable = ("c2",)
     site.run("remove", member="n4")
     assert site.reloads() == [(name, "c1", site.endpoints("n1", "n2")) for name in ("orders", "billing")]

@@ -155,7 +155,7 @@ def test_a_killed_recovery_of_the_peer_ca_resumes(site):
     client_ca = site.cas.bundle("ca")
     site.kill_after("Extend the expired CAs", 1)
     assert "peer-ca.crt" in site.failures("restart")[0]["msg"]
-    site.kill_after("Start etcd", 1, "--forks=1")
+    site.kill_after("Restart the members together", 1, "--forks=1")
     assert site.failures(ROTATE, wait_timeout=30) == []
     assert site.cas.bundle("ca") == client_ca
 

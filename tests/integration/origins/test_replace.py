@@ -89,7 +89,7 @@ def test_an_interrupted_rebuild_never_bootstraps(tmp_path):
                 "failed",
                 "replace-unfinished.wal",
             ]
-        kill_after(cluster, "replace", "Replace the data", member="node1")
+        kill_after(cluster, "replace", "Start etcd", member="node1")
         reboot(cluster, "node1")
         day_two.succeeds(cluster, "replace", member="node1")
         cluster.wait_healthy(3)
