@@ -11,7 +11,7 @@ import typing as t
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import failure
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
-from ansible_collections.quorum.etcd.plugins.plugin_utils import _steps
+from ansible_collections.quorum.etcd.plugins.plugin_utils import _leases, _steps
 from ansible_collections.quorum.etcd.plugins.plugin_utils._action import Action, Result
 from ansible_collections.quorum.etcd.plugins.plugin_utils._step import End, Step
 
@@ -31,8 +31,11 @@ class ActionModule(Action):
     def execute(self, task_vars: dict[str, t.Any]) -> Result:
         step = Step(self, task_vars)
         try:
-            return step.result(find_step(self._task.args["name"])(step, **self._task.args.get("options", {})))
+            result = find_step(self._task.args["name"])(step, **self._task.args.get("options", {}))
         except End as end:
-            return step.result(end.result)
+            result = end.result
         except (Refused, EtcdError) as cause:
-            return step.result({"failed": True, **failure(cause)})
+            result = {"failed": True, **failure(cause)}
+        if result.get("failed") and not self._task.ignore_errors:
+            _leases.update(step.host, has_failed=True)
+        return step.result(result)

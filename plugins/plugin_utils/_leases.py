@@ -12,6 +12,7 @@ Ansible may continue on one host only.
 from __future__ import annotations
 
 import json
+import os
 import time
 import typing as t
 from pathlib import Path
@@ -31,6 +32,8 @@ class Held(t.NamedTuple):
     has_unit: bool
     change_record: str = ""
     staging_dir: str = ""
+    # A step on this host has failed the run.
+    has_failed: bool = False
 
 
 def _directory() -> Path:
@@ -51,7 +54,7 @@ def find(host: str) -> Held | None:
 
 def store(host: str, held: Held) -> None:
     _directory().mkdir(exist_ok=True)
-    new = _file(host).with_suffix(".new")
+    new = _file(host).with_suffix(f".{os.getpid()}.new")
     new.write_text(json.dumps(held))
     new.replace(_file(host))
 

@@ -123,5 +123,9 @@ def release(step: Step) -> Result:
     if held.staging_dir and not step.call(renewal).get("failed"):
         step.call(Call("ansible.legacy.file", {"path": held.staging_dir, "state": "absent"}, required=False))
     # The dependents are last, so that a unit that does not start cannot keep the lease held.
-    step.calls(_call(step, held.service, state="absent"), *([_start_dependents(held)] if held.has_unit else []))
+    dependents = [_start_dependents(held)._replace(required=not held.has_failed)] if held.has_unit else []
+    result = step.calls(_call(step, held.service, state="absent"), *dependents)[-1]
+    # A second failure would replace the cause and the code of the first.
+    if result.get("failed"):
+        step.warn(f"{step.host}: {result['msg']}")
     return {}
