@@ -56,6 +56,7 @@ options:
     description:
       - The called modules and their imports, as a Base64-encoded zip archive. The role's action plugins build it.
     type: str
+    required: true
 """
 
 EXAMPLES = r"""

@@ -55,7 +55,7 @@ def main() -> None:
     host = _Host(
         argument_spec={
             "calls": {"type": "list", "elements": "dict", "required": True, "options": _CALL},
-            "code": {"type": "str"},
+            "code": {"type": "str", "required": True},
         },
         supports_check_mode=True,
     )
@@ -96,7 +96,9 @@ class _Host(AnsibleModule):  # type: ignore[misc]
     def _load_params(self) -> None:
         super()._load_params()
         # Validation would copy and search the text several times.
-        self.code = self.params.pop("code", "")
+        self.code = self.params.pop("code", None)
+        if self.code:
+            self.params["code"] = ""
         self.task_settings = {name: value for name, value in self.params.items() if name.startswith("_ansible_")}
 
     def log(self, msg: str, log_args: t.Any = None) -> None:

@@ -35,7 +35,7 @@ LOGIN = {"root_password": SECRET, "endpoints": f"https://{SECRET}"}
 def run(module, arguments, prepare="", **environment):
     """The result and the syslog lines."""
     if module == "role_host":
-        arguments = {**arguments, **with_code(arguments["calls"])}
+        arguments = {**with_code(arguments["calls"]), **arguments}
     done = subprocess.run(
         [sys.executable, "-c", PROGRAM.format(package=PACKAGE, module=module, prepare=prepare)],
         input=json.dumps({"ANSIBLE_MODULE_ARGS": arguments}),
@@ -145,3 +145,10 @@ def test_code_comes_from_the_archive_which_is_then_deleted(tmp_path):
     _result, log = run("role_host", {"calls": [write(tmp_path / "file")]}, prepare, TMPDIR=str(tmp_path))
     assert log.splitlines()[-1].startswith(str(tmp_path))
     assert list(tmp_path.iterdir()) == [tmp_path / "file"]
+
+
+def test_code_is_required(tmp_path):
+    result, _log = run("role_host", {"calls": [write(tmp_path / "file")], "code": None})
+    assert result["failed"]
+    assert "code" in result["msg"]
+    assert not (tmp_path / "file").exists()
