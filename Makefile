@@ -74,7 +74,7 @@ molecule: environment releases images ## Run the Molecule scenarios in container
 	@.venv/bin/python -m tools.scenarios $(SCENARIO)
 
 .PHONY: kills
-kills: environment releases images ## Interrupt a rolling upgrade between every two tasks that can make changes [HOP=3.6.16-3.7.3]
+kills: environment releases images ## Interrupt a rolling upgrade after every task or module that makes a change [HOP=3.6.16-3.7.3]
 	@QUORUM_ETCD_HOPS=$(or $(HOP),3.6.16-3.7.3) .venv/bin/python -m tools.scenarios role_killed
 
 # IMAGES= skips building the container images.
