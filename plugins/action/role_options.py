@@ -15,6 +15,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.config.host_netw
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.member_address import PLACEHOLDER
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import controller as role_controller
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import deprecated_names, entry_points, parser
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options.variables import PREFIX as PUBLIC_PREFIX
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.report import refusal_result
 from ansible_collections.quorum.etcd.plugins.module_utils._core.records.desired import Desired
 from ansible_collections.quorum.etcd.plugins.module_utils._core.records.discovery import Discovery
@@ -65,7 +66,7 @@ class ActionModule(Action):
         self._facts: dict[str, t.Any] = {}
         raw = {
             **self._task_vars,
-            **{parser.PREFIX + name: as_data(value) for name, value in arguments["overrides"].items()},
+            **{PUBLIC_PREFIX + name: as_data(value) for name, value in arguments["overrides"].items()},
             "ansible_search_path": self._task.get_search_path(),
             # Hides the result of an earlier use of the role.
             OPTIONS: {},
@@ -109,7 +110,7 @@ class ActionModule(Action):
             **adoptable,
         }
         self._variables.discovered = {
-            parser.PREFIX + name: value for name, value in discovered.items() if name not in explicit
+            PUBLIC_PREFIX + name: value for name, value in discovered.items() if name not in explicit
         }
         if operates(instance, entry_point):
             scope = entry_points.foreign_scope(entry_point, self._variables.discovered)
@@ -273,4 +274,4 @@ def _absolute_path(path: str) -> str:
 
 
 def _options(parsed: parser.Parsed) -> Variables:
-    return t.cast(Variables, {name[len(parser.PREFIX) :]: value for name, value in parsed.values.items()})
+    return t.cast(Variables, {name[len(PUBLIC_PREFIX) :]: value for name, value in parsed.values.items()})

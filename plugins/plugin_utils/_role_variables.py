@@ -14,6 +14,7 @@ from pathlib import Path
 from ansible.errors import AnsibleActionFail, AnsibleError
 from ansible.utils.vars import load_extra_vars
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import parser
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options.variables import PREFIX
 from ansible_collections.quorum.etcd.plugins.plugin_utils._templating import as_data
 
 DEFAULT_ADDRESS = "etcd_cluster__default_address"
@@ -59,17 +60,17 @@ class RoleVariables:
         defaults = self._loader.load_from_file(str(_DEFAULTS), unsafe=True)
         named = {*self._raw["hostvars"][self._raw["inventory_hostname"]], *task.get_vars(), *task.get_play().get_vars()}
         found = (name for name in parser.TYPES if name in named or self._raw.get(name) != defaults.get(name))
-        return [name[len(parser.PREFIX) :] for name in found]
+        return [name[len(PREFIX) :] for name in found]
 
     def unsaved(
         self, short_names: t.Iterable[str], parsed: parser.Parsed, overrides: t.Iterable[str]
     ) -> dict[str, t.Any]:
         """Those of the variables that the inventory lacks, each with its value and whether that is the default."""
-        extra = {*load_extra_vars(self._loader), *(parser.PREFIX + name for name in overrides)}
+        extra = {*load_extra_vars(self._loader), *(PREFIX + name for name in overrides)}
         values = {**parsed.values, DEFAULT_ADDRESS: ""}
         found = {}
         for short_name in short_names:
-            name = parser.PREFIX + short_name
+            name = PREFIX + short_name
             if name in values and (name in self.discovered or name in extra):
                 is_default = name not in extra and parser.TYPES[name](self.evaluate(name, values)) == values[name]
                 found[short_name] = {"value": values[name], "is_default": is_default}

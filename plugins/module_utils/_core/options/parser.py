@@ -13,8 +13,7 @@ from dataclasses import dataclass, field
 
 from . import clients
 from . import converters as types
-from .variables import PREFIX as PREFIX
-from .variables import VARIABLES, Kind
+from .variables import PREFIX, VARIABLES, Kind
 
 TYPES: t.Mapping[str, types.Converter] = {name: one.convert for name, one in VARIABLES.items() if not one.secret}
 SECRETS = {name: one.secret for name, one in VARIABLES.items() if one.secret}

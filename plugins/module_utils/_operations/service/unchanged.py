@@ -176,7 +176,7 @@ def _account(service: Service, trial: TrialInput) -> tuple[int, set[int]]:
     groups = {gid, *map(int, status["Groups"])}
     unit_user, unit_group = service.shown("User") or "0", service.shown("Group")
     extra = set(map(_gid, service.shown("SupplementaryGroups").split()))
-    for name, group in {(unit_user, unit_group), (trial.user or unit_user, trial.group or unit_group)}:
+    for name, group in ((unit_user, unit_group), (trial.user or unit_user, trial.group or unit_group)):
         user = pwd.getpwuid(int(name)) if name.isdecimal() else pwd.getpwnam(name)
         _require((user.pw_uid, _gid(group) if group else user.pw_gid) == (uid, gid))
         _require(extra.union(os.getgrouplist(user.pw_name, gid)) == groups)
