@@ -81,7 +81,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         """A run that fails comes to points as well, in what it does at the end, so its failure has to outlast it."""
         words = result._result.get("msg", "")
         with failures_beside(self._file).open("a") as file:
-            print(f"{self._task.name} on {result._host.get_name()}: {words}", file=file)
+            print(f"{result._task.name} on {result._host.get_name()}: {words}", file=file)
 
     def _come_to(self, point: str) -> None:
         if point in self._been_at:

@@ -280,5 +280,5 @@ def restarts_a_program_that_was_replaced_by_hand(host: AptHost) -> None:
     assert BEFORE in words
     host.root(LOWER)
     ended = host.plays("restart", "--check", "--diff", etcd_cluster_install_from="present")
-    (written,) = (task.result["diff"] for task in ended if task.name.endswith("Stage and test the new version"))
+    (written,) = (task.result["diff"] for task in ended if task.name.endswith("Stage and test the changed files"))
     assert 'ETCD_EXPERIMENTAL_COMPACTION_BATCH_LIMIT="2000"' in str(written)
