@@ -86,13 +86,17 @@ def find_instances(host: Host, files: Files, service: str = "") -> list[Instance
             linked.add(len(found))
             found.append(running)
     known = {one.data_dir for one in found if one.settings}
+    # The member that such a unit starts is the distribution's instance.
+    embedding = {DISTRIBUTIONS[name].unit for name in host.embedded}
 
     def is_member(index: int, one: Instance) -> bool:
         if one.settings:
             return one.settings.get("proxy", "off") == "off" and not (
                 one.unit and one.unit.is_job and not one.is_running
             )
-        return index in linked or one.unit is None or (not one.start and may_start_member(one.unit, files, known))
+        if index in linked or one.unit is None:
+            return True
+        return not one.start and one.name not in embedding and may_start_member(one.unit, files, known)
 
     return [
         one if is_member(index, one) else one._replace(settings={}, problem="it does not start a member")

@@ -301,6 +301,16 @@ def test_the_process_of_rke2_belongs_to_its_distribution():
     assert instances(files=files, embedded={"k3s": False})[0].settings["name"] == "from-yaml"
 
 
+@pytest.mark.parametrize("one", DISTRIBUTIONS.values(), ids=DISTRIBUTIONS)
+def test_the_unit_of_an_installed_distribution_is_not_a_second_member(one):
+    host = {
+        "units": [unit("/run.sh", name=name) for name in (one.unit, "other")],
+        "files": {**OPAQUE, one.config_file: {"name": "from-yaml"}},
+    }
+    assert [found.name for found in instances(**host, embedded={one.name: True}) if found.problem] == ["other"]
+    assert [found.name for found in instances(**host) if found.problem] == [one.unit, "other"]
+
+
 def test_urls_have_etcds_defaults_and_no_sockets_or_wildcards():
     urls = urls_of({"listen-client-urls": "unix://socket:0, https://0.0.0.0:2379/"})
     assert (urls["peer_urls"], urls["listen_client_urls"]) == (["http://localhost:2380"], ["https://0.0.0.0:2379"])
