@@ -214,6 +214,9 @@ class ActionModule(Action):
 
     def _host_network(self, found: Discovery, needs_address: bool) -> HostNetwork:
         """Gathers facts only if neither the inventory nor the host's routes give an address."""
+        # Outside the role, which defines the default address.
+        if DEFAULT_ADDRESS not in self._task_vars:
+            return HostNetwork(found.get("interfaces"), "", "")
         login = self._variables.evaluate(DEFAULT_ADDRESS, {"ansible_facts": {}})
         without_login = {"ansible_host": ""}
         host = HostNetwork(found.get("interfaces"), login, self._variables.evaluate(DEFAULT_ADDRESS, without_login))
