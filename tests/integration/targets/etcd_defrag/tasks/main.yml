@@ -15,6 +15,9 @@
         - {call: put, body: {key: a2V5, value: "{{ ('x' * 500000) | b64encode }}"}}
         - {call: put, body: {key: a2V5}}
         - {call: compaction, body: {revision: 3, physical: true}}
+        # Deleted pages count as free only after a later commit.
+        - {call: put, body: {key: a2V5}}
+        - {call: compaction, body: {revision: 4, physical: true}}
       loop_control:
         label: "{{ item.call }}"
 
