@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import os
 import random
+import re
 import shlex
 import shutil
 import subprocess
@@ -223,9 +224,10 @@ def test_members_guide(site):
     site.wipe("n2")
     assert failures(site.play("join.yml", "--limit", "n2")) == []
     site.kill("n3")
-    (refusal,) = (task.result["refusal"] for task in site.play_command(join_replacement) if task.outcome == "failed")
+    (refused,) = (task.result for task in site.play_command(join_replacement) if task.outcome == "failed")
     documented = files(MEMBERS_GUIDE)["refusal"].replace(NETWORK, site.network)
-    assert refusal == yaml.safe_load(documented)
+    dead = next(member for member in refused["members"] if member["name"] == "n3")
+    assert refused["refusal"] == yaml.safe_load(re.sub(r"0x\w+", f"0x{dead['id']}", documented))
     assert site.voters() == {"n1", "n2", "n3"}
     assert any("healthy" in str(message) or "Assertion" in str(message) for message in failures(site.play("info.yml")))
 

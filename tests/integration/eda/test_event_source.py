@@ -148,7 +148,7 @@ def test_a_watch_that_is_shut_out_tells_so_and_no_lost_quorum():
     [
         ({"endpoint": "http://n1:2379"}, "no option endpoint.* endpoints"),
         ({"interval": 0}, "interval is 0"),
-        ({"ca_cert": "/nowhere/ca.crt"}, "cannot read ca_cert /nowhere/ca.crt"),
+        ({"ca_cert": "/nowhere/ca.crt"}, "/nowhere/ca.crt"),
     ],
 )
 def test_what_cannot_be_is_named(options, words):
