@@ -260,6 +260,7 @@ def matches(member: Member, identity: Identity) -> bool:
     st.sets(st.integers(1, 0x1111), max_size=2),
     st.booleans(),
 )
+@example(cluster(*(healthy("pg", [f"http://10.0.0.{n}:2380"], n) for n in (2, 3))), "pg", [], {1}, False)
 def test_lookup_never_matches_partially(observed, name, urls, ids, updates_urls):
     identity = Identity(name, tuple(sorted({normalise_one(url) for url in urls})), tuple(sorted(ids)))
     found = find(observed, identity, updates_urls)
@@ -269,8 +270,11 @@ def test_lookup_never_matches_partially(observed, name, urls, ids, updates_urls)
         # The given ID and name do not belong to another member.
         assert not identity.member_ids or found.member_id in identity.member_ids
         assert not identity.name or not found.name or found.name == identity.name
-    elif found is None:
-        assert exact == []
+    elif found is None and exact:
+        # The ID or the URLs are those of a removed member, which may have shared its name with a remaining one.
+        assert ids or (urls and not updates_urls)
+        assert not any(matches(member, identity._replace(name="")) for member in exact)
+        assert name == "default" or len(exact) > 1 or len(observed.members) == 1
 
 
 @given(clusters())
