@@ -59,7 +59,12 @@ def cluster(step: Step, may_defer_checks: bool = True) -> Result:
     run = run.updated(plan=plan)
     is_deferred = may_defer_checks and deployment.checks_host_certificates(run)
     if not is_deferred:
-        _check(step, run)
+        try:
+            _check(step, run)
+        except End as end:
+            # The plan is the cause, and Ansible shows no diff for a failure.
+            step.changed = False
+            raise End({**end.result, **step.show(plan["text"])}) from None
     run = run.updated(plan={**plan, "changed": step.changed})
     return {**plan, **deployment.conditions(run), "is_cut_off": False, "is_checked": not is_deferred}
 

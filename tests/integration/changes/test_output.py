@@ -103,3 +103,16 @@ def test_a_refusal_is_shown_in_short_lines_unless_the_run_is_verbose(site):
 
     assert refusal(brief) == {"code": "would_lose_quorum"}
     assert refusal(verbose)["arithmetic"]["after"]["healthy"] == 1
+
+
+def test_a_plan_that_the_playbook_may_not_apply_is_shown(site):
+    site.shell("systemctl stop etcd", names=["n3"])
+    try:
+        (failure,) = site.failures("restart")
+        lines = lines_of(site, "restart")
+    finally:
+        site.shell("systemctl start etcd", names=["n3"])
+        site.wait_healthy()
+    assert not failure["changed"]
+    assert "n3" in failure["text"]
+    assert set(failure["text"].splitlines()) <= set(lines)
