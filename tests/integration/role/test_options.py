@@ -104,11 +104,20 @@ def test_monitor_needs_neither_the_host_nor_the_variables_of_a_deploy(tmp_path, 
     assert "192.0.2.1:2381" in (tmp_path / "etcd-monitoring/targets-etcd.json").read_text()
 
 
-def test_the_action_parses_variables_outside_the_role(tmp_path):
-    variables = {"etcd_cluster_tls": "y", "etcd_cluster_root_password": "", "etcd_cluster_ca_passphrase": ""}
+@pytest.mark.etcd(size=2)
+def test_the_action_parses_variables_outside_the_role(etcd_cluster, tmp_path):
+    """Without the role's default ports, only the data directory rules out the other etcd processes of this machine."""
+    variables = {
+        "etcd_cluster_tls": "y",
+        "etcd_cluster_data_dir": str(tmp_path / "data"),
+        "etcd_cluster_root_password": "",
+        "etcd_cluster_ca_passphrase": "",
+    }
     tasks = [
         {"quorum.etcd.role_options": {"entry_point": "status"}, "register": "options", "vars": variables},
         {"copy": {"dest": str(tmp_path / "options"), "content": "{{ options | to_json }}"}},
     ]
     play(tmp_path, "", tasks)
-    assert json.loads((tmp_path / "options").read_text())["tls"] is True
+    options = json.loads((tmp_path / "options").read_text())
+    assert options["tls"] is True
+    assert options["instance"] == {}

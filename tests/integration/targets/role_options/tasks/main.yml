@@ -6,6 +6,8 @@
   vars:
     etcd_cluster_tls: "y"
     etcd_cluster_members: a,b
+    # Rules out the etcd processes of other tests.
+    etcd_cluster_data_dir: /srv/no-etcd
     etcd_cluster_root_password: sesame
     etcd_cluster_ca_passphrase: ""
 
