@@ -145,6 +145,11 @@ backup_units:
   elements: str
   returned: success
   sample: [/etc/systemd/system/etcd-backup.timer]
+scripts:
+  description: The path of the role's etcdctl script for each unit. It is empty if the script cannot be installed.
+  type: dict
+  returned: success
+  sample: {etcd: /usr/local/bin/etcdctl.sh}
 system:
   description: The architecture, and the name, IDs and version of the distribution.
   type: dict

@@ -22,6 +22,7 @@ from .._operations.discovery.host_files import HostFiles, read_text
 from .._operations.discovery.observation import observe_host
 from .._operations.discovery.open_data import detached_files
 from .._operations.discovery.schedule import foreign_backup_units
+from .._operations.discovery.scripts import find_script
 from .._operations.host.data_dir import has_stored_keys
 from .._operations.host.interfaces import describe_interfaces
 from .._operations.host.local_address import is_local
@@ -71,11 +72,13 @@ def discover(params: t.Mapping[str, t.Any], run: Runner) -> Result:
     instances = find_instances(host, files, service)
     if files.unparsed:
         return {"unparsed": files.unparsed}
+    services = {service, *(one.name for one in instances if one.unit)} - {""}
     return {
         "instances": [_instance(one, params, run, files) for one in instances if not one.problem],
         "unknown": [_instance(_described(one, params), params, run, files) for one in instances if one.problem],
         "timers": sorted(timer for unit in host.units if not unit.is_managed for timer in unit.timers),
-        "backup_units": foreign_backup_units({service, *(one.name for one in instances if one.unit)} - {""}),
+        "backup_units": foreign_backup_units(services),
+        "scripts": {name: find_script(name) for name in services},
         "data_dirs": [path for path in params["data_dirs"] if has_stored_keys(path)],
         "address": find_address(params) if params["urls"] else None,
         "interfaces": describe_interfaces(),

@@ -16,6 +16,7 @@ from ...module_utils._core.records.discovery import Data
 from ...module_utils._core.role import certificates, files, pending
 from ...module_utils._core.role.changes import history
 from ...module_utils._core.role.cluster_checks import healthy_voters
+from ...module_utils._core.role.etcdctl import due_script
 from ...module_utils._core.role.group import desired_members, query_host
 from ...module_utils._core.role.state import Run
 from .. import _leases
@@ -116,6 +117,12 @@ def _commit_calls(step: Step) -> list[Call]:
     return calls
 
 
+def script_calls(run: Run) -> list[Call]:
+    """On a new host, check mode shows only the plan."""
+    script = due_script(run) if run.options["is_deployed"] or not run.check_mode else None
+    return [Call("etcd_host_files", {"files": [script]})] if script else []
+
+
 def commit(step: Step) -> Result:
     step.calls(*_commit_calls(step))
     return dict(history(step.run))
@@ -137,7 +144,8 @@ def finish(step: Step, release: bool = True) -> Result:
     run = step.run
     verifies = run.operation.deploys and run.plan["has_moves"] and step.host == query_host(run)
     query = step.etcd("etcd_cluster_info", expires_within_days=0, desired_members=desired_members(run))
-    calls = [*_commit_calls(step), *_tls_calls(run), *([query._replace(required=False)] if verifies else [])]
+    calls = [*_commit_calls(step), *script_calls(run), *_tls_calls(run)]
+    calls += [query._replace(required=False)] if verifies else []
     is_last = release and not (run.operation.deploys and run.plan["needs_completion"])
     results = lease.release_after(step, *calls) if is_last else step.calls(*calls)
     return {**history(run), **({"status": _verify_members(step, query, results[-1])} if verifies else {})}

@@ -40,7 +40,7 @@ def _brief_inspection(run: Run) -> Data:
         "expires_within_days": options["renew_before_days"],
         "backup_timer": None if desired["has_foreign_timer"] else desired["backup_timer_file"],
         "backup_dir": options["backup_host_dir"],
-        "files": [desired["backup_config_file"]],
+        "files": files.auxiliary_files(run),
         "read": desired["bundle_files"][:1],
         "trust_files": desired["trust_files"],
     }

@@ -12,7 +12,7 @@ from ...module_utils._core.role.removal import leaving_member
 from ...module_utils._core.role.state import Run
 from .._action import Result
 from .._step import Step
-from . import members
+from . import change, members
 
 
 def is_leaving(run: Run) -> bool:
@@ -54,3 +54,10 @@ def decommission(step: Step) -> Result:
         return members.wipe_data(step)
     step.calls(*members.stop_calls(run))
     return {}
+
+
+def update_script(step: Step) -> Result:
+    run = step.run
+    calls = change.script_calls(run) if run.maybe_observed and not is_leaving(run) else []
+    step.when(calls, "this host's etcdctl script has outdated endpoints")
+    return step.calls(*calls)[0]

@@ -49,6 +49,9 @@
       quorum.etcd.role_step: {name: backup.unschedule}
       register: etcd_cluster__unscheduled
 
+    - name: Update the endpoints of etcdctl.sh
+      quorum.etcd.role_step: {name: removal.update_script}
+
     - name: Show the changes to the clients
       quorum.etcd.role_step: {name: clients.inspect, options: {show: true}}
       loop: "{{ lookup('quorum.etcd.role_value', 'client_targets') if ansible_check_mode else [] }}"

@@ -99,6 +99,7 @@ class Discovery(t.TypedDict, total=False):
     unknown: list[Instance]
     timers: list[str]
     backup_units: list[str]
+    scripts: dict[str, str]
     data_dirs: list[str]
     address: str | None
     interfaces: Data | None

@@ -119,6 +119,7 @@ class HostFacts(t.TypedDict):
     detached: list[str]
     timers: list[str]
     backup_units: list[str]
+    scripts: dict[str, str]
     system: System
     last_run: LastRun | None
 

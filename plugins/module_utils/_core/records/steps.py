@@ -136,5 +136,6 @@ class Summary(t.TypedDict, total=False):
     quorum: Quorum | None
     unhealthy: list[str]
     endpoints: list[str]
+    etcdctl: list[str]
     back_up: list[str]
     next_steps: list[str]

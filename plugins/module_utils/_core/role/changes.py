@@ -12,6 +12,7 @@ import json
 import typing as t
 
 from ..records.steps import History, Outcome
+from .etcdctl import due_script, lacks_script
 from .operations import REBOOT
 from .pending import stages_certificates
 from .state import Run, label
@@ -35,6 +36,8 @@ _WORDS = {
     "renew": "Renewed the certificates of",
     "trust": "Updated the trusted CAs of",
     "files": "Updated the files of",
+    "install_script": "Installed the etcdctl script on",
+    "script": "Updated the etcdctl script on",
 }
 # The registered results that show a change on their own.
 _RESULTS: dict[str, t.Callable[[Run], Outcome | None]] = {
@@ -64,6 +67,8 @@ def history(run: Run) -> History:
     for one in run.everywhere:
         if one.change and one.change["changed_paths"] and is_new(run, one.change):
             found.append(["files", one.member_name])
+        if due_script(one):
+            found.append(["install_script" if lacks_script(one) else "script", one.member_name])
     return {"applied": applied(run) + found, "reported": run.history["reported"] if run.history else {}}
 
 
@@ -98,7 +103,9 @@ def _notable(run: Run) -> t.Iterator[tuple[str, str]]:
     recorded = applied(run)
     joined = {name for action, name in recorded if action in _JOINED}
     explained = {name for action, name in recorded if action in ("upgrade", "downgrade", "renew", "trust")}
-    implied = {"start": joined, "renew": joined, "trust": joined, "files": joined | explained}
+    implied = {"start": joined, "renew": joined, "trust": joined, "files": joined | explained, "install_script": joined}
+    if any(action != "script" for action, _name in recorded):
+        implied["script"] = set(run.host_of)
     for action, name in recorded:
         if action in _WORDS and name not in implied.get(action, ()):
             yield "reboot" if (run.operation, action) == (REBOOT, "restart") else action, name

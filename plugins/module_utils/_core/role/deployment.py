@@ -11,6 +11,7 @@ import typing as t
 
 from ..records.steps import Conditions
 from .clients import has_clients
+from .etcdctl import due_script
 from .files import files_are_current
 from .group import lacks_binaries
 from .operations import RECOVER
@@ -32,6 +33,7 @@ def host_differences(run: Run) -> list[str]:
         **{name.replace("_", " "): is_due for name, is_due in installation(run)._asdict().items()},
         "enable the unit": needs_enabling(run),
         "backup schedule": backup_schedule(run),
+        "etcdctl script": due_script(run),
         "interrupted change": has_unfinished_change(run),
         "stopped dependents": run.observed["service"]["dependents_recorded"],
     }

@@ -35,6 +35,11 @@ def _endpoints(run: Run, members: t.Iterable[t.Sequence[str]]) -> list[str]:
     return sorted({url for url in urls if not _LOOPBACK.match(url)} or urls)
 
 
+def inventory_endpoints(run: Run, only: str = "") -> list[str]:
+    """Those of all hosts, or of one member."""
+    return _endpoints(run, (urls for name, urls in _inventory_urls(run).items() if only in ("", name)))
+
+
 def endpoints_after(run: Run, moves: t.Iterable[Move]) -> list[str]:
     """The endpoints after these moves of the plan."""
     members = _voters(run.plan["members"])

@@ -16,6 +16,7 @@ from ..records.desired import File
 from ..records.discovery import Data
 from .certificates import CA_BY_KIND, TRUST_MARK, planned_certificates
 from .desired import LEAF_FILES
+from .etcdctl import script_path
 from .group import connection
 from .pending import changed_parts, stages_certificates
 from .state import PREFIX, Run
@@ -48,14 +49,20 @@ def _next_trust_mark(run: Run) -> dict[str, str]:
     return {TRUST_MARK: trust["mark"]} if trust else _trust_mark(run)
 
 
+def auxiliary_files(run: Run) -> list[str]:
+    """The files that the member does not depend on, and that also the playbooks for an outage may update."""
+    return [run.desired["backup_config_file"], *filter(None, [script_path(run)])]
+
+
 def inspected_files(run: Run) -> list[str]:
     """The files whose checksum or existence the role needs."""
     desired = run.desired
-    paths = desired["settings_file"], desired["change_record"], desired["backup_config_file"], desired["unit_file"]
+    paths = desired["settings_file"], desired["change_record"], desired["unit_file"]
     return [
         *desired["bundle_files"],
         *desired["leaf_files"],
         *paths,
+        *auxiliary_files(run),
         desired["needrestart_config"],
         _needrestart_file(run),
     ]

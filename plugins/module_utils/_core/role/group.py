@@ -72,3 +72,13 @@ def connection(run: Run, host: str) -> Data:
         result.pop("root_password_file", None)
         result.update(username="root", password=run.root_password)
     return result
+
+
+def installed_credentials(run: Run) -> dict[str, str]:
+    """The TLS files with which root connects after this run. An adoption itself uses those of the previous tool."""
+    files, given = run.desired["tls_files"], run.desired["credentials"]
+    if not run.desired["manages_tls"]:
+        return {name: given[name] for name in ("ca_cert", "client_cert", "client_key") if name in given}
+    client = files["client"]
+    own = {"ca_cert": client["ca_cert"], "client_cert": client["certificate"], "client_key": client["key"]}
+    return {name: given[name] if f"host_{name}" in run.options["explicit"] else path for name, path in own.items()}

@@ -15,6 +15,7 @@ from ..tls.expiry import expiring_on, expiry_lines
 from .changes import applied, is_new
 from .client_checks import client_notes
 from .clients import has_clients
+from .etcdctl import script_path
 from .installation import version_difference
 from .operations import (
     ADOPT,
@@ -226,6 +227,11 @@ def notes(run: Run) -> Notes:
         yield _change(f"This run has backed up the cluster to {run.backup_run['snapshot']['path']}.")
     if is_new(run, run.maybe_backup_run) and run.backup_run.get("removed"):
         yield _change(f"Deleted the backups beyond the retention: {', '.join(run.backup_run['removed'])}.")
+    without = [one.host for one in run.everywhere if one.desired["deploys"] and not script_path(one)]
+    if without and applied(run):
+        yield _next(
+            f"{', '.join(without)} has no etcdctl script: /usr/local/bin is not writable, or its name is taken."
+        )
     if run.desired["host_certificates"]:
         expiring = (one for found in run.reachable.values() for one in expiring_on(found))
         yield from map(_next, expiry_lines(expiring, "Renew it with the tool that maintains it."))

@@ -82,6 +82,7 @@ def host_facts(found: Discovery, service: str, instance: Instance) -> HostFacts:
         "detached": (own[0] if own else instance).get("detached", []),
         "timers": found.get("timers", []),
         "backup_units": found.get("backup_units", []),
+        "scripts": found.get("scripts", {}),
         "system": found.get("system", {}),
         "last_run": found.get("lease"),
     }

@@ -13,12 +13,13 @@ from ..output.lines import labeled
 from ..records.cluster import Membership
 from ..records.steps import Summary
 from ..state.quorum import Quorum
-from .changes import changes
+from .changes import applied, changes
 from .endpoints import voter_endpoints
+from .etcdctl import script_path
 from .group import query_host
 from .operations import ADOPT, BACKUP, RECOVER, REMOVE, RESTART, UPGRADE
 from .outcomes import CHANGE, NEXT_STEP, notes, preview_notes
-from .state import Run, label
+from .state import Run, label, unique
 
 
 def known_state(run: Run) -> Membership | None:
@@ -49,6 +50,13 @@ def _to_back_up(run: Run) -> t.Iterator[str]:
         yield "The data: run quorum.etcd.backup, or schedule backups."
 
 
+def _etcdctl(run: Run) -> list[str]:
+    """The command, once a script was installed. sudo may not search the script's directory."""
+    installed = [run.of_member(name) for action, name in applied(run) if action == "install_script"]
+    hosts = {path: [one.host for one in installed if script_path(one) == path] for path in map(script_path, installed)}
+    return [f"sudo {path} member list (on {', '.join(unique(names))})" for path, names in hosts.items()]
+
+
 def summary(run: Run, state: Membership | None) -> Summary:
     """`state` describes the cluster at the end. Check mode and other previews have only next steps."""
     if run.desired["read_only"]:
@@ -61,6 +69,7 @@ def summary(run: Run, state: Membership | None) -> Summary:
         "quorum": state.get("quorum") if state else None,
         "unhealthy": [label(member) for member in members if not member["healthy"]],
         "endpoints": voter_endpoints(run, members),
+        "etcdctl": _etcdctl(run),
         "back_up": list(_to_back_up(run)),
         "next_steps": [text for kind, text in own if kind == NEXT_STEP],
     }
@@ -75,6 +84,7 @@ def summary_text(data: Summary) -> str:
         "Changes": data["changes"] or ["No member was changed."],
         "Health": [health, *([f"Unhealthy: {', '.join(data['unhealthy'])}"] if data["unhealthy"] else ())],
         "Endpoints": [",".join(data["endpoints"])] if data["endpoints"] else [],
+        "etcdctl": data["etcdctl"],
         "Back up": data["back_up"] if data["changes"] else [],
         "Next": data["next_steps"],
     }

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import hashlib
 from pathlib import Path
 
 import yaml
@@ -14,6 +15,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.addresses i
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.adopted_variables import adopted_variables
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.certificates import NO_CERTIFICATES
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.desired import desired_state
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.etcdctl import script_text
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.files import inspected_directories, inspected_files
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.selection import discovered_variables
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.summary import known_state, summary
@@ -27,6 +29,7 @@ DEBIAN = {"architecture": "x86_64", "name": "Debian 13", "ids": ["debian"], "ver
 HOSTS = ("h1", "h2", "h3")
 PKI = "/etc/etcd/pki"
 SETTINGS = "/etc/etcd/etcd.env"
+SCRIPT = "/usr/local/bin/etcdctl.sh"
 KINDS = ("server", "peer", "client")
 
 
@@ -92,6 +95,8 @@ class Run:
             self.observed(host)["files"] = dict.fromkeys(inspected_files(self.context(host)))
             self.observed(host)["files"][SETTINGS] = "checksum"
             self.observed(host)["access"] = dict.fromkeys(inspected_directories(self.context(host)))
+        for host in HOSTS if entry_point not in ("remove", "migrate_tls") else ():
+            self.observed(host)["files"][SCRIPT] = hashlib.sha256(script_text(self.context(host)).encode()).hexdigest()
 
     def observed(self, host="h1"):
         return self.of[host]["observed"]
@@ -162,6 +167,7 @@ def _host(number, entry_point, check_mode, overrides):
         "other_data": [],
         "addressing": describe_addressing({}, entry_point, HostNetwork(None), "", ""),
         "adopted": {},
+        "scripts": {"etcd": SCRIPT},
         "own": {"overrides": [], "trusted": {}},
         **{name: [] for name in ("timers", "backup_units", "takeover", "detached")},
         "evaluated": {f"{state.PREFIX}unit_mark": "1234"},
