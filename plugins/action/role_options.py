@@ -34,7 +34,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.selection i
     operates,
     select_instance,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.state import OPTIONS, PREFIX, Run
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.state import OPTIONS, PREFIX, Run, outside_limit
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.takeover import replaces_unit, takeover_notes
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
 from ansible_collections.quorum.etcd.plugins.plugin_utils._action import IN_PLAYBOOK, Action, Result
@@ -144,7 +144,9 @@ class ActionModule(Action):
         facts: dict[str, t.Any],
         found: Discovery,
     ) -> dict[str, t.Any]:
-        controller = self._controller(parsed, arguments["unreachable"])
+        group = _options(parsed).get("group", "")
+        excluded = outside_limit(self._task_vars, OPERATIONS[arguments["entry_point"]], group)
+        controller = self._controller(parsed, [*arguments["unreachable"], *excluded])
         parsed.values.update(role_controller.absolute_paths(parsed.values, controller))
         secrets = {name: self._variables.evaluate(name, parsed.values) for name in parser.SECRETS}
         options = t.cast(Options, {**_options(parsed), **facts})
@@ -251,11 +253,11 @@ class ActionModule(Action):
         self._facts.update(result.get("ansible_facts", {}))
         return result
 
-    def _controller(self, parsed: parser.Parsed, unreachable: list[str]) -> role_controller.Controller:
+    def _controller(self, parsed: parser.Parsed, may_be_absent: list[str]) -> role_controller.Controller:
         return role_controller.Controller(
             host=self._task_vars["inventory_hostname"],
             groups=self._task_vars["groups"],
-            hosts_in_run=[*self._task_vars["ansible_play_batch"], *unreachable],
+            hosts_in_run=[*self._task_vars["ansible_play_batch"], *may_be_absent],
             find_file=self._find_file,
             absolute_path=_absolute_path,
             inventory_dirs=lambda: self._derive("etcd_cluster__inventory_dirs", parsed),

@@ -307,6 +307,14 @@ options:
       - The module refuses if the upgrade path is unsupported, a member is unhealthy, or O(hosts) does not match the
         member list.
     type: str
+  limit:
+    description:
+      - Names of the hosts whose members may be started, restarted or upgraded. An empty list means all.
+      - The checks still cover all O(hosts). A plan with any other move is refused with V(needs_all_hosts).
+    type: list
+    elements: str
+    default: []
+    version_added: 0.2.0
   take_snapshots:
     description:
       - Whether members may be restarted to force a Raft snapshot before an upgrade to etcd 3.6 or 3.7. etcd 3.6 panics
@@ -524,6 +532,13 @@ restore:
   elements: str
   returned: success
   sample: []
+deferred:
+  description: The members outside O(limit) that would otherwise be restarted or upgraded.
+  type: list
+  elements: str
+  returned: success
+  sample: []
+  version_added: 0.2.0
 unlisted:
   description: The members that are not in O(hosts) and are kept. See RV(quorum.etcd.etcd_member#module:members) for the
     structure.

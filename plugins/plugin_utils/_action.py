@@ -17,7 +17,8 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.failure_text import brief_result, failure_text
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import advice
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.state import OPTIONS, is_foreign
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.state import EXCLUDED_HOST, OPTIONS, is_foreign
+from ansible_collections.quorum.etcd.plugins.plugin_utils._excluded import as_excluded_host
 
 Result = t.Dict[str, t.Any]
 
@@ -55,7 +56,7 @@ class Action(ActionBase):  # type: ignore[misc]
                 # An unbuffered Python would read a pipelined module one byte at a time.
                 {advice.CONTEXT_VARIABLE: context, "PYTHONUNBUFFERED": ""},
             ]
-        result: Result = advice.worded({**super().run(tmp, task_vars), **self.execute(variables)}, context)
+        result: Result = advice.worded({**super().run(tmp, task_vars), **self._execute_for_host(variables)}, context)
         if result.get("failed") and "module_stderr" not in result and self._is_brief(variables):
             # Since 2.19, Ansible prints the text of a failure itself.
             if hasattr(AnsibleActionFail, "result_contribution"):
@@ -63,6 +64,11 @@ class Action(ActionBase):  # type: ignore[misc]
             Display().error(failure_text(result), wrap_text=False)
             return brief_result(result)
         return result
+
+    def _execute_for_host(self, variables: dict[str, t.Any]) -> Result:
+        if variables.get(EXCLUDED_HOST) in (None, variables.get("inventory_hostname")):
+            return self.execute(variables)
+        return as_excluded_host(self.execute, variables, self._templar)
 
     def _prefer_pipelining(self, task_vars: dict[str, t.Any]) -> None:
         """It halves the time of the role's tasks. Any setting of the user wins."""

@@ -21,12 +21,13 @@ VALUES: t.Mapping[str, t.Callable[[Run], t.Any]] = {
     "client_updates": clients.client_updates,
     "connection": lambda run: group.connection(run, run.host),
     "extra_environment": files.extra_environment,
-    "first_host": group.first_host,
     "has_clients": clients.has_clients,
     "keeps_certificates": adoption.keeps_certificates,
+    "lease_host": group.lease_host,
     "leased_hosts": lambda _run: _leases.hosts(),
     "migration_options": requests.migration_options,
     "moves": sequence.moves,
+    "outside_limit": lambda run: run.outside_limit,
     "plan_is_current": lambda run: deployment.is_first_plan_current(
         run, {host: held.previous_run for host in _leases.hosts() for held in [_leases.find(host)] if held}
     ),

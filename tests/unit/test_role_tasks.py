@@ -44,6 +44,8 @@ STATE = {PREFIX + one.name for one in vars(Run).values() if hasattr(one, "shared
 def included(task):
     name = task.get("ansible.builtin.import_tasks") or task.get("ansible.builtin.include_tasks", "")
     name = name.removeprefix("{{ role_path }}/tasks/")
+    if "ansible_limit" in name:
+        return [re.sub("{{.*}}", one, name) for one in re.findall(r"'(\w+)'", name)]
     return MOVES if name.startswith("moves/{{") else [name] if name and "_reboot_tasks" not in name else []
 
 
@@ -116,3 +118,7 @@ def test_every_step_on_the_cas_runs_on_their_host():
 def test_steps_that_return_private_keys_are_not_logged():
     secret = [task for task in TASKS if task.get(STEP, {}).get("name") in ("ca.issue", "ca.read_key")]
     assert {task.get("no_log") for task in secret} == {True}
+
+
+def test_a_limit_only_adds_the_excluded_hosts_to_the_examination():
+    assert [task for task in FILES["limit/examine.yml"] if "loop" not in task] == FILES["phases/examine.yml"]

@@ -18,8 +18,9 @@ from .._core.member.plan_warnings import unlisted_warning
 from .._core.output.deployment_text import DueCertificate, plan_text
 from .._core.output.report import cluster_data, finding_data, member_data, move_data
 from .._core.refusals.duplicates import check_endpoints_distinct, check_hosts_distinct
-from .._core.refusals.refusal import Refusal
+from .._core.refusals.refusal import MEMBER_NOT_FOUND, Refusal
 from .._core.rollout.downgrade_plan import downgrade
+from .._core.rollout.limit import limited
 from .._core.rollout.upgrade import UPGRADE, upgrade
 from .._core.state.hosts import DataDir, Host, InitialClusterConfig, Overrides, PriorConfig, RaftFiles, SettingChange
 from .._core.state.model import Cluster
@@ -113,6 +114,7 @@ def main(adapt: Adapter = standalone) -> None:
             "upgrade_to": {"type": "str", "context": {"form": "release", "keep_empty": True}},
             "take_snapshots": {"type": "bool", "default": False},
             "downgrade_to": {"type": "str", "context": {"form": "release", "keep_empty": True}},
+            "limit": {"type": "list", "elements": "str", "default": []},
             "serve_both": {"type": "bool", "default": False},
             "restore_from": {"type": "dict", "context": {"form": "snapshot", "keep_empty": True}},
             "restore_token": {"type": "str", "no_log": False, **VERBATIM},
@@ -135,7 +137,7 @@ def plan_deployment(params: t.Mapping[str, t.Any]) -> Result:
     duplicated = check_hosts_distinct((one["name"], one) for one in params["hosts"])
     if duplicated:
         raise Refused(duplicated)
-    planner = planner_of(params, hosts)
+    planner = _within(params["limit"], hosts, planner_of(params, hosts))
     decision = _decide(params, lambda cluster: check_endpoints_distinct(cluster) or planner(cluster))
     result = result_of(decision, hosts, [DueCertificate(**one) for one in params["certificates"]])
     names = [host.name for host in hosts]
@@ -145,6 +147,15 @@ def plan_deployment(params: t.Mapping[str, t.Any]) -> Result:
         )
     _refuse_masked(result, params["password"] or "")
     return result
+
+
+def _within(limit: t.Sequence[str], hosts: t.Sequence[Host], planner: Planner) -> Planner:
+    names = [host.name for host in hosts]
+    for name in (name for name in limit if name not in names):
+        raise Refused(
+            Refusal(MEMBER_NOT_FOUND, f"no host is named {name}", f"Set limit to some of: {', '.join(names)}.")
+        )
+    return (lambda cluster: limited(planner(cluster), limit)) if limit else planner
 
 
 def _decide(params: t.Mapping[str, t.Any], planner: Planner) -> Decision:
@@ -284,6 +295,7 @@ def result_of(decision: Decision, hosts: tuple[Host, ...], due: t.Sequence[DueCe
         "complete": deployment.is_complete,
         "initial_cluster": ",".join(sorted(f"{host.name}={url}" for host in hosts for url in host.peer_urls)),
         "unlisted": _unlisted(cluster, deployment),
+        "deferred": list(deployment.deferred),
         "text": text,
         "diff": {"prepared": text},
         "warnings": [*deployment.warnings, *map(unlisted_warning, deployment.unlisted)],

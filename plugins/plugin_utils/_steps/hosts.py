@@ -91,6 +91,11 @@ def inspect_again(step: Step) -> Result:
     return inspect(step)
 
 
+def renew_lease(step: Step) -> Result:
+    lease.renew(step)
+    return {}
+
+
 def require_reachable(step: Step) -> Result:
     step.require(cluster_checks.reachable_hosts(step.run))
     return {}

@@ -60,7 +60,7 @@ def take_before(step: Step, *calls: Call) -> list[Result]:
     if is_contested:
         # The action takes over from a dead run, and waits for a live one.
         lease = step.delegate(call._replace(args={**call.args, "wait_timeout": run.options["wait_for_run"]}))
-    timeout, has_unit = run.options["wait_timeout"], bool(run.desired["unit"])
+    timeout, has_unit = run.options["wait_timeout"], bool(run.desired["unit"]) and step.host not in run.excluded
     held = _leases.Held(service, lease["directory"], ttl, timeout, lease["previous_run"], began, has_unit)
     _leases.store(step.host, held)
     return step.calls(*calls) if is_contested or any(one.get("failed") for one in results) else results

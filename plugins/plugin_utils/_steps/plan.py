@@ -18,6 +18,7 @@ from ...module_utils._core.role.operations import DEPLOY, DOWNGRADE, PLAN
 from ...module_utils._core.role.pending import has_quorum
 from ...module_utils._core.role.requests import plan_request
 from ...module_utils._core.role.state import Run
+from ...module_utils._core.rollout.limit import needs_all_hosts
 from .._action import Result
 from .._step import Call, End, Step
 from .._strategy import strategy_problems
@@ -71,7 +72,7 @@ def cluster(step: Step, may_defer_checks: bool = True) -> Result:
 
 def first(step: Step) -> Result:
     """Most deployments have nothing to do, so they plan before they take the lease."""
-    step.when(deployment.can_plan_first(step.run), "the hosts need no preparation", keep={"has_work": True})
+    step.when(deployment.can_plan_first(step.run), "the hosts need no preparation, and there is no limit", keep={"has_work": True})
     return cluster(step)
 
 
@@ -90,7 +91,9 @@ def _check(step: Step, run: Run) -> None:
     step.require(plan_scope(run))
     # Detects a lockout before any change. A cluster that does not respond is new, or is checked once it has started.
     if deployment.authenticates(run) and has_quorum(run.plan):
-        step.call(clients.authentication(step)._replace(check_mode=True))
+        result = step.call(clients.authentication(step)._replace(check_mode=True))
+        if result["changed"] and run.excluded:
+            step.require([needs_all_hosts("authentication is enabled on all members at once")])
 
 
 def check_host_certificates(step: Step) -> Result:

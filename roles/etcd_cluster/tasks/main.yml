@@ -9,7 +9,8 @@
   any_errors_fatal: true
   block:
     - name: Examine the hosts
-      ansible.builtin.import_tasks: phases/examine.yml
+      ansible.builtin.import_tasks: >-
+        {{ role_path }}/tasks/{{ 'limit' if ansible_limit is defined else 'phases' }}/examine.yml
 
     - name: Plan the cluster changes
       quorum.etcd.role_step: {name: plan.first}

@@ -13,7 +13,8 @@
       run_once: true
 
     - name: Examine the hosts
-      ansible.builtin.import_tasks: phases/examine.yml
+      ansible.builtin.import_tasks: >-
+        {{ role_path }}/tasks/{{ 'limit' if ansible_limit is defined else 'phases' }}/examine.yml
 
     - name: Select addresses and read the WALs
       ansible.builtin.include_tasks: phases/prepare.yml

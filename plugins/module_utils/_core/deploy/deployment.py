@@ -65,7 +65,7 @@ class Deployment:
 
     `is_complete` is false if the rest can be planned only after they respond. `unlisted` members have no host and are
     kept. `release` is the target etcd version, if any. `snapshots` are taken before an upgrade. `findings` are the
-    check results.
+    check results. `deferred` names the members whose moves a limit has removed.
     """
 
     moves: tuple[Move, ...] = ()
@@ -76,6 +76,7 @@ class Deployment:
     warnings: tuple[str, ...] = ()
     snapshots: tuple[RequiredSnapshot, ...] = ()
     findings: tuple[Finding, ...] = ()
+    deferred: tuple[str, ...] = ()
 
     @property
     def sequence(self) -> tuple[Move, ...]:

@@ -156,6 +156,8 @@ def _reasons(host: Host) -> str:
 def _expected_result(deployment: Deployment, hosts: t.Sequence[Host]) -> list[str]:
     if not deployment.is_complete:
         return ["Further moves are planned once the members respond."]
+    if deployment.deferred:
+        return [f"Outside the limit, left unchanged: {', '.join(deployment.deferred)}"]
     if deployment.release:
         return [f"{'Afterwards: every' if deployment.moves else 'Every'} member runs etcd {deployment.release}"]
     voters = len(hosts) + sum(1 for member in deployment.unlisted if member.is_voter)

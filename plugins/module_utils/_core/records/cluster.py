@@ -77,6 +77,7 @@ class Plan(Membership):
     restore: list[str]
     upgrade: list[str]
     downgrade: list[str]
+    deferred: list[str]
     connected: list[str]
     snapshots: list[RaftSnapshot]
     unlisted: list[Member]

@@ -91,6 +91,7 @@ WOULD_DROP_SETTINGS = "would_drop_settings"
 NOT_ADOPTABLE = "not_adoptable"
 NOT_UNDERSTOOD = "not_understood"
 SETTINGS_OVERRIDDEN = "settings_overridden"
+NEEDS_ALL_HOSTS = "needs_all_hosts"
 
 # Wait policies: how long to retry after a refusal.
 FINAL = "final"  # waiting does not help
@@ -129,6 +130,7 @@ CODES: t.Mapping[str, CodeRule] = {
     MEMBER_NOT_FOUND: CodeRule(acceptable=False),
     CLUSTER_ID_MISMATCH: CodeRule(acceptable=False),
     SPLIT_BRAIN: CodeRule(acceptable=False),
+    NEEDS_ALL_HOSTS: CodeRule(acceptable=False),
     STALE_DATA: CodeRule(acceptable=False),
     DATA_LOST: CodeRule(acceptable=True),
     WOULD_REPLACE_DATA: CodeRule(acceptable=False),

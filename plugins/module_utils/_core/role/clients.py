@@ -24,9 +24,9 @@ _WATCH_SECONDS = 2
 
 
 def managed_clients(run: Run) -> list[Client]:
-    """The role has neither the CA nor the membership of another tool's cluster under its control."""
+    """The role controls neither the CA nor the membership of another tool's cluster. --limit selects only members."""
     is_foreign = any(options["desired"]["is_foreign"] for options in run.options_of.values())
-    return [] if is_foreign else list(run.options.get("clients", ()))
+    return [] if is_foreign or run.excluded else list(run.options.get("clients", ()))
 
 
 def client_targets(run: Run) -> list[Target]:

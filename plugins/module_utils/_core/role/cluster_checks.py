@@ -16,6 +16,7 @@ from ..refusals import terms
 from ..refusals.advice import PLAYBOOK
 from ..refusals.duplicates import check_hosts_distinct
 from ..refusals.refusal import Refusal
+from . import limit
 from .certificates import keys_to_encrypt
 from .client_checks import unattended_clients
 from .group import first_host, query_host
@@ -105,6 +106,7 @@ def cluster_preflight(run: Run) -> t.Iterator[str | Refusal]:
         yield from mixed_group_steps(run, others)
         return
     yield from check_same_host(run)
+    yield from limit.check_hosts(run)
     if desired["manages_certificates"] and desired["private_ca"]:
         # A run that signs nothing does not need the keys.
         if not ca["exists"] or keys_to_encrypt(run) or certificates["renews"] or desired["renew"] != "due":
@@ -131,6 +133,7 @@ def plan_scope(run: Run) -> t.Iterator[str | Refusal]:
     if plan["bootstrap"] and codes.UNCLAIMED_DATA not in run.options["accept"]:
         yield from _unclaimed_data(run)
     yield from unattended_clients(run)
+    yield from limit.check_client_urls(run)
     if run.second_pass and not plan["complete"]:
         yield (
             "The members were started but do not respond. Check their logs (journalctl --unit "

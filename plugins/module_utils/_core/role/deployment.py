@@ -42,7 +42,8 @@ def host_differences(run: Run) -> list[str]:
 
 def can_plan_first(run: Run) -> bool:
     """Whether `deploy` can plan before it takes the lease."""
-    return not (run.checked["preparations"] or run.certificate_plan["unusable"] or run.certificate_plan["cut_off"])
+    certificates = run.certificate_plan
+    return not (run.checked["preparations"] or run.excluded or certificates["unusable"] or certificates["cut_off"])
 
 
 def is_first_plan_current(run: Run, previous_runs: t.Mapping[str, str]) -> bool:

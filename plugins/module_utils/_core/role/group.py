@@ -18,12 +18,17 @@ _WAL_CHANGES = (((3, 5), (3, 6)), ((3, 6), (3, 7)))
 
 
 def first_host(run: Run) -> str:
-    return next(iter(run.reachable), run.host)
+    return next((one.host for one in run.everywhere), run.host)
+
+
+def lease_host(run: Run) -> str:
+    """Runs with different limits must compete for the same lease first, or each could wait for the other."""
+    return run.group[0] if run.excluded else first_host(run)
 
 
 def other_host(run: Run) -> str:
     """This host if it is the only one."""
-    return next((host for host in run.reachable if host != run.host), run.host)
+    return next((one.host for one in run.everywhere if one.host != run.host), run.host)
 
 
 def desired_members(run: Run) -> list[Data]:
@@ -31,7 +36,7 @@ def desired_members(run: Run) -> list[Data]:
 
 
 def lacks_binaries(run: Run) -> bool:
-    return not run.desired["is_foreign"] and any(not result["version"] for result in run.reachable.values())
+    return not run.desired["is_foreign"] and any(not one.observed["version"] for one in run.everywhere)
 
 
 def needs_raft_files(run: Run) -> bool:
@@ -53,8 +58,9 @@ def query_host(run: Run) -> str:
         is_unusable = host["name"] in unusable or desired["lacks_client_certificate"]
         return desired["is_foreign"], host["name"] == leaving, is_unusable, not host["running"]
 
-    members = sorted((host for host in run.hosts if host["data_dir"]["state"] == "data"), key=drawbacks)
-    return next((run.host_of[host["name"]] for host in members + run.hosts), run.host)
+    hosts = [one.observed["host"] for one in run.everywhere]
+    members = sorted((host for host in hosts if host["data_dir"]["state"] == "data"), key=drawbacks)
+    return next((run.host_of[host["name"]] for host in members + hosts), run.host)
 
 
 def connection(run: Run, host: str) -> Data:

@@ -44,6 +44,8 @@ class Operation(t.NamedTuple):
     selects_members: bool = False
     # Its plan shows and checks what changes for the clients.
     plans_clients: bool = False
+    # With --limit, it inspects the other hosts of the group by delegation, and does not change them.
+    supports_limit: bool = False
 
     @property
     def playbook(self) -> str:
@@ -53,7 +55,13 @@ class Operation(t.NamedTuple):
 _DEPLOYMENT = Operation("", deploys=True, installs=True, manages_authentication=True)
 _REPORT = Operation("", only_reads=True, on_foreign=True, on_distribution=True)
 _RESTART = Operation(
-    "", on_foreign=True, stops_members=True, starts_members=True, manages_certificates=False, selects_members=True
+    "",
+    on_foreign=True,
+    stops_members=True,
+    starts_members=True,
+    manages_certificates=False,
+    selects_members=True,
+    supports_limit=True,
 )
 _RESTORE = _DEPLOYMENT._replace(
     on_foreign=True,
@@ -66,7 +74,9 @@ _RESTORE = _DEPLOYMENT._replace(
 )
 _VERSION_CHANGE = Operation("", installs=True, changes_version=True, manages_certificates=False)
 
-DEPLOY = _DEPLOYMENT._replace(name="main", adds_members=True, shows_certificates=True, plans_clients=True)
+DEPLOY = _DEPLOYMENT._replace(
+    name="main", adds_members=True, shows_certificates=True, plans_clients=True, supports_limit=True
+)
 PLAN = DEPLOY._replace(name="plan", is_preview=True, deploys=False)
 ADOPT = _DEPLOYMENT._replace(name="adopt", shows_certificates=True)
 MIGRATE_TLS = _DEPLOYMENT._replace(name="migrate_tls")
@@ -83,7 +93,7 @@ REBOOT = _RESTART._replace(name="reboot", on_distribution=True)
 REMOVE = Operation("remove", on_foreign=True, stops_members=True)
 RESTORE = _RESTORE._replace(name="restore")
 RECOVER = _RESTORE._replace(name="recover")
-UPGRADE = _VERSION_CHANGE._replace(name="upgrade")
+UPGRADE = _VERSION_CHANGE._replace(name="upgrade", supports_limit=True)
 DOWNGRADE = _VERSION_CHANGE._replace(name="downgrade")
 ROTATE_CERTIFICATES = Operation("rotate_certificates")
 

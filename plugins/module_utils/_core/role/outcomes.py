@@ -223,6 +223,8 @@ def preview_notes(run: Run) -> list[str]:
 
 def notes(run: Run) -> Notes:
     yield from _BY_OPERATION.get(run.operation, lambda _run: ())(run)
+    if run.excluded and run.plan["deferred"] and not run.operation.selects_members:
+        yield _next(f"The change is pending on {', '.join(run.plan['deferred'])}. Run the playbook without --limit.")
     if is_new(run, run.maybe_backup_run) and not run.desired["backup"]["src"]:
         yield _change(f"This run has backed up the cluster to {run.backup_run['snapshot']['path']}.")
     if is_new(run, run.maybe_backup_run) and run.backup_run.get("removed"):

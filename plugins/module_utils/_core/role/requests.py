@@ -23,6 +23,7 @@ def plan_request(run: Run) -> Data:
     rebuilds = operation is REPLACE and options["member"] in run.host_of
     return {
         "hosts": planned_hosts(run),
+        "limit": [one.member_name for one in run.everywhere] if run.excluded else None,
         "cluster_name": options["name"],
         "wipe_stale_data": options["wipe_stale_data"],
         "upgrade_to": run.desired["version"] if operation is UPGRADE else None,

@@ -59,6 +59,8 @@ def _sequence(run: Run) -> t.Iterator[Turn]:
             continue
         if move["action"] == "remove" and move["member"]["id"] in healthy and has_clients(run):
             yield {**_step(run, "update_clients"), "endpoints": endpoints_after(run, sequence[: index + 1])}
+        if run.excluded:
+            yield _step(run, "renew_leases")
         yield _member_move(run, move["action"], move["member"])
 
 

@@ -39,6 +39,7 @@ _Named = t.TypeVar("_Named", Member, Host, HostCertificates, RaftSnapshot)
 
 PREFIX = "etcd_cluster__"
 OPTIONS = f"{PREFIX}options"
+EXCLUDED_HOST = f"{PREFIX}excluded_host"
 
 
 class MissingState(LookupError):
@@ -118,6 +119,9 @@ class Run:
     client_plan = _Optional[Outcome]("handover", shared=True)
     client_results = _Optional[ClientStates]("results", shared=True)
     handshakes = _Optional[Data]()
+    # The results for the hosts outside --limit, on which nothing can be registered.
+    excluded_options = _Optional[Data]("results", shared=True)
+    excluded_observed = _Optional[Data]("results", shared=True)
     # The summary needs only to know whether these have changed.
     ca_created = _Optional[Outcome](shared=True)
     enabled = _Optional[Outcome](shared=True)
@@ -175,8 +179,18 @@ class Run:
     def of(self, host: str) -> Run:
         if host not in self._runs:
             other = self._runs[host] = Run(self._variables, self._evaluate)
-            other.host, other._own, other._runs = host, self._variables["hostvars"][host], self._runs
+            other.host, other._runs = host, self._runs
+            other._own = self.excluded.get(host) or self._variables["hostvars"][host]
         return self._runs[host]
+
+    @cached_property
+    def excluded(self) -> dict[str, Data]:
+        """The hosts outside --limit, each with the variables that it would have registered."""
+        options, observed = (
+            {one[EXCLUDED_HOST]: one for one in (loop["results"] if loop else ())}
+            for loop in (self.excluded_options, self.excluded_observed)
+        )
+        return {host: {OPTIONS: options[host], f"{PREFIX}observed": observed.get(host)} for host in options}
 
     def of_member(self, name: str) -> Run:
         return self.of(self.host_of[name])
@@ -214,6 +228,10 @@ class Run:
         """The inventory hostnames of the cluster's group."""
         return list(self.groups.get(self.options["group"], ()))
 
+    @property
+    def outside_limit(self) -> list[str]:
+        return outside_limit(self._variables, self.operation, self.options["group"])
+
     @cached_property
     def options_of(self) -> dict[str, Options]:
         """The options of each host. `recover` has none for unreachable hosts."""
@@ -226,8 +244,8 @@ class Run:
 
     @property
     def everywhere(self) -> list[Run]:
-        """The state of each reachable host."""
-        return [self.of(host) for host in self.reachable]
+        """The state of each reachable host that the run may change."""
+        return [self.of(host) for host in self.reachable if host not in self.excluded]
 
     @cached_property
     def hosts(self) -> list[Host]:
@@ -238,6 +256,12 @@ class Run:
     def host_of(self) -> dict[str, str]:
         """Inventory hostnames by member name."""
         return {result["host"]["name"]: host for host, result in self.reachable.items()}
+
+
+def outside_limit(variables: t.Mapping[str, t.Any], operation: Operation, group: str) -> list[str]:
+    """The hosts of the group that --limit keeps out of the play, if the operation supports that."""
+    hosts = variables["groups"].get(group, ()) if operation.supports_limit and "ansible_limit" in variables else ()
+    return [host for host in hosts if host not in variables["ansible_play_hosts_all"]]
 
 
 def is_foreign(options: Options | None) -> bool:

@@ -1,7 +1,8 @@
 ---
 # The hosts must be prepared before a plan can be made, or another run has changed them since the first plan.
 - name: Examine the hosts
-  ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/examine.yml"
+  ansible.builtin.import_tasks: >-
+    {{ role_path }}/tasks/{{ 'limit' if ansible_limit is defined else 'phases' }}/examine.yml
 
 - name: Prepare the hosts
   ansible.builtin.include_tasks: phases/prepare.yml

@@ -7,3 +7,6 @@
     unreachable: "{{ etcd_cluster__unreachable | default([]) }}"
   register: etcd_cluster__options
   any_errors_fatal: true
+
+- name: Check the options of the hosts outside the limit
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/limit/{{ 'options' if ansible_limit is defined else 'none' }}.yml"

@@ -2,9 +2,11 @@
 - name: Take the lease on the first host
   quorum.etcd.role_step: {name: lease.take}
   run_once: true
+  delegate_to: "{{ lookup('quorum.etcd.role_value', 'lease_host') }}"
 
 - name: Examine the hosts
-  ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/examine.yml"
+  ansible.builtin.import_tasks: >-
+    {{ role_path }}/tasks/{{ 'limit' if ansible_limit is defined else 'phases' }}/examine.yml
 
 - name: Prepare the hosts
   ansible.builtin.include_tasks: phases/prepare.yml

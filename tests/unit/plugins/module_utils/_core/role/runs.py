@@ -65,7 +65,7 @@ class Run:
         self.check_mode = check_mode
         self.plan = {
             **{key: [] for key in ("plan", "sequence", "bootstrap", "start", "restore", "restart", "snapshots")},
-            **{key: [] for key in ("unlisted", "upgrade", "downgrade")},
+            **{key: [] for key in ("deferred", "unlisted", "upgrade", "downgrade")},
             "changed": False,
             "complete": True,
             "cluster_id": "c1",

@@ -1,0 +1,39 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Runs a task for a host outside --limit, which Ansible reaches only by delegation."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible.errors import AnsibleConnectionFailure
+
+from ..module_utils._core.role.state import EXCLUDED_HOST, PREFIX, Run
+
+Variables = t.Dict[str, t.Any]
+
+_SHARED = (EXCLUDED_HOST, f"{PREFIX}excluded_options", f"{PREFIX}ca", "ansible_delegated_vars", "ansible_search_path")
+
+
+def as_excluded_host(execute: t.Callable[[Variables], Variables], variables: Variables, templar: t.Any) -> Variables:
+    """A delegated task has the variables of its own host. This gives it those of the other one."""
+    host, original = variables[EXCLUDED_HOST], templar.available_variables
+    templar.available_variables = own = {
+        **variables["ansible_delegated_vars"][host],
+        **{name: variables[name] for name in _SHARED if name in variables},
+        **Run(variables, templar.template).excluded.get(host, {}),
+        "inventory_hostname": host,
+    }
+    try:
+        return execute(own)
+    except AnsibleConnectionFailure as error:
+        message = (
+            f"{host} is outside the limit, but the safety checks cover the whole group, and it is unreachable: {error} "
+            "Bring it back, or remove it from the group if it has failed permanently."
+        )
+        return {"failed": True, "msg": message}
+    finally:
+        templar.available_variables = original

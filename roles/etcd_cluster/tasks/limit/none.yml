@@ -1,0 +1,3 @@
+---
+# Imported if there is no --limit. A condition would add a skipped task to every run.
+[]

@@ -1,0 +1,9 @@
+---
+- name: Renew the leases outside the limit
+  quorum.etcd.role_step: {name: hosts.renew_lease}
+  loop: "{{ lookup('quorum.etcd.role_value', 'outside_limit') }}"
+  loop_control:
+    loop_var: etcd_cluster__excluded_host
+  run_once: true
+  delegate_to: "{{ etcd_cluster__excluded_host }}"
+  delegate_facts: true
