@@ -21,7 +21,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.bac
     verify_and_store,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.offsite import copy_offsite
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.scheduled_backups import update_last_run
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_input import open_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import (
     record_warnings,
@@ -29,6 +28,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.sna
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import path_error
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.job_status import update_last_run
 from ansible_collections.quorum.etcd.plugins.plugin_utils._action import Action, Result
 from ansible_collections.quorum.etcd.plugins.plugin_utils._progress import progress
 

@@ -114,8 +114,9 @@ def cluster_findings(
     from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.backups import backup_summary, backups_on
     from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import Concern
     from ansible_collections.quorum.etcd.plugins.module_utils._core.health.findings import HealthInputs, findings_of
+    from ansible_collections.quorum.etcd.plugins.module_utils._core.health.job_findings import job_concerns
     from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.expiry import expiring_on
-    from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.scheduled_backups import (
+    from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.job_status import (
         controller_backups,
     )
 
@@ -124,7 +125,10 @@ def cluster_findings(
         backups = (*(one for host in hosts for one in backups_on(host)), *controller_backups(backup_dir))
         found = findings_of(
             HealthInputs(
-                concerns=tuple(Concern(one["code"], one["message"]) for one in cluster.get("concerns", ())),
+                concerns=(
+                    *(Concern(one["code"], one["message"]) for one in cluster.get("concerns", ())),
+                    *(one for host in hosts for one in job_concerns(host)),
+                ),
                 differences=tuple((one["action"], _label(one["member"])) for one in cluster.get("plan", ())),
                 expiring=tuple(one for host in hosts for one in expiring_on(host)),
                 backups=backups,

@@ -92,7 +92,7 @@ def status_table(
         backups_on,
     )
     from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.expiry import expiring_on, expiry_lines
-    from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.scheduled_backups import (
+    from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.job_status import (
         controller_backups,
     )
 

@@ -227,6 +227,26 @@ options:
       - The directory that contains the scheduled backups.
     type: path
     default: /var/backups/etcd
+  jobs:
+    description:
+      - The role's other timers. Their status is returned in RV(jobs).
+    type: list
+    elements: dict
+    default: []
+    version_added: 0.2.0
+    suboptions:
+      name:
+        description: The name of the job, V(maintain) or V(metrics).
+        type: str
+        required: true
+      timer:
+        description: Path to the timer unit file.
+        type: path
+        required: true
+      directory:
+        description: The directory that contains the job's status file.
+        type: path
+        required: true
 seealso:
   - module: quorum.etcd.etcd_cluster_plan
 """
@@ -675,6 +695,15 @@ certificates:
       type: bool
       returned: always
       sample: true
+jobs:
+  description:
+    - The status of each of O(jobs), by name. V(null) if its timer does not exist.
+    - It has the keys of RV(backups), the name of the C(unit), and the other fields of the job's status file.
+  type: dict
+  returned: success
+  sample:
+    maintain: {unit: etcd-maintain, active: true, late: false, working: true, error: null, succeeded_at: 1798329600}
+  version_added: 0.2.0
 backups:
   description: The status of scheduled backups. V(null) if O(backup_timer) does not exist.
   type: dict

@@ -140,7 +140,7 @@ timers:
   returned: success
   sample: [etcd-defrag.timer]
 backup_units:
-  description: The unit files of other tools that have the names of the role's scheduled backup.
+  description: The unit files of other tools that have the names of the role's timers and their services.
   type: list
   elements: str
   returned: success

@@ -14,7 +14,6 @@ from ..module_utils._core.role.state import Run
 from . import _leases
 
 VALUES: t.Mapping[str, t.Callable[[Run], t.Any]] = {
-    "backup_config": files.backup_config,
     "ca_imports": adoption.ca_imports,
     "client_phase": clients.client_phase,
     "client_targets": clients.client_targets,

@@ -69,6 +69,11 @@ _CERTIFICATE: dict[str, dict[str, t.Any]] = {
     "given": {"type": "str", **VERBATIM},
     "given_key": {"type": "str", "no_log": False},
 }
+_JOB = {
+    "name": {"type": "str", "required": True},
+    "timer": {"type": "path", "required": True},
+    "directory": {"type": "path", "required": True},
+}
 CERTIFICATES: dict[str, t.Any] = {
     "type": "list",
     "elements": "dict",
@@ -109,6 +114,7 @@ def main(adapt: Adapter = standalone) -> None:
             "expires_within_days": {"type": "float", "default": 30.0},
             "backup_timer": {"type": "path"},
             "backup_dir": {"type": "path", "default": "/var/backups/etcd"},
+            "jobs": {"type": "list", "elements": "dict", "default": [], "options": _JOB},
         },
         supports_check_mode=True,
     )
@@ -169,7 +175,8 @@ def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
         },
         "contents": {path: text_of(path) for path in params["read"]},
         "certificates": [_certificate(wanted) for wanted in params["certificates"]],
-        "backups": _backups(params, run) if params["backup_timer"] else None,
+        "backups": _job(run, params["backup_timer"], params["backup_dir"]) if params["backup_timer"] else None,
+        "jobs": {job["name"]: _named_job(run, job["timer"], job["directory"]) for job in params["jobs"]},
         "expiring": [one for path in params["expiry_files"] for one in _expiring(params, path)],
     }
 
@@ -247,13 +254,18 @@ def _expiring(params: t.Mapping[str, t.Any], path: str) -> list[Result]:
     ]
 
 
-def _backups(params: t.Mapping[str, t.Any], run: Runner) -> Result | None:
-    if not os.path.exists(params["backup_timer"]):
-        return None
-    # Only here: few hosts take backups by themselves.
-    from .._operations.backup.scheduled_backups import find_schedule  # pylint: disable=import-outside-toplevel
+def _named_job(run: Runner, timer: str, directory: str) -> Result | None:
+    found = _job(run, timer, directory)
+    return found and {**found, "unit": os.path.basename(timer).rpartition(".")[0]}
 
-    return find_schedule(run, params["backup_timer"], params["backup_dir"])
+
+def _job(run: Runner, timer: str, directory: str) -> Result | None:
+    if not os.path.exists(timer):
+        return None
+    # Only hosts with a timer need it.
+    from .._operations.host.job_status import find_schedule  # pylint: disable=import-outside-toplevel
+
+    return find_schedule(run, timer, directory)
 
 
 def _past(params: t.Mapping[str, t.Any], pid: int) -> Result:

@@ -21,7 +21,7 @@ from .._formats.x509 import NoCertificate, read_certificate
 from .._operations.discovery.host_files import HostFiles, read_text
 from .._operations.discovery.observation import observe_host
 from .._operations.discovery.open_data import detached_files
-from .._operations.discovery.schedule import foreign_backup_units
+from .._operations.discovery.schedule import foreign_job_units
 from .._operations.discovery.scripts import find_script
 from .._operations.host.data_dir import has_stored_keys
 from .._operations.host.interfaces import describe_interfaces
@@ -77,7 +77,7 @@ def discover(params: t.Mapping[str, t.Any], run: Runner) -> Result:
         "instances": [_instance(one, params, run, files) for one in instances if not one.problem],
         "unknown": [_instance(_described(one, params), params, run, files) for one in instances if one.problem],
         "timers": sorted(timer for unit in host.units if not unit.is_managed for timer in unit.timers),
-        "backup_units": foreign_backup_units(services),
+        "backup_units": foreign_job_units(services),
         "scripts": {name: find_script(name) for name in services},
         "data_dirs": [path for path in params["data_dirs"] if has_stored_keys(path)],
         "address": find_address(params) if params["urls"] else None,

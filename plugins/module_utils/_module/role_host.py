@@ -31,6 +31,7 @@ MODULES = (
     "etcd_host_lease",
     "etcd_restart",
     "etcd_served_certificate",
+    "host_cleanup",
     "member_binaries",
     "member_change",
     "member_discovery_info",

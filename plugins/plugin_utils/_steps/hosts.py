@@ -10,7 +10,7 @@ from __future__ import annotations
 from ...filter.option_problems import option_problems
 from ...module_utils._core.records.discovery import Data
 from ...module_utils._core.refusals.refusal import Refusal
-from ...module_utils._core.role import addresses, certificates, cluster_checks, files, pending
+from ...module_utils._core.role import addresses, certificates, cluster_checks, files, jobs, pending
 from ...module_utils._core.role.deployment import host_differences
 from ...module_utils._core.role.group import first_host, needs_raft_files
 from ...module_utils._core.role.operations import DEPLOY
@@ -20,6 +20,7 @@ from .. import _leases
 from .._action import Result
 from .._step import Call, Step
 from . import change, lease
+from .jobs import calendar_checks
 
 
 def member_data(run: Run) -> Data:
@@ -38,9 +39,9 @@ def _brief_inspection(run: Run) -> Data:
         "program": desired["binary"],
         "expiry_files": desired["certificate_files"],
         "expires_within_days": options["renew_before_days"],
-        "backup_timer": None if desired["has_foreign_timer"] else desired["backup_timer_file"],
-        "backup_dir": options["backup_host_dir"],
+        **jobs.inspection(run),
         "files": files.auxiliary_files(run),
+        "directories": files.auxiliary_directories(run),
         "read": desired["bundle_files"][:1],
         "trust_files": desired["trust_files"],
     }
@@ -119,8 +120,8 @@ def check(step: Step, is_prepared: bool = False) -> Result:
     if step.run.desired["manages_tls"] and step.run.of(first_host(step.run)).desired["manages_tls"]:
         checked["certificates"] = _plan_certificates(step)
     run = step.run.updated(checked=checked)
-    if run.desired["manages_certificates"] and pending.backup_schedule(run) == "schedule":
-        step.call(Call("member_preflight", {"calendar": run.options["backup_schedule"]}))
+    if run.desired["manages_certificates"]:
+        step.calls(*calendar_checks(run))
     step.require(cluster_checks.preflight(run, lambda: settings_problems(run)))
     return {**checked, "differences": host_differences(run) if run.operation is DEPLOY else []}
 

@@ -72,7 +72,11 @@ def cluster(step: Step, may_defer_checks: bool = True) -> Result:
 
 def first(step: Step) -> Result:
     """Most deployments have nothing to do, so they plan before they take the lease."""
-    step.when(deployment.can_plan_first(step.run), "the hosts need no preparation, and there is no limit", keep={"has_work": True})
+    step.when(
+        deployment.can_plan_first(step.run),
+        "the hosts need no preparation, and there is no limit",
+        keep={"has_work": True},
+    )
     return cluster(step)
 
 

@@ -32,7 +32,11 @@ etcd_cluster_before_reboot_tasks: ""
 etcd_cluster_after_reboot_tasks: ""
 etcd_cluster_reboot_options: {}
 
-# maintain
+# check
+etcd_cluster_check_hashes: true
+
+# Maintenance
+etcd_cluster_maintain_schedule: ""
 etcd_cluster_defrag_threshold: 50
 etcd_cluster_defrag_min_size: 104857600
 etcd_cluster_compact: true
@@ -137,6 +141,9 @@ etcd_cluster_backup_offsite_timeout: 0
 
 # backup: an existing file to test instead of taking a new backup
 etcd_cluster_rehearse_from: ""
+
+# Metrics for node_exporter
+etcd_cluster_textfile_dir: ""
 
 # monitor
 etcd_cluster_monitoring_dir: "{{ etcd_cluster__beside_inventory ~ '/etcd-monitoring'

@@ -118,3 +118,94 @@ groups:
           description: >-
             The p99 round-trip time is {{ $value | humanizeDuration }}. If the members are far apart,
             set etcd_cluster_preset to wan.
+
+  # These metrics come from node_exporter, if etcd_cluster_textfile_dir is set.
+  - name: etcd-hosts
+    rules:
+      - alert: EtcdCertificateExpiresSoon
+        expr: >-
+          quorum_etcd_certificate_expiry_timestamp_seconds{kind="leaf"} - time() < ignoring (path, kind) group_left
+          quorum_etcd_certificate_renewal_seconds
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "etcd {{ $labels.cluster }}: {{ $labels.path }} on {{ $labels.member }} is due for renewal"
+          description: >-
+            It expires in {{ $value | humanizeDuration }}. Run quorum.etcd.deploy, or renew it with the tool that
+            maintains it.
+      - alert: EtcdCAExpiresSoon
+        expr: >-
+          quorum_etcd_certificate_expiry_timestamp_seconds{kind="ca"} - time() < ignoring (path, kind) group_left
+          quorum_etcd_certificate_renewal_seconds
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "etcd {{ $labels.cluster }}: a CA in {{ $labels.path }} on {{ $labels.member }} expires soon"
+          description: >-
+            It expires in {{ $value | humanizeDuration }}. Run quorum.etcd.rotate_certificates with
+            etcd_cluster_rotate_ca, or replace it with the tool that maintains it.
+      - alert: EtcdCertificateExpiryImminent
+        expr: >-
+          quorum_etcd_certificate_expiry_timestamp_seconds - time() < ignoring (path, kind) group_left
+          quorum_etcd_certificate_renewal_seconds / 4
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "etcd {{ $labels.cluster }}: {{ $labels.path }} on {{ $labels.member }} must be renewed now"
+          description: >-
+            It is about to expire, has expired, or cannot be read. New connections then fail. Run quorum.etcd.check for
+            the next step.
+      - alert: EtcdAlarmActive
+        expr: max by (cluster, alarm) (quorum_etcd_alarm) == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "etcd {{ $labels.cluster }}: the {{ $labels.alarm }} alarm is active"
+          description: >-
+            The cluster rejects writes. Run quorum.etcd.maintain.
+      - alert: EtcdDatabaseDamaged
+        expr: max by (cluster) (quorum_etcd_damaged_members) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "etcd {{ $labels.cluster }}: a backup has found a damaged database"
+          description: >-
+            Run quorum.etcd.check, which names the member to replace.
+      - alert: EtcdBackupFailed
+        expr: quorum_etcd_task_failed{task!="maintain"} == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "etcd {{ $labels.cluster }}: the last {{ $labels.task }} task on {{ $labels.member }} failed"
+          description: >-
+            Run quorum.etcd.check for the cause.
+      - alert: EtcdMaintenanceFailed
+        expr: quorum_etcd_task_failed{task="maintain"} == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "etcd {{ $labels.cluster }}: the last maintenance on {{ $labels.member }} failed"
+          description: >-
+            Run quorum.etcd.check for the cause.
+      - alert: EtcdTaskOverdue
+        expr: quorum_etcd_task_overdue == 1
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "etcd {{ $labels.cluster }}: the {{ $labels.task }} task on {{ $labels.member }} is overdue"
+          description: >-
+            Its timer is inactive, or its runs are skipped or do not finish. Run quorum.etcd.check.
+      - alert: EtcdAlarmsUnknown
+        expr: max by (cluster) (quorum_etcd_alarms_known) == 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "etcd {{ $labels.cluster }}: no host can query the cluster"
+          description: >-
+            If the cluster is up, check the log of the hosts' metrics service for a certificate or password error.
+      - alert: EtcdHostMetricsStale
+        expr: time() - quorum_etcd_export_timestamp_seconds > 600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "etcd {{ $labels.cluster }}: the metrics of {{ $labels.member }} are outdated"
+          description: >-
+            The other alerts of this group depend on them. Check {{ $labels.unit }}-metrics.timer and its service.

@@ -466,6 +466,37 @@ argument_specs:
           - Timeout for the off-site command, in seconds. V(0) means 600 plus one per MiB.
         type: int
         default: 0
+      etcd_cluster_maintain_schedule:
+        description:
+          - Schedule for maintenance from the hosts, as a systemd calendar expression such as V(weekly).
+          - The timers apply the rules of C(maintain). An empty value removes them.
+        type: str
+        default: ""
+        version_added: 0.2.0
+      etcd_cluster_defrag_threshold:
+        description:
+          - Percentage of unused database space above which a member is defragmented.
+        type: int
+        default: 50
+      etcd_cluster_defrag_min_size:
+        description:
+          - Minimum database size for defragmentation, in bytes or as a size such as V(100MiB).
+        type: raw
+        default: 104857600
+      etcd_cluster_compact:
+        description:
+          - Whether to compact the key history if a database exceeds 90% of its quota.
+          - Every key keeps its newest value.
+        type: bool
+        default: true
+      etcd_cluster_textfile_dir:
+        description:
+          - Directory of node_exporter's textfile collector, such as V(/var/lib/prometheus/node-exporter).
+          - Each host writes metrics about certificates, backups, maintenance and alarms there every minute. An empty
+            value removes them.
+        type: str
+        default: ""
+        version_added: 0.2.0
       etcd_cluster_request_timeout:
         description:
           - Timeout for one request to a member, in seconds.
@@ -536,7 +567,14 @@ argument_specs:
     author:
       - The quorum.etcd founders
     version_added: 0.1.0
-    options: *options
+    options:
+      <<: *options
+      etcd_cluster_check_hashes:
+        description:
+          - Whether to compare the members' key-value hashes. Each member reads its whole database for that.
+        type: bool
+        default: true
+        version_added: 0.2.0
 
   backup:
     short_description: Back up the cluster to the controller
@@ -627,24 +665,7 @@ argument_specs:
     author:
       - The quorum.etcd founders
     version_added: 0.1.0
-    options:
-      <<: *options
-      etcd_cluster_defrag_threshold:
-        description:
-          - Percentage of unused database space above which a member is defragmented.
-        type: int
-        default: 50
-      etcd_cluster_defrag_min_size:
-        description:
-          - Minimum database size for defragmentation, in bytes or as a size such as V(100MiB).
-        type: raw
-        default: 104857600
-      etcd_cluster_compact:
-        description:
-          - Whether to compact the key history if a database exceeds 90% of its quota.
-          - Every key keeps its newest value.
-        type: bool
-        default: true
+    options: *options
 
   upgrade:
     short_description: Upgrade the members one at a time

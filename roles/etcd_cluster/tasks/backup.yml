@@ -14,9 +14,9 @@
 - name: Take a backup
   ansible.builtin.import_tasks: phases/backup.yml
 
-- name: Update the backup schedule of another tool's cluster
+- name: Update the timers of another tool's cluster
   ansible.builtin.include_tasks: phases/schedule.yml
-  when: etcd_cluster__desired.is_foreign and 'backup_schedule' in etcd_cluster__options.explicit
+  when: etcd_cluster__desired.managed_jobs | length > 0
 
 - name: Show the summary
   ansible.builtin.import_tasks: phases/summary.yml

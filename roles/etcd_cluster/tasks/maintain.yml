@@ -33,5 +33,9 @@
     - name: Release the lease
       ansible.builtin.import_tasks: phases/release.yml
 
+- name: Update the timers of another tool's cluster
+  ansible.builtin.include_tasks: phases/schedule.yml
+  when: etcd_cluster__desired.managed_jobs | length > 0
+
 - name: Show the summary
   ansible.builtin.import_tasks: phases/summary.yml

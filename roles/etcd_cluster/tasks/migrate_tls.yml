@@ -33,7 +33,7 @@
       loop_control:
         loop_var: etcd_cluster__migration_stage
 
-    - name: Set up authentication, the clients and the scheduled backup
+    - name: Set up authentication, the clients and the timers
       ansible.builtin.include_tasks: phases/complete.yml
       when: etcd_cluster__plan.needs_completion
   always:

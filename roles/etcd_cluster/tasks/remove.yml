@@ -45,8 +45,8 @@
       quorum.etcd.role_step: {name: removal.decommission}
       register: etcd_cluster__wiped
 
-    - name: Remove the scheduled backup
-      quorum.etcd.role_step: {name: backup.unschedule}
+    - name: Remove the member's timers
+      quorum.etcd.role_step: {name: jobs.remove}
       register: etcd_cluster__unscheduled
 
     - name: Update the endpoints of etcdctl.sh

@@ -10,7 +10,7 @@ import shutil
 from pathlib import Path
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_snapshot, scheduled_backup
+from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_snapshot, scheduled_backup, scheduled_jobs
 
 from tests.unit.plugins.module_utils._operations.backup.test_snapshot import KeyspaceHash, blobs
 from tests.unit.plugins.module_utils._operations.scripted_cluster import ScriptedCluster, ScriptedEndpoint
@@ -57,4 +57,4 @@ def run_backup(stored, snapshot, connections):
     """Runs a scheduled backup with the sample backup.conf, into the sample directory."""
     settings = stored / "cc66e10/backup.conf"
     settings.write_text(settings.read_text().replace('"/var/backups/etcd"', json.dumps(str(snapshot.parent))))
-    return lambda: scheduled_backup.main([str(settings)])
+    return lambda: scheduled_jobs.main([str(settings)])

@@ -9,8 +9,8 @@ import json
 from pathlib import Path
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._module import scheduled_backup
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.scheduled_backups import read_last_run
+from ansible_collections.quorum.etcd.plugins.module_utils._module import scheduled_jobs
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.job_status import read_last_run
 
 from etcd_testbed import waiting
 from tests.unit.plugins.module_utils._operations.backup.test_snapshot import blobs
@@ -24,7 +24,7 @@ def back_up(tmp_path, connections):
     def run(**given):
         settings = {"directory": str(tmp_path), "keep": 1, "keep_days": 0, "connection": {"endpoints": []}, **given}
         (tmp_path / "backup.conf").write_text(json.dumps(settings))
-        code = scheduled_backup.main([str(tmp_path / "backup.conf")])
+        code = scheduled_jobs.main([str(tmp_path / "backup.conf")])
         return code, read_last_run(str(tmp_path)), len(list(tmp_path.glob("*.db")))
 
     assert run()[0] == 0

@@ -13,15 +13,15 @@ import time
 import pytest
 from ansible_collections.quorum.etcd.plugins.lookup.backup_program import program
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.x509 import read_certificate
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.scheduled_backups import (
-    read_last_run,
-    write_last_run,
-)
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import write_record
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.file_facts import (
     CertificateSpec,
     certificate_due,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.job_status import (
+    read_last_run,
+    write_last_run,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.service import (
     configured_data_paths,

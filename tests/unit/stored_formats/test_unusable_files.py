@@ -14,13 +14,13 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.action import etcd_backup, etcd_host_lease
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.backups import backup_problems, backups_on
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.backups import STAGING_NAME
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.scheduled_backups import (
-    find_schedule,
-    read_last_run,
-)
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import (
     read_record,
     record_warnings,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.job_status import (
+    find_schedule,
+    read_last_run,
 )
 
 from tests.integration.modules.driver import run_main

@@ -30,6 +30,7 @@ _WARNINGS = frozenset(
         "downgrade",
         "fragmented",
         "lag",
+        "job_skipped",
     )
 )
 

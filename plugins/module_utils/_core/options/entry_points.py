@@ -43,7 +43,7 @@ _LEASE = _QUERY | Use.LEASE
 # These work with unreachable hosts. A mistake in an unrelated variable must not block them during an outage.
 _PARTIAL_SCOPES = {
     "status": _scope(_LEASE),
-    "check": _scope(_QUERY, Use.CLIENTS),
+    "check": _scope(_QUERY, Use.CLIENTS | Use.CHECK),
     "backup": _scope(_QUERY, Use.BACKUP),
     "monitor": _scope(Use.IDENTITY, Use.MONITOR),
     "maintain": _scope(_LEASE, Use.CHANGE | Use.MAINTAIN),
@@ -51,7 +51,8 @@ _PARTIAL_SCOPES = {
 }
 # Nothing is deployed on another tool's cluster, so the variables for that do not matter.
 _FOREIGN_SCOPES = {
-    "backup": _scope(_QUERY, Use.BACKUP | Use.SCHEDULE),
+    "backup": _scope(_QUERY, Use.BACKUP | Use.SCHEDULE | Use.METRICS),
+    "maintain": _scope(_LEASE, Use.CHANGE | Use.MAINTAIN | Use.MAINTAIN_SCHEDULE | Use.METRICS),
     "reboot": _scope(_LEASE, Use.CHANGE | Use.REBOOT, needs_all_hosts=True),
     "replace": _scope(_LEASE, Use.CHANGE | Use.REPLACE, needs_all_hosts=True),
     **dict.fromkeys(

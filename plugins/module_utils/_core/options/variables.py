@@ -29,6 +29,9 @@ class Use(enum.Flag):
     CLIENTS = enum.auto()
     BACKUP = enum.auto()
     SCHEDULE = enum.auto()
+    MAINTAIN_SCHEDULE = enum.auto()
+    METRICS = enum.auto()
+    CHECK = enum.auto()
     MONITOR = enum.auto()
     MAINTAIN = enum.auto()
     REMOVE = enum.auto()
@@ -94,6 +97,7 @@ _DECLARED = (
     Variable("remove_unlisted", boolean),
     Variable("wipe_stale_data", boolean, use=Use.REMOVE | Use.REPLACE),
     Variable("compact", boolean, use=Use.MAINTAIN),
+    Variable("check_hashes", boolean, use=Use.CHECK),
     Variable("downgrade_cancel", boolean),
     Variable("rotate_authorities", boolean, replaced_by="rotate_ca"),
     Variable("rotate_ca", boolean),
@@ -131,7 +135,7 @@ _DECLARED = (
     Variable("preset", types.choice("default", "ssd", "wan", "small")),
     Variable("certificates", types.choice("private_ca", "given", "host")),
     Variable("group", text, use=Use.IDENTITY | Use.REBOOT | Use.REPLACE | Use.RESTORE),
-    Variable("name", text, checks.cluster_name, Use.MONITOR | Use.SCHEDULE | Use.REPLACE | Use.RESTORE, Kind.NAME),
+    Variable("name", text, checks.cluster_name, Use.MONITOR | Use.METRICS | Use.REPLACE | Use.RESTORE, Kind.NAME),
     Variable("service", text, checks.service, Use.QUERY | Use.MAINTAIN | Use.REMOVE, Kind.NAME),
     Variable("system_user", text, checks.account),
     Variable("system_group", text, checks.account),
@@ -163,6 +167,8 @@ _DECLARED = (
     Variable("forget", optional_text, use=Use.RESTORE),
     Variable("recover_from", optional_text, use=Use.RESTORE, kind=Kind.NAME),
     Variable("backup_schedule", optional_text, checks.calendar, Use.SCHEDULE),
+    Variable("maintain_schedule", optional_text, checks.calendar, Use.MAINTAIN_SCHEDULE),
+    Variable("textfile_dir", optional_text, optional(checks.directory), Use.METRICS),
     Variable("host_ca_cert", optional_text, optional(checks.host_file), Use.QUERY),
     Variable("host_client_cert", optional_text, optional(checks.host_file), Use.QUERY),
     Variable("host_client_key", optional_text, optional(checks.host_file), Use.QUERY),

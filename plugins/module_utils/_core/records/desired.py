@@ -56,10 +56,6 @@ class Paths(t.TypedDict):
     packages_dir: str
     unpacked_dir: str
     needrestart_config: str
-    backup_unit_file: str
-    backup_timer_file: str
-    backup_program_file: str
-    backup_config_file: str
 
 
 class Storage(t.TypedDict):
@@ -109,11 +105,36 @@ class BackupOptions(t.TypedDict):
     rehearse_with: str
 
 
+class Job(t.TypedDict):
+    """A timer and its service."""
+
+    name: str
+    title: str
+    unit: str
+    # Empty if the inventory does not enable the job.
+    calendar: str
+    # It runs only while the member's unit does, and at a different time on each host.
+    works_on_member: bool
+    user: str
+    group: str
+    # It has the status file.
+    directory: str
+    writable: list[str]
+    unit_file: str
+    timer_file: str
+    program_file: str
+    config_file: str
+    # The unit files of other tools that have the same names.
+    conflicts: list[str]
+
+
 class Desired(Mode, Paths, Storage, Tls, Network, Installation):
     settings: Data
     lease_ttl: int
     is_foreign: bool
-    has_foreign_timer: bool
+    jobs: dict[str, Job]
+    # The jobs that this run may install or remove.
+    managed_jobs: list[str]
     supervisor: Supervisor
     unit: str
     manifest: str

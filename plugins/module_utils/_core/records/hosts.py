@@ -74,6 +74,8 @@ class Expiring(t.TypedDict):
 class Timer(t.TypedDict):
     active: bool
     working: bool
+    # Only the metrics export has it, once it has run.
+    file: str
 
 
 class Observed(t.TypedDict):
@@ -90,6 +92,7 @@ class Observed(t.TypedDict):
     certificates: list[Certificate]
     expiring: list[Expiring]
     backups: Timer | None
+    jobs: dict[str, Timer | None]
     # The host's clock, which the step adds.
     time: float
 

@@ -60,6 +60,8 @@ class Variables(t.TypedDict):
     backup_dir: str
     backup_host_dir: str
     backup_schedule: str
+    maintain_schedule: str
+    textfile_dir: str
     monitoring_dir: str
     restore_again: str
     before_reboot_tasks: str
@@ -76,6 +78,7 @@ class Variables(t.TypedDict):
     upgrade_take_snapshots: bool
     backup_rehearse: bool
     backup_before_change: bool
+    check_hashes: bool
     compact: bool
     recover_database_only: bool
     restore_skip_hash_check: bool

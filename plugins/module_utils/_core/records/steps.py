@@ -22,6 +22,12 @@ class Outcome(t.TypedDict):
     changed: bool
 
 
+class Scheduled(Outcome):
+    """The jobs that were installed or removed."""
+
+    jobs: list[str]
+
+
 class Checked(t.TypedDict):
     preparations: list[str]
     certificates: CertificatePlan

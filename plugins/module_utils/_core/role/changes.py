@@ -12,6 +12,7 @@ import json
 import typing as t
 
 from ..records.steps import History, Outcome
+from ..service.jobs import KINDS
 from .etcdctl import due_script, lacks_script
 from .operations import REBOOT
 from .pending import stages_certificates
@@ -44,8 +45,6 @@ _RESULTS: dict[str, t.Callable[[Run], Outcome | None]] = {
     "Created new private CAs.": lambda run: run.ca_created,
     "Enabled authentication.": lambda run: run.enabled,
     "Updated the clients.": lambda run: run.client_results,
-    "Installed the scheduled backup.": lambda run: run.scheduled,
-    "Removed the scheduled backup.": lambda run: run.unscheduled,
     "Freed database space and disarmed the alarms.": lambda run: run.alarms,
     "Defragmented the databases above the threshold.": lambda run: run.defrag,
     "Canceled the downgrade.": lambda run: run.cancelled,
@@ -75,7 +74,10 @@ def history(run: Run) -> History:
 def reported(run: Run) -> History:
     """The history after a summary. The results that it has covered remain defined if the play uses the role again."""
     results = [read(one) for one in run.everywhere for read in _RESULTS.values()]
-    results += [run.maybe_backup_run, *(one.change for one in run.everywhere)]
+    results += [
+        run.maybe_backup_run,
+        *(own for one in run.everywhere for own in (one.change, one.scheduled, one.unscheduled)),
+    ]
     return {"applied": [], "reported": {_digest(one): True for one in results if one}}
 
 
@@ -96,6 +98,12 @@ def changes(run: Run) -> t.Iterator[str]:
         version = f" to etcd {run.desired['version']}" if words in ("Upgraded", "Downgraded") else ""
         yield from [f"{words} {', '.join(sorted(set(names[words])))}{version}."] if words in names else ()
     yield from (text for text, read in _RESULTS.items() if any(is_new(run, read(one)) for one in run.everywhere))
+    yield from dict.fromkeys(
+        f"{verb} the {KINDS[name].title}."
+        for one in run.everywhere
+        for verb, result in (("Installed", one.scheduled), ("Removed", one.unscheduled))
+        for name in (result["jobs"] if result and is_new(run, result) else ())
+    )
 
 
 def _notable(run: Run) -> t.Iterator[tuple[str, str]]:

@@ -10,13 +10,13 @@ from __future__ import annotations
 import typing as t
 
 from ..records.steps import Conditions
+from . import jobs
 from .clients import has_clients
 from .etcdctl import due_script
 from .files import files_are_current
 from .group import lacks_binaries
 from .operations import RECOVER
 from .pending import (
-    backup_schedule,
     certificates_are_due,
     has_quorum,
     has_unfinished_change,
@@ -32,7 +32,7 @@ def host_differences(run: Run) -> list[str]:
     found = {
         **{name.replace("_", " "): is_due for name, is_due in installation(run)._asdict().items()},
         "enable the unit": needs_enabling(run),
-        "backup schedule": backup_schedule(run),
+        "timers": jobs.to_install(run) or jobs.to_remove(run),
         "etcdctl script": due_script(run),
         "interrupted change": has_unfinished_change(run),
         "stopped dependents": run.observed["service"]["dependents_recorded"],
@@ -64,7 +64,7 @@ def checks_host_certificates(run: Run) -> bool:
 def conditions(run: Run) -> Conditions:
     plan, work = run.plan, [installation(one) for one in run.everywhere]
     plans_clients = has_clients(run) and (run.operation.plans_clients or run.whole_rotation)
-    has_schedule = any(one.options.get("backup_schedule") or one.observed["backups"] for one in run.everywhere)
+    has_schedule = any(map(jobs.has_jobs, run.everywhere))
     has_features = authenticates(run) or has_clients(run)
     return {
         "has_work": bool(plan["changed"] or any(one.checked["differences"] for one in run.everywhere)),

@@ -18,10 +18,12 @@ from ..options.variables import flag_settings, flags
 from ..records.desired import BackupOptions, Desired, File, Mode, Network, Paths, Storage, Tls
 from ..records.discovery import Data
 from ..records.options import Options
+from ..service.jobs import KINDS
 from . import operations as ops
 from .foreign import foreign_state, host_credentials
 from .host_certificates import HOST, host_tls_state
 from .installation import installation_state
+from .jobs import desired_job, managed_jobs
 from .selection import operates
 from .state import unique
 
@@ -54,8 +56,8 @@ def desired_state(parsed: t.Mapping[str, t.Any], entry_point: str, check_mode: b
         # A move waits up to three times, and the lease must outlast it.
         "lease_ttl": 3 * (options["wait_timeout"] or 0) + 60 + _reboot_seconds(options, operation),
         "is_foreign": False,
-        # Another tool's timer may have the name of the scheduled backup.
-        "has_foreign_timer": paths["backup_timer_file"] in options["backup_units"],
+        "jobs": {name: desired_job(options, name) for name in KINDS},
+        "managed_jobs": managed_jobs(options, operation, operates(options["instance"], entry_point)),
         "supervisor": {"kind": SYSTEMD, "name": options["service"]},
         "unit": options["service"],
         "manifest": "",
@@ -114,10 +116,6 @@ def _paths(options: Options) -> Paths:
         "packages_dir": f"{staging}/packages",
         "unpacked_dir": f"{staging}/unpacked",
         "needrestart_config": "/etc/needrestart/needrestart.conf",
-        "backup_unit_file": f"{unit}-backup.service",
-        "backup_timer_file": f"{unit}-backup.timer",
-        "backup_program_file": f"{config}/backup.pyz",
-        "backup_config_file": f"{config}/backup.conf",
     }
 
 

@@ -17,7 +17,6 @@ from ..records.discovery import Data
 from .certificates import CA_BY_KIND, TRUST_MARK, planned_certificates
 from .desired import LEAF_FILES
 from .etcdctl import script_path
-from .group import connection
 from .pending import changed_parts, stages_certificates
 from .state import PREFIX, Run
 
@@ -51,7 +50,11 @@ def _next_trust_mark(run: Run) -> dict[str, str]:
 
 def auxiliary_files(run: Run) -> list[str]:
     """The files that the member does not depend on, and that also the playbooks for an outage may update."""
-    return [run.desired["backup_config_file"], *filter(None, [script_path(run)])]
+    return [*(job["config_file"] for job in run.desired["jobs"].values()), *filter(None, [script_path(run)])]
+
+
+def auxiliary_directories(run: Run) -> list[str]:
+    return list(filter(None, [run.options.get("textfile_dir")]))
 
 
 def inspected_files(run: Run) -> list[str]:
@@ -70,7 +73,7 @@ def inspected_files(run: Run) -> list[str]:
 
 def inspected_directories(run: Run) -> list[str]:
     managed = [directory["path"] for directory in run.desired["directories"]]
-    return [*managed, run.desired["staging_dir"], _obsolete_directory(run)]
+    return [*managed, *auxiliary_directories(run), run.desired["staging_dir"], _obsolete_directory(run)]
 
 
 def _needrestart_file(run: Run) -> str:
@@ -186,29 +189,3 @@ def obsolete_files(run: Run, has_unpacked: bool) -> list[str]:
     keys = [f"{directory}/{name}{suffix}" for name in LEAF_FILES for suffix in ("", ".new")]
     is_emptied = has_unpacked and run.options["install_from"] == "archive"
     return [*keys, directory, *((desired["unpacked_dir"], desired["staging_dir"]) if is_emptied else ())]
-
-
-def backup_config(run: Run) -> Data:
-    """The configuration of the scheduled backup."""
-    options, pki, client = run.options, run.desired["pki"], connection(run, run.host)
-    client["request_timeout"] = max(client["request_timeout"], 30)
-    # An adoption connects with the files of the previous tool.
-    if run.desired["manages_tls"] and "host_ca_cert" not in options["explicit"]:
-        client["ca_cert"] = f"{pki}/ca.crt"
-    if run.desired["manages_tls"] and "password" in client:
-        # With authentication, the gateway rejects a common name, which a server certificate may have. The client
-        # certificate has none, and the unit passes its key on standard input.
-        client.update(client_cert=f"{pki}/client.crt", client_key="-")
-    elif run.desired["manages_tls"]:
-        client.update(client_cert=f"{pki}/server.crt", client_key=f"{pki}/server.key")
-    return {
-        "directory": options["backup_host_dir"],
-        "keep": options["backup_keep"],
-        "keep_days": options["backup_keep_days"],
-        "connection": client,
-        "stall_timeout": options["stall_timeout"],
-        "rehearse_with": run.desired["binary"] if options["backup_rehearse"] else "",
-        "member_paths": run.desired["disks"],
-        "offsite_command": options["backup_host_offsite_command"],
-        "offsite_timeout": options["backup_offsite_timeout"],
-    }

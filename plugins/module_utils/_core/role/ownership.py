@@ -18,9 +18,10 @@ from ..records.discovery import Discovery, Instance
 from ..records.options import Options, Variables
 from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal, run_checks
+from ..service.jobs import KINDS
 from ..service.listen_addresses import ListenAddress, bind_ip
 from .adoption import adoption_obstacles
-from .operations import ADOPT, BACKUP, OPERATIONS, REPLACE, Operation, operation_of
+from .operations import ADOPT, OPERATIONS, REPLACE, Operation, operation_of
 from .selection import describe, is_unconfigured, is_unit
 from .takeover import check_losses, has_member, replaces_unit
 from .unknown import check_understood, unknown_warnings
@@ -48,7 +49,7 @@ def check_ownership(
         checks += [lambda: _check_directories(options), lambda: _check_replaceable(options)]
     if replaces_unit(options):
         checks.append(lambda: check_losses(options, unit))
-    verdict = run_checks([*checks, lambda: _check_backup_units(options)], options.get("accept", ()))
+    verdict = run_checks([*checks, lambda: _check_job_units(options)], options.get("accept", ()))
     if isinstance(verdict, Refusal):
         return verdict
     return (*verdict, *unknown_warnings(options, unknown), *_warnings(options, instances))
@@ -79,16 +80,17 @@ def _check_unit_is_free(options: Options, instances: t.Sequence[Instance]) -> Re
     return None
 
 
-def _check_backup_units(options: Options) -> Refusal | None:
+def _check_job_units(options: Options) -> Refusal | None:
     desired = options["desired"]
-    names = [path.rpartition("/")[2] for path in (desired["backup_unit_file"], desired["backup_timer_file"])]
-    taken = [path for path in options["backup_units"] if path.rpartition("/")[2] in names]
-    if not (taken and options.get("backup_schedule")):
-        return None
-    installs = operation_of(options) is BACKUP if desired["is_foreign"] else desired["deploys"]
-    message = f"the scheduled backup would replace {taken[0]}, which the role has not installed"
-    step = "Rename or remove that unit, or set etcd_cluster_backup_schedule to an empty string."
-    return Refusal(codes.MANAGED_ELSEWHERE, message, step) if installs else None
+    names = desired["managed_jobs"] if desired["is_foreign"] or desired["deploys"] else ()
+    for job in (desired["jobs"][name] for name in names):
+        if job["calendar"] and job["conflicts"]:
+            return Refusal(
+                codes.MANAGED_ELSEWHERE,
+                f"the {job['title']} would replace {job['conflicts'][0]}, which the role has not installed",
+                f"Rename or remove that unit, or set etcd_cluster_{KINDS[job['name']].variable} to an empty string.",
+            )
+    return None
 
 
 def _check_replaceable(options: Options) -> Refusal | None:

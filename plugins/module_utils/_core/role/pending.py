@@ -7,7 +7,6 @@
 
 from __future__ import annotations
 
-import hashlib
 import typing as t
 
 from ..records.cluster import Plan
@@ -15,7 +14,7 @@ from ..state.versions import same_release
 from .addresses import needs_address
 from .certificates import TRUST_MARK, keys_to_encrypt, planned_certificates
 from .group import needs_raft_files
-from .operations import BACKUP, ROTATE_CERTIFICATES
+from .operations import ROTATE_CERTIFICATES
 from .rebuild import rebuilds_foreign
 from .state import Run
 
@@ -188,19 +187,3 @@ def has_dependents(run: Run) -> bool:
     """Whether units that depend on this host's etcd may have to be started again."""
     service = run.observed["service"]
     return bool(service["dependents"] or service["dependents_recorded"]) and not run.desired["read_only"]
-
-
-def backup_schedule(run: Run) -> str:
-    """The pending change to the scheduled backup: `schedule`, `unschedule`, or empty for none."""
-    timer, is_foreign = run.observed["backups"], run.desired["is_foreign"]
-    # Without `deploy`, another tool's cluster gets its schedule from `backup`. That must not remove one by omission.
-    is_requested = is_foreign and "backup_schedule" in run.options["explicit"]
-    if not (is_requested if run.operation is BACKUP else not is_foreign):
-        return ""
-    if not run.options["backup_schedule"]:
-        return "" if timer is None else "unschedule"
-    if not (timer and timer["active"] and timer["working"]):
-        return "schedule"
-    # The configuration is written last and contains a checksum of the other files.
-    checksum = hashlib.sha256(run.backup_config_text.encode()).hexdigest()
-    return "" if run.observed["files"][run.desired["backup_config_file"]] == checksum else "schedule"

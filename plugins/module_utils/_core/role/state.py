@@ -29,6 +29,7 @@ from ..records.steps import (
     Outcome,
     Planned,
     Saved,
+    Scheduled,
     Turn,
     Wiped,
 )
@@ -119,14 +120,14 @@ class Run:
     client_plan = _Optional[Outcome]("handover", shared=True)
     client_results = _Optional[ClientStates]("results", shared=True)
     handshakes = _Optional[Data]()
+    scheduled = _Optional[Scheduled]("jobs")
+    unscheduled = _Optional[Scheduled]("jobs")
     # The results for the hosts outside --limit, on which nothing can be registered.
     excluded_options = _Optional[Data]("results", shared=True)
     excluded_observed = _Optional[Data]("results", shared=True)
     # The summary needs only to know whether these have changed.
     ca_created = _Optional[Outcome](shared=True)
     enabled = _Optional[Outcome](shared=True)
-    scheduled = _Optional[Outcome]("changed_paths")
-    unscheduled = _Optional[Outcome]()
     alarms = _Optional[Outcome](shared=True)
     defrag = _Optional[Outcome](shared=True)
     cancelled = _Optional[Outcome](shared=True)
@@ -159,8 +160,8 @@ class Run:
     settings_text = _Required[str]()
     needrestart_text = _Required[str]()
     unit_text = _Required[str]()
-    backup_config_text = _Required[str]()
-    backup_files = _Required[t.List[Data]]()
+    job_program = _Required[str]()
+    job_units = _Required[t.List[Data]]()
     given_certificates = _Required[t.List[str]]()
     given_keys = _Required[t.List[str]]()
 

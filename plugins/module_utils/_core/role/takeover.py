@@ -25,6 +25,7 @@ from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import advise, joined
 from ..refusals.refusal import Refusal
+from ..service.jobs import KINDS
 from .operations import ADOPT, REPLACE, operation_of
 from .selection import describe, is_unconfigured
 from .unit_contents import DEPENDENCY, IMPLIED, OWNED
@@ -124,8 +125,9 @@ def _losses(options: Options, unit: str) -> list[Loss]:
     if pending:
         subject = f"the changes to {', '.join(pending)} that were made since etcd started"
         found.append(Loss(subject, "Apply them with quorum.etcd.restart first."))
-    if instance["schedule"] and not options["backup_schedule"] and "backup_schedule" not in options["explicit"]:
-        found.append(Loss("the scheduled backup", "Set etcd_cluster_backup_schedule."))
+    for title, variable, _entry_points in KINDS.values():
+        if variable in instance["schedule"] and not options.get(variable) and variable not in options["explicit"]:
+            found.append(Loss(f"the {title}", f"Set etcd_cluster_{variable}."))
     return found
 
 

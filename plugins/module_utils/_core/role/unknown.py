@@ -15,14 +15,15 @@ from ..records.discovery import Instance
 from ..records.options import Options
 from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal
-from .operations import BACKUP, operation_of
+from .jobs import managed_jobs
+from .operations import operation_of
 from .selection import describe, is_unit
 
 
 def check_understood(options: Options, unknown: t.Iterable[Instance]) -> Refusal | None:
     """Refuses a run that writes or stops anything while such an etcd may be the one that it is about."""
     operation = operation_of(options)
-    if operation.only_reads and not (operation is BACKUP and "backup_schedule" in options["explicit"]):
+    if operation.only_reads and not managed_jobs(options, operation, is_foreign=True):
         return None
     for one in _relevant(options, unknown):
         return Refusal(codes.NOT_UNDERSTOOD, _cause(one), _next_step(one, options))

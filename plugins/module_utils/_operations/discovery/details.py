@@ -32,7 +32,7 @@ from ..service.static_pod import kubelet_runs
 from .configuration import manifests
 from .credentials import client_files, describe_ca
 from .host_files import read_text
-from .schedule import backup_schedule
+from .schedule import job_variables
 
 Data = t.Dict[str, t.Any]
 
@@ -83,7 +83,7 @@ def describe(instance: Instance, preferred_dir: str, run: Runner, files: Files) 
         "drop_ins": list(unit.drop_ins),
         "drop_in_keys": sorted({one.key for one in drop_in_directives(unit)}),
         "overriding_drop_ins": overriding_drop_ins(unit),
-        "schedule": backup_schedule(unit.name),
+        "schedule": job_variables(unit.name),
         **_account(instance, unit),
     }
 

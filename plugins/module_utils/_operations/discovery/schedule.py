@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Finds the units that have the names of the role's scheduled backup, and reads its variables back."""
+"""Finds the units that have the names of the role's jobs, and reads their variables back."""
 
 from __future__ import annotations
 
@@ -12,17 +12,22 @@ import re
 import typing as t
 
 from ..._core.discovery.units import ROLE_HEADER, directives_of
+from ..._core.service.jobs import BACKUP, KINDS, MAINTAIN, METRICS
 from .host_files import read_text
 
 _DIRECTORIES = ("/etc/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system")
-# The role's variables, by the keys of backup.conf.
+# The role's variables, by the keys of each job's settings.
 _VARIABLES = {
-    "directory": "backup_host_dir",
-    "keep": "backup_keep",
-    "keep_days": "backup_keep_days",
-    "stall_timeout": "stall_timeout",
-    "offsite_command": "backup_host_offsite_command",
-    "offsite_timeout": "backup_offsite_timeout",
+    BACKUP: {
+        "directory": "backup_host_dir",
+        "keep": "backup_keep",
+        "keep_days": "backup_keep_days",
+        "stall_timeout": "stall_timeout",
+        "offsite_command": "backup_host_offsite_command",
+        "offsite_timeout": "backup_offsite_timeout",
+    },
+    MAINTAIN: {name: name for name in ("compact", "defrag_threshold", "defrag_min_size")},
+    METRICS: {"textfile_dir": "textfile_dir"},
 }
 
 
@@ -30,27 +35,32 @@ def is_role_file(path: str) -> bool:
     return read_text(path).startswith(ROLE_HEADER)
 
 
-def foreign_backup_units(services: t.Iterable[str]) -> list[str]:
+def foreign_job_units(services: t.Iterable[str]) -> list[str]:
     paths = (
-        f"{directory}/{service}-backup.{kind}"
+        f"{directory}/{service}-{job}.{kind}"
         for service in sorted(services)
+        for job in KINDS
         for directory in _DIRECTORIES
         for kind in ("service", "timer")
     )
     return [path for path in paths if read_text(path) and not is_role_file(path)]
 
 
-def backup_schedule(service: str) -> dict[str, t.Any]:
-    """The variables that reproduce the role's backup timer of a unit; empty if it has none."""
-    unit = f"{_DIRECTORIES[0]}/{service}-backup"
+def job_variables(service: str) -> dict[str, t.Any]:
+    """The variables that reproduce the role's timers of a unit; empty if it has none."""
+    return {name: value for job in KINDS for name, value in _variables(service, job).items()}
+
+
+def _variables(service: str, job: str) -> dict[str, t.Any]:
+    unit = f"{_DIRECTORIES[0]}/{service}-{job}"
     if not is_role_file(f"{unit}.timer"):
         return {}
     values = {one.key: one.value for kind in ("timer", "service") for one in directives_of(read_text(f"{unit}.{kind}"))}
-    found = {"backup_schedule": values.get("OnCalendar", "")}
+    found = {} if job == METRICS else {KINDS[job].variable: values.get("OnCalendar", "")}
     try:
         config = json.loads(re.sub("(?m)^#.*", "", read_text(values.get("ExecStart", "").rpartition(" ")[2])))
     except ValueError:
-        # The backups fail without it, so there are no options to keep.
+        # The job fails without it, so there are no options to keep.
         return found
-    options = {name: config[key] for key, name in _VARIABLES.items() if key in config}
-    return {**found, **options, "backup_rehearse": bool(config.get("rehearse_with"))}
+    options = {name: config[key] for key, name in _VARIABLES[job].items() if key in config}
+    return {**found, **options, **({"backup_rehearse": bool(config.get("rehearse_with"))} if job == BACKUP else {})}

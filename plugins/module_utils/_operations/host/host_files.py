@@ -183,7 +183,7 @@ def _ensure_directories(directories: t.Sequence[Directory], files: t.Sequence[Fi
             _make_parents(os.path.dirname(directory.path))
             os.mkdir(directory.path, 0o700)
         for name in _extra_entries(directory, files):
-            _remove(os.path.join(directory.path, name))
+            remove_path(os.path.join(directory.path, name))
         _set_access(directory.path, directory.access)
 
 
@@ -262,7 +262,7 @@ def _set_access(path: str, access: Access) -> None:
     os.chmod(path, access.mode)
 
 
-def _remove(path: str) -> None:
+def remove_path(path: str) -> None:
     if os.path.isdir(path) and not os.path.islink(path):
         shutil.rmtree(path)
     else:

@@ -73,15 +73,7 @@ class StoredFormat(t.NamedTuple):
     def write(self, path: str, fields: Fields, mode: int) -> None:
         """Replaces the file atomically, unless it has a newer format. Raises Refused, OSError."""
         self.require_replaceable(path)
-        temporary = f"{path}.new"
-        with contextlib.suppress(FileNotFoundError):
-            os.unlink(temporary)
-        descriptor = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL, mode)
-        with os.fdopen(descriptor, "w", encoding="utf-8") as file:
-            file.write(self.encode(fields))
-            file.flush()
-            os.fsync(file.fileno())
-        os.rename(temporary, path)
+        replace_file(path, self.encode(fields), mode)
 
     def _check_version(self, path: str, version: object) -> None:
         if isinstance(version, bool) or not isinstance(version, int) or version < 1:
@@ -96,6 +88,19 @@ class StoredFormat(t.NamedTuple):
     def _unreadable(self, path: str, reason: str) -> Refused:
         message = f"the {self.name} {path} cannot be read: {reason}"
         return Refused(Refusal(RECORD_UNREADABLE, message, self.if_unreadable))
+
+
+def replace_file(path: str, text: str, mode: int) -> None:
+    """Atomically, and without following a link. Raises OSError."""
+    temporary = f"{path}.new"
+    with contextlib.suppress(FileNotFoundError):
+        os.unlink(temporary)
+    descriptor = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL, mode)
+    with os.fdopen(descriptor, "w", encoding="utf-8") as file:
+        file.write(text)
+        file.flush()
+        os.fsync(file.fileno())
+    os.rename(temporary, path)
 
 
 def field(fields: Fields, name: str, kind: type, nullable: bool = False) -> t.Any:

@@ -15,11 +15,12 @@ import os
 import typing as t
 
 from ..._client.errors import RESTART_FAILED, EtcdError
+from ..._core.service.jobs import STATE_DIR
 from ..discovery.schedule import is_role_file
 from ..host.service import Runner, find_service
 from ..host.stored_format import StoredFormat, field
 
-DIRECTORY = "/var/lib/quorum-etcd"
+DIRECTORY = STATE_DIR
 # The reverse dependencies along which a stop propagates.
 _DEPENDENCIES = ("RequiredBy", "RequisiteOf", "BoundBy", "ConsistsOf", "PropagatesStopTo")
 _ACTIVE = ("active", "reloading")
@@ -47,7 +48,7 @@ def active_dependents(run: Runner, service: str) -> list[str]:
         name
         for name, one in sorted(found.items())
         if one.get("ActiveState") in _ACTIVE and name != f"{service}.service"
-        # The role's backup timer starts with its member.
+        # The role's timers start with their member.
         if not (name.endswith(".timer") and is_role_file(one["FragmentPath"]))
     ]
 

@@ -39,7 +39,7 @@ def check_calendar(run: Runner, calendar: str) -> list[str]:
     if code or re.search(r"Next elapse: never", output):
         raise PreflightFailed(
             f"systemd cannot use the schedule {calendar!r}: {_one_line(output) if code else 'it never elapses'}",
-            "Correct etcd_cluster_backup_schedule. See systemd.time(7) for the syntax.",
+            "Correct etcd_cluster_backup_schedule or etcd_cluster_maintain_schedule. See systemd.time(7).",
         )
     return []
 

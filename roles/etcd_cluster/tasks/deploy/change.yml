@@ -28,7 +28,7 @@
       quorum.etcd.role_step: {name: change.finish}
       register: etcd_cluster__history
 
-    - name: Set up authentication, the clients and the scheduled backup
+    - name: Set up authentication, the clients and the timers
       ansible.builtin.include_tasks: phases/complete.yml
       when: etcd_cluster__plan.needs_completion
   always:

@@ -20,5 +20,5 @@
   when: lookup('quorum.etcd.role_value', 'client_phase') == 'after'
 
 # Last, so that the test backup runs in the final configuration and its failure leaves nothing else undone.
-- name: Update the backup schedule
+- name: Update the timers
   ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/schedule.yml"

@@ -34,6 +34,6 @@
   quorum.etcd.role_step: {name: change.finish, options: {release: false}}
   register: etcd_cluster__history
 
-- name: Set up the clients and the scheduled backup
+- name: Set up the clients and the timers
   ansible.builtin.include_tasks: phases/complete.yml
   when: etcd_cluster__plan.needs_completion

@@ -19,14 +19,20 @@ etcd_cluster__unit_mark: >-
   {{ etcd_cluster__unmarked_unit
      | regex_search('(?s)\n\[Service\].*(?=\n\[Install\])') | hash('sha256') | truncate(16, true, '') }}
 
-etcd_cluster__backup_config_text: "{{ lookup('ansible.builtin.template', 'backup.conf.j2') }}"
-etcd_cluster__backup_files:
-  - path: "{{ etcd_cluster__desired.backup_program_file }}"
-    program: "{{ lookup('quorum.etcd.backup_program') }}"
-  - path: "{{ etcd_cluster__desired.backup_unit_file }}"
-    content: "{{ lookup('ansible.builtin.template', 'backup.service.j2') }}"
-  - path: "{{ etcd_cluster__desired.backup_timer_file }}"
-    content: "{{ lookup('ansible.builtin.template', 'backup.timer.j2') }}"
+etcd_cluster__job_program: "{{ lookup('quorum.etcd.backup_program') }}"
+etcd_cluster__job_units:
+  - name: backup
+    texts: >-
+      {{ query('ansible.builtin.template', 'job.service.j2', 'job.timer.j2',
+               template_vars={'job': etcd_cluster__desired.jobs.backup}) }}
+  - name: maintain
+    texts: >-
+      {{ query('ansible.builtin.template', 'job.service.j2', 'job.timer.j2',
+               template_vars={'job': etcd_cluster__desired.jobs.maintain}) }}
+  - name: metrics
+    texts: >-
+      {{ query('ansible.builtin.template', 'job.service.j2', 'job.timer.j2',
+               template_vars={'job': etcd_cluster__desired.jobs.metrics}) }}
 
 # Certificates are world-readable on the hosts, so the lookup removes everything else in their files, such as a key.
 etcd_cluster__given_certificates: >-

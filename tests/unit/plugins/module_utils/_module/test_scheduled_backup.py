@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
-from ansible_collections.quorum.etcd.plugins.module_utils._module.scheduled_backup import main
+from ansible_collections.quorum.etcd.plugins.module_utils._module.scheduled_jobs import main
 
 
 def test_why_a_backup_failed_is_in_the_log_also_where_nothing_can_be_written(capsys, tmp_path: Path):

@@ -199,6 +199,7 @@ def _host(number, entry_point, check_mode, overrides):
         "certificates": [],
         "expiring": [],
         "backups": None,
+        "jobs": {},
         "trust": None,
         "set_aside": [],
     }

@@ -23,13 +23,13 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.bac
     store_snapshot,
     verify_and_store,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.scheduled_backups import (
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import list_backups
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.job_status import (
     LAST_RUN,
     find_schedule,
     write_last_run,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import list_backups
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
 
 TAKEN_AT = "2026-12-18T03:02:11Z"
 METADATA = {"hash": 1, "cluster_id": "c1", "member": "n1", "taken_at": TAKEN_AT}

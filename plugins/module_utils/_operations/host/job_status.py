@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""The state of the backup timer, and the status file in which a backup records its result."""
+"""The state of a job's timer, and the status file in which a backup or another job records its result."""
 
 from __future__ import annotations
 
@@ -13,26 +13,28 @@ import time
 import typing as t
 
 from ..._core.backup.backups import HostBackups, backup_seconds, from_status
+from ..._core.service.jobs import TIMER_STAMP
 from ..cluster.exceptions import Refused
-from ..host.service import Runner, find_service
-from ..host.stored_format import Fields, StoredFormat, field, warning_text
+from .service import Runner, find_service
+from .stored_format import Fields, StoredFormat, field, warning_text
 
 LAST_RUN = "last_run.json"
-# systemd touches a file of this name whenever a persistent timer elapses (man systemd.timer, Persistent=).
-_STAMP = "/var/lib/systemd/timers/stamp-{}"
-# Fields that are written only if they have a value. `deadline` is set while a scheduled backup runs.
-_OPTIONAL = {"rehearsed": dict, "rehearsal_error": str, "offsite_error": str, "damaged_members": list, "deadline": int}
+# Fields that are written only if they have a value. `deadline` is set while a job runs.
+_OPTIONAL = {
+    **{"rehearsed": dict, "rehearsal_error": str, "offsite_error": str, "damaged_members": list, "deadline": int},
+    **{"succeeded_at": int, "skipped": str, "first_skipped_at": int, "skipped_at": int, "file": str},
+}
 _ERRORS = ("error", "rehearsal_error", "offsite_error")
 _FORMAT = StoredFormat(
-    "backup status file",
+    "status file",
     version=1,
     if_newer="Upgrade the collection, and install the schedule again. To stay on this release, delete the file.",
-    if_unreadable="Check the log of the backup service. The next backup replaces the file.",
+    if_unreadable="Check the log of the timer's service. Its next run replaces the file.",
 )
 
 
-def find_schedule(run: Runner, timer_file: str, directory: str, stamp: str = _STAMP) -> dict[str, t.Any]:
-    """The state of the backup timer and the result of its last run."""
+def find_schedule(run: Runner, timer_file: str, directory: str, stamp: str = TIMER_STAMP) -> dict[str, t.Any]:
+    """The state of a timer and the result of its last run."""
     name = os.path.basename(timer_file)
     timer = find_service(run, name)
     began, ended = _mtime(stamp.format(name)), _mtime(os.path.join(directory, LAST_RUN))
@@ -41,7 +43,8 @@ def find_schedule(run: Runner, timer_file: str, directory: str, stamp: str = _ST
     return {
         "active": timer.state == "active" and timer.is_enabled and not timer.needs_reload,
         "late": time.time() > deadline,
-        "working": bool(last_run["newest"]) and not any(map(last_run.get, _ERRORS)),
+        "working": any(map(last_run.get, ("newest", "succeeded_at", "skipped")))
+        and not any(map(last_run.get, _ERRORS)),
         **last_run,
     }
 
@@ -104,5 +107,5 @@ def update_last_run(directory: str, changes: Fields) -> list[str]:
             with contextlib.suppress(Refused):
                 write_last_run(directory, **{**before, **changes})
     except OSError as error:
-        warnings.append(f"The backup status cannot be written in {directory}: {error.strerror}.")
+        warnings.append(f"The status file cannot be written in {directory}: {error.strerror}.")
     return warnings

@@ -1,0 +1,41 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""What `check` and the metrics report about the scheduled maintenance and the metrics export."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..service.jobs import KINDS, METRICS
+from .concerns import Concern
+
+Status = t.Mapping[str, t.Any]
+
+# Less than a day, so that two daily runs count despite their random delays.
+_LONGEST_SKIP_SECONDS = 20 * 3600
+
+
+def is_overdue(status: Status) -> bool:
+    """A run has not ended in time, or runs on two days were skipped with no success in between."""
+    skipped_for = status.get("skipped_at", 0) - status.get("first_skipped_at", 0)
+    return bool(status["late"] or skipped_for > _LONGEST_SKIP_SECONDS)
+
+
+def job_concerns(found: Status) -> t.Iterator[Concern]:
+    """From a result of etcd_host_info."""
+    for name, status in (item for item in found.get("jobs", {}).items() if item[1]):
+        subject = f"{KINDS[name].title} on {found['host']['name']}"
+        again = f"To repeat it, run systemctl start {status['unit']} on its host."
+        if status["error"]:
+            yield Concern("job_failed", f"The last {subject} failed: {status['error']} {again}")
+        # The maintenance timer stops with its member, and a stopped member is reported separately.
+        elif not status["active"] and (found["host"]["running"] or name == METRICS):
+            yield Concern("job_inactive", f"The timer of the {subject} is not active. Run its playbook again.")
+        elif is_overdue(status):
+            cause = f"see journalctl --unit {status['unit']}." if status["late"] else status["skipped"]
+            yield Concern("job_overdue", f"The {subject} is overdue: {cause} {again}")
+        elif status.get("skipped"):
+            yield Concern("job_skipped", f"The last {subject} was skipped: {status['skipped']} {again}")

@@ -1,0 +1,74 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""What maintenance from a timer adds to the rules of `maintain`. Every host's timer plans for the whole cluster."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..deploy.run_lease import Instant, Lease
+from ..member.plan import Verdict
+from ..refusals import refusal as codes
+from ..refusals.refusal import Refusal
+from ..state.model import CORRUPT, Cluster
+from ..state.quorum import alarms_of, has_alarm, quorum_of
+from ..state.steps import DEFRAGMENT
+
+# A run with one of these refusals is skipped, and has not failed.
+SKIPPED_CODES = (
+    codes.RUN_IN_PROGRESS,
+    codes.MEMBER_UNHEALTHY,
+    codes.NO_QUORUM,
+    codes.CLUSTER_UNSETTLED,
+    codes.WOULD_STOP_WRITES,
+)
+# A long task renews its lease on one host only, so an expired lease may still belong to a live run.
+_LONGEST_TASK_SECONDS = 6 * 3600
+# A reboot clears the lease, and the run takes it again once the host is back.
+_BOOT_SECONDS = 300
+
+
+def check_no_run(lease: Lease | None, now: Instant) -> Refusal | None:
+    if lease is None or lease.renewed_at.boot_id != now.boot_id:
+        cause = "the host has just booted, and may be part of a rolling reboot" if now.uptime < _BOOT_SECONDS else ""
+    else:
+        is_over = lease.is_released or now.uptime > lease.renewed_at.uptime + lease.ttl + _LONGEST_TASK_SECONDS
+        cause = "" if is_over else f"another run is changing this cluster: {lease.holder}"
+    next_step = "Wait until that run has finished. If it was killed, run its playbook again."
+    return Refusal(codes.RUN_IN_PROGRESS, cause, next_step, final=True) if cause else None
+
+
+def check_not_corrupt(cluster: Cluster) -> Refusal | None:
+    """Only an operator can resolve this alarm, and the hashes that it needs can crash a damaged member."""
+    next_step = "Run quorum.etcd.maintain, which compares the members' data."
+    refusal = Refusal(codes.CORRUPTION_UNDECIDED, "the CORRUPT alarm is active", next_step, final=True)
+    return refusal if has_alarm(cluster, CORRUPT) else None
+
+
+def unattended(
+    verdict: Verdict, cluster: Cluster, member: str, other_run: Refusal | None, accept: t.Container[str]
+) -> Verdict:
+    """What the timer on the host of `member` may do of a plan."""
+    if not isinstance(verdict, Refusal) and not verdict.steps:
+        return verdict
+    # An alarm blocks the cluster's lock, and maintenance moves the leadership, so the names decide.
+    first = min((voter.name for voter in cluster.voters), default=member)
+    if other_run:
+        return other_run
+    if alarms_of(cluster) and member != first:
+        message = f"an alarm is active, which only the timer of {first} handles"
+        return Refusal(codes.CLUSTER_UNSETTLED, message, "Check that timer, or run quorum.etcd.maintain.")
+    if isinstance(verdict, Refusal):
+        # A member does not respond while another timer defragments it.
+        return verdict._replace(passing=True) if verdict.code in (codes.MEMBER_UNHEALTHY, codes.NO_QUORUM) else verdict
+    quorum, blocks = quorum_of(cluster), any(step.action == DEFRAGMENT for step in verdict.steps)
+    if blocks and quorum.fault_tolerance < 1 and not alarms_of(cluster) and codes.WOULD_STOP_WRITES not in accept:
+        return Refusal(
+            codes.WOULD_STOP_WRITES,
+            f"the cluster cannot spare a member for its defragmentation: {quorum}",
+            f"Add members, or list {codes.WOULD_STOP_WRITES} in etcd_cluster_accept and install the timer again.",
+        )
+    return verdict

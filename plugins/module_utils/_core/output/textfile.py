@@ -1,0 +1,72 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The metrics that a host writes for node_exporter's textfile collector."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..health.job_findings import Status, is_overdue
+from ..service.jobs import BACKUP
+from ..state.model import CORRUPT, NOSPACE
+
+PREFIX = "quorum_etcd_"
+HELP = {
+    "export_timestamp_seconds": "When these metrics were written.",
+    "certificate_expiry_timestamp_seconds": "When the first certificate or CA in a file expires. 0 if it is unreadable.",
+    "certificate_renewal_seconds": "How long before its expiry a certificate is due for renewal.",
+    "task_last_success_timestamp_seconds": "When a scheduled task last succeeded on this host.",
+    "task_failed": "Whether the last run of a scheduled task failed.",
+    "task_overdue": "Whether a scheduled task is late, was skipped repeatedly, or has an inactive timer.",
+    "damaged_members": "The number of members whose database the last backup found damaged.",
+    "alarms_known": "Whether the cluster could be queried for its alarms.",
+    "alarm": "Whether an alarm is active in the cluster.",
+}
+Sample = t.Tuple[str, t.Mapping[str, str], float]
+
+
+class HostState(t.NamedTuple):
+    """Times are seconds since the epoch. `alarms` is None if the cluster could not be queried."""
+
+    now: float
+    renew_before_days: int
+    # Each has a path, whether it is a CA, and its expiry.
+    certificates: t.Sequence[tuple[str, bool, float]]
+    jobs: t.Mapping[str, Status]
+    successes: t.Mapping[str, float]
+    alarms: t.Container[str] | None
+
+
+def textfile_text(state: HostState, labels: t.Mapping[str, str]) -> str:
+    lines: dict[str, list[str]] = {}
+    for name, own, value in _samples(state):
+        pairs = ",".join(f'{label}="{_escaped(text)}"' for label, text in {**labels, **own}.items())
+        header = [f"# HELP {PREFIX}{name} {HELP[name]}", f"# TYPE {PREFIX}{name} gauge"]
+        lines.setdefault(name, header).append(f"{PREFIX}{name}{{{pairs}}} {int(value)}")
+    return "".join(f"{line}\n" for family in lines.values() for line in family)
+
+
+def _samples(state: HostState) -> t.Iterator[Sample]:
+    yield "export_timestamp_seconds", {}, state.now
+    yield "certificate_renewal_seconds", {}, state.renew_before_days * 86400
+    earliest = {(path, is_ca): expiry for path, is_ca, expiry in sorted(state.certificates, reverse=True)}
+    for (path, is_ca), expiry in sorted(earliest.items()):
+        yield "certificate_expiry_timestamp_seconds", {"path": path, "kind": "ca" if is_ca else "leaf"}, expiry
+    for task, time in state.successes.items():
+        yield "task_last_success_timestamp_seconds", {"task": task}, time
+    for task, status in state.jobs.items():
+        yield "task_failed", {"task": task}, bool(status["error"])
+        yield "task_overdue", {"task": task}, is_overdue(status) or not status["active"]
+        if task == BACKUP:
+            yield from (("task_failed", {"task": one}, f"{one}_error" in status) for one in ("rehearsal", "offsite"))
+            yield "damaged_members", {}, len(status.get("damaged_members", ()))
+    yield "alarms_known", {}, state.alarms is not None
+    if state.alarms is not None:
+        yield from (("alarm", {"alarm": kind}, kind in state.alarms) for kind in (NOSPACE, CORRUPT))
+
+
+def _escaped(text: str) -> str:
+    return text.replace("\\", "\\\\").replace('"', '\\"').replace("\n", "\\n")

@@ -1,0 +1,131 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The files of a host's jobs, and the jobs that a run installs or removes."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+
+from ..discovery.units import ROLE_HEADER
+from ..records.desired import Job
+from ..records.discovery import Data
+from ..records.hosts import Timer
+from ..records.options import Options
+from ..service.jobs import BACKUP, KINDS, METRICS, STATE_DIR, TIMER_STAMP
+from .job_configs import CONFIGS
+from .operations import REMOVE, Operation
+from .state import Run
+
+
+def desired_job(options: Options, name: str) -> Job:
+    """Only the backup runs the user's commands. The others need root for the lease and the other jobs' files."""
+    unit, value = f"{options['service']}-{name}", str(options.get(KINDS[name].variable, ""))
+    directory = options["backup_host_dir"] if name == BACKUP else f"{STATE_DIR}/{unit}"
+    return {
+        "name": name,
+        "title": KINDS[name].title,
+        "unit": unit,
+        "calendar": value and ("minutely" if name == METRICS else value),
+        "works_on_member": name != METRICS,
+        "user": options["system_user"] if name == BACKUP else "root",
+        "group": options["system_group"] if name == BACKUP else "root",
+        "directory": directory,
+        "writable": [directory, value] if name == METRICS else [directory],
+        "unit_file": f"/etc/systemd/system/{unit}.service",
+        "timer_file": f"/etc/systemd/system/{unit}.timer",
+        "program_file": f"{options['config_dir']}/{name}.pyz",
+        "config_file": f"{options['config_dir']}/{name}.conf",
+        "conflicts": [
+            path for path in options["backup_units"] if path.endswith((f"/{unit}.service", f"/{unit}.timer"))
+        ],
+    }
+
+
+def managed_jobs(options: Options, operation: Operation, is_foreign: bool) -> list[str]:
+    """Another tool's cluster has no `deploy`. The playbooks that stand in for it must not remove a job by omission."""
+    if is_foreign:
+        kinds = (item for item in KINDS.items() if operation.name in item[1].entry_points)
+        return [name for name, kind in kinds if kind.variable in options["explicit"]]
+    return list(KINDS) if operation.deploys or not operation.on_foreign else []
+
+
+def inspection(run: Run) -> Data:
+    """The options of etcd_host_info. Another tool's timer may have the name of a job."""
+    own = {name: job for name, job in run.desired["jobs"].items() if job["timer_file"] not in job["conflicts"]}
+    backup = own.pop(BACKUP, None)
+    return {
+        "backup_timer": backup["timer_file"] if backup else None,
+        "backup_dir": run.options["backup_host_dir"],
+        "jobs": [
+            {"name": name, "timer": job["timer_file"], "directory": job["directory"]} for name, job in own.items()
+        ],
+    }
+
+
+def timer_of(run: Run, job: Job) -> Timer | None:
+    return run.observed["backups"] if job["name"] == BACKUP else run.observed["jobs"].get(job["name"])
+
+
+def has_jobs(run: Run) -> bool:
+    return any(job["calendar"] or timer_of(run, job) for job in run.desired["jobs"].values())
+
+
+def public_files(run: Run, job: Job) -> list[Data]:
+    unit, timer = next(one["texts"] for one in run.job_units if one["name"] == job["name"])
+    return [
+        {"path": job["program_file"], "program": run.job_program},
+        {"path": job["unit_file"], "content": unit},
+        {"path": job["timer_file"], "content": timer},
+    ]
+
+
+def config_text(run: Run, job: Job) -> str:
+    """It is written last, and contains a checksum of the other files."""
+    shared = {"job": job["name"], "directory": job["directory"], "files": _checksum(json.dumps(public_files(run, job)))}
+    text = json.dumps({**CONFIGS[job["name"]](run), **shared}, indent=4, sort_keys=True)
+    return f"{ROLE_HEADER}, which overwrites changes.\n{text}\n"
+
+
+def _checksum(text: str) -> str:
+    return hashlib.sha256(text.encode()).hexdigest()
+
+
+def _managed(run: Run) -> list[Job]:
+    return [run.desired["jobs"][name] for name in run.desired["managed_jobs"]]
+
+
+def to_install(run: Run) -> list[Job]:
+    """Also those whose last run has failed, so that they are tested again."""
+    return [job for job in _managed(run) if job["calendar"] and not _is_current(run, job)]
+
+
+def _is_current(run: Run, job: Job) -> bool:
+    timer = timer_of(run, job)
+    if not (timer and timer["active"] and timer["working"]):
+        return False
+    return run.observed["files"][job["config_file"]] == _checksum(config_text(run, job))
+
+
+def to_remove(run: Run) -> list[Job]:
+    if run.operation is REMOVE:
+        # The other timers stop with the member's unit.
+        jobs = run.desired["jobs"].values() if run.member_name == run.options["member"] else ()
+        return [job for job in jobs if timer_of(run, job) and not (job["works_on_member"] and run.desired["unit"])]
+    return [job for job in _managed(run) if timer_of(run, job) and not job["calendar"]]
+
+
+def written_textfile(run: Run, job: Job) -> str:
+    timer = timer_of(run, job)
+    return timer.get("file", "") if timer and job["name"] == METRICS else ""
+
+
+def removal(run: Run, job: Job) -> Data:
+    """The options of host_cleanup. Backups are kept. The timer is last, because it shows that work remains."""
+    state = [] if job["name"] == BACKUP else [*filter(None, [written_textfile(run, job)]), job["directory"]]
+    files = [job["config_file"], job["program_file"], job["unit_file"], job["timer_file"]]
+    timer = f"{job['unit']}.timer"
+    return {"units": [timer, f"{job['unit']}.service"], "paths": [*state, TIMER_STAMP.format(timer), *files]}

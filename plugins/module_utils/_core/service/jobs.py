@@ -1,0 +1,31 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The jobs that the hosts run from timers, without a controller."""
+
+from __future__ import annotations
+
+import typing as t
+
+STATE_DIR = "/var/lib/quorum-etcd"
+# systemd touches a file of this name whenever a persistent timer elapses (man systemd.timer, Persistent=).
+TIMER_STAMP = "/var/lib/systemd/timers/stamp-{}"
+BACKUP, MAINTAIN, METRICS = "backup", "maintain", "metrics"
+
+
+class Kind(t.NamedTuple):
+    """`variable` enables the job. On another tool's cluster, `entry_points` install it."""
+
+    title: str
+    variable: str
+    entry_points: tuple[str, ...]
+
+
+# The metrics are last, because they report on the others.
+KINDS: t.Mapping[str, Kind] = {
+    BACKUP: Kind("scheduled backup", "backup_schedule", ("backup",)),
+    MAINTAIN: Kind("scheduled maintenance", "maintain_schedule", ("maintain",)),
+    METRICS: Kind("metrics export", "textfile_dir", ("backup", "maintain")),
+}

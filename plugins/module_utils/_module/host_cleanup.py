@@ -1,0 +1,30 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Removes units and files that the role has installed. Only role_host runs it."""
+
+from __future__ import annotations
+
+from ansible.module_utils.basic import AnsibleModule
+
+from .._client.errors import EtcdError
+from .._operations.host.cleanup import clean_up
+from .calls import Adapter
+from .commands import runner_of
+
+
+def main(adapt: Adapter) -> None:
+    names = {"type": "list", "elements": "str", "default": []}
+    module = adapt(AnsibleModule)(
+        argument_spec=dict.fromkeys(("units", "paths", "if_empty", "kept"), names), supports_check_mode=True
+    )
+    try:
+        deleted, remaining = clean_up(runner_of(module), **module.params, check=module.check_mode)
+    except EtcdError as error:
+        module.fail_json(msg=f"{error.message}. {error.next_step}")
+    except OSError as error:
+        module.fail_json(msg=f"Cannot delete {error.filename}: {error.strerror}. Correct that, then run this again.")
+    diff = {"before": "".join(f"{path}\n" for path in deleted), "after": ""}
+    module.exit_json(changed=bool(deleted), deleted=deleted, remaining=remaining, diff=diff)

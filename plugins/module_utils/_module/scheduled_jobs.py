@@ -1,0 +1,33 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The program that the timers run. It imports nothing from Ansible: the lookup `backup_program` packs it."""
+
+from __future__ import annotations
+
+import typing as t
+
+from .._core.service.jobs import BACKUP, MAINTAIN, METRICS
+from .job import Job, read_settings
+
+
+def _job(name: str) -> type[Job]:
+    """The metrics job runs every minute, and compiles all that it imports."""
+    # pylint: disable=import-outside-toplevel
+    if name == METRICS:
+        from .scheduled_metrics import Metrics
+
+        return Metrics
+    from .scheduled_backup import Backup
+    from .scheduled_maintenance import Maintenance
+
+    return {BACKUP: Backup, MAINTAIN: Maintenance}[name]
+
+
+def main(arguments: t.Sequence[str]) -> int:
+    """Runs the job with the settings in this file, and returns the exit code."""
+    settings = read_settings(arguments[0])
+    # A backup.conf of an earlier release names no job.
+    return _job(settings.get("job", BACKUP))(settings).run()

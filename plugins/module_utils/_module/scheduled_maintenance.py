@@ -1,0 +1,85 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The job that applies the rules of `maintain` from a host."""
+
+from __future__ import annotations
+
+import time
+import typing as t
+
+from .._core.health.alarms import DisarmOptions, plan_disarming
+from .._core.health.defragmentation import Threshold, plan_defragmentation
+from .._core.health.unattended import SKIPPED_CODES, check_no_run, check_not_corrupt, unattended
+from .._core.member.plan import Verdict
+from .._core.refusals.refusal import Refusal
+from .._core.state.model import Cluster
+from .._core.state.steps import Step
+from .._operations.admin.maintenance import maintain
+from .._operations.cluster.endpoint_pool import EndpointPool
+from .._operations.cluster.exceptions import ApplyFailed, Refused
+from .._operations.cluster.observe import observe
+from .._operations.cluster.unauthenticated import with_metrics
+from .._operations.cluster.waiting import SLOWEST_BYTES_PER_SECOND
+from .._operations.lease import lease_file
+from .job import Job, error_text, job_connection
+
+_BASE_SECONDS = 3600
+# Each of the two phases may wait for another timer, and then work for as long itself.
+_PERIODS = 4
+
+
+class Maintenance(Job):
+    def work(self) -> str:
+        self._done: list[Step] = []
+        self.limit_time(_BASE_SECONDS)
+        try:
+            with job_connection(self.settings["connection"]) as connection, EndpointPool(connection) as pool:
+                self._maintain(pool)
+        except Refused as refused:
+            if refused.refusal.code not in SKIPPED_CODES:
+                raise
+            outcome = self._skip(refused)
+        else:
+            outcome = "The cluster needs no further maintenance."
+            self.result.update(succeeded_at=int(time.time()), skipped=None, skipped_at=None, first_skipped_at=None)
+        return "".join(f"{line}\n" for line in (*self._done, outcome))
+
+    def _skip(self, refused: Refused) -> str:
+        """The error of an earlier run is kept."""
+        now, reason = int(time.time()), f"{refused.refusal.code}: {error_text(refused)}"
+        del self.result["error"]
+        self.result.update(skipped=reason, skipped_at=now, first_skipped_at=self.previous.get("first_skipped_at", now))
+        return f"Skipped: {reason}"
+
+    def _maintain(self, pool: EndpointPool) -> None:
+        cluster = observe(pool)
+        size = len(cluster.members) * max((status.db_size for status in cluster.statuses), default=0)
+        seconds = self.settings["wait_timeout"] + size // SLOWEST_BYTES_PER_SECOND
+        self.limit_time(_BASE_SECONDS + _PERIODS * seconds)
+        try:
+            self._done += maintain(pool, self._disarming, seconds, False, _with_quotas).done
+            self._done += maintain(pool, self._defragmentation, seconds, False).done
+        except ApplyFailed as failure:
+            self._done += failure.done
+            raise failure.cause from None
+
+    def _disarming(self, cluster: Cluster, done: t.Sequence[Step]) -> Verdict:
+        options = DisarmOptions(self.settings["compact"], self.settings["accept"])
+        return self._allowed(check_not_corrupt(cluster) or plan_disarming(cluster, options, (), done), cluster)
+
+    def _defragmentation(self, cluster: Cluster, done: t.Sequence[Step]) -> Verdict:
+        threshold = Threshold(self.settings["defrag_threshold"], self.settings["defrag_min_size"])
+        return self._allowed(plan_defragmentation(cluster, (), threshold, self.settings["accept"], done), cluster)
+
+    def _allowed(self, verdict: Verdict, cluster: Cluster) -> Verdict:
+        """It only reads the lease, before each step, so a playbook is never refused because of a timer."""
+        found = lease_file.change(lease_file.DIRECTORY, self.settings["service"], check_no_run, check=True)
+        other_run = found if isinstance(found, Refusal) else None
+        return unattended(verdict, cluster, self.settings["member"], other_run, self.settings["accept"])
+
+
+def _with_quotas(pool: EndpointPool) -> Cluster:
+    return with_metrics(pool, observe(pool))

@@ -1,0 +1,80 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Installs, tests and removes the timers on the hosts."""
+
+from __future__ import annotations
+
+from ...module_utils._core.records.desired import Job
+from ...module_utils._core.role import jobs
+from ...module_utils._core.role.job_configs import textfile
+from ...module_utils._core.role.state import Run
+from ...module_utils._core.service.jobs import METRICS
+from .._action import Result
+from .._step import Call, Step
+
+
+def calendar_checks(run: Run) -> list[Call]:
+    return [Call("member_preflight", {"calendar": job["calendar"]}) for job in jobs.to_install(run)]
+
+
+def _files(run: Run, job: Job) -> Call:
+    options, owner = run.options, {"owner": job["user"]}
+    directories = [
+        {"path": options["config_dir"], "group": options["system_group"]},
+        {"path": job["directory"], "group": job["group"], **owner, "mode": "0700"},
+    ]
+    # An existing directory keeps the owner and mode that node_exporter needs.
+    if job["name"] == METRICS and not run.observed["access"][options["textfile_dir"]]:
+        directories.append({"path": options["textfile_dir"]})
+    files = [*jobs.public_files(run, job), {"path": job["config_file"], **owner, "mode": "0600"}]
+    secrets = {job["config_file"]: jobs.config_text(run, job)}
+    return Call("etcd_host_files", {"directories": directories, "files": files, "secrets": secrets})
+
+
+def install(step: Step) -> Result:
+    run = step.run
+    due = jobs.to_install(run) if run.maybe_observed else []
+    step.when(due, "a job is new, has changed or has failed")
+    # A deployment has checked the schedules before its first change.
+    checks = calendar_checks(run) if run.desired["is_foreign"] else []
+    moved = [job for job in due if jobs.written_textfile(run, job) not in ("", textfile(run))]
+    step.calls(*checks, *(removal_call(run, job) for job in moved), *(_files(run, job) for job in due))
+    for job in due if not run.check_mode else ():
+        timer = {"name": f"{job['unit']}.timer", "state": "restarted", "enabled": True, "daemon_reload": True}
+        step.call(Call("ansible.legacy.systemd_service", timer))
+    return {"jobs": [job["name"] for job in due], "time": step.time}
+
+
+def run_once(step: Step) -> Result:
+    run = step.run
+    installed = run.scheduled["jobs"] if run.scheduled and not run.check_mode else []
+    step.when(installed, "a job was installed on this host")
+    step.require(filter(None, [_failure(step, run.desired["jobs"][name]) for name in installed]))
+    return {}
+
+
+def _failure(step: Step, job: Job) -> str:
+    result = step.command("systemctl", "start", f"{job['unit']}.service", changes=True, required=False)
+    if not result["rc"]:
+        return ""
+    last_line = ("--lines", "1", "--output", "cat", "--no-pager")
+    log = step.command("journalctl", "--identifier", job["unit"], *last_line, required=False)
+    return (
+        f"The test of the {job['title']} failed on {step.host}. Everything else is done. Fix the cause and run the "
+        f"playbook again: {log.get('stdout') or result['stderr']}"
+    )
+
+
+def removal_call(run: Run, job: Job) -> Call:
+    return Call("host_cleanup", jobs.removal(run, job))
+
+
+def remove(step: Step) -> Result:
+    run = step.run
+    due = jobs.to_remove(run) if run.maybe_observed else []
+    step.when(due, "this host has a job that is no longer wanted")
+    step.calls(*(removal_call(run, job) for job in due))
+    return {"jobs": [job["name"] for job in due], "time": step.time}
