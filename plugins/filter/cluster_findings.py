@@ -15,9 +15,10 @@ description:
     warnings.
   - Failures are loss of quorum or fault tolerance, a member that is down, an alarm, a nearly full or damaged database,
     a host that is unreachable or not a member, a failed TLS handshake, an expiring certificate or CA, a failed or
-    missing scheduled backup, and a failed rehearsal or off-site copy.
+    overdue scheduled job, a failed rehearsal or off-site copy, and data that differs between members.
   - Warnings are a learner, an even number of voting members, mixed etcd versions, a fragmented database, minor lag,
-    duplicate member names, and a member without a host.
+    duplicate member names, a member without a host, a version with a known fault, skipped maintenance, and data that
+    could not be compared.
 options:
   _input:
     description:
@@ -112,7 +113,7 @@ def cluster_findings(
     """See DOCUMENTATION. Raises AnsibleFilterError for invalid input."""
     # Imported lazily, because an Ansible worker that uses one filter loads all filters in the collection.
     from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.backups import backup_summary, backups_on
-    from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import Concern
+    from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import Concern, known_faults
     from ansible_collections.quorum.etcd.plugins.module_utils._core.health.findings import HealthInputs, findings_of
     from ansible_collections.quorum.etcd.plugins.module_utils._core.health.job_findings import job_concerns
     from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.expiry import expiring_on
@@ -128,6 +129,7 @@ def cluster_findings(
                 concerns=(
                     *(Concern(one["code"], one["message"]) for one in cluster.get("concerns", ())),
                     *(one for host in hosts for one in job_concerns(host)),
+                    *known_faults([one.get("version") or "" for one in cluster.get("members", ())]),
                 ),
                 differences=tuple((one["action"], _label(one["member"])) for one in cluster.get("plan", ())),
                 expiring=tuple(one for host in hosts for one in expiring_on(host)),

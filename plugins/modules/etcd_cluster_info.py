@@ -27,7 +27,8 @@ options:
   hash:
     description:
       - Whether to compare the keyspace hashes of all voting members at the same revision. This makes each of them read
-        its entire database.
+        its entire database, which crashes a member whose database is damaged. They are therefore asked one at a time,
+        until one fails.
       - Requires the V(root) role if authentication is enabled. Not supported with O(transport=gateway) on etcd 3.4.
     type: bool
     default: false
@@ -351,6 +352,7 @@ concerns:
           V(no_fault_tolerance), V(even_size), V(alarm), V(member_unstarted), V(member_unhealthy), V(learner_waiting),
           V(duplicate_name), V(version_skew), V(downgrade), V(quota), V(fragmented), V(lag) and
           V(certificate_expires).
+        - With O(hash=true), also V(data_differs), V(hash_failed) and V(data_not_compared).
       type: str
       returned: always
       sample: even_size

@@ -9,7 +9,8 @@ from __future__ import annotations
 
 import typing as t
 
-from .._core.health.concerns import concerns
+from .._core.health import consistency
+from .._core.health.concerns import Concern, concerns
 from .._core.member.join import EXISTING, initial_cluster, initial_cluster_names
 from .._core.output.report import cluster_data, member_status_data, sorted_members
 from .._core.state.model import Cluster, hex_id
@@ -24,9 +25,6 @@ from .arguments import CONNECTION, CONNECTION_TOGETHER, connection_of
 from .calls import Adapter, standalone
 from .etcd_module import EtcdModule
 from .results import Result, run_module
-
-if t.TYPE_CHECKING:
-    from .._core.tls.expiry import Expiring
 
 
 def main(adapt: Adapter = standalone) -> None:
@@ -60,16 +58,17 @@ def describe_cluster(params: t.Mapping[str, t.Any]) -> Result:
     with EndpointPool(connection) as pool:
         cluster = with_metrics(pool, observe(pool))
         comparison = compare_keyspaces(pool, cluster) if params["hash"] else None
+    expiring = expiring_certificates(connection, cluster, params["expires_within_days"])
+    found = [*(_hash_concerns(cluster, comparison) if comparison else ()), *concerns(cluster, expiring)]
     return {
         "changed": False,
-        **_picture(cluster, expiring_certificates(connection, cluster, params["expires_within_days"])),
+        **_picture(cluster, found),
         **({} if comparison is None else {"hash": _hash_data(comparison)}),
         **({} if wanted is None else _way_to(cluster, wanted)),
     }
 
 
-def _picture(cluster: Cluster, expiring: t.Sequence[Expiring]) -> Result:
-    found = concerns(cluster, expiring)
+def _picture(cluster: Cluster, found: t.Sequence[Concern]) -> Result:
     return {
         **cluster_data(cluster),
         "members": [member_status_data(cluster, member) for member in sorted_members(cluster)],
@@ -81,6 +80,21 @@ def _picture(cluster: Cluster, expiring: t.Sequence[Expiring]) -> Result:
         "initial_cluster": initial_cluster(cluster, initial_cluster_names(cluster)),
         "initial_cluster_state": EXISTING,
     }
+
+
+def _hash_concerns(cluster: Cluster, comparison: KeyspaceComparison) -> list[Concern]:
+    labels = {member.member_id: member.label for member in cluster.members}
+
+    def label(number: int) -> str:
+        return labels.get(number, hex_id(number))
+
+    if comparison.broken:
+        return [consistency.hash_failed(label(number), error) for number, error in comparison.broken.items()]
+    if not comparison.is_complete:
+        errors = (error.message for error in comparison.failures.values())
+        return [consistency.not_compared(next(errors, "the members were at different revisions in each attempt"))]
+    hashes = [(label(one.member_id), one.hash) for one in comparison.hashes]
+    return list(consistency.differences(hashes, comparison.revision, len(cluster.voters)))
 
 
 def _hash_data(comparison: KeyspaceComparison) -> Result:

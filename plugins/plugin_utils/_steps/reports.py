@@ -8,10 +8,12 @@
 from __future__ import annotations
 
 import typing as t
+from dataclasses import asdict
 
 from ...filter.cluster_findings import cluster_findings
 from ...filter.status_table import status_table
-from ...module_utils._core.records.cluster import Membership
+from ...module_utils._core.health.consistency import not_compared, reason_not_to_hash
+from ...module_utils._core.records.cluster import Membership, Status
 from ...module_utils._core.role import certificates, changes, cluster_checks
 from ...module_utils._core.role.client_checks import client_findings
 from ...module_utils._core.role.cluster_checks import cluster_status
@@ -29,9 +31,21 @@ def _info(step: Step, **args: object) -> Call:
     return step.etcd("etcd_cluster_info", expires_within_days=0, **args)._replace(required=False)
 
 
-def query(step: Step, compare: bool = False) -> Result:
+def query(step: Step) -> Result:
     """A later task reports any error."""
-    return tolerated(step.call(_info(step, desired_members=desired_members(step.run) if compare else None)))
+    return tolerated(step.call(_info(step)))
+
+
+def compare(step: Step) -> Result:
+    """Compares the members with the group, and their data with each other."""
+    desired = desired_members(step.run)
+    found = tolerated(step.call(_info(step, desired_members=desired)))
+    if "concerns" not in found or found["quorum"]["voters"] < 2 or not step.run.options["check_hashes"]:
+        return found
+    reason = reason_not_to_hash(t.cast(Status, found))
+    if reason:
+        return {**found, "concerns": [*found["concerns"], asdict(not_compared(reason))]}
+    return tolerated(step.call(_info(step, desired_members=desired, hash=True)))
 
 
 def status(step: Step) -> Result:

@@ -9,7 +9,7 @@
   ansible.builtin.import_tasks: phases/examine_reachable.yml
 
 - name: Query the cluster
-  quorum.etcd.role_step: {name: reports.query, options: {compare: true}}
+  quorum.etcd.role_step: {name: reports.compare}
   register: etcd_cluster__status
   run_once: true
   delegate_to: "{{ etcd_cluster__query_host }}"

@@ -16,6 +16,7 @@ from ..refusals.refusal import Refusal
 from ..state.model import Cluster, hex_id
 from ..state.quorum import ALARMED, LAG_LIMIT, alarms_of, diagnosis, has_unreachable_live_voters, lag_of, quorum_of
 from ..state.version_skew import describe_skew, minor_text
+from ..state.versions import CRITICAL_BUGS, affected
 from ..tls.expiry import Expiring, expiry_lines
 
 # Quota usage at which the operator must act. etcd rejects writes at 100%.
@@ -38,6 +39,14 @@ def concerns(cluster: Cluster, expiring: t.Iterable[Expiring] = ()) -> tuple[Con
 
 def split_concern(refusal: Refusal, context: str = MODULE) -> Concern:
     return Concern(refusal.code, f"The cluster is split: {refusal.message}. {wording(refusal.next_step, context)}")
+
+
+def known_faults(versions: t.Sequence[str]) -> t.Iterator[Concern]:
+    """The faults for which an upgrade to these versions would be refused."""
+    for rule in CRITICAL_BUGS:
+        found = ", ".join(affected(rule, versions))
+        if found:
+            yield Concern("version_bug", f"On etcd {found} {rule.summary}. Upgrade to {rule.fixed_versions} or newer.")
 
 
 def _identity(cluster: Cluster) -> t.Iterator[Concern]:

@@ -30,6 +30,8 @@ _WARNINGS = frozenset(
         "downgrade",
         "fragmented",
         "lag",
+        "version_bug",
+        "data_not_compared",
         "job_skipped",
     )
 )

@@ -3,19 +3,33 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Compares the members' keyspaces at one revision."""
+"""Compares the members' keyspaces at one revision.
+
+HashKV crashes a member whose database is damaged, so the members are asked one at a time, until one fails.
+"""
 
 from __future__ import annotations
 
+import time
 import typing as t
 from dataclasses import dataclass
 
 from ..._client import errors
-from ..._client.ask import ask_each
 from ..._client.endpoint import KeyspaceHash
 from ..._client.errors import EtcdError
-from ..._core.state.model import Cluster
+from ..._core.state.model import Cluster, Status
 from .endpoint_pool import EndpointPool
+from .waiting import SLOWEST_BYTES_PER_SECOND
+
+_ROUNDS = 4
+_PAUSE_SECONDS = 0.1
+# The member is ahead of the revision, or behind it.
+_TRANSIENT = (errors.COMPACTED_REVISION, errors.FUTURE_REVISION)
+# The member has rejected the request, and has not read its database.
+_REJECTED = (
+    *_TRANSIENT,
+    *(errors.UNIMPLEMENTED, errors.TRANSPORT_UNAVAILABLE, errors.PERMISSION_DENIED, errors.AUTH_REQUIRED),
+)
 
 
 @dataclass(frozen=True)
@@ -33,35 +47,69 @@ class KeyspaceComparison:
         Members compact independently, and only hashes over the same revision range are comparable (etcd
         server/storage/mvcc/hash.go).
         """
-        ranges: dict[int, list[int]] = {}
+        ranges: dict[tuple[int, int], list[int]] = {}
         for one in self.hashes:
-            ranges.setdefault(one.compact_revision, []).append(one.hash)
+            ranges.setdefault((one.compact_revision, one.revision), []).append(one.hash)
         comparable = [hashes for hashes in ranges.values() if len(hashes) > 1]
         return all(len(set(hashes)) == 1 for hashes in comparable) if comparable else None
 
+    @property
+    def is_complete(self) -> bool:
+        return not self.failures and len({(one.compact_revision, one.revision) for one in self.hashes}) <= 1
+
+    @property
+    def broken(self) -> dict[int, str]:
+        """The errors that may mean a crash."""
+        return {number: error.message for number, error in self.failures.items() if error.code not in _REJECTED}
+
 
 def compare_keyspaces(pool: EndpointPool, cluster: Cluster) -> KeyspaceComparison:
-    """Requests the hash of each responding voting member at their latest common revision."""
+    """Hashes each responding voting member. Repeats a round that a compaction disturbs, and confirms a difference."""
     statuses = [status for status in cluster.statuses if not status.is_learner and pool.member(status.member_id)]
-    revision = min((status.revision for status in statuses), default=0)
-    endpoints = [pool.at(pool.url_of[status.member_id]) for status in statuses]
-    responses = ask_each(endpoints, lambda endpoint: endpoint.hash_kv(revision), pool.connection.request_timeout)
-    hashes = {
-        status.member_id: response.value for status, response in zip(statuses, responses) if response.value is not None
-    }
-    failures = {
-        status.member_id: response.error for status, response in zip(statuses, responses) if response.error is not None
-    }
-    misrouted = {
-        member_id: _wrong_member_error(pool, member_id)
-        for member_id, one in hashes.items()
-        if one.member_id != member_id
-    }
-    return KeyspaceComparison(
-        revision,
-        tuple(one for member_id, one in hashes.items() if member_id not in misrouted),
-        {**failures, **misrouted},
-    )
+    # The first member sets the revision, which the others must have reached.
+    statuses.sort(key=lambda status: (status.revision, status.member_id == cluster.leader_id))
+    found, suspected = KeyspaceComparison(0, (), {}), None
+    for _round in range(_ROUNDS):
+        found = _hash_each(pool, statuses)
+        if any(error.code not in _TRANSIENT for error in found.failures.values()):
+            return found
+        if found.is_complete and (suspected or found.is_consistent is not False):
+            return found
+        suspected = found if found.is_complete else suspected
+        time.sleep(_PAUSE_SECONDS)
+    return suspected or found
+
+
+def _hash_each(pool: EndpointPool, statuses: t.Sequence[Status]) -> KeyspaceComparison:
+    hashes: list[KeyspaceHash] = []
+    failures: dict[int, EtcdError] = {}
+    for status in statuses:
+        # For the compacted revision itself, etcd returns an error or a cached hash. 0 means the current one.
+        revision = hashes[0].revision if hashes and hashes[0].revision > hashes[0].compact_revision else 0
+        try:
+            hashes.append(_hash(pool, status, revision))
+        except EtcdError as error:
+            failures[status.member_id] = error
+            if error.code not in _REJECTED:
+                break
+    return KeyspaceComparison(hashes[0].revision if hashes else 0, tuple(hashes), failures)
+
+
+def _hash(pool: EndpointPool, status: Status, revision: int) -> KeyspaceHash:
+    """Waits for one request timeout until the member has the revision. Raises EtcdError."""
+    endpoint, seconds = pool.at(pool.url_of[status.member_id]), pool.connection.request_timeout
+    deadline = time.monotonic() + seconds
+    while True:
+        try:
+            found = endpoint.hash_kv(revision, seconds + status.db_size / SLOWEST_BYTES_PER_SECOND)
+            break
+        except EtcdError as error:
+            if error.code != errors.FUTURE_REVISION or time.monotonic() > deadline:
+                raise
+            time.sleep(_PAUSE_SECONDS)
+    if found.member_id != status.member_id:
+        raise _wrong_member_error(pool, status.member_id)
+    return found
 
 
 def _wrong_member_error(pool: EndpointPool, member_id: int) -> EtcdError:

@@ -1,0 +1,58 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""What follows from the members' key-value hashes."""
+
+from __future__ import annotations
+
+import typing as t
+from collections import Counter
+
+from ..records.cluster import Status
+from ..refusals import terms
+from ..refusals.advice import PLAYBOOK, wording
+from .concerns import Concern
+
+
+def reason_not_to_hash(status: Status) -> str:
+    """Hashing crashes a member whose database is damaged, so the cluster must be able to lose one."""
+    quorum = status["quorum"]
+    if not (quorum and status["has_quorum"]) or quorum["healthy"] <= quorum["size"]:
+        return "the cluster cannot spare a member, and hashing crashes one whose database is damaged"
+    return ""
+
+
+def not_compared(reason: str) -> Concern:
+    return Concern("data_not_compared", f"The members' data was not compared: {reason}.")
+
+
+def hash_failed(name: str, error: str) -> Concern:
+    return Concern(
+        "hash_failed",
+        f"{name} failed while it hashed its database, so no further member was asked: {error}. Check its log. If it "
+        f"has crashed, its database is damaged: run {wording(terms.rebuild(name), PLAYBOOK)}.",
+    )
+
+
+def differences(hashes: t.Sequence[tuple[str, int]], revision: int, voters: int) -> t.Iterator[Concern]:
+    """`hashes` are pairs of a member and its hash, over the same range of revisions."""
+    counts = Counter(value for _name, value in hashes)
+    if len(counts) < 2:
+        return
+    common, count = counts.most_common(1)[0]
+    if 2 * count <= voters:
+        listed = ", ".join(f"{name} has {value}" for name, value in sorted(hashes))
+        yield Concern(
+            "data_differs",
+            f"The members' data differs at revision {revision}, and no hash has a majority: {listed}. Compare their "
+            "keys, or restore a backup.",
+        )
+        return
+    for name in sorted(name for name, value in hashes if value != common):
+        yield Concern(
+            "data_differs",
+            f"The data of {name} differs from that of the majority at revision {revision}. Run "
+            f"{wording(terms.rebuild(name), PLAYBOOK)}.",
+        )
