@@ -85,6 +85,15 @@ def inspect_briefly(step: Step) -> Result:
     return _observe(step, Call("etcd_host_info", _brief_inspection(step.run)))
 
 
+def inspect_installation(step: Step) -> Result:
+    """Without the certificates, which would need the CAs."""
+    run, desired = step.run, step.run.desired
+    paths = {"settings_file": desired["settings_file"], "unfinished_file": desired["unfinished_file"]}
+    return _observe(
+        step, Call("etcd_host_info", {**_brief_inspection(run), **paths, "files": files.inspected_files(run)})
+    )
+
+
 def inspect_again(step: Step) -> Result:
     run = step.run
     is_outdated = pending.needs_resuming(run) or run.options["addressing"]["selected"] or pending.lacks_raft_files(run)

@@ -19,6 +19,7 @@ from ...module_utils._core.role.client_checks import client_findings
 from ...module_utils._core.role.cluster_checks import cluster_status
 from ...module_utils._core.role.group import desired_members
 from ...module_utils._core.role.host_checks import dependent_findings
+from ...module_utils._core.role.operations import UNINSTALL
 from ...module_utils._core.role.rebuild import data_findings
 from ...module_utils._core.role.summary import known_state, summary, summary_text
 from .. import _leases
@@ -120,6 +121,8 @@ def summarize(step: Step) -> Result:
         data = summary(run, None)
         return {"summary": data, **step.show(summary_text(data)), **changes.reported(run)}
     state = known_state(run)
-    data = summary(run, state if state and state.get("quorum") else t.cast(Membership, step.call(_info(step))))
+    if not (state and state.get("quorum")) and run.operation is not UNINSTALL:
+        state = t.cast(Membership, step.call(_info(step)))
+    data = summary(run, state)
     stats = {"data": {"etcd_clusters": {run.options["group"]: data}}, "per_host": False, "aggregate": True}
     return {"summary": data, **step.show(summary_text(data)), **changes.reported(run), "ansible_stats": stats}

@@ -110,14 +110,14 @@ argument_specs:
         default: false
       etcd_cluster_wipe_stale_data:
         description:
-          - Whether to wipe data directories that belong to no current member.
-          - Set it for one run, with C(--extra-vars). Nothing is wiped while no member responds, because the member list
-            is needed to identify stale data.
+          - Whether to wipe data directories that belong to no current member, or those of all members in C(uninstall).
+          - Set it for one run, with C(--extra-vars). A deployment wipes nothing while no member responds, because the
+            member list is needed to identify stale data.
         type: bool
         default: false
       etcd_cluster_forget:
         description:
-          - Set to the cluster name to abandon that cluster and allow a new one on its hosts.
+          - Set to the cluster name to abandon that cluster, either to uninstall it or to allow a new one on its hosts.
           - Set it for one run, with C(--extra-vars).
         type: str
         default: ''
@@ -415,7 +415,7 @@ argument_specs:
           if etcd_cluster__inventory_dirs | length == 1 else '' }}"
       etcd_cluster_backup_before_change:
         description:
-          - Whether to take a backup before an upgrade, downgrade, restore or CA rotation.
+          - Whether to take a backup before an upgrade, downgrade, restore, CA rotation or C(uninstall).
           - It is saved in O(etcd_cluster_backup_dir). If it fails, nothing is changed.
         type: bool
         default: true
@@ -859,4 +859,15 @@ argument_specs:
     author:
       - The quorum.etcd founders
     version_added: 0.1.0
+    options: *options
+
+  uninstall:
+    short_description: Remove the cluster from its hosts
+    description:
+      - Takes a backup, stops all members, and removes the units, timers, settings, certificates and binaries that the
+        role has installed. O(etcd_cluster_forget) must name the cluster. Playbook C(quorum.etcd.uninstall).
+      - It keeps the backups and the CAs, and the data unless O(etcd_cluster_wipe_stale_data) is set.
+    author:
+      - The quorum.etcd founders
+    version_added: 0.2.0
     options: *options

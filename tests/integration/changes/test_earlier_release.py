@@ -42,9 +42,11 @@ def site(tmp_path_factory, earlier):
         yield deployment
 
 
-def test_its_cluster_is_neither_changed_nor_restarted(site):
+def test_its_cluster_only_gets_the_etcdctl_script(site):
     before = site.files, site.pids
-    assert [task.name for task in site.run("deploy") if task.changed or task.outcome not in ("ok", "skipped")] == []
+    assert site.failures("deploy") == []
+    site.shell("etcdctl.sh endpoint health")
+    assert not any(task.changed for task in site.run("deploy"))
     assert (site.files, site.pids) == before
 
 

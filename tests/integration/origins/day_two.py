@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import json
+import re
 from contextlib import contextmanager
 
 from tests.ansible_playbook import PlaybookRun, TaskEnded
@@ -96,6 +97,20 @@ def schedule_backups(cluster, **variables):
         again = succeeds(cluster, "backup", backup_schedule="daily", **variables)
         assert changes(again) == changes(succeeds(cluster, "backup"))
         assert all(cluster.shell(name, "ls /etc/systemd/system/*-backup.timer") for name in cluster.names)
+
+
+def schedule_maintenance(cluster, **variables):
+    """The timers stay for the tests that follow."""
+    given = {"maintain_schedule": "2099-01-01", "textfile_dir": "/srv/textfiles", **variables}
+    with undisturbed(cluster):
+        succeeds(cluster, "maintain", **given)
+        for name in cluster.names:
+            text = cluster.shell(name, "cat /srv/textfiles/*.prom")
+            assert re.search(r"alarms_known\{.*\} 1", text)
+            assert re.search(r'last_success.*task="maintain"', text)
+            assert not re.search(r"expiry.*\} 0", text)
+        assert changes(succeeds(cluster, "maintain", **given)) == []
+        assert refusals(cluster, "uninstall", forget="etcd", **variables) == {"managed_elsewhere"}
 
 
 def restart(cluster, **variables):
@@ -189,6 +204,9 @@ def adopt(cluster, **variables):
         assert changes(succeeds(cluster, "deploy", **variables)) == []
     assert (cluster.cluster_id(), cluster.members(), cluster.starts()) == (*identity, starts)
     assert cluster.get("adopted") == "yes"
+    script = "$(grep -l 'Made by the role' /usr/local/bin/etcdctl*.sh | head -1)"
+    login = f"--password '{variables['root_password']}'" if "root_password" in variables else ""
+    cluster.shell(cluster.names[0], f"{script} {login} endpoint health")
     assert list((cluster.inventory.parent / "etcd-backups").rglob("*.db"))
 
 

@@ -112,7 +112,8 @@ def test_recover_reads_the_binary_of_a_stopped_member_from_its_image(cluster):
     assert "quorum-etcd" not in cluster.shell("node2", "cat /proc/mounts")
 
 
-def test_scheduled_backups(cluster):
+def test_timers(cluster):
+    day_two.schedule_maintenance(cluster)
     day_two.schedule_backups(cluster, backup_rehearse=True)
 
 

@@ -24,7 +24,8 @@ def test_status_check_and_maintain(cluster):
     day_two.monitor(cluster)
 
 
-def test_scheduled_backups(cluster):
+def test_timers(cluster):
+    day_two.schedule_maintenance(cluster)
     day_two.schedule_backups(cluster, backup_rehearse=True)
 
 

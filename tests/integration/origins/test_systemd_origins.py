@@ -36,7 +36,8 @@ def test_status_check_maintain_and_monitor(cluster):
     day_two.monitor(cluster)
 
 
-def test_scheduled_backups(cluster):
+def test_timers(cluster):
+    day_two.schedule_maintenance(cluster)
     day_two.schedule_backups(cluster)
 
 

@@ -21,9 +21,6 @@ from tests.mirror import ARCHITECTURE, serving
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(1800)]
 
 SUITES = {11: "bullseye", 12: "bookworm", 13: "trixie"}
-ETCDCTL = (
-    "ETCDCTL_API=3 etcdctl --cacert /etc/etcd/pki/ca.crt --cert /etc/etcd/pki/client.crt --key /etc/etcd/pki/client.key"
-)
 RESTORECON = """
 printf '#!/bin/sh\\nprintf "%%s\\\\n" "$@" >> /root/relabeled\\n' > /usr/sbin/restorecon
 chmod 755 /usr/sbin/restorecon
@@ -118,6 +115,9 @@ def test_the_version_alone_installs_and_upgrades_on_debian_13(hosts_of):
         assert ["quorum.etcd.upgrade" in step for step in summary["next_steps"]] == [True]
         assert hosts.running == {"/usr/local/bin/etcd 3.6.16"}
 
+        hosts.succeeds("upgrade", "--limit=n2", version="3.7.3")
+        assert hosts.running == {"/usr/local/bin/etcd 3.6.16", "/usr/local/bin/etcd 3.7.3"}
+        assert not hosts.succeeds("upgrade", "--limit=n2", version="3.7.3")[1]
         hosts.succeeds("upgrade", version="3.7.3")
         assert hosts.running == {"/usr/local/bin/etcd 3.7.3"}
         assert len(hosts.mirror.downloads) == 2
@@ -135,7 +135,7 @@ def test_the_package_of_debian_12_is_replaced_only_by_an_upgrade(hosts_of):
         hosts.succeeds("deploy")
         assert hosts.running == {"/usr/bin/etcd 3.4.23"}
         assert hosts.shell("apt-mark showhold | xargs") == {"etcd-client etcd-server"}
-        assert hosts.shell(f"{ETCDCTL} put before upgrade") == {"OK"}
+        assert hosts.shell("etcdctl.sh put before upgrade") == {"OK"}
 
         _summary, changed = hosts.succeeds("deploy", version="3.5.34")
         assert (changed, hosts.running) == (False, {"/usr/bin/etcd 3.4.23"})
@@ -149,9 +149,14 @@ def test_the_package_of_debian_12_is_replaced_only_by_an_upgrade(hosts_of):
         hosts.shell(f"rm -r {drop_in} && systemctl daemon-reload")
         hosts.succeeds("upgrade", version="3.5.34")
         assert hosts.running == {"/usr/local/bin/etcd 3.5.34"}
-        assert hosts.shell(f"{ETCDCTL} get before --print-value-only") == {"upgrade"}
+        assert hosts.shell("etcdctl.sh get before --print-value-only") == {"upgrade"}
         _summary, changed = hosts.succeeds("deploy", version="3.5.34")
         assert (changed, hosts.leftovers) == (False, set())
+
+        hosts.succeeds("uninstall", version="3.5.34", forget="etcd")
+        assert hosts.shell("apt-mark showhold; find /usr/local/bin -name 'etcd*'") == {""}
+        hosts.succeeds("deploy", version="3.5.34")
+        assert hosts.shell("etcdctl.sh get before --print-value-only") == {"upgrade"}
 
 
 def test_debian_11_has_no_usable_package_and_installs_from_a_directory(hosts_of):
@@ -160,7 +165,8 @@ def test_debian_11_has_no_usable_package_and_installs_from_a_directory(hosts_of)
         assert "Set etcd_cluster_version" in failure["msg"]
 
         directory = str(hosts.mirror.add("3.6.16").parent)
-        hosts.succeeds("deploy", version="3.6.16", mirror=directory, backup_schedule="daily")
+        timers = {"backup_schedule": "daily", "maintain_schedule": "weekly", "textfile_dir": "/srv/textfiles"}
+        hosts.succeeds("deploy", version="3.6.16", mirror=directory, **timers)
         assert (hosts.running, hosts.mirror.requests) == ({"/usr/local/bin/etcd 3.6.16"}, [])
         hosts.succeeds("restart", version="3.6.16", mirror=directory)
 
@@ -174,3 +180,18 @@ def test_the_package_of_debian_13_is_installed_and_held(hosts_of):
         assert (changed, hosts.shell("apt-mark showhold")) == (True, {"etcd-client"})
         hosts.succeeds("deploy")
         assert hosts.shell("apt-mark showhold | xargs") == {"etcd-client etcd-server"}
+
+
+@pytest.mark.parametrize(("release", "service"), [(12, "etcd"), (13, "etcd"), (13, "kv")])
+def test_the_packages_are_uninstalled_without_the_data(hosts_of, release, service):
+    script = "etcdctl.sh" if service == "etcd" else f"etcdctl-{service}.sh"
+    with hosts_of(release, "n1") as hosts:
+        hosts.succeeds("deploy", service=service)
+        hosts.shell(f"{script} put key kept")
+        hosts.succeeds("uninstall", "--check", service=service, forget="etcd")
+        assert hosts.shell("apt-mark showhold | xargs") == {"etcd-client etcd-server"}
+        hosts.succeeds("uninstall", service=service, forget="etcd")
+        assert hosts.shell("apt-mark showhold; find /usr/bin /etc/systemd/system -name 'etcd*'") == {""}
+        assert not hosts.succeeds("uninstall", service=service, forget="etcd")[1]
+        hosts.succeeds("deploy", service=service)
+        assert hosts.shell(f"{script} get key --print-value-only") == {"kept"}

@@ -16,7 +16,7 @@ from ..state.model import CORRUPT, NOSPACE
 PREFIX = "quorum_etcd_"
 HELP = {
     "export_timestamp_seconds": "When these metrics were written.",
-    "certificate_expiry_timestamp_seconds": "When the first certificate or CA in a file expires. 0 if it is unreadable.",
+    "certificate_expiry_timestamp_seconds": "When the first certificate or CA in a file expires. 0 if unreadable.",
     "certificate_renewal_seconds": "How long before its expiry a certificate is due for renewal.",
     "task_last_success_timestamp_seconds": "When a scheduled task last succeeded on this host.",
     "task_failed": "Whether the last run of a scheduled task failed.",

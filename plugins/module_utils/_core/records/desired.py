@@ -56,6 +56,8 @@ class Paths(t.TypedDict):
     packages_dir: str
     unpacked_dir: str
     needrestart_config: str
+    uninstalled_file: str
+    wiped_file: str
 
 
 class Storage(t.TypedDict):

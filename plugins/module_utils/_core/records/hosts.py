@@ -21,6 +21,9 @@ class DataDir(t.TypedDict):
 
 class Past(t.TypedDict):
     unfinished: bool
+    # As the settings file has them.
+    data_dir: str | None
+    wal_dir: str | None
 
 
 class Host(t.TypedDict):
@@ -74,8 +77,6 @@ class Expiring(t.TypedDict):
 class Timer(t.TypedDict):
     active: bool
     working: bool
-    # Only the metrics export has it, once it has run.
-    file: str
 
 
 class Observed(t.TypedDict):
@@ -92,7 +93,7 @@ class Observed(t.TypedDict):
     certificates: list[Certificate]
     expiring: list[Expiring]
     backups: Timer | None
-    jobs: dict[str, Timer | None]
+    jobs: Data
     # The host's clock, which the step adds.
     time: float
 

@@ -118,6 +118,8 @@ class HostFacts(t.TypedDict):
 
     is_deployed: bool
     unit_binary: str
+    # Those of the host's other etcd instances. An empty one is unknown.
+    other_binaries: list[str]
     own: Instance
     detached: list[str]
     timers: list[str]

@@ -38,9 +38,17 @@ class Restored(t.TypedDict):
     kept: list[str]
 
 
+class LoggedMember(t.TypedDict):
+    id: str
+    name: str
+    peer_urls: list[str]
+
+
 class Directory(t.TypedDict):
     cluster_id: str
     revision: int
+    last_index: int | None
+    members: list[LoggedMember] | None
     stored_members: list[StoredMember]
     stored_removed: list[str]
     damaged: list[str]

@@ -102,6 +102,12 @@ class Wiped(t.TypedDict):
     deleted: list[str]
 
 
+class Uninstalled(Outcome):
+    packages: list[str]
+    wiped: list[str]
+    remaining: list[str]
+
+
 class Saved(t.TypedDict):
     files: list[str]
 
@@ -144,4 +150,7 @@ class Summary(t.TypedDict, total=False):
     endpoints: list[str]
     etcdctl: list[str]
     back_up: list[str]
+    # Only `uninstall` has these two, also in a preview.
+    remains: list[str]
+    affected: list[str]
     next_steps: list[str]

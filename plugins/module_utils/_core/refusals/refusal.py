@@ -92,6 +92,7 @@ NOT_ADOPTABLE = "not_adoptable"
 NOT_UNDERSTOOD = "not_understood"
 SETTINGS_OVERRIDDEN = "settings_overridden"
 NEEDS_ALL_HOSTS = "needs_all_hosts"
+UNINSTALL_UNCONFIRMED = "uninstall_unconfirmed"
 
 # Wait policies: how long to retry after a refusal.
 FINAL = "final"  # waiting does not help
@@ -131,6 +132,7 @@ CODES: t.Mapping[str, CodeRule] = {
     CLUSTER_ID_MISMATCH: CodeRule(acceptable=False),
     SPLIT_BRAIN: CodeRule(acceptable=False),
     NEEDS_ALL_HOSTS: CodeRule(acceptable=False),
+    UNINSTALL_UNCONFIRMED: CodeRule(acceptable=False),
     STALE_DATA: CodeRule(acceptable=False),
     DATA_LOST: CodeRule(acceptable=True),
     WOULD_REPLACE_DATA: CodeRule(acceptable=False),

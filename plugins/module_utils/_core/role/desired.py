@@ -18,7 +18,7 @@ from ..options.variables import flag_settings, flags
 from ..records.desired import BackupOptions, Desired, File, Mode, Network, Paths, Storage, Tls
 from ..records.discovery import Data
 from ..records.options import Options
-from ..service.jobs import KINDS
+from ..service.jobs import KINDS, STATE_DIR
 from . import operations as ops
 from .foreign import foreign_state, host_credentials
 from .host_certificates import HOST, host_tls_state
@@ -116,6 +116,9 @@ def _paths(options: Options) -> Paths:
         "packages_dir": f"{staging}/packages",
         "unpacked_dir": f"{staging}/unpacked",
         "needrestart_config": "/etc/needrestart/needrestart.conf",
+        # `uninstall` writes these after its backup and before its wipe. A deployment deletes them.
+        "uninstalled_file": f"{STATE_DIR}/{options['service']}.uninstalled",
+        "wiped_file": f"{STATE_DIR}/{options['service']}.wiped",
     }
 
 

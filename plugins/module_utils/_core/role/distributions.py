@@ -13,18 +13,32 @@ import typing as t
 from ..records.discovery import System
 
 
+class PackageTool(t.NamedTuple):
+    """Unlike apt and dnf, these commands never remove another package. dpkg's purge would delete the data."""
+
+    owner: tuple[str, ...] = ("rpm", "--query", "--file")
+    test_removal: tuple[str, ...] = ("rpm", "--erase", "--test")
+    remove: tuple[str, ...] = ("rpm", "--erase")
+    # If it is not the family's `release`.
+    unhold: tuple[str, ...] = ()
+
+
 class Family(t.NamedTuple):
     """Without `packages`, the family has no etcd that the role supports. Package names follow `hold` and `release`."""
 
     packages: tuple[str, ...] = ()
     hold: tuple[str, ...] = ()
     release: tuple[str, ...] = ()
+    tool: PackageTool = PackageTool()
 
 
+_DPKG = PackageTool(
+    ("dpkg", "--search"), ("dpkg", "--dry-run", "--remove"), ("dpkg", "--remove"), ("apt-mark", "unhold")
+)
 _DNF = Family(hold=("dnf", "versionlock", "add"), release=("dnf", "versionlock", "delete"))
 # By ID in /etc/os-release. apt needs no release, because the role lets it change held packages.
 _FAMILIES = {
-    "debian": Family(("etcd-server", "etcd-client"), ("apt-mark", "hold")),
+    "debian": Family(("etcd-server", "etcd-client"), ("apt-mark", "hold"), tool=_DPKG),
     "fedora": _DNF._replace(packages=("etcd",)),
     "rhel": _DNF,
     "centos": _DNF,

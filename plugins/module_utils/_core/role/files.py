@@ -65,9 +65,10 @@ def inspected_files(run: Run) -> list[str]:
         *desired["bundle_files"],
         *desired["leaf_files"],
         *paths,
+        *uninstall_markers(run),
         *auxiliary_files(run),
         desired["needrestart_config"],
-        _needrestart_file(run),
+        needrestart_file(run),
     ]
 
 
@@ -76,8 +77,12 @@ def inspected_directories(run: Run) -> list[str]:
     return [*managed, *auxiliary_directories(run), run.desired["staging_dir"], _obsolete_directory(run)]
 
 
-def _needrestart_file(run: Run) -> str:
+def needrestart_file(run: Run) -> str:
     return f"/etc/needrestart/conf.d/quorum-etcd-{run.options['service']}.conf"
+
+
+def uninstall_markers(run: Run) -> list[str]:
+    return [run.desired["uninstalled_file"], run.desired["wiped_file"]]
 
 
 def _obsolete_directory(run: Run) -> str:
@@ -94,6 +99,7 @@ def files_are_current(run: Run) -> bool:
         all(checksums[file["path"]] == hashlib.sha256(file["content"].encode()).hexdigest() for file in files)
         and all(access[file["path"]] == _access(file, "0644") for file in files)
         and all(access[one["path"]] == _access(one, "0755") for one in run.desired["directories"])
+        and not any(checksums[path] for path in uninstall_markers(run))
         and not access[_obsolete_directory(run)]
     )
 
@@ -117,7 +123,7 @@ def staged_files(run: Run, live_settings: str = "") -> list[File]:
         files.append({"path": desired["unit_file"], "content": run.unit_text})
         # After a library update, needrestart would restart all members in the same night.
         if options["hold_packages"] and run.observed["files"][desired["needrestart_config"]]:
-            files.append({"path": _needrestart_file(run), "content": run.needrestart_text})
+            files.append({"path": needrestart_file(run), "content": run.needrestart_text})
     return files
 
 
@@ -184,8 +190,9 @@ def staged_binaries(run: Run, unpacked: t.Iterable[str]) -> list[File]:
 
 
 def obsolete_files(run: Run, has_unpacked: bool) -> list[str]:
-    """An archive's emptied directories, and keys that an earlier version of the collection may have left."""
+    """The markers of `uninstall`, keys that an earlier release may have left, and an archive's emptied directories."""
     directory, desired = _obsolete_directory(run), run.desired
     keys = [f"{directory}/{name}{suffix}" for name in LEAF_FILES for suffix in ("", ".new")]
     is_emptied = has_unpacked and run.options["install_from"] == "archive"
-    return [*keys, directory, *((desired["unpacked_dir"], desired["staging_dir"]) if is_emptied else ())]
+    emptied = (desired["unpacked_dir"], desired["staging_dir"]) if is_emptied else ()
+    return [*uninstall_markers(run), *keys, directory, *emptied]

@@ -119,8 +119,8 @@ def to_remove(run: Run) -> list[Job]:
 
 
 def written_textfile(run: Run, job: Job) -> str:
-    timer = timer_of(run, job)
-    return timer.get("file", "") if timer and job["name"] == METRICS else ""
+    """Only the metrics export records one."""
+    return str((run.observed["jobs"].get(job["name"]) or {}).get("file", ""))
 
 
 def removal(run: Run, job: Job) -> Data:

@@ -21,7 +21,7 @@ def check_hosts(run: Run) -> t.Iterator[str | Refusal]:
         if has_unfinished_change(other):
             yield needs_all_hosts(f"a change was interrupted on {other.host}, and must be finished first")
         if run.operation.selects_members and other.member_name in run.options["members"]:
-            yield f"etcd_cluster_members names {other.member_name}, but --limit excludes its host. Use only one of them."
+            yield f"etcd_cluster_members names {other.member_name}, but --limit excludes its host. Use one of them."
     # The plan refuses a new host.
     members = [host["name"] for host in run.hosts if host["data_dir"]["state"] == "data"]
     due = [host["name"] for host in run.certificate_plan["hosts"] if host["due"] and host["name"] in members]

@@ -96,10 +96,11 @@ RECOVER = _RESTORE._replace(name="recover")
 UPGRADE = _VERSION_CHANGE._replace(name="upgrade", supports_limit=True)
 DOWNGRADE = _VERSION_CHANGE._replace(name="downgrade")
 ROTATE_CERTIFICATES = Operation("rotate_certificates")
+UNINSTALL = Operation("uninstall", manages_certificates=False)
 
 _ALL = (
     *(DEPLOY, PLAN, ADOPT, MIGRATE_TLS, REPLACE, STATUS, CHECK, BACKUP, MAINTAIN, REBOOT, MONITOR),
-    *(RESTART, REMOVE, RESTORE, RECOVER, UPGRADE, DOWNGRADE, ROTATE_CERTIFICATES),
+    *(RESTART, REMOVE, RESTORE, RECOVER, UPGRADE, DOWNGRADE, ROTATE_CERTIFICATES, UNINSTALL),
 )
 # By entry point, including the deprecated `preview`.
 OPERATIONS: t.Mapping[str, Operation] = {**{one.name: one for one in _ALL}, "preview": PLAN}

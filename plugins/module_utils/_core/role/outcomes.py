@@ -12,6 +12,7 @@ import typing as t
 from ..discovery.pods import parked_path
 from ..tls.certificates import SIGNING, TRUSTED
 from ..tls.expiry import expiring_on, expiry_lines
+from . import uninstall_summary
 from .changes import applied, is_new
 from .client_checks import client_notes
 from .clients import has_clients
@@ -29,6 +30,7 @@ from .operations import (
     REPLACE,
     RESTORE,
     ROTATE_CERTIFICATES,
+    UNINSTALL,
     UPGRADE,
 )
 from .rebuild import data_location, rebuilds_foreign
@@ -200,6 +202,16 @@ def _adopt(run: Run) -> Notes:
         yield _next("The members keep their certificates, which the role does not renew. See docs/guides/tls.md.")
 
 
+def _uninstall(run: Run) -> Notes:
+    yield from map(_change, uninstall_summary.removed(run))
+    has_data = any(one.uninstalled and one.observed["host"]["data_dir"]["state"] == "data" for one in run.everywhere)
+    if has_data and not run.options["wipe_stale_data"]:
+        yield _next(
+            "quorum.etcd.deploy starts the cluster again from its data. To delete the data, run this playbook again "
+            "with -e etcd_cluster_wipe_stale_data=true."
+        )
+
+
 _BY_OPERATION = {
     **dict.fromkeys((DEPLOY, PLAN, REPLACE), _deploy),
     **dict.fromkeys((UPGRADE, DOWNGRADE), _version_change),
@@ -210,6 +222,7 @@ _BY_OPERATION = {
     REMOVE: _remove,
     RESTORE: _restore,
     ROTATE_CERTIFICATES: _rotate_certificates,
+    UNINSTALL: _uninstall,
 }
 
 
@@ -229,6 +242,8 @@ def notes(run: Run) -> Notes:
         yield _change(f"This run has backed up the cluster to {run.backup_run['snapshot']['path']}.")
     if is_new(run, run.maybe_backup_run) and run.backup_run.get("removed"):
         yield _change(f"Deleted the backups beyond the retention: {', '.join(run.backup_run['removed'])}.")
+    if run.operation is UNINSTALL:
+        return
     without = [one.host for one in run.everywhere if one.desired["deploys"] and not script_path(one)]
     if without and applied(run):
         yield _next(

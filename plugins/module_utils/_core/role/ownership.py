@@ -21,8 +21,8 @@ from ..refusals.refusal import Refusal, run_checks
 from ..service.jobs import KINDS
 from ..service.listen_addresses import ListenAddress, bind_ip
 from .adoption import adoption_obstacles
-from .operations import ADOPT, OPERATIONS, REPLACE, Operation, operation_of
-from .selection import describe, is_unconfigured, is_unit
+from .operations import ADOPT, OPERATIONS, REPLACE, UNINSTALL, Operation, operation_of
+from .selection import describe, is_unconfigured, is_unit, is_unused
 from .takeover import check_losses, has_member, replaces_unit
 from .unknown import check_understood, unknown_warnings
 
@@ -37,6 +37,8 @@ def check_ownership(
     desired, instance, operation = options["desired"], options["instance"], operation_of(options)
     instances, unknown = found.get("instances", ()), found.get("unknown", ())
     checks: list[t.Callable[[], Refusal | None]] = [lambda: check_understood(options, unknown)]
+    if operation is UNINSTALL:
+        return checks[0]() or _check_uninstall(options, instances) or ()
     if operation is ADOPT and instance:
         checks.append(lambda: _check_adoption(options, has_password))
     if desired["is_foreign"]:
@@ -77,6 +79,28 @@ def _check_unit_is_free(options: Options, instances: t.Sequence[Instance]) -> Re
                 f"{describe(other)} belongs to another tool, and does not match the inventory",
                 "Correct or unset etcd_cluster_data_dir and the ports, or set etcd_cluster_service to another unit.",
             )
+    return None
+
+
+def _check_uninstall(options: Options, instances: t.Sequence[Instance]) -> Refusal | None:
+    """The unit and the data directory of the inventory must belong to the same member of the role."""
+    for one in (one for one in instances if one["managed"] or not is_unused(one)):
+        has_unit, has_data = (
+            is_unit(one, options["service"]),
+            one["settings"]["data-dir"] == normal_path(options["data_dir"]),
+        )
+        # An adoption may have left the previous unit, disabled.
+        is_live = one["managed"] or one["running"] or one["enabled"] or not options["is_deployed"]
+        is_meant = has_unit or (has_data and is_live) or (not options["is_deployed"] and _shares_port(options, one))
+        if is_meant and not one["managed"]:
+            step = "Remove it with the tool that installed it. docs/guides/uninstall.md says how to remove the timers."
+            return Refusal(codes.MANAGED_ELSEWHERE, f"{describe(one)} belongs to another tool", step)
+        if is_meant and not (has_unit and has_data):
+            message = (
+                f"the role has installed {describe(one)}, not the unit {options['service']} ({options['data_dir']})"
+            )
+            step = "Set etcd_cluster_service and etcd_cluster_data_dir to the values of the deployment."
+            return Refusal(codes.DATA_DIR_CHANGED, message, step)
     return None
 
 

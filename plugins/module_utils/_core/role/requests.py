@@ -21,6 +21,8 @@ def plan_request(run: Run) -> Data:
     """The options of etcd_cluster_plan apart from its connection and its restore token."""
     options, operation, is_first = run.options, run.operation, not run.second_pass
     rebuilds = operation is REPLACE and options["member"] in run.host_of
+    # After `uninstall` has wiped the data, the CAs are no sign of a lost cluster.
+    was_wiped = any(one.observed["files"][one.desired["wiped_file"]] for one in run.everywhere)
     return {
         "hosts": planned_hosts(run),
         "limit": [one.member_name for one in run.everywhere] if run.excluded else None,
@@ -33,7 +35,7 @@ def plan_request(run: Run) -> Data:
         "remove_unlisted": not rebuilds if operation is REPLACE else options["remove_unlisted"],
         "rebuild": options["member"] if rebuilds else None,
         "certificates": run.certificate_plan["due"] if is_first and operation.shows_certificates else [],
-        "ca_dir": options["ca_dir"] if run.desired["private_ca"] and run.ca["exists"] else None,
+        "ca_dir": options["ca_dir"] if run.desired["private_ca"] and run.ca["exists"] and not was_wiped else None,
         # Consent to a recovery gives up the rest of the old cluster.
         "forget": options["name"] if operation is RECOVER else options["forget"],
         "take_snapshots": is_first and operation is UPGRADE and options["upgrade_take_snapshots"],

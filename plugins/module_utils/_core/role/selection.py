@@ -40,7 +40,7 @@ def select_instance(
     if not (OPERATIONS[entry_point].on_foreign or OPERATIONS[entry_point] is ADOPT):
         return next((one for one in named if not one["managed"]), Instance())
     given: Data = {name: value for name, value in options.items() if name in explicit}
-    candidates = [one for one in instances if not one["managed"] and not _is_unused(one) and _matches(one, given)]
+    candidates = [one for one in instances if not one["managed"] and not is_unused(one) and _matches(one, given)]
     # The role's own member may have lost its settings file.
     is_damaged = any(one["managed"] and is_unit(one, options.get("service", "")) for one in unknown)
     if is_damaged or any(one["managed"] and _matches(one, given) for one in named):
@@ -75,7 +75,10 @@ def host_facts(found: Discovery, service: str, instance: Instance) -> HostFacts:
     """`found` is empty for an unreachable host."""
     units = (one for one in (*found.get("instances", ()), *found.get("unknown", ())) if is_unit(one, service))
     own = [one for one in units if one["managed"]]
+    others = [one for one in found.get("instances", ()) if one["managed"] or not is_unused(one)]
+    others = [one for one in (*others, *found.get("unknown", ())) if not (one["image"] or one["distribution"])]
     return {
+        "other_binaries": [one.get("binary") or one["unit_binary"] for one in others if one not in own],
         "is_deployed": bool(own),
         "unit_binary": own[0]["unit_binary"] if own else "",
         "own": {"overrides": own[0]["overrides"], "trusted": own[0]["trusted"]} if own else {},
@@ -107,7 +110,7 @@ def is_unconfigured(instance: Instance) -> bool:
     return is_packaged and is_default and are_loopback(urls)
 
 
-def _is_unused(instance: Instance) -> bool:
+def is_unused(instance: Instance) -> bool:
     return not (instance["running"] or instance["has_keys"]) and is_unconfigured(instance)
 
 

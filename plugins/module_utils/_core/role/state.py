@@ -31,6 +31,7 @@ from ..records.steps import (
     Saved,
     Scheduled,
     Turn,
+    Uninstalled,
     Wiped,
 )
 from .operations import ADOPT, Operation, operation_of
@@ -106,6 +107,7 @@ class Run:
     restart = _Optional[Membership]("version")
     removal = _Required[Membership]("members", shared=True)
     wiped = _Optional[Wiped]("deleted")
+    uninstalled = _Optional[Uninstalled]("remaining")
     backup_run = _Required[Backup](shared=True)
     snapshot = _Required[Backup]("snapshot", shared=True)
     staged_data = _Required[Restored]("was_in_place")

@@ -17,9 +17,10 @@ from .changes import applied, changes
 from .endpoints import voter_endpoints
 from .etcdctl import script_path
 from .group import query_host
-from .operations import ADOPT, BACKUP, RECOVER, REMOVE, RESTART, UPGRADE
+from .operations import ADOPT, BACKUP, RECOVER, REMOVE, RESTART, UNINSTALL, UPGRADE
 from .outcomes import CHANGE, NEXT_STEP, notes, preview_notes
 from .state import Run, label, unique
+from .uninstall_summary import affected, remains
 
 
 def known_state(run: Run) -> Membership | None:
@@ -59,8 +60,9 @@ def _etcdctl(run: Run) -> list[str]:
 
 def summary(run: Run, state: Membership | None) -> Summary:
     """`state` describes the cluster at the end. Check mode and other previews have only next steps."""
+    left: Summary = {"remains": remains(run), "affected": affected(run)} if run.operation is UNINSTALL else {}
     if run.desired["read_only"]:
-        return {"next_steps": preview_notes(run)}
+        return {**left, "next_steps": preview_notes(run)}
     own, members = list(notes(run)), state.get("members", []) if state else []
     return {
         "name": run.options.get("name", ""),
@@ -70,14 +72,18 @@ def summary(run: Run, state: Membership | None) -> Summary:
         "unhealthy": [label(member) for member in members if not member["healthy"]],
         "endpoints": voter_endpoints(run, members),
         "etcdctl": _etcdctl(run),
-        "back_up": list(_to_back_up(run)),
+        "back_up": [] if left else list(_to_back_up(run)),
+        **left,
         "next_steps": [text for kind, text in own if kind == NEXT_STEP],
     }
 
 
 def summary_text(data: Summary) -> str:
+    last = {"Remains": data.get("remains", []), "Affected": data.get("affected", []), "Next": data["next_steps"]}
     if "changes" not in data:
-        return "\n".join(labeled({"Next": data["next_steps"]}))
+        return "\n".join(labeled(last))
+    if "remains" in data:
+        return "\n".join(labeled({"Changes": data["changes"] or ["The cluster is not installed."], **last}))
     quorum = data["quorum"]
     health = str(Quorum(quorum["voters"], quorum["healthy"])) if quorum else "Unknown. Run quorum.etcd.status."
     sections = {
@@ -86,6 +92,6 @@ def summary_text(data: Summary) -> str:
         "Endpoints": [",".join(data["endpoints"])] if data["endpoints"] else [],
         "etcdctl": data["etcdctl"],
         "Back up": data["back_up"] if data["changes"] else [],
-        "Next": data["next_steps"],
+        **last,
     }
     return "\n".join(labeled(sections))

@@ -21,8 +21,16 @@ from .stored_format import Fields, StoredFormat, field, warning_text
 LAST_RUN = "last_run.json"
 # Fields that are written only if they have a value. `deadline` is set while a job runs.
 _OPTIONAL = {
-    **{"rehearsed": dict, "rehearsal_error": str, "offsite_error": str, "damaged_members": list, "deadline": int},
-    **{"succeeded_at": int, "skipped": str, "first_skipped_at": int, "skipped_at": int, "file": str},
+    "rehearsed": dict,
+    "rehearsal_error": str,
+    "offsite_error": str,
+    "damaged_members": list,
+    "deadline": int,
+    "succeeded_at": int,
+    "skipped": str,
+    "first_skipped_at": int,
+    "skipped_at": int,
+    "file": str,
 }
 _ERRORS = ("error", "rehearsal_error", "offsite_error")
 _FORMAT = StoredFormat(
