@@ -28,6 +28,7 @@ OPTIONS = {name: option for spec in SPECS.values() for name, option in spec["opt
 ENTRY_POINTS = {
     "main": "deploy",
     "adopt": "adopt",
+    "uninstall": "uninstall",
     "plan": "plan",
     "preview": "plan",
     "status": "status",
@@ -78,9 +79,11 @@ def test_the_top_level_task_files_are_the_entry_points():
 def test_a_nested_file_imports_by_an_absolute_path():
     """Under include_role, ansible-core 2.18 crashes on a path relative to tasks/ in an included file."""
     nested = (path for path in files_of("tasks") if path.parent.name != "tasks")
-    imports = [(path, name) for path in nested for name in re.findall(r"import_tasks: (.*)", path.read_text())]
+    imports = [
+        (path, name) for path in nested for name in re.findall(r'import_tasks: (?:>-\s+|")?(.*)', path.read_text())
+    ]
     assert imports
-    assert [(path, name) for path, name in imports if not name.startswith('"{{ role_path }}/tasks/')] == []
+    assert [(path, name) for path, name in imports if not name.startswith("{{ role_path }}/tasks/")] == []
 
 
 @pytest.mark.parametrize("path", files_of("defaults", "vars", "tasks"), ids=lambda path: str(path.relative_to(ROLE)))

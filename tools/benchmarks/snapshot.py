@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Backup, restore and rehearsal of many small keys, measured in turns with etcdctl and etcdutl."""
+"""Hash, backup, restore and rehearsal of many small keys, measured in turns with etcdctl and etcdutl."""
 
 from __future__ import annotations
 
@@ -130,6 +130,10 @@ def _round(cluster: Cluster) -> tuple[dict[str, float], float]:
 
     with tempfile.TemporaryDirectory() as directory:
         path, data_dir = f"{directory}/etcd.db", f"{directory}/data"
+        hashkv = ("--endpoints", cluster.endpoints[0], "--command-timeout=600s", "endpoint", "hashkv")
+        tool("etcdctl hashkv", release.etcdctl, *hashkv)
+        module("hash", MODULE.with_name("etcd_cluster_info.py"), **cluster.connection, hash=True)
+
         tool("etcdctl save", release.etcdctl, "--endpoints", cluster.endpoints[0], "snapshot", "save", path)
         tool("etcdutl status", etcdutl, "snapshot", "status", path)
         os.unlink(path)

@@ -159,8 +159,8 @@ def test_installs_packages_and_manages_the_engine(machine):
 
     assert first.returncode == 0, first
     assert machine.installed == (
-        "mmdebstrap debian-archive-keyring chromium default-jre-headless curl prometheus rclone nginx golang-go "
-        "fuse-overlayfs iptables"
+        "mmdebstrap debian-archive-keyring chromium default-jre-headless curl prometheus prometheus-node-exporter "
+        "rclone nginx golang-go fuse-overlayfs iptables"
     )
     assert "machine: starting dockerd" in first.stdout
     assert json.loads((machine.directory / "etc" / "docker" / "daemon.json").read_text()) == {"mtu": 9000}

@@ -8,6 +8,7 @@
 from __future__ import annotations
 
 import calendar
+import os
 import subprocess
 import time
 import typing as t
@@ -39,6 +40,8 @@ class Metrics(Job):
             time.time(), settings["renew_before_days"], certificates, jobs, _successes(jobs), self._alarms()
         )
         labels = {"cluster": settings["cluster"], "member": settings["member"], "unit": settings["service"]}
+        # node_exporter runs as another user.
+        os.umask(0o022)
         replace_file(settings["file"], textfile_text(state, labels), 0o644)
         self.result.update(succeeded_at=int(state.now), file=settings["file"])
         return ""

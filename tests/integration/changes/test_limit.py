@@ -15,6 +15,7 @@ from tests.integration.changes.deployment import NAMES, codes, deployed
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
 CHANGE = {"settings": {"unsafe-no-fsync": True, "max-wals": 3}}
+AUTHENTICATION = {"root_password": "Xq7-test-only", "accept": ["would_lock_out_clients"]}
 LEASE = "cat /run/quorum-etcd/etcd.lease"
 
 
@@ -76,7 +77,7 @@ def test_a_killed_canary_is_finished_and_then_the_rest(site):
         assert touched(site, "deploy", **CHANGE) == ["n1", "n2"]
 
 
-@pytest.mark.parametrize("change", [{"peer_port": 2390}, {"client_port": 2389}, {"root_password": "Xq7-test-only"}])
+@pytest.mark.parametrize("change", [{"peer_port": 2390}, {"client_port": 2389}, AUTHENTICATION])
 def test_a_change_for_all_hosts_is_refused(site, change):
     before = site.files, site.pids
     endpoints = [member.client_url for member in site.cluster.live]

@@ -132,7 +132,7 @@ def test_a_failed_run_and_a_stopped_timer_are_reported_and_repaired(site):
 
 
 def test_the_jobs_and_the_script_log_in_and_unset_variables_remove_the_jobs(site):
-    given, pids = {**GIVEN, "root_password": "Xq7-test-only"}, site.pids
+    given, pids = {**GIVEN, "root_password": "Xq7-test-only", "accept": ["would_lock_out_clients"]}, site.pids
     assert site.failures("deploy", **given) == []
     assert (outcomes(fire(site)), metrics(site)["alarms_known", "etcd"]) == ({"done"}, 1)
     site.shell("ETCDCTL_PASSWORD=Xq7-test-only etcdctl.sh user list && ! grep Xq7 /usr/local/bin/etcdctl.sh")

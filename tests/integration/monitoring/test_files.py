@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import json
+import re
 import subprocess
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
@@ -58,9 +59,9 @@ def test_a_part_of_the_group_does_not_take_the_others_from_prometheus(tmp_path):
 
 
 @contextmanager
-def prometheus(folder: Path) -> Iterator[Answer]:
+def prometheus(folder: Path, config: Mapping[str, Any] = SERVER) -> Iterator[Answer]:
     """Prometheus on these files. What it yields answers a query."""
-    (folder / "prometheus.yml").write_text(yaml.safe_dump(SERVER))
+    (folder / "prometheus.yml").write_text(yaml.safe_dump(config))
     address = f"127.0.0.1:{PORTS.take()}"
     arguments = [f"--web.listen-address={address}", "--config.file=prometheus.yml", "--storage.tsdb.path=data"]
     with (folder / "log").open("w") as log:
@@ -102,7 +103,10 @@ def test_every_panel_of_the_dashboard_shows_something(answer: Answer):
 
     def empty() -> str | None:
         shown = (query.replace("$cluster", "orders").replace("$__rate_interval", "1m") for query in queries)
-        return "\n".join(query for query in shown if "round_trip" not in query and not answer(query)) or None
+        return (
+            "\n".join(query for query in shown if not re.search("round_trip|quorum_etcd_", query) and not answer(query))
+            or None
+        )
 
     assert len(queries) > len(panels)
     waiting.until("samples for each panel", empty, SECONDS)

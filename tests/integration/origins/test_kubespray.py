@@ -54,6 +54,11 @@ def test_scheduled_backups(cluster):
 
 
 @pytest.mark.expensive
+def test_timers(cluster):
+    day_two.schedule_maintenance(cluster)
+
+
+@pytest.mark.expensive
 def test_reboot(cluster):
     day_two.reboot(cluster)
 

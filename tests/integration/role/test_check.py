@@ -17,6 +17,7 @@ import yaml
 
 from etcd_testbed import Cluster
 from tests.ansible_playbook import PlaybookRun, TaskEnded
+from tests.integration.modules.test_hashes import change_a_value
 
 Check = Callable[..., tuple[int, str]]
 WELL, FAILED = 0, 2
@@ -106,3 +107,12 @@ def test_members_that_would_not_trust_each_other_are_found_out(etcd_cluster: Clu
     code, text = check(etcd_cluster, peer_ca=tmp_path / "other.crt")
     assert code == FAILED
     assert f"{etcd_cluster.members[0].peer_url} serves a certificate that cannot be used" in text
+
+
+@pytest.mark.etcd(size=3, tls=True)
+def test_different_data_fails_unless_the_comparison_is_off(etcd_cluster: Cluster, check: Check):
+    wrong = etcd_cluster.followers[0]
+    change_a_value(etcd_cluster, wrong)
+    code, text = check(etcd_cluster)
+    assert (code, f"etcd_cluster_member={wrong.name}" in text) == (FAILED, True)
+    assert check(etcd_cluster, etcd_cluster_check_hashes=False)[0] == WELL

@@ -80,6 +80,8 @@ PRODUCED = {
 }
 # Codes that depend on timing, arguments, host data, users or etcd's response, or that come from other planners.
 FROM_ELSEWHERE = {
+    "needs_all_hosts",
+    "uninstall_unconfirmed",
     "managed_elsewhere",
     "not_adoptable",
     "address_unusable",

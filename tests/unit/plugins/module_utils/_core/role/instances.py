@@ -21,7 +21,7 @@ def packaged(**fields):
 def unknown(unit="etcd", **fields):
     """A stopped unit that is not understood."""
     found = {"supervisor": {"kind": "systemd", "name": unit}, "settings": {}, "problem": "a script", "distribution": ""}
-    return {**found, "managed": False, "running": False, "enabled": True, **fields}
+    return {**found, "managed": False, "running": False, "enabled": True, "image": "", "unit_binary": "", **fields}
 
 
 def pem(*bodies):

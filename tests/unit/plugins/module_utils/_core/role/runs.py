@@ -125,6 +125,15 @@ class Run:
             self.observed(host)["access"] = dict.fromkeys(inspected_directories(self.context(host)))
         return self
 
+    def limit(self, *hosts):
+        """The other hosts have only the results of the delegated tasks."""
+        self.variables.update(ansible_limit=",".join(hosts), ansible_play_hosts_all=list(hosts))
+        others = {host: self.of.pop(host) for host in HOSTS if host not in hosts}
+        for name in ("options", "observed"):
+            results = [{**own[name], state.EXCLUDED_HOST: host} for host, own in others.items()]
+            self.shared[f"excluded_{name}"] = {"results": results}
+        return self
+
     def moves(self, *sequence):
         self.plan.update(plan=list(sequence), sequence=list(sequence), changed=True)
 

@@ -62,7 +62,7 @@ def test_due_certificates_are_work_before_they_are_issued():
 
 
 def test_a_new_backup_schedule_is_work():
-    assert deployment.host_differences(converged(backup_schedule="daily").context()) == ["backup schedule"]
+    assert deployment.host_differences(converged(backup_schedule="daily").context()) == ["timers"]
 
 
 def test_preparations_and_unusable_certificates_defer_the_plan():

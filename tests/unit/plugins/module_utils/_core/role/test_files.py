@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role import certificates, files
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.job_configs import backup_config
 
 from tests.unit.plugins.module_utils._core.role.runs import KINDS, PKI, SETTINGS, Run, member
 
@@ -141,10 +142,10 @@ def test_etcd_is_the_last_binary_to_be_installed(source, folder):
     assert ("/usr/bin/.quorum-etcd" in files.obsolete_files(run.context(), has_unpacked=True)) is (source == "archive")
 
 
-def test_only_the_former_staging_directory_is_obsolete():
+def test_only_the_markers_and_the_former_staging_directory_are_obsolete():
     *inside, directory = files.obsolete_files(Run().context(), has_unpacked=False)
     assert directory == f"{PKI}/new"
-    assert {path.rpartition("/")[0] for path in inside} == {directory}
+    assert {path.rpartition("/")[0] for path in inside} == {directory, "/var/lib/quorum-etcd"}
 
 
 @pytest.mark.parametrize(
@@ -156,14 +157,14 @@ def test_only_the_former_staging_directory_is_obsolete():
     ],
 )
 def test_a_scheduled_backup_uses_credentials_that_the_service_user_can_read(tls, password, credentials):
-    found = files.backup_config(Run(tls=tls).context(root_password=password))["connection"]
+    found = backup_config(Run(tls=tls).context(root_password=password))["connection"]
     assert (found.get("client_cert"), found.get("client_key")) == credentials
 
 
 @pytest.mark.parametrize(("explicit", "expected"), [([], f"{PKI}/ca.crt"), (["host_ca_cert"], "/old/ca.pem")])
 def test_a_scheduled_backup_does_not_keep_a_discovered_ca_file(explicit, expected):
     run = Run("adopt", host_ca_cert="/old/ca.pem", explicit=explicit)
-    assert files.backup_config(run.context())["connection"]["ca_cert"] == expected
+    assert backup_config(run.context())["connection"]["ca_cert"] == expected
 
 
 def test_the_file_for_the_first_start_has_one_variable_per_line():

@@ -20,6 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.certificate
     handshakes,
     required_certificates,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.job_configs import backup_config
 
 from tests.unit.plugins.module_utils._core.role.instances import POD, cas, instance, pem
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, move, summarized
@@ -40,8 +41,8 @@ def test_nothing_is_installed_or_staged(entry_point):
     context = run.context()
     assert not any(rule(context) for rule in (pending.needs_staging, pending.needs_enabling, pending.changed_parts))
     assert not any(pending.installation(context))
-    assert (pending.backup_schedule(context), files.process_marks(context), required_certificates(context)) == (
-        "",
+    assert (context.desired["managed_jobs"], files.process_marks(context), required_certificates(context)) == (
+        [],
         {},
         [],
     )
@@ -77,8 +78,8 @@ def test_a_query_uses_the_certificate_of_the_host_that_sends_it():
 
 def test_the_password_stays_on_the_host_unless_it_is_given():
     run = Run("backup").discover(instance(password_file="/etc/etcd/etcd.pass"))
-    assert files.backup_config(run.context())["connection"]["root_password_file"] == "/etc/etcd/etcd.pass"
-    given = files.backup_config(run.context(root_password="secret"))["connection"]
+    assert backup_config(run.context())["connection"]["root_password_file"] == "/etc/etcd/etcd.pass"
+    given = backup_config(run.context(root_password="secret"))["connection"]
     assert (given["password"], given["client_key"], "root_password_file" in given) == (
         "secret",
         "/ssl/admin-key.pem",
@@ -126,17 +127,6 @@ def test_settings_are_listed_only_if_the_run_applies_them(entry_point, is_listed
     run = Run(entry_point, upgrade_to="3.6.16")
     run.host()["changes"] = {"log-level": [None, "warn"]}
     assert bool(requests.planned_hosts(run.context())[0]["changes"]) is is_listed
-
-
-@pytest.mark.parametrize(
-    ("explicit", "expected"),
-    [({}, ""), ({"backup_schedule": ""}, "unschedule"), ({"backup_schedule": "daily"}, "schedule")],
-)
-def test_backup_changes_the_schedule_only_on_request(explicit, expected):
-    run = Run("backup").discover(instance(), **explicit)
-    run.observed()["backups"] = {"active": False, "working": True}
-    assert pending.backup_schedule(run.context()) == expected
-    assert pending.backup_schedule(Run("backup", backup_schedule="daily", explicit=["backup_schedule"]).context()) == ""
 
 
 @pytest.mark.parametrize(("found", "names_manifest"), [(instance(), False), (STATIC_POD, True)])

@@ -10,6 +10,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role import inst
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.pending import changed_parts
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.selection import host_facts
 
+from tests.unit.plugins.module_utils._core.role.instances import instance
 from tests.unit.plugins.module_utils._core.role.runs import DEBIAN, Run
 
 RELEASE = {"version": "3.7.3", "install_from": "archive", "program_dir": "/usr/local/bin"}
@@ -76,7 +77,7 @@ def test_an_architecture_without_a_release_needs_an_archive():
 
 def test_only_the_unit_of_the_role_gives_the_current_directory():
     unit = {
-        "supervisor": {"kind": "systemd", "name": "etcd"},
+        **instance(),
         "unit_binary": "/opt/etcd",
         "overrides": [],
         "trusted": {},

@@ -5,8 +5,6 @@
 
 from __future__ import annotations
 
-import hashlib
-
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role import pending
 
@@ -94,30 +92,6 @@ def test_a_cluster_that_is_new_or_down_has_no_quorum(quorum, expected):
     assert pending.has_quorum(run.plan)
     run.plan["quorum"] = quorum
     assert pending.has_quorum(run.plan) is expected
-
-
-RUNNING, STOPPED = {"active": True, "working": True}, {"active": False, "working": True}
-
-
-@pytest.mark.parametrize(
-    ("schedule", "timer", "installed", "expected"),
-    [
-        ("", None, "", ""),
-        ("daily", None, "", "schedule"),
-        ("daily", RUNNING, "config", ""),
-        ("daily", RUNNING, "another config", "schedule"),
-        ("daily", {**RUNNING, "working": False}, "config", "schedule"),
-        # A run was killed before it started the timer.
-        ("daily", STOPPED, "config", "schedule"),
-        ("", RUNNING, "config", "unschedule"),
-        ("", STOPPED, "", "unschedule"),
-    ],
-)
-def test_backup_schedule(schedule, timer, installed, expected):
-    run = Run(backup_schedule=schedule)
-    run.observed()["backups"] = timer
-    run.observed()["files"]["/etc/etcd/backup.conf"] = hashlib.sha256(installed.encode()).hexdigest()
-    assert pending.backup_schedule(run.context(backup_config_text="config")) == expected
 
 
 @pytest.mark.parametrize(

@@ -42,7 +42,7 @@ def test_every_move_has_a_task_file_and_every_file_a_move():
     run.certificates["hosts"][1]["renews"] = True
     found = moves(run.context())
     # The others have tests of their own.
-    assert {*files(found + planned_moves(run.context())), "fence", "reboot", "update_clients"} == {
+    assert {*files(found + planned_moves(run.context())), "fence", "reboot", "renew_leases", "update_clients"} == {
         path.stem for path in (ROLE / "tasks" / "moves").iterdir()
     }
     assert [moves(run.context(host)) for host in HOSTS] == [found] * 3

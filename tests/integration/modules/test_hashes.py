@@ -1,0 +1,78 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The comparison of the members' key-value hashes."""
+
+import itertools
+import threading
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+
+from etcd_testbed.gateway import encoded
+from etcd_testbed.writer import Writer
+
+from ..differences import oldest_and_newest
+from .driver import run_main
+from .test_snapshot_verification import database_of, populate, zero_sector_of_a_leaf
+
+pytestmark = [pytest.mark.etcd(size=3), pytest.mark.parametrize("version", oldest_and_newest("3.4"))]
+
+
+def concerns(cluster):
+    found = run_main("etcd_cluster_info", {**cluster.connection, "hash": True})["concerns"]
+    return {one["code"]: one["message"] for one in found if one["code"].startswith(("data_", "hash_"))}
+
+
+def change_a_value(cluster, member):
+    cluster.put("key", "as it was written")
+    assert member.gateway.range("key")[1]
+    member.stop()
+    database_of(member).write_bytes(database_of(member).read_bytes().replace(b"was written", b"was altered"))
+    member.restart()
+    cluster.wait_healthy()
+
+
+def compact(cluster, revision):
+    cluster.leader.gateway.call("/kv/compaction", {"revision": str(revision)})
+
+
+def test_a_changed_value_names_its_member_also_at_the_compacted_revision(cluster):
+    compact(cluster, cluster.put("earlier", "value"))
+    assert concerns(cluster) == {}
+    wrong = cluster.followers[0]
+    change_a_value(cluster, wrong)
+    assert f"etcd_cluster_member={wrong.name}" in concerns(cluster)["data_differs"]
+    compact(cluster, cluster.revision())
+    assert f"etcd_cluster_member={wrong.name}" in concerns(cluster)["data_differs"]
+
+
+def test_writes_deletions_and_compactions_cause_no_false_alarm(cluster):
+    done = threading.Event()
+
+    def churn():
+        for number in itertools.takewhile(lambda _number: not done.wait(0.02), itertools.count()):
+            cluster.put(f"churn/{number % 7}", str(number))
+            deleted = cluster.leader.gateway.call("/kv/deleterange", {"key": encoded(f"churn/{number % 3}")})
+            compact(cluster, deleted["header"]["revision"])
+        return number
+
+    with Writer(cluster), ThreadPoolExecutor() as pool:
+        compactions = pool.submit(churn)
+        try:
+            found = {tuple(concerns(cluster)) for _ in range(40)}
+        finally:
+            done.set()
+    assert compactions.result() > 0
+    assert found - {("data_not_compared",)} == {()}
+
+
+def test_at_most_one_damaged_member_crashes_and_it_is_named(cluster):
+    populate(cluster)
+    for member in cluster.members:
+        member.gateway.range("wait until applied")
+        zero_sector_of_a_leaf(member)
+    message = concerns(cluster)["hash_failed"]
+    named = [member for member in cluster.members if f"etcd_cluster_member={member.name}" in message]
+    assert len(named) == 1
+    assert all(member.status() for member in cluster.members if member not in named)

@@ -1,0 +1,89 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Maintenance from a timer, and how its results are reported."""
+
+from dataclasses import replace
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.run_lease import Instant, Lease
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health.job_findings import job_concerns
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health.unattended import (
+    check_no_run,
+    check_not_corrupt,
+    unattended,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import Plan
+from ansible_collections.quorum.etcd.plugins.module_utils._core.output.textfile import (
+    HELP,
+    PREFIX,
+    HostState,
+    textfile_text,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import FINAL, WAIT, Refusal
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Alarm
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.steps import DEFRAGMENT, Step
+
+from ..clusters import cluster, voters
+
+THREE, WORK = cluster(*voters(3)), Plan((Step(DEFRAGMENT),))
+HELD = Lease("a run", 420, Instant("boot", 0))
+GOOD = {"unit": "etcd-maintain", "active": True, "late": False, "error": None}
+SKIPPED = {"skipped": "cause", "first_skipped_at": 1, "skipped_at": 2}
+
+
+def with_alarm(kind):
+    return replace(THREE, alarms=(Alarm(THREE.leader_id, kind),))
+
+
+@pytest.mark.parametrize(
+    ("lease", "uptime", "is_busy"),
+    [
+        (None, 10, True),
+        (None, 900, False),
+        (HELD, 900, True),
+        (HELD, 86400, False),
+        (replace(HELD, is_released=True), 10, False),
+    ],
+)
+def test_a_run_may_be_in_progress_after_a_boot_or_an_expiry(lease, uptime, is_busy):
+    other = check_no_run(lease, Instant("boot", uptime))
+    assert (unattended(WORK, THREE, "n1", other, ()) != WORK) == is_busy
+    assert unattended(Plan(), THREE, "n1", other, ()) == Plan()
+
+
+def test_exactly_one_timer_acts_without_the_lock_and_none_on_corruption():
+    assert sum(unattended(WORK, with_alarm("NOSPACE"), one.name, None, ()) == WORK for one in THREE.members) == 1
+    assert [bool(check_not_corrupt(with_alarm(kind))) for kind in ("NOSPACE", "CORRUPT")] == [False, True]
+
+
+def test_it_waits_for_a_member_and_needs_one_to_spare():
+    found = (unattended(Refusal(code, "", ""), THREE, "n1", None, ()) for code in ("member_unhealthy", "version_bug"))
+    assert [one.patience for one in found] == [WAIT, FINAL]
+    assert unattended(WORK, cluster(*voters(2)), "n1", None, ()).code == "would_stop_writes"
+    assert unattended(WORK, cluster(*voters(2)), "n1", None, ["would_stop_writes"]) == WORK
+
+
+@pytest.mark.parametrize(
+    ("status", "codes"),
+    [
+        ({}, []),
+        ({"error": "cause", **SKIPPED}, ["job_failed"]),
+        ({"active": False}, ["job_inactive"]),
+        ({"late": True}, ["job_overdue"]),
+        (SKIPPED, ["job_skipped"]),
+        ({**SKIPPED, "skipped_at": 86400}, ["job_overdue"]),
+    ],
+)
+def test_findings(status, codes):
+    host = {"host": {"name": "n1", "running": True}, "jobs": {"maintain": {**GOOD, **status}, "metrics": None}}
+    assert [one.code for one in job_concerns(host)] == codes
+
+
+def test_the_textfile_has_each_series_once_and_omits_unknown_alarms():
+    bundle = [('/a"b', True, expiry) for expiry in (9, 5, 7)]
+    state = HostState(1, 30, bundle, {"backup": GOOD, "maintain": GOOD}, {"backup": 1}, {"NOSPACE"})
+    lines = textfile_text(state, {}).splitlines()
+    assert sorted(line.split()[2] for line in lines if "# TYPE" in line) == sorted(PREFIX + name for name in HELP)
+    assert [line.partition("{")[2] for line in lines if "path=" in line] == [r'path="/a\"b",kind="ca"} 5']
+    assert "NOSPACE" not in textfile_text(state._replace(alarms=None), {})

@@ -1,0 +1,79 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The timers that a run installs and removes."""
+
+import hashlib
+import json
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role import jobs
+from ansible_collections.quorum.etcd.plugins.module_utils._core.service.jobs import KINDS
+
+from .instances import instance
+from .runs import PKI, Run, summarized
+
+RUNNING = {"active": True, "working": True}
+ALL = {"backup_schedule": "daily", "maintain_schedule": "weekly", "textfile_dir": "/textfiles"}
+FILES = {"job_program": "program", "job_units": [{"name": name, "texts": ["unit", "timer"]} for name in KINDS]}
+
+
+def installed(run, timer=RUNNING):
+    context = run.context(**FILES)
+    run.observed().update(backups=timer, jobs={"maintain": timer, "metrics": {**timer, "file": "/old/etcd.prom"}})
+    for job in context.desired["jobs"].values():
+        run.observed()["files"][job["config_file"]] = hashlib.sha256(
+            jobs.config_text(context, job).encode()
+        ).hexdigest()
+    return run
+
+
+def work(run, **files):
+    context = run.context(**{**FILES, **files})
+    return [[job["name"] for job in rule(context)] for rule in (jobs.to_install, jobs.to_remove)]
+
+
+def test_a_job_is_installed_until_it_is_current_active_and_working():
+    assert work(Run()) == work(installed(Run(**ALL))) == [[], []]
+    assert work(Run(**ALL)) == work(installed(Run(**ALL)), job_program="newer") == [list(KINDS), []]
+    for fault in RUNNING:
+        assert work(installed(Run(**ALL), {**RUNNING, fault: False})) == [list(KINDS), []]
+
+
+@pytest.mark.parametrize("entry_point", ["backup", "maintain"])
+def test_another_tools_cluster_changes_only_the_jobs_that_are_set(entry_point):
+    own = [entry_point, "metrics"]
+    assert work(Run(entry_point).discover(instance(), **ALL)) == [own, []]
+    assert work(installed(Run(entry_point).discover(instance(), **dict.fromkeys(ALL, "")))) == [[], own]
+    assert work(installed(Run(entry_point).discover(instance()))) == [[], []]
+    assert work(Run(entry_point, explicit=list(ALL), **ALL)) == [[], []]
+
+
+def test_a_removal_deletes_the_textfile_and_keeps_the_backups():
+    context = installed(Run(backup_host_dir="/backups")).context()
+    paths = [path for job in jobs.to_remove(context) for path in jobs.removal(context, job)["paths"]]
+    assert {"/old/etcd.prom", "/etc/etcd/backup.conf", "/var/lib/quorum-etcd/etcd-maintain"} <= set(paths)
+    assert "/backups" not in paths
+
+
+def test_a_removed_member_loses_the_timer_that_does_not_stop_with_it():
+    assert [work(installed(Run("remove", member=name)))[1] for name in ("n1", "n2")] == [["metrics"], []]
+
+
+def test_the_timer_of_another_tool_is_not_inspected():
+    taken = [f"/etc/systemd/system/etcd-{name}.timer" for name in ("backup", "metrics")]
+    found = jobs.inspection(Run(backup_units=taken).context())
+    assert (found["backup_timer"], [one["name"] for one in found["jobs"]]) == (None, ["maintain"])
+
+
+def test_maintenance_keeps_neither_a_consent_for_one_run_nor_the_previous_tools_key():
+    context = Run("adopt", accept=["corruption_passed", "would_stop_writes"], host_client_key="/old").context(**FILES)
+    config = json.loads(jobs.config_text(context, context.desired["jobs"]["maintain"]).partition("\n")[2])
+    assert (config["accept"], config["connection"]["client_key"]) == (["would_stop_writes"], f"{PKI}/client.key")
+
+
+def test_the_summary_names_each_job_once():
+    run = Run()
+    for own in run.of.values():
+        own.update(scheduled={"changed": True, "jobs": ["backup", "metrics"]})
+    assert len(summarized(run.context())["changes"]) == 2
