@@ -38,8 +38,9 @@ def test_reboot(cluster):
     day_two.reboot(cluster)
 
 
-def test_backups(cluster):
+def test_timers(cluster):
     day_two.schedule_backups(cluster)
+    day_two.schedule_maintenance(cluster)
 
 
 def test_the_rest_is_refused_with_the_command_of_k3s(cluster):

@@ -63,6 +63,7 @@ DOCUMENTED = [
     (snapshots.Backup, "etcd_snapshot"),
     (snapshots.DataDirInfo, "etcd_data_dir_info"),
     (snapshots.Directory, "etcd_data_dir_info.directory"),
+    (snapshots.LoggedMember, "etcd_data_dir_info.directory.members"),
     (snapshots.Recovery, "etcd_recovery_plan"),
     (snapshots.Restored, "etcd_snapshot_restore"),
     (snapshots.Snapshot, "etcd_snapshot.snapshot"),
