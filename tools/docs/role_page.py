@@ -21,8 +21,9 @@ TITLES = {
     "version": "Installation and service",
     "tls": "TLS and authentication",
     "backup_dir": "Backups",
+    "maintain_schedule": "Maintenance and metrics",
     "request_timeout": "Timeouts",
-    "rehearse_from": "Individual playbooks",
+    "check_hashes": "Individual playbooks",
 }
 # The defaults whose value in the specification would not help a reader.
 DEFAULTS = {

@@ -9,4 +9,5 @@
   any_errors_fatal: true
 
 - name: Check the options of the hosts outside the limit
-  ansible.builtin.import_tasks: "{{ role_path }}/tasks/limit/{{ 'options' if ansible_limit is defined else 'none' }}.yml"
+  ansible.builtin.import_tasks: >-
+    {{ role_path }}/tasks/limit/{{ 'options' if ansible_limit is defined else 'none' }}.yml
