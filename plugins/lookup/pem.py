@@ -56,8 +56,8 @@ import typing as t
 from ansible.errors import AnsibleError, AnsibleLookupError
 from ansible.parsing.vault import AnsibleVaultError
 from ansible.plugins.lookup import LookupBase
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.pem import TEXT_FOR_PATH, PemError, is_text
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.tls_files import normalize
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.pki.pem import TEXT_FOR_PATH, PemError, is_text
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.pki.tls_files import normalize
 
 
 class LookupModule(LookupBase):  # type: ignore[misc]

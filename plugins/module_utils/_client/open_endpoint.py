@@ -11,13 +11,13 @@ import typing as t
 
 from .._core.refusals import terms
 from .._core.refusals.advice import advise
-from .addresses import Address, parse_endpoint
 from .errors import TLS_ERROR, EtcdError
+from .net.addresses import Address, parse_endpoint
 from .transport_endpoint import TransportEndpoint
 
 if t.TYPE_CHECKING:
+    from .auth.login import Login
     from .endpoint import Connection, Endpoint
-    from .login import Login
     from .transport import Transport
 
 
@@ -57,11 +57,11 @@ def _would_be_read(address: Address) -> EtcdError:
 def _transport(address: Address, connection: Connection) -> Transport:
     # Each imported only where it is used: module code is compiled from its source at every run.
     if connection.transport == "grpc":
-        from .transport_grpc import GrpcTransport  # pylint: disable=import-outside-toplevel
+        from .grpc.transport_grpc import GrpcTransport  # pylint: disable=import-outside-toplevel
 
         return GrpcTransport(address, connection)
     if connection.transport == "gateway":
-        from .transport_gateway import GatewayTransport  # pylint: disable=import-outside-toplevel
+        from .gateway.transport_gateway import GatewayTransport  # pylint: disable=import-outside-toplevel
 
         return GatewayTransport(address, connection)
     from .transport_auto import AutoTransport  # pylint: disable=import-outside-toplevel

@@ -10,14 +10,16 @@ from __future__ import annotations
 import itertools
 import typing as t
 
-from . import errors, gateway_stream, grpc_stream
-from .grpc_call import NotGrpc
+from . import errors
+from .gateway import gateway_stream
+from .grpc import grpc_stream
+from .grpc.grpc_call import NotGrpc
 from .rpcs import SNAPSHOT
 from .transport import failure
 
 if t.TYPE_CHECKING:
-    from .addresses import Address
     from .endpoint import Blob, Connection
+    from .net.addresses import Address
 
 
 def open_stream(address: Address, connection: Connection, silence: float, token: str | None) -> t.Iterator[Blob]:

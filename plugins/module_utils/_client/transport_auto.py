@@ -10,12 +10,12 @@ from __future__ import annotations
 import typing as t
 
 from . import errors, rpcs
+from .gateway.transport_gateway import GatewayTransport
 from .transport import Fields, Transport
-from .transport_gateway import GatewayTransport
 
 if t.TYPE_CHECKING:
-    from .addresses import Address
     from .endpoint import Connection
+    from .net.addresses import Address
 
 # The gateway did not pass the call on to etcd.
 _REJECTED = (errors.TRANSPORT_UNAVAILABLE, errors.UNIMPLEMENTED)
@@ -72,7 +72,7 @@ class AutoTransport(Transport):
     ) -> Fields:
         """Repeats a call over gRPC. If the server does not speak that either, the gateway's error applies."""
         # Imported lazily: most endpoints serve the gateway.
-        from .transport_http2 import Http2Transport  # pylint: disable=import-outside-toplevel
+        from .grpc.transport_http2 import Http2Transport  # pylint: disable=import-outside-toplevel
 
         grpc = Http2Transport(self._address, self._connection)
         try:

@@ -11,16 +11,16 @@ import time
 import typing as t
 
 from . import errors, responses, rpcs
-from .addresses import parse_endpoint
+from .auth.tokens import Tokens
 from .endpoint import Endpoint, PasswordCheck
+from .net.addresses import parse_endpoint
 from .server_errors import NO_PASSWORD_USER
-from .tokens import Tokens
 from .transport import Fields, Transport
 
 if t.TYPE_CHECKING:
     from .._core.state.model import Alarm, MemberList, Permission, Status
+    from .auth.login import Login
     from .endpoint import Blob, Connection, KeyspaceHash
-    from .login import Login
 
 Value = t.TypeVar("Value")
 

@@ -12,9 +12,9 @@ import typing as t
 
 from ansible.module_utils.common.parameters import AnsibleFallbackNotFound
 
-from .._client.addresses import InvalidEndpoint
+from .._client.auth.password_file import root_login
 from .._client.endpoint import Connection
-from .._client.password_file import root_login
+from .._client.net.addresses import InvalidEndpoint
 from .._core.refusals.refusal import ACCEPTABLE
 
 # Parts of option specifications. option_forms.py describes `context`.

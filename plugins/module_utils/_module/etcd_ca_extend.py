@@ -14,7 +14,7 @@ import typing as t
 
 from .._core.tls.ca_directory import CaKey, protection_of
 from .._core.tls.renewal import SECONDS_PER_DAY
-from .._formats.x509 import NoCertificate, read_certificate
+from .._formats.pki.x509 import NoCertificate, read_certificate
 from .._operations.host.file_facts import read_bytes
 from .._operations.tls.ca_extension import CannotExtend, extend
 from .arguments import VERBATIM

@@ -12,9 +12,9 @@ import os
 import typing as t
 
 from .._core.tls.ca_directory import is_vault, problems_of, warnings_of
-from .._core.tls.certificates import CA_PATHS, CAS, CaState, given_cas, private_cas
-from .._formats.pem import PemError
-from .._formats.tls_files import BUNDLE, normalize
+from .._core.tls.ca_state import CA_PATHS, CAS, CaState, given_cas, private_cas
+from .._formats.pki.pem import PemError
+from .._formats.pki.tls_files import BUNDLE, normalize
 from .._operations.host.file_facts import read_bytes
 from .._operations.tls.ca_directory import access_to, observe_ca_directory
 

@@ -16,20 +16,13 @@ from .._client import errors
 from .._client.errors import EtcdError
 from .._core.refusals.refusal import Refusal
 from .._core.state.hosts import DATA
-from .._core.tls.certificates import (
-    CA_OF,
-    LEAF_FILES,
-    CertificatePlan,
-    HostCertificates,
-    Intent,
-    given_cas,
-    plan_certificates,
-    private_cas,
-)
+from .._core.tls.ca_state import CA_OF, LEAF_FILES, given_cas, private_cas
+from .._core.tls.certificate_plan import CertificatePlan, HostCertificates, Intent
+from .._core.tls.certificates import plan_certificates
 from .._core.tls.expiry import expiring_on
 from .._core.tls.trust import BUNDLE_OF, Chain
-from .._formats.pem import certificate_texts
-from .._formats.x509 import NoCertificate, read_certificates
+from .._formats.pki.pem import certificate_texts
+from .._formats.pki.x509 import NoCertificate, read_certificates
 from .._operations.cluster.exceptions import Refused
 from .._operations.host.file_facts import signed
 from .results import Result

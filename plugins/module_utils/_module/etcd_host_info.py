@@ -19,7 +19,7 @@ from .._core.discovery.supervisors import NONE, STATIC_POD, SYSTEMD
 from .._core.state.hosts import DATA
 from .._core.state.model import hex_id
 from .._core.tls.trust import TRUST_MARK, bundle_digest
-from .._formats.pem import certificates_only
+from .._formats.pki.pem import certificates_only
 from .._operations.cluster.exceptions import Refused
 from .._operations.discovery.host_files import read_text
 from .._operations.host.data_dir import has_wal, inspect_data_dir, is_in_use, set_aside, wal_directory
@@ -48,7 +48,7 @@ from .deprecation import DEPRECATED
 from .etcd_module import EtcdModule
 
 if t.TYPE_CHECKING:
-    from .._formats.database_content import DatabaseContent
+    from .._formats.bbolt.database_content import DatabaseContent
 
 Result = t.Dict[str, t.Any]
 

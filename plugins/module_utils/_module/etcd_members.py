@@ -13,8 +13,8 @@ import typing as t
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
-from .._client.addresses import InvalidEndpoint
 from .._client.errors import EtcdError
+from .._client.net.addresses import InvalidEndpoint
 from .._core.refusals.advice import MODULE, wording
 from .._operations.cluster.exceptions import Refused
 from .arguments import CONNECTION, CONNECTION_TOGETHER, out_of_range

@@ -14,7 +14,7 @@ from .._core.refusals import refusal as codes
 from .._core.refusals.refusal import Refusal
 from .._core.state.model import hex_id
 from .._core.state.versions import minor_of
-from .._formats.first_files import BUMP, FirstMember, NewCluster, restored_cluster
+from .._formats.raft.first_files import BUMP, FirstMember, NewCluster, restored_cluster
 from .._operations.backup.snapshot_input import open_snapshot
 from .._operations.backup.snapshot_records import record_warnings
 from .._operations.backup.verification import path_error

@@ -15,9 +15,9 @@ import sys
 import time
 import typing as t
 
+from .._client.auth.password_file import root_login
 from .._client.endpoint import Connection
 from .._client.errors import EtcdError
-from .._client.password_file import root_login
 from .._core.refusals.advice import PLAYBOOK, wording
 from .._operations.cluster.exceptions import Refused
 from .._operations.host.job_status import read_last_run, update_last_run

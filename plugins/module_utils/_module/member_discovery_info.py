@@ -16,8 +16,8 @@ from .._core.discovery.instance import Instance, find_instances
 from .._core.discovery.launch import is_within
 from .._core.discovery.overrides import overrides_of
 from .._core.discovery.supervisors import SYSTEMD
-from .._formats.pem import certificates_only
-from .._formats.x509 import NoCertificate, read_certificate
+from .._formats.pki.pem import certificates_only
+from .._formats.pki.x509 import NoCertificate, read_certificate
 from .._operations.discovery.host_files import HostFiles, read_text
 from .._operations.discovery.observation import observe_host
 from .._operations.discovery.open_data import detached_files

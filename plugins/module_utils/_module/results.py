@@ -9,8 +9,8 @@ from __future__ import annotations
 
 import typing as t
 
-from .._client.addresses import InvalidEndpoint
 from .._client.errors import NOT_ETCD, PUBLIC_CODES, SERVER_ERROR, EtcdError
+from .._client.net.addresses import InvalidEndpoint
 from .._core.output.report import cluster_data, finding_data, health_data, refusal_result, step_data
 from .._core.refusals import terms
 from .._core.refusals.advice import Advice, Text, advise

@@ -17,7 +17,7 @@ from .._client.errors import EtcdError
 from .._core.output.textfile import HostState, textfile_text
 from .._core.service.jobs import BACKUP, MAINTAIN
 from .._core.state.quorum import alarms_of
-from .._formats.x509 import NoCertificate, read_certificates
+from .._formats.pki.x509 import NoCertificate, read_certificates
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.exceptions import Refused
 from .._operations.cluster.observe import observe

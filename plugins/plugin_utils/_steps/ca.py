@@ -14,7 +14,7 @@ import typing as t
 from ...module_utils._core.role import certificates, pending
 from ...module_utils._core.role.adoption import ca_imports
 from ...module_utils._core.role.clients import certificates_to_issue
-from ...module_utils._core.tls.certificates import CAS
+from ...module_utils._core.tls.ca_state import CAS
 from .._action import Result
 from .._step import Call, Step
 

@@ -12,12 +12,7 @@ import time
 from contextlib import closing
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.certificates import (
-    CA_OF,
-    CA_PATHS,
-    CAS,
-    private_cas,
-)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.ca_state import CA_OF, CA_PATHS, CAS, private_cas
 
 from etcd_testbed.remote import RemoteCluster
 from tests.ansible_playbook import PlaybookRun, TaskEnded

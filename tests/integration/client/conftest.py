@@ -14,11 +14,11 @@ from typing import Any
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils import _client
-from ansible_collections.quorum.etcd.plugins.module_utils._client.addresses import parse_endpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Connection, Endpoint
+from ansible_collections.quorum.etcd.plugins.module_utils._client.grpc.transport_http2 import Http2Transport
+from ansible_collections.quorum.etcd.plugins.module_utils._client.net.addresses import parse_endpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._client.open_endpoint import open_endpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport_endpoint import TransportEndpoint
-from ansible_collections.quorum.etcd.plugins.module_utils._client.transport_http2 import Http2Transport
 
 from etcd_testbed import Cluster
 
@@ -100,7 +100,7 @@ class ManualClock:
 @pytest.fixture
 def clock(monkeypatch: pytest.MonkeyPatch) -> ManualClock:
     manual = ManualClock()
-    for found in pkgutil.iter_modules(_client.__path__, f"{_client.__name__}."):
+    for found in pkgutil.walk_packages(_client.__path__, f"{_client.__name__}."):
         module = importlib.import_module(found.name)
         if hasattr(module, "time"):
             monkeypatch.setattr(module, "time", manual)

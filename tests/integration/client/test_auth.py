@@ -15,9 +15,9 @@ from typing import Any
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
+from ansible_collections.quorum.etcd.plugins.module_utils._client.auth.login import Login
 from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
-from ansible_collections.quorum.etcd.plugins.module_utils._client.login import Login
 from ansible_collections.quorum.etcd.plugins.module_utils._client.open_endpoint import open_endpoint
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization

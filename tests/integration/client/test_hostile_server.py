@@ -20,10 +20,10 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
 from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Connection, Endpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
-from ansible_collections.quorum.etcd.plugins.module_utils._client.hpack import encode as encode_headers
+from ansible_collections.quorum.etcd.plugins.module_utils._client.gateway.open_pages import open_figures, open_health
+from ansible_collections.quorum.etcd.plugins.module_utils._client.grpc.hpack import encode as encode_headers
+from ansible_collections.quorum.etcd.plugins.module_utils._client.net.tls_handshake import look_at
 from ansible_collections.quorum.etcd.plugins.module_utils._client.open_endpoint import open_endpoint
-from ansible_collections.quorum.etcd.plugins.module_utils._client.open_pages import open_figures, open_health
-from ansible_collections.quorum.etcd.plugins.module_utils._client.tls_handshake import look_at
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import encode
 from hypothesis import given
 from hypothesis import strategies as st

@@ -10,7 +10,7 @@ import ssl
 import pytest
 import trustme
 from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Connection
-from ansible_collections.quorum.etcd.plugins.module_utils._client.peer_probe import probe_peer_url
+from ansible_collections.quorum.etcd.plugins.module_utils._client.net.peer_probe import probe_peer_url
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Probe
 
 from etcd_testbed import Cluster

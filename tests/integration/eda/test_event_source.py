@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._client.tls import TlsSettingsError
+from ansible_collections.quorum.etcd.plugins.module_utils._client.net.tls import TlsSettingsError
 
 from etcd_testbed import Cluster
 from etcd_testbed.filling import fill

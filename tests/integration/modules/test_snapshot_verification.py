@@ -14,7 +14,7 @@ import subprocess
 from collections import Counter
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.database_pages import Database
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database_pages import Database
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
 

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.database_changes import Transaction
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database_changes import Transaction
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_snapshot_restore import restore_member
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
 

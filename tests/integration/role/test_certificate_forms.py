@@ -11,8 +11,8 @@ import subprocess
 import time
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._client.tls_handshake import look_at
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.tls_files import normalize
+from ansible_collections.quorum.etcd.plugins.module_utils._client.net.tls_handshake import look_at
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.pki.tls_files import normalize
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.file_facts import is_usable
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.tls import served_certificate
 

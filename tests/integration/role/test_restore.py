@@ -19,8 +19,8 @@ from contextlib import suppress
 from pathlib import Path
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.database_pages import Database
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.first_files import LOG_NAME
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database_pages import Database
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.first_files import LOG_NAME
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.offline import read_data_directory

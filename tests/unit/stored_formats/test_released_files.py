@@ -12,7 +12,7 @@ import time
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.lookup.backup_program import program
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.x509 import read_certificate
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.pki.x509 import read_certificate
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import write_record
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.file_facts import (

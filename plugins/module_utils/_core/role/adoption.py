@@ -17,7 +17,7 @@ from ..records.options import Adopted, Options
 from ..records.steps import CaImport
 from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal
-from ..tls.certificates import CAS
+from ..tls.ca_state import CAS
 from .host_certificates import HOST, ca_bundle
 from .operations import ADOPT
 from .state import Run

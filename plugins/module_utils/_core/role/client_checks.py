@@ -15,7 +15,7 @@ from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import advise
 from ..refusals.refusal import Refusal
-from ..tls.certificates import TAKING_OVER, TRUSTED
+from ..tls.ca_state import TAKING_OVER, TRUSTED
 from .client_use import Found, describe, how_to_restart, outdated, with_old_ca, without_endpoint
 from .clients import client_updates, endangered, has_clients, inspected, is_draining, unreachable_clients
 from .endpoints import remaining_urls, transition

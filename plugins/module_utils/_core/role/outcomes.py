@@ -10,7 +10,7 @@ from __future__ import annotations
 import typing as t
 
 from ..discovery.pods import parked_path
-from ..tls.certificates import SIGNING, TRUSTED
+from ..tls.ca_state import SIGNING, TRUSTED
 from ..tls.expiry import expiring_on, expiry_lines
 from . import uninstall_summary
 from .changes import applied, is_new

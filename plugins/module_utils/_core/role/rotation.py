@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..tls.certificates import SETTLED, SIGNING, TAKING_OVER, TRUSTED
+from ..tls.ca_state import SETTLED, SIGNING, TAKING_OVER, TRUSTED
 from .clients import client_updates, has_clients, trusts_old_ca, unreachable_clients
 from .state import Run
 

@@ -10,7 +10,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass, field
 
-from .certificates import CAS, CaState
+from .ca_state import CAS, CaState
 
 # Protection types of a private key file.
 PLAIN = "plain"

@@ -12,9 +12,9 @@ import typing as t
 from dataclasses import dataclass
 
 from ..._client import errors
-from ..._client.addresses import parse_endpoint
 from ..._client.errors import EtcdError
-from ..._client.tcp import open_tcp, unconnected_words
+from ..._client.net.addresses import parse_endpoint
+from ..._client.net.tcp import open_tcp, unconnected_words
 from ..._core.deploy.deployment import BOOTSTRAP, Deployment, Verdict
 from ..._core.refusals.refusal import Refusal
 from ..._core.state.model import Cluster

@@ -16,7 +16,7 @@ from ..._client.responses import release
 from ..._core.access import users
 from ..._core.access.plan import AccessPlan, AccessStep
 from ..._core.access.users import User, UserGoal
-from ..._formats.x509 import NoCertificate, read_certificates
+from ..._formats.pki.x509 import NoCertificate, read_certificates
 from .auth_store import AuthChange, Outcome
 
 if t.TYPE_CHECKING:

@@ -11,7 +11,7 @@ import typing as t
 
 from ..._client import errors
 from ..._client.errors import EtcdError
-from ..._client.tls import client_context
+from ..._client.net.tls import client_context
 from ..._core.health.events import (
     ACCESS_LOST,
     QUORUM_LOST,

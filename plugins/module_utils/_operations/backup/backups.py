@@ -19,8 +19,8 @@ import typing as t
 
 from ..._core.backup.snapshot_refusals import unusable_path
 from ..._core.backup.snapshots import SECONDS_PER_DAY, Retention, Snapshot, StoredSnapshot, expired_snapshots
-from ..._formats.database import NoDatabase
-from ..._formats.key_history import histories_differ
+from ..._formats.bbolt.database import NoDatabase
+from ..._formats.bbolt.key_history import histories_differ
 from ..cluster.exceptions import Refused
 from ..host.host_files import sync_directory
 from .snapshot import require_disk_space

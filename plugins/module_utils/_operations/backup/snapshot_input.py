@@ -16,7 +16,7 @@ import typing as t
 
 from ..._core.backup import restore_checks, snapshot_refusals
 from ..._core.backup.snapshots import Snapshot
-from ..._formats import archives
+from ..._formats.bbolt import archives
 from ..cluster.exceptions import Refused
 from ..host.data_dir import is_locked
 from ..host.scratch import NoSpace, scratch_directory

@@ -18,7 +18,7 @@ import typing as t
 from ..._core.backup.snapshots import Snapshot, StoredSnapshot
 from ..._core.refusals.refusal import RECORD_UNREADABLE, Refusal
 from ..._core.state.model import Member, hex_id
-from ..._formats.database import NoDatabase, newest_meta
+from ..._formats.bbolt.database import NoDatabase, newest_meta
 from ..cluster.exceptions import Refused
 from ..host.stored_format import Fields, StoredFormat, field, warning_text
 

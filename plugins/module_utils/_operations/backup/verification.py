@@ -14,10 +14,10 @@ from concurrent.futures import ThreadPoolExecutor
 
 from ..._core.backup import snapshot_refusals
 from ..._core.backup.snapshots import Snapshot
-from ..._formats.database import Meta, NoDatabase, newest_meta
-from ..._formats.database_content import read_content
-from ..._formats.database_pages import DamagedPage
-from ..._formats.database_records import verify_database
+from ..._formats.bbolt.database import Meta, NoDatabase, newest_meta
+from ..._formats.bbolt.database_content import read_content
+from ..._formats.bbolt.database_pages import DamagedPage
+from ..._formats.bbolt.database_records import verify_database
 from ..cluster.exceptions import Refused
 from ..host.offline import to_members
 from .snapshot_records import read_record

@@ -59,7 +59,7 @@ def _read_membership(pool: EndpointPool, url: str, timeout: float) -> Reading:
 def _read_process(pool: EndpointPool, url: str, timeout: float) -> Reading:
     """Members that were started with the same defaults and never used differ in nothing else."""
     # Imported lazily: most clusters respond at one URL for each member.
-    from ..._client.open_pages import open_process  # pylint: disable=import-outside-toplevel
+    from ..._client.gateway.open_pages import open_process  # pylint: disable=import-outside-toplevel
 
     return open_process(url, pool.connection, timeout)
 

@@ -14,9 +14,9 @@ import time
 import typing as t
 from dataclasses import replace
 
-from ..._client.addresses import parse_endpoint
+from ..._client.auth.login import Login
 from ..._client.errors import TIMEOUT, EtcdError
-from ..._client.login import Login
+from ..._client.net.addresses import parse_endpoint
 from ..._client.open_endpoint import open_endpoint
 
 if t.TYPE_CHECKING:
@@ -85,7 +85,7 @@ class EndpointPool:
 
     def members_at_peer_url(self, url: str, cluster_id: int, timeout: float) -> tuple[Member, ...] | None:
         # Imported lazily: only needed to add or update a member.
-        from ..._client.peer_probe import members_at_peer_url  # pylint: disable=import-outside-toplevel
+        from ..._client.net.peer_probe import members_at_peer_url  # pylint: disable=import-outside-toplevel
 
         return members_at_peer_url(url, self.connection, cluster_id, timeout)
 

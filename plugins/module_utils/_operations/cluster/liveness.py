@@ -11,8 +11,8 @@ import socket
 import time
 from dataclasses import replace
 
-from ..._client.addresses import InvalidEndpoint, parse_endpoint
 from ..._client.errors import EtcdError
+from ..._client.net.addresses import InvalidEndpoint, parse_endpoint
 from ..._core.state.model import Cluster, Member, PeerView, Probe, Status
 from .endpoint_pool import SHORT_TIMEOUT_SECONDS, EndpointPool
 from .parallel import in_parallel
@@ -32,7 +32,7 @@ def with_probes(
     if not peer_urls:
         return cluster
     # Imported lazily: only needed to update a started member.
-    from ..._client.peer_probe import probe_peer_url  # pylint: disable=import-outside-toplevel
+    from ..._client.net.peer_probe import probe_peer_url  # pylint: disable=import-outside-toplevel
 
     limit = pool.connection.request_timeout
 

@@ -11,8 +11,8 @@ import typing as t
 from dataclasses import replace
 
 from ..._client import errors
-from ..._client.addresses import InvalidEndpoint, parse_endpoint
 from ..._client.errors import EtcdError
+from ..._client.net.addresses import InvalidEndpoint, parse_endpoint
 from ..._core.state.model import Cluster, Duplicate, Member, MemberList, Status, StatusError
 from ..._core.state.quorum import is_healthy
 from .endpoint_pool import SHORT_TIMEOUT_SECONDS, EndpointPool, StatusQuery

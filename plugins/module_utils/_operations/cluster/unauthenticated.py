@@ -12,7 +12,7 @@ import typing as t
 from dataclasses import replace
 
 from ..._client.errors import NOT_ETCD, EtcdError
-from ..._client.open_pages import open_figures, open_health
+from ..._client.gateway.open_pages import open_figures, open_health
 from ..._core.state.model import Cluster, EndpointHealth, EndpointMetrics, FeatureGates, Status
 from .parallel import in_parallel
 
@@ -44,7 +44,7 @@ def _health(url: str, connection: Connection, timeout: float) -> EndpointHealth:
         if error.code != NOT_ETCD or connection.transport == "gateway":
             raise
     # Imported lazily: most client ports serve HTTP.
-    from ..._client.grpc_health import grpc_health  # pylint: disable=import-outside-toplevel
+    from ..._client.grpc.grpc_health import grpc_health  # pylint: disable=import-outside-toplevel
 
     return grpc_health(url, connection, deadline - time.monotonic())
 

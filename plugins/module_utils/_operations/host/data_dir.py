@@ -12,8 +12,8 @@ import glob
 import os
 
 from ..._core.state.hosts import ABSENT, DATA, EMPTY, INCOMPLETE, STAGED, UNREADABLE, DataDir
-from ..._formats.database import NoDatabase, has_held_keys
-from ..._formats.write_ahead_log import HEAD_BYTES, NoIdentity, identity_of
+from ..._formats.bbolt.database import NoDatabase, has_held_keys
+from ..._formats.raft.write_ahead_log import HEAD_BYTES, NoIdentity, identity_of
 
 # A failed join leaves a new database that is safe to discard. If partially written, it occupies only a few pages on
 # disk, regardless of its apparent size.

@@ -10,12 +10,12 @@ from __future__ import annotations
 import hashlib
 from dataclasses import dataclass
 
-from ..._client.tls_loading import load_identity
+from ..._client.net.tls_loading import load_identity
 from ..._core.tls.expiry import Expiring, days_left
 from ..._core.tls.renewal import IssuedCertificate, Requirement, reason_to_renew, reason_to_replace
 from ..._core.tls.trust import Signed
-from ..._formats.tls_files import CERTIFICATE, KEY, contents, format_problem
-from ..._formats.x509 import Certificate, NoCertificate, read_certificate, read_certificates
+from ..._formats.pki.tls_files import CERTIFICATE, KEY, contents, format_problem
+from ..._formats.pki.x509 import Certificate, NoCertificate, read_certificate, read_certificates
 
 
 @dataclass(frozen=True)

@@ -20,11 +20,11 @@ from dataclasses import replace
 from ..._core.state import versions
 from ..._core.state.data_directory import DataDirectory, known_commit
 from ..._core.state.model import Member
-from ..._formats.database import NoDatabase, ReadAt, newest_meta
-from ..._formats.database_content import DatabaseContent, count_keys, read_content
-from ..._formats.database_pages import DamagedPage
-from ..._formats.raft_log import RaftLog
-from ..._formats.stored_members import Members, NoMember, StoredMember, applied, members_in_v2
+from ..._formats.bbolt.database import NoDatabase, ReadAt, newest_meta
+from ..._formats.bbolt.database_content import DatabaseContent, count_keys, read_content
+from ..._formats.bbolt.database_pages import DamagedPage
+from ..._formats.raft.raft_log import RaftLog
+from ..._formats.raft.stored_members import Members, NoMember, StoredMember, applied, members_in_v2
 from .data_dir import inspect_data_dir
 from .raft_files import Raft, Unreadable, read_raft
 

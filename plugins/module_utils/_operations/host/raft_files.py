@@ -16,10 +16,10 @@ import typing as t
 from dataclasses import dataclass
 
 from ..._core.state.hosts import RaftFiles
-from ..._formats.raft_log import Damaged, RaftLog, read_log, synced_beyond
-from ..._formats.snapshot_file import SnapshotFile, named, read_snapshot
-from ..._formats.stored_members import ATTRIBUTES
-from ..._formats.v2_store import NoStore, custom_keys, is_custom, key_of, only_reads
+from ..._formats.raft.raft_log import Damaged, RaftLog, read_log, synced_beyond
+from ..._formats.raft.snapshot_file import SnapshotFile, named, read_snapshot
+from ..._formats.raft.stored_members import ATTRIBUTES
+from ..._formats.raft.v2_store import NoStore, custom_keys, is_custom, key_of, only_reads
 from ..._formats.wire_format import Malformed
 from .data_dir import wal_directory
 

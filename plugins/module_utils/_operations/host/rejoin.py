@@ -17,7 +17,7 @@ import pwd
 import shutil
 import typing as t
 
-from ..._formats.first_files import LOG_NAME, new_log
+from ..._formats.raft.first_files import LOG_NAME, new_log
 from .data_dir import FENCE, STAGED_SUFFIX, has_wal, inspect_data_dir, real_directories
 from .host_files import sync_directory
 from .selinux import restore_contexts

@@ -22,11 +22,11 @@ from ..._core.backup.restore_checks import data_in_use
 from ..._core.backup.snapshots import Snapshot
 from ..._core.state.data_directory import DataDirectory
 from ..._core.state.model import Member, hex_id
-from ..._formats.committed_log import committed_end
-from ..._formats.database import NoDatabase
-from ..._formats.database_pages import DamagedPage
-from ..._formats.database_records import verify_database
-from ..._formats.stored_members import StoredMember
+from ..._formats.bbolt.database import NoDatabase
+from ..._formats.bbolt.database_pages import DamagedPage
+from ..._formats.bbolt.database_records import verify_database
+from ..._formats.raft.committed_log import committed_end
+from ..._formats.raft.stored_members import StoredMember
 from ..backup.snapshot import partial_file, require_disk_space
 from ..backup.snapshot_input import append_checksum
 from ..backup.snapshot_records import PARTIAL_SUFFIX, require_replaceable, time_text, write_record

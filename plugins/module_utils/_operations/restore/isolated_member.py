@@ -16,7 +16,7 @@ import typing as t
 
 from ..._client import errors
 from ..._client.errors import EtcdError
-from ..._client.http1 import HttpConnection, NotHttp
+from ..._client.gateway.http1 import HttpConnection, NotHttp
 from ..._core.service.etcd_log import failure_cause
 from ..._formats.prometheus_text import samples
 from ..host.throwaway import UNREACHABLE_URL, NotReady, NotStarted, Throwaway, running

@@ -12,11 +12,11 @@ import time
 import typing as t
 
 from ..._client import rpcs
-from ..._client.http2 import Http2Call, NotHttp2, Reset
+from ..._client.grpc.http2 import Http2Call, NotHttp2, Reset
 from ..._core.backup.restore_checks import check_snapshot_version, no_scratch_space, rehearsal_failed
 from ..._core.backup.snapshots import Snapshot
 from ..._formats import wire_format
-from ..._formats.first_files import BUMP, new_cluster
+from ..._formats.raft.first_files import BUMP, new_cluster
 from ..backup.verification import path_error
 from ..cluster.exceptions import Refused
 from ..host.scratch import NoSpace, scratch_directory

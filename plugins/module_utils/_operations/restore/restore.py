@@ -22,8 +22,8 @@ from ..._core.backup.restore_checks import data_dir_not_empty, data_in_use
 from ..._core.backup.snapshot_refusals import check_disk_space
 from ..._core.state.hosts import DATA, DataDir
 from ..._core.state.model import hex_id
-from ..._formats.first_files import LOG_NAME
-from ..._formats.write_ahead_log import HEAD_BYTES, NoIdentity, identity_of
+from ..._formats.raft.first_files import LOG_NAME
+from ..._formats.raft.write_ahead_log import HEAD_BYTES, NoIdentity, identity_of
 from ..cluster.exceptions import Refused
 from ..host.data_dir import KEPT_INFIX, STAGED_SUFFIX, inspect_data_dir, is_locked
 from ..host.host_files import sync_directory

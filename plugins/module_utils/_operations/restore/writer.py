@@ -13,10 +13,10 @@ import struct
 import typing as t
 
 from ..._core.backup.snapshots import Snapshot
-from ..._formats.database import ReadAt
-from ..._formats.database_changes import Transaction
-from ..._formats.database_pages import DamagedPage
-from ..._formats.first_files import LOG_NAME, NewCluster, first_log, first_snapshot, members_bucket, raft_state
+from ..._formats.bbolt.database import ReadAt
+from ..._formats.bbolt.database_changes import Transaction
+from ..._formats.bbolt.database_pages import DamagedPage
+from ..._formats.raft.first_files import LOG_NAME, NewCluster, first_log, first_snapshot, members_bucket, raft_state
 from ..backup.verification import CHECKSUM_BYTES, damaged_at_source
 from ..host.host_files import sync_directory
 

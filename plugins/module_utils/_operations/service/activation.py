@@ -12,9 +12,9 @@ import os
 import time
 import typing as t
 
-from ..._client.addresses import parse_endpoint
 from ..._client.errors import RESTART_FAILED, ROLLBACK_FAILED, ROLLBACK_UNSAFE, ROLLED_BACK, EtcdError
-from ..._client.tcp import open_tcp
+from ..._client.net.addresses import parse_endpoint
+from ..._client.net.tcp import open_tcp
 from ..._core.config.sources import settings_not_in_effect
 from ..._core.rollout import rollback
 from ..._core.service.etcd_log import failure_cause

@@ -11,7 +11,7 @@ import os
 import typing as t
 
 from ..._core.service.preflight import QUOTA, check_quota
-from ..._formats.database import NoDatabase, newest_meta
+from ..._formats.bbolt.database import NoDatabase, newest_meta
 from ..host.service import outdated, read_environment_file
 
 

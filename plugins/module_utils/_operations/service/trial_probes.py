@@ -13,11 +13,11 @@ import socket
 import time
 import typing as t
 
-from ..._client import tls
-from ..._client.addresses import Address
 from ..._client.endpoint import Connection
 from ..._client.errors import EtcdError
-from ..._client.http1 import HttpConnection, NotHttp
+from ..._client.gateway.http1 import HttpConnection, NotHttp
+from ..._client.net import tls
+from ..._client.net.addresses import Address
 from ..._client.open_endpoint import open_endpoint
 from ..._core.service.listen_addresses import LOOPBACK
 from ..._core.service.preflight import PreflightFailed, correction

@@ -21,7 +21,7 @@ from dataclasses import dataclass
 
 from ..._core.service.listen_addresses import listen_addresses
 from ..._core.service.preflight import TLS_FILES, PreflightFailed, check_quota
-from ..._formats.x509 import read_certificates
+from ..._formats.pki.x509 import read_certificates
 from ..host.file_facts import read_bytes
 from ..host.service import PREFIXES, Service, command_line, environment, outdated, read_environment_file, read_proc
 

@@ -13,7 +13,7 @@ import subprocess
 import typing as t
 
 from ..._core.tls.ca_directory import PLAIN, CaDirectory, CaKey, protection_of
-from ..._core.tls.certificates import CA_PATHS
+from ..._core.tls.ca_state import CA_PATHS
 from ..host.file_facts import text_of
 from .ca_key import missing_package, signing_problem
 

@@ -11,8 +11,8 @@ import datetime
 import importlib
 
 from ..._core.tls.ca_directory import PASSPHRASE, CaKey, protection_of
-from ..._formats.pem import CERTIFICATE, Block, certificates, encode
-from ..._formats.x509 import read_certificate
+from ..._formats.pki.pem import CERTIFICATE, Block, certificates, encode
+from ..._formats.pki.x509 import read_certificate
 from .ca_key import PACKAGE, missing_package, signing_problem
 
 

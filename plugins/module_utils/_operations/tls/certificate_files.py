@@ -10,13 +10,13 @@ from __future__ import annotations
 import ssl
 import typing as t
 
-from ..._client import tls
-from ..._client.tls_loading import load_cas, load_identity
+from ..._client.net import tls
+from ..._client.net.tls_loading import load_cas, load_identity
 from ..._core.tls.certificate_problems import CLIENT_AUTH, SERVER_AUTH, CertificateUse, problems_of
-from ..._formats.algorithms import EXPLICIT_CURVE, OTHER_CURVE, SUPPORTED_KEYS, unsupported_private_key
-from ..._formats.pem import TEXT_FOR_PATH, Block, PemError, is_text
-from ..._formats.tls_files import BUNDLE, CERTIFICATE, KEY, contents, format_problem
-from ..._formats.x509 import Certificate, read_der
+from ..._formats.pki.algorithms import EXPLICIT_CURVE, OTHER_CURVE, SUPPORTED_KEYS, unsupported_private_key
+from ..._formats.pki.pem import TEXT_FOR_PATH, Block, PemError, is_text
+from ..._formats.pki.tls_files import BUNDLE, CERTIFICATE, KEY, contents, format_problem
+from ..._formats.pki.x509 import Certificate, read_der
 from ..host.file_facts import issued, read_bytes, signed
 
 # An upper bound: a handshake completes within four rounds.

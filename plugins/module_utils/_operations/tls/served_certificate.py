@@ -14,15 +14,15 @@ import typing as t
 from dataclasses import dataclass
 
 from ..._client import errors
-from ..._client.addresses import Address, InvalidEndpoint, parse_endpoint
 from ..._client.errors import EtcdError
-from ..._client.tls_handshake import Served, look_at
+from ..._client.net.addresses import Address, InvalidEndpoint, parse_endpoint
+from ..._client.net.tls_handshake import Served, look_at
 from ..._core.tls.certificate_problems import covers
 from ..._core.tls.expiry import Expiring, days_left
 from ..._core.tls.renewal import comparable
-from ..._formats.pem import PemError
-from ..._formats.tls_files import CERTIFICATE, contents
-from ..._formats.x509 import Certificate, read_der
+from ..._formats.pki.pem import PemError
+from ..._formats.pki.tls_files import CERTIFICATE, contents
+from ..._formats.pki.x509 import Certificate, read_der
 from ..cluster.waiting import Clock
 from ..host.file_facts import issued, read_bytes
 from ..host.local_address import is_local

@@ -19,32 +19,31 @@ from typing import Any, NamedTuple
 
 import pytest
 import trustme
-from ansible_collections.quorum.etcd.plugins.module_utils._client import (
-    addresses,
-    gateway_errors,
-    hpack,
-    responses,
-    rpcs,
-)
+from ansible_collections.quorum.etcd.plugins.module_utils._client import responses, rpcs
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
-from ansible_collections.quorum.etcd.plugins.module_utils._client.http1 import HttpConnection, NotHttp
-from ansible_collections.quorum.etcd.plugins.module_utils._client.http2 import Http2Call, NotHttp2, Reset
+from ansible_collections.quorum.etcd.plugins.module_utils._client.gateway import gateway_errors
+from ansible_collections.quorum.etcd.plugins.module_utils._client.gateway.http1 import HttpConnection, NotHttp
+from ansible_collections.quorum.etcd.plugins.module_utils._client.grpc import hpack
+from ansible_collections.quorum.etcd.plugins.module_utils._client.grpc.http2 import Http2Call, NotHttp2, Reset
+from ansible_collections.quorum.etcd.plugins.module_utils._client.net import addresses
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import LARGEST_ANSWER
-from ansible_collections.quorum.etcd.plugins.module_utils._formats import (
-    database_changes,
-    prometheus_text,
-    stored_members,
-    v2_store,
-    wire_format,
-    write_ahead_log,
-    x509,
+from ansible_collections.quorum.etcd.plugins.module_utils._formats import prometheus_text, wire_format
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt import database_changes
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database import (
+    NoDatabase,
+    ReadAt,
+    has_held_keys,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.crc32c import crc32c
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.database import NoDatabase, ReadAt, has_held_keys
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.database_content import count_keys, read_content
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.database_pages import DamagedPage
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft_log import Damaged, read_log
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.snapshot_file import read_snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database_content import (
+    count_keys,
+    read_content,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database_pages import DamagedPage
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.pki import x509
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft import stored_members, v2_store, write_ahead_log
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.crc32c import crc32c
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.raft_log import Damaged, read_log
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.snapshot_file import read_snapshot
 from hypothesis import given
 from hypothesis import strategies as st
 

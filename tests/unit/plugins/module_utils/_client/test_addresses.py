@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._client.addresses import (
+from ansible_collections.quorum.etcd.plugins.module_utils._client.net.addresses import (
     Address,
     InvalidEndpoint,
     parse_endpoint,

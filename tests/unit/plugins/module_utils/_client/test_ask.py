@@ -15,10 +15,10 @@ from unittest import mock
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client import ask, errors
-from ansible_collections.quorum.etcd.plugins.module_utils._client.addresses import InvalidEndpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._client.ask import ask_each
 from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
+from ansible_collections.quorum.etcd.plugins.module_utils._client.net.addresses import InvalidEndpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._client.open_endpoint import open_endpoint
 
 

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._client.hpack import BadHeaders, decode, encode
+from ansible_collections.quorum.etcd.plugins.module_utils._client.grpc.hpack import BadHeaders, decode, encode
 
 from tests.unit.plugins.cpu_budget import cpu_budget
 

@@ -12,8 +12,8 @@ import time
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._client import tcp
-from ansible_collections.quorum.etcd.plugins.module_utils._client.http1 import HttpConnection, NotHttp
+from ansible_collections.quorum.etcd.plugins.module_utils._client.gateway.http1 import HttpConnection, NotHttp
+from ansible_collections.quorum.etcd.plugins.module_utils._client.net import tcp
 
 
 @pytest.fixture

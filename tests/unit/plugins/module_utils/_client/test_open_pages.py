@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
 from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
-from ansible_collections.quorum.etcd.plugins.module_utils._client.open_pages import open_figures, open_health
+from ansible_collections.quorum.etcd.plugins.module_utils._client.gateway.open_pages import open_figures, open_health
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import EndpointHealth, EndpointMetrics
 
 METRICS = """etcd_network_known_peers{Local="a",Remote="a"} 1

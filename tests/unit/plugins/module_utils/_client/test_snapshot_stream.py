@@ -18,11 +18,13 @@ from types import SimpleNamespace
 
 import grpc
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._client import errors, grpc_stream, tcp
-from ansible_collections.quorum.etcd.plugins.module_utils._client.addresses import parse_endpoint
+from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
 from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Blob, Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
-from ansible_collections.quorum.etcd.plugins.module_utils._client.hpack import encode as encode_headers
+from ansible_collections.quorum.etcd.plugins.module_utils._client.grpc import grpc_stream
+from ansible_collections.quorum.etcd.plugins.module_utils._client.grpc.hpack import encode as encode_headers
+from ansible_collections.quorum.etcd.plugins.module_utils._client.net import tcp
+from ansible_collections.quorum.etcd.plugins.module_utils._client.net.addresses import parse_endpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._client.snapshot_stream import open_stream
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import encode
 

@@ -11,11 +11,12 @@ import socket
 import time
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._client import errors, open_socket, rpcs, tcp
-from ansible_collections.quorum.etcd.plugins.module_utils._client.addresses import parse_endpoint
+from ansible_collections.quorum.etcd.plugins.module_utils._client import errors, rpcs
 from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
-from ansible_collections.quorum.etcd.plugins.module_utils._client.peer_probe import probe_peer_url
+from ansible_collections.quorum.etcd.plugins.module_utils._client.net import open_socket, tcp
+from ansible_collections.quorum.etcd.plugins.module_utils._client.net.addresses import parse_endpoint
+from ansible_collections.quorum.etcd.plugins.module_utils._client.net.peer_probe import probe_peer_url
 
 
 def system_error(number: int) -> OSError:

@@ -19,18 +19,13 @@ from pathlib import Path
 
 import pytest
 import trustme
-from ansible_collections.quorum.etcd.plugins.module_utils._client import (
-    errors,
-    grpc_tls,
-    open_socket,
-    rpcs,
-    tls,
-    transport_grpc,
-)
-from ansible_collections.quorum.etcd.plugins.module_utils._client.addresses import parse_endpoint
+from ansible_collections.quorum.etcd.plugins.module_utils._client import errors, rpcs
 from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
-from ansible_collections.quorum.etcd.plugins.module_utils._client.transport_grpc import GrpcTransport
+from ansible_collections.quorum.etcd.plugins.module_utils._client.grpc import grpc_tls, transport_grpc
+from ansible_collections.quorum.etcd.plugins.module_utils._client.grpc.transport_grpc import GrpcTransport
+from ansible_collections.quorum.etcd.plugins.module_utils._client.net import open_socket, tls
+from ansible_collections.quorum.etcd.plugins.module_utils._client.net.addresses import parse_endpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import MODULE, wording
 
 from tests.next_steps import module_step

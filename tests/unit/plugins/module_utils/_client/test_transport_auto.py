@@ -6,10 +6,11 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._client import errors, rpcs, transport_auto, transport_http2
-from ansible_collections.quorum.etcd.plugins.module_utils._client.addresses import parse_endpoint
+from ansible_collections.quorum.etcd.plugins.module_utils._client import errors, rpcs, transport_auto
 from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
+from ansible_collections.quorum.etcd.plugins.module_utils._client.grpc import transport_http2
+from ansible_collections.quorum.etcd.plugins.module_utils._client.net.addresses import parse_endpoint
 
 from .scripted import URL, Scripted
 

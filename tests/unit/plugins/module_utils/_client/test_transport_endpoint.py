@@ -10,9 +10,9 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
+from ansible_collections.quorum.etcd.plugins.module_utils._client.auth.login import Login
 from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
-from ansible_collections.quorum.etcd.plugins.module_utils._client.login import Login
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport_endpoint import TransportEndpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Member, MemberList
 
@@ -57,7 +57,7 @@ def token_clock(monkeypatch):
     clock = SimpleNamespace(now=time.monotonic(), monotonic=lambda: clock.now)
     clock.sleep = lambda seconds: setattr(clock, "now", clock.now + seconds)
     for module in ("login", "tokens"):
-        monkeypatch.setattr(f"ansible_collections.quorum.etcd.plugins.module_utils._client.{module}.time", clock)
+        monkeypatch.setattr(f"ansible_collections.quorum.etcd.plugins.module_utils._client.auth.{module}.time", clock)
     return clock
 
 

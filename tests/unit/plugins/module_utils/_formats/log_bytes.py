@@ -10,7 +10,7 @@ from __future__ import annotations
 import struct
 from collections.abc import Iterable
 
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.crc32c import crc32c
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.crc32c import crc32c
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import encode
 
 METADATA, ENTRY, STATE, CHECKSUM, SNAPSHOT = 1, 2, 3, 4, 5

@@ -10,9 +10,9 @@ from __future__ import annotations
 import json
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.committed_log import committed_end
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft_log import RaftLog, read_log
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.stored_members import PROMOTE, StoredMember
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.committed_log import committed_end
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.raft_log import RaftLog, read_log
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.stored_members import PROMOTE, StoredMember
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import encode
 
 from .log_bytes import LogBytes, named, v2

@@ -8,7 +8,7 @@ from __future__ import annotations
 import struct
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.database import NoDatabase, has_held_keys
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database import NoDatabase, has_held_keys
 
 from .database_bytes import EMPTY_PAGE, PAGE_SIZES, database, meta_page
 

@@ -8,9 +8,9 @@ integration tests.
 from __future__ import annotations
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.database_changes import Transaction
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.database_pages import DamagedPage, Database
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.database_walk import walk
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database_changes import Transaction
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database_pages import DamagedPage, Database
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database_walk import walk
 
 from .database_tree import DatabaseTree
 

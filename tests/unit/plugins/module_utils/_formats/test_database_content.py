@@ -10,14 +10,14 @@ import json
 import struct
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.database import NoDatabase
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.database_content import (
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database import NoDatabase
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database_content import (
     DatabaseContent,
     count_keys,
     read_content,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.database_pages import DamagedPage, Database
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.stored_members import StoredMember
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database_pages import DamagedPage, Database
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.stored_members import StoredMember
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import encode
 from hypothesis import given
 from hypothesis import strategies as st

@@ -9,12 +9,12 @@ import struct
 import tracemalloc
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._formats import database_records
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.database import NoDatabase
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.database_changes import Transaction
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.database_content import read_content
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.database_pages import DamagedPage
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.database_records import verify_database
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt import database_records
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database import NoDatabase
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database_changes import Transaction
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database_content import read_content
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database_pages import DamagedPage
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database_records import verify_database
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import Malformed
 
 from .database_bytes import PAGE_SIZES, meta_page

@@ -7,16 +7,16 @@ makes of it, is in the integration tests.
 
 from __future__ import annotations
 
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.first_files import (
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.first_files import (
     first_log,
     first_snapshot,
     new_cluster,
     restored_cluster,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft_log import read_log
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.snapshot_file import named, read_snapshot
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.stored_members import members_in_v2
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.write_ahead_log import identity_of
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.raft_log import read_log
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.snapshot_file import named, read_snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.stored_members import members_in_v2
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.write_ahead_log import identity_of
 
 URLS = {f"n{number}": [f"http://127.0.0.1:{number}2380"] for number in (1, 2, 3)}
 CLUSTER = new_cluster(URLS, "tok")

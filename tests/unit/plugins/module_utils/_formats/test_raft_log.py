@@ -8,8 +8,13 @@ from __future__ import annotations
 import random
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.crc32c import all_match, crc32c
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft_log import Damaged, RaftLog, V2Request, read_log
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.crc32c import all_match, crc32c
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.raft_log import (
+    Damaged,
+    RaftLog,
+    V2Request,
+    read_log,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import encode
 from hypothesis import given
 from hypothesis import strategies as st

@@ -10,7 +10,7 @@ from __future__ import annotations
 import json
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.stored_members import (
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.stored_members import (
     ADD,
     ATTRIBUTES,
     PROMOTE,

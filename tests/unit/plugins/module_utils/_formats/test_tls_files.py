@@ -12,9 +12,13 @@ import textwrap
 
 import pytest
 import trustme
-from ansible_collections.quorum.etcd.plugins.module_utils._client.tls_loading import load_cas
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.pem import PemError
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.tls_files import contents, format_problem, normalize
+from ansible_collections.quorum.etcd.plugins.module_utils._client.net.tls_loading import load_cas
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.pki.pem import PemError
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.pki.tls_files import (
+    contents,
+    format_problem,
+    normalize,
+)
 
 from tests.certificate_forms import HARMFUL_EDITS, HARMLESS_EDITS
 

@@ -9,7 +9,7 @@ import json
 from typing import Any
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.v2_store import (
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.v2_store import (
     NoStore,
     custom_keys,
     is_custom,

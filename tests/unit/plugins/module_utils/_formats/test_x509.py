@@ -9,7 +9,7 @@ import datetime
 
 import pytest
 import trustme
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.x509 import (
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.pki.x509 import (
     NoCertificate,
     read_certificate,
     read_certificates,

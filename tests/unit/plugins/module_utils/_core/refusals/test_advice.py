@@ -36,7 +36,7 @@ ROLE_ONLY = re.compile(
 )
 # Code that validates a module's options, or that the role never reaches.
 MODULE_ONLY = re.compile(
-    r"_core/access/|_module/(?!results)|_client/(addresses|grpc_tls|transport_grpc|gateway_errors)|lease_renewal"
+    r"_core/access/|_module/(?!results)|_client/\w+/(addresses|grpc_tls|transport_grpc|gateway_errors)|lease_renewal"
 )
 # Planners of operations that another tool's cluster refuses at once, and advice that empties the hosts first.
 MANAGED_ONLY = re.compile(r"_core/rollout/(upgrade|downgrade|rolling)|upgrade_checks|refusals/duplicates")

@@ -19,7 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.ca_directory
     protection_of,
     warnings_of,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.certificates import private_cas
+from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.ca_state import private_cas
 
 CA = private_cas({"ca": "a\n", "peer-ca": "b\n"})
 NONE_YET = private_cas({})

@@ -8,21 +8,18 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.certificates import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.ca_state import CA_OF, CAS, private_cas
+from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.certificate_plan import (
     ALL,
-    CA_OF,
-    CAS,
     DUE,
     ROTATE_CA,
-    TRUST_MARK,
     HostCertificates,
     Intent,
-    plan_certificates,
-    private_cas,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.certificates import plan_certificates
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.expiry import Expiring, expiry_lines
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.renewal import CA_REPLACED
-from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.trust import Signed
+from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.trust import TRUST_MARK, Signed
 
 NOW = 100
 OLD, NEW = (Signed("ca", "ca", key, public_key=key, not_after=NOW + 1) for key in ("old", "new"))

@@ -11,28 +11,33 @@ from typing import Any
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
-from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.certificates import (
-    ALL,
+from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.ca_state import (
     CAS,
-    DUE,
     LEAF_FILES,
-    ROTATE_CA,
     SETTLED,
     SIGNING,
     TAKING_OVER,
-    TRUST_MARK,
     TRUSTED,
     CaState,
+    given_cas,
+    private_cas,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.certificate_plan import (
+    ALL,
+    DUE,
+    ROTATE_CA,
     CertificatePlan,
     HostCertificates,
     Intent,
-    bundle_digest,
-    given_cas,
-    plan_certificates,
-    private_cas,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.certificates import plan_certificates
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.expiry import Expiring
-from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.trust import Chain, Signed
+from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.trust import (
+    TRUST_MARK,
+    Chain,
+    Signed,
+    bundle_digest,
+)
 
 # A certificate is written `subject<issuer` and a CA `subject<subject`, one per line.
 OLD = {"ca": "old<old\n", "peer-ca": "old peers<old peers\n"}

@@ -10,7 +10,7 @@ import os
 import shutil
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.first_files import LOG_NAME, new_log
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.first_files import LOG_NAME, new_log
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.discovery import open_data
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.data_dir import inspect_data_dir, set_aside
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.rejoin import MemberData

@@ -1,0 +1,26 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Reads the root password on the host that connects, so that it never reaches the controller."""
+
+from __future__ import annotations
+
+from ..._core.refusals import terms
+from ..._core.refusals.advice import Advice
+from ..errors import AUTH_FAILED, EtcdError
+
+
+def root_login(path: str) -> dict[str, str]:
+    """The user name and the password for a Connection. Raises EtcdError."""
+    step = Advice("Correct root_password_file, or set username and password.", terms.LOG_IN)
+    try:
+        with open(path, encoding="utf-8-sig") as file:
+            password = file.readline().rstrip("\n")
+    except (OSError, UnicodeError) as error:
+        cause = getattr(error, "strerror", "it is not text")
+        raise EtcdError(AUTH_FAILED, f"cannot read the root password from {path}: {cause}", next_step=step) from None
+    if not password:
+        raise EtcdError(AUTH_FAILED, f"the first line of {path} is empty", next_step=step)
+    return {"username": "root", "password": password}

@@ -1,0 +1,151 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""What etcd tells anyone over HTTP at its client port: no token, no quorum, and whatever carries its API.
+
+/version, /health, /readyz and /metrics (etcd server/embed/etcd.go, etcdserver/api/etcdhttp).
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import time
+import typing as t
+
+from ..._core.state.model import EndpointHealth, EndpointMetrics, Reading
+from ..._formats.prometheus_text import samples
+from .. import errors
+from ..net.addresses import parse_endpoint
+from ..net.open_socket import open_connection
+from ..net.tcp import TIMED_OUT, words_of
+from ..rpcs import OPEN_PAGES
+from ..transport import failure
+from .http1 import HttpConnection, NotHttp
+
+if t.TYPE_CHECKING:
+    from ..endpoint import Connection
+
+# The metrics of a small cluster take 200 KB; all other pages are some words long.
+_LARGEST_PAGE = 4 * 1024 * 1024
+_LONGEST_WORDS = 2000
+# The check that is left out hangs for seconds where there is no quorum; /health tells at once that there is no leader.
+_READY = "/readyz?verbose&exclude=linearizable_read"
+_FAILED_CHECK = re.compile(r"^\[-\](\w+)", re.MULTILINE)
+_FEATURE = "etcd_server_feature_enabled"
+_QUOTA = "etcd_server_quota_backend_bytes"
+_KNOWN_PEERS = "etcd_network_known_peers"
+_SERVER_ID = "etcd_server_id"
+_STARTED = "process_start_time_seconds"
+_ALLOCATIONS = "go_memstats_mallocs_total"
+# etcd's own words for a cluster version that the leader has not yet set (etcdhttp/version.go).
+_UNDECIDED = ("not_decided", "unknown")
+
+
+def open_health(url: str, connection: Connection, timeout: float) -> EndpointHealth:
+    """What a member tells of itself without a login, within `timeout` seconds. Raises EtcdError if it tells nothing."""
+    with _Pages(url, connection, timeout) as pages:
+        versions = pages.json("/version")
+        if not versions:
+            raise failure(errors.NOT_ETCD, OPEN_PAGES, url, "/version is not served")
+        failed_checks = tuple(_FAILED_CHECK.findall(pages.text(_READY)))
+        known = [sample for sample in samples(pages.read("/metrics"), (_KNOWN_PEERS,)) if sample.value]
+        return EndpointHealth(
+            url,
+            version=_version(versions, "etcdserver"),
+            cluster_version=_version(versions, "etcdcluster"),
+            storage_version=_version(versions, "storage"),
+            failed_checks=failed_checks,
+            known_members=len(known),
+            trouble=_trouble(pages),
+        )
+
+
+def open_figures(url: str, connection: Connection, timeout: float) -> EndpointMetrics:
+    """What a member tells in figures that its status lacks, within `timeout` seconds. Raises EtcdError."""
+    with _Pages(url, connection, timeout) as pages:
+        cluster_version = _version(pages.json("/version"), "etcdcluster")
+        found = samples(pages.read("/metrics"), (_FEATURE, _QUOTA))
+    features = [sample for sample in found if sample.name == _FEATURE]
+    return EndpointMetrics(
+        cluster_version=cluster_version,
+        quota=next((int(one.value) for one in found if one.name == _QUOTA and 0 <= one.value < 1 << 63), 0),
+        feature_gates=tuple(sorted(one.label("name") for one in features if one.value)) if features else None,
+    )
+
+
+def open_process(url: str, connection: Connection, timeout: float) -> Reading:
+    """The member ID, start time and allocation count of the process. Raises EtcdError; the ID is 0 if unknown."""
+    with _Pages(url, connection, timeout) as pages:
+        found = {one.name: one for one in samples(pages.read("/metrics"), (_SERVER_ID, _STARTED, _ALLOCATIONS))}
+    member_id = found[_SERVER_ID].label("server_id") if _SERVER_ID in found else ""
+    return Reading(
+        int(member_id, 16) if re.fullmatch(r"[0-9a-f]{1,16}", member_id) else 0,
+        found[_STARTED].value if _STARTED in found else None,
+        (found[_ALLOCATIONS].value,) if _ALLOCATIONS in found else (),
+    )
+
+
+def _version(versions: dict[str, t.Any], name: str) -> str:
+    version = str(versions.get(name, ""))[:_LONGEST_WORDS]
+    return "" if version in _UNDECIDED else version
+
+
+def _trouble(pages: _Pages) -> str:
+    """etcd's own words for why the member is not healthy; empty for a healthy one."""
+    try:
+        health = pages.json("/health")
+    except errors.EtcdError as error:
+        return "the health check timed out" if error.code == errors.TIMEOUT else error.message
+    return "" if health.get("health") == "true" else str(health.get("reason") or "not healthy")[:_LONGEST_WORDS]
+
+
+class _Pages:
+    """The pages of one endpoint, read one after the other on a connection that is kept open, by one deadline."""
+
+    def __init__(self, url: str, connection: Connection, timeout: float) -> None:
+        self._url = url
+        self._address = parse_endpoint(url)
+        self._connection = connection
+        self._deadline = time.monotonic() + timeout
+        self._http: HttpConnection | None = None
+
+    def __enter__(self) -> _Pages:
+        return self
+
+    def __exit__(self, *_reason: object) -> None:
+        if self._http is not None:
+            self._http.close()
+
+    def json(self, path: str) -> dict[str, t.Any]:
+        try:
+            found = json.loads(self.read(path) or b"{}")
+        except (ValueError, RecursionError):
+            found = None
+        if not isinstance(found, dict):
+            raise failure(errors.NOT_ETCD, OPEN_PAGES, self._url, f"the response to {path} is not from etcd")
+        return found
+
+    def text(self, path: str) -> str:
+        return self.read(path)[:_LONGEST_WORDS].decode("utf-8", "replace")
+
+    def read(self, path: str) -> bytes:
+        """The page's content; empty where this release has no such page."""
+        try:
+            response = self._open().exchange("GET", path, {"Accept": "*/*"})
+            content = response.read(_LARGEST_PAGE)
+        except TIMED_OUT as error:
+            raise failure(
+                errors.TIMEOUT, OPEN_PAGES, self._url, f"timed out waiting for a complete response to {path}"
+            ) from error
+        except (OSError, NotHttp) as error:
+            raise failure(errors.NOT_ETCD, OPEN_PAGES, self._url, f"{path}: {words_of(error)}") from error
+        return content if response.status in (200, 503) else b""
+
+    def _open(self) -> HttpConnection:
+        if self._http is None or not self._http.is_open:
+            sock = open_connection(OPEN_PAGES, self._address, self._connection, self._deadline)
+            self._http = HttpConnection(sock, self._address.host_and_port, self._deadline)
+        return self._http

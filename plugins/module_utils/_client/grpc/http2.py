@@ -1,0 +1,160 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""HTTP/2 on a connected socket (RFC 9113), no more of it than one call of gRPC needs."""
+
+from __future__ import annotations
+
+import contextlib
+import io
+import struct
+import typing as t
+
+from ..net.tcp import remaining
+from . import hpack
+
+if t.TYPE_CHECKING:
+    import socket
+
+CANCEL = 0x8
+_PREFACE = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
+_HEAD = struct.Struct(">HBBBI")
+_SETTING = struct.Struct(">HI")
+_NUMBER = struct.Struct(">I")
+_DATA, _HEADERS, _RESET, _SETTINGS, _PING, _WINDOW_UPDATE = 0x0, 0x1, 0x3, 0x4, 0x6, 0x8
+_END_STREAM, _ACK, _END_HEADERS, _PADDED, _PRIORITY = 0x1, 0x1, 0x4, 0x8, 0x20
+_HEADER_TABLE_SIZE, _ENABLE_PUSH, _INITIAL_WINDOW = 0x1, 0x2, 0x4
+_LARGEST_FRAME = 16384
+_FIRST_WINDOW = 65535
+_MOST_HEADERS = 100
+# What the server may send before it hears of us again: enough for a fast network, and little memory.
+_WINDOW = 4 * 1024 * 1024
+_READ_AHEAD = 256 * 1024
+_STREAM = 1
+
+
+class NotHttp2(Exception):
+    """What came is not HTTP/2."""
+
+
+class Reset(Exception):
+    """The server ended the call without an answer; `code` is a number of HTTP/2."""
+
+    def __init__(self, code: int) -> None:
+        super().__init__(f"the server reset the stream (HTTP/2 error {code})")
+        self.code = code
+
+
+class Http2Call(io.RawIOBase):
+    """One request, and its answer as it comes. `deadline` is a reading of time.monotonic(), to be renewed; `headers`
+    are those that have come, also after the content.
+    """
+
+    def __init__(self, sock: socket.socket, deadline: float) -> None:
+        super().__init__()
+        self.deadline = deadline
+        self.headers: dict[str, str] = {}
+        self.has_answered = False
+        self._sock = sock
+        self._reader = io.BufferedReader(self, _READ_AHEAD)
+        self._taken = 0
+
+    def readable(self) -> bool:
+        return True
+
+    def readinto(self, buffer: memoryview) -> int:  # type: ignore[override]
+        self._sock.settimeout(remaining(self.deadline))
+        return self._sock.recv_into(buffer)
+
+    def request(self, headers: t.Iterable[tuple[str, str]], content: bytes) -> None:
+        """Raises OSError."""
+        settings = ((_HEADER_TABLE_SIZE, 0), (_ENABLE_PUSH, 0), (_INITIAL_WINDOW, _WINDOW))
+        starts = range(0, len(content), _LARGEST_FRAME)
+        *pieces, last = [content[start : start + _LARGEST_FRAME] for start in starts] or [b""]
+        self._send(
+            _PREFACE,
+            _frame(_SETTINGS, 0, 0, b"".join(_SETTING.pack(*setting) for setting in settings)),
+            _frame(_WINDOW_UPDATE, 0, 0, _NUMBER.pack(_WINDOW - _FIRST_WINDOW)),
+            _frame(_HEADERS, _END_HEADERS, _STREAM, hpack.encode(headers)),
+            *(_frame(_DATA, 0, _STREAM, piece) for piece in pieces),
+            _frame(_DATA, _END_STREAM, _STREAM, last),
+        )
+
+    def content(self) -> t.Iterator[bytes]:
+        """In pieces. Raises OSError, NotHttp2 and Reset."""
+        while True:
+            kind, flags, content = self._next_frame()
+            if kind == _DATA:
+                self._allow_more(len(content))
+                yield _without_padding(flags, content)
+            elif kind == _HEADERS:
+                self._take_headers(flags, content)
+            elif kind == _RESET:
+                raise Reset(int.from_bytes(content[:4], "big"))
+            elif kind in (_SETTINGS, _PING) and not flags & _ACK:
+                self._reply(_frame(kind, _ACK, 0, content if kind == _PING else b""))
+            if kind in (_DATA, _HEADERS) and flags & _END_STREAM:
+                return
+
+    def _next_frame(self) -> tuple[int, int, bytes]:
+        high, low, kind, flags, _stream = _HEAD.unpack(self._exactly(_HEAD.size))
+        size = high << 8 | low
+        if size > _LARGEST_FRAME:
+            raise NotHttp2(f"oversized frame of {size} bytes")
+        self.has_answered = True
+        return kind, flags, self._exactly(size)
+
+    def _exactly(self, size: int) -> bytes:
+        content = self._reader.read(size)
+        if len(content) < size:
+            raise ConnectionResetError("the connection was closed in the middle of a response")
+        return content
+
+    def _take_headers(self, flags: int, content: bytes) -> None:
+        if not flags & _END_HEADERS:
+            raise NotHttp2("headers span more than one frame")
+        try:
+            self.headers.update(hpack.decode(_without_padding(flags, content)[5 if flags & _PRIORITY else 0 :]))
+        except hpack.BadHeaders as error:
+            raise NotHttp2(f"headers cannot be read: {error}") from error
+        if len(self.headers) > _MOST_HEADERS:
+            raise NotHttp2(f"more than {_MOST_HEADERS} headers")
+
+    def _allow_more(self, size: int) -> None:
+        self._taken += size
+        if self._taken >= _WINDOW // 2:
+            more = _NUMBER.pack(self._taken)
+            self._reply(_frame(_WINDOW_UPDATE, 0, 0, more), _frame(_WINDOW_UPDATE, 0, _STREAM, more))
+            self._taken = 0
+
+    def _reply(self, *frames: bytes) -> None:
+        # A server that has said all it had to say may be gone.
+        with contextlib.suppress(ConnectionError):
+            self._send(*frames)
+
+    def _send(self, *frames: bytes) -> None:
+        self._sock.settimeout(remaining(self.deadline))
+        self._sock.sendall(b"".join(frames))
+
+
+def _frame(kind: int, flags: int, stream: int, content: bytes) -> bytes:
+    return _HEAD.pack(len(content) >> 8, len(content) & 0xFF, kind, flags, stream) + content
+
+
+# The connection preface of a client with default settings.
+GREETING = _PREFACE + _frame(_SETTINGS, 0, 0, b"")
+
+
+def is_greeting(start: bytes) -> bool:
+    """Whether the first bytes from a server start a SETTINGS frame, which is its connection preface."""
+    return start[3:5] == bytes((_SETTINGS, 0))
+
+
+def _without_padding(flags: int, content: bytes) -> bytes:
+    if not flags & _PADDED:
+        return content
+    if not content or content[0] >= len(content):
+        raise NotHttp2("a frame is shorter than its padding")
+    return content[1 : len(content) - content[0]]

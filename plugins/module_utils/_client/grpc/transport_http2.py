@@ -1,0 +1,58 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""etcd's gRPC API over the built-in HTTP/2 client, which `transport: auto` uses if the gateway is unavailable."""
+
+from __future__ import annotations
+
+import itertools
+import time
+import typing as t
+
+from .. import errors
+from ..net.open_socket import closed_without_answer, open_connection
+from ..net.tcp import TIMED_OUT
+from ..transport import SHARE_OF_SERVER, Fields, Transport, failure
+from .grpc_call import GrpcCall, HungUp, NotGrpc
+
+if t.TYPE_CHECKING:
+    from ..endpoint import Connection
+    from ..net.addresses import Address
+    from ..rpcs import Rpc
+
+
+class Http2Transport(Transport):
+    """Opens a connection for each call, so a call never fails on a connection that the server has closed meanwhile.
+
+    `has_answered` is whether the server responded to the last call with HTTP/2.
+    """
+
+    def __init__(self, address: Address, connection: Connection) -> None:
+        self.url = address.url
+        self.has_answered = False
+        self._address = address
+        self._connection = connection
+
+    def unary(self, rpc: Rpc, request: Fields, deadline: float, token: str | None) -> Fields:
+        self.has_answered = False
+        with open_connection(rpc, self._address, self._connection, deadline, protocol="h2") as sock:
+            call = GrpcCall(rpc, self._address, self._connection, sock, deadline)
+            timeout = (deadline - time.monotonic()) * SHARE_OF_SERVER
+            try:
+                messages = list(itertools.islice(call.responses(request, token, timeout), 2))
+            except TIMED_OUT as error:
+                raise failure(errors.TIMEOUT, rpc, self.url, "timed out waiting for a response") from error
+            except HungUp as error:
+                raise closed_without_answer(rpc, self._address, self._connection, error) from error
+            except NotGrpc as error:
+                raise failure(errors.NOT_ETCD, rpc, self.url, str(error)) from error
+            finally:
+                self.has_answered = call.http.has_answered
+        if len(messages) != 1:
+            raise failure(errors.NOT_ETCD, rpc, self.url, "the response is not from etcd: expected one message")
+        return messages[0]
+
+    def close(self) -> None:
+        """No connection is kept open."""

@@ -1,0 +1,290 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""TLS towards etcd: what the options mean, and what its failures mean in words that lead on.
+
+https never becomes plaintext, and a server is trusted through `ca_cert` alone when that is given, through the system's
+trust store otherwise, and unproven only with `validate_certs: false`. An http endpoint is plaintext, whatever the
+options.
+"""
+
+from __future__ import annotations
+
+import socket
+import ssl
+import time
+import typing as t
+
+from ..._core.refusals import terms
+from ..._core.refusals.advice import FOREIGN, Advice, Text, advise, wording
+from ..._formats.pki import pem
+from ..._formats.pki.tls_files import BUNDLE, CERTIFICATE, KEY, contents
+from ..._formats.pki.x509 import Certificate, NoCertificate, read_certificates
+from .tls_loading import load_cas, load_identity
+
+if t.TYPE_CHECKING:
+    from ..endpoint import Connection
+    from .addresses import Address
+
+# etcd trusts every certificate in a CA bundle, also one that another CA signed; OpenSSL does so with this flag
+# (x509_vfy.h; Python has a name for it since 3.10).
+PARTIAL_CHAIN = 0x80000
+
+
+class TlsSettingsError(Exception):
+    """The TLS options cannot be used; `next_step` says which to mend."""
+
+    def __init__(self, why: str, next_step: Text) -> None:
+        super().__init__(why)
+        self.next_step = next_step
+
+
+def read_file(path: str, option: str) -> bytes:
+    """The bytes of a PEM file. Raises TlsSettingsError that names the option."""
+    if pem.is_text(path):
+        next_step = advise("Save it to a file, and set {} to the file's path.", terms.option(option))
+        raise TlsSettingsError(f"{_FILES[option]} is PEM text, not a path", next_step)
+    try:
+        with open(path, "rb") as file:
+            return file.read()
+    except OSError as error:
+        raise TlsSettingsError(
+            f"cannot read {_FILES[option]} {path}: {error.strerror}", _replace(option, "a readable file")
+        ) from error
+
+
+def read_pem(path: str, option: str, kind: str) -> list[pem.Block]:
+    """The certificates or the key in a file. Raises TlsSettingsError that names the option."""
+    data = read_file(path, option)
+    try:
+        return pem.certificates(data) if kind == BUNDLE else contents(data, kind)
+    except pem.PemError as error:
+        next_step = _replace(option, _PEM_KEY if kind == KEY else _PEM_CERTIFICATES)
+        raise TlsSettingsError(f"{_FILES[option]} {path} {error}", next_step) from error
+
+
+_FILES = {"ca_cert": "the CA bundle", "client_cert": "the client certificate", "client_key": "the client key"}
+_PEM_CERTIFICATES = "a file of PEM certificates"
+_OR_DEPLOY = " If the role installs the certificates, leave it unset and run quorum.etcd.deploy."
+_PEM_KEY = "a PEM key without a passphrase"
+
+
+def _replace(option: str, wanted: str) -> Advice:
+    """On the role's own hosts, `deploy` writes these files unless a variable names others."""
+    step = advise("Set {} to {}.", terms.option(option), wanted)
+    return Advice(step, wording(step, FOREIGN) + _OR_DEPLOY, step)
+
+
+def client_context(connection: Connection) -> ssl.SSLContext:
+    """The context for https towards etcd. Raises TlsSettingsError for files that are missing, unreadable or no PEM."""
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.minimum_version = ssl.TLSVersion.TLSv1_2
+    if not connection.validate_certs:
+        context.check_hostname = False
+        context.verify_mode = ssl.CERT_NONE
+    _trust(context, connection)
+    _identify(context, connection)
+    return context
+
+
+def _trust(context: ssl.SSLContext, connection: Connection) -> None:
+    if connection.ca_cert is None:
+        if connection.validate_certs:
+            context.load_default_certs(ssl.Purpose.SERVER_AUTH)
+        return
+    try:
+        load_cas(context, read_pem(connection.ca_cert, "ca_cert", BUNDLE))
+    except ssl.SSLError as error:
+        raise TlsSettingsError(
+            f"the CA bundle {connection.ca_cert} contains no readable certificate: {error}",
+            _replace("ca_cert", _PEM_CERTIFICATES),
+        ) from error
+    context.verify_flags |= PARTIAL_CHAIN
+
+
+def _identify(context: ssl.SSLContext, connection: Connection) -> None:
+    certificate, key = connection.client_cert, connection.client_key
+    if certificate is None and key is None:
+        return
+    if certificate is None:
+        raise TlsSettingsError("the client key has no certificate", _replace("client_cert", "its certificate"))
+    blocks = read_pem(certificate, "client_cert", CERTIFICATE) + read_pem(key or certificate, "client_key", KEY)
+    try:
+        load_identity(context, blocks)
+    except ssl.SSLError as error:
+        raise TlsSettingsError(*_why_no_identity(certificate, key or certificate, error)) from error
+
+
+def _why_no_identity(certificate: str, key: str, error: Exception) -> tuple[str, Text]:
+    if "KEY_VALUES_MISMATCH" in str(error):
+        return (
+            f"the key {key} does not belong to the client certificate {certificate}",
+            _replace("client_key", "the key that matches the certificate"),
+        )
+    return (
+        f"{certificate} and {key} are not a client certificate and its key in PEM: {error}",
+        _replace("client_cert", "a PEM certificate that OpenSSL accepts"),
+    )
+
+
+def handshake(sock: socket.socket, address: Address, context: ssl.SSLContext) -> ssl.SSLSocket:
+    """Speaks TLS on a connected socket, within its timeout."""
+    return context.wrap_socket(sock, server_hostname=address.host.partition("%")[0])
+
+
+# OpenSSL's words for an answer that is no TLS record.
+_NO_TLS = ("WRONG_VERSION_NUMBER", "HTTP_REQUEST", "RECORD_LAYER_FAILURE", "PACKET_LENGTH")
+
+
+def explain_plaintext(error: Exception) -> tuple[str, Text]:
+    """The words for a port that does not speak TLS at all."""
+    return (
+        f"this port does not use TLS ({error})",
+        Advice(
+            "Use http:// if the server is meant to be plaintext.",
+            "To enable TLS, run quorum.etcd.migrate_tls. Otherwise use -e etcd_cluster_tls=false.",
+            "Use http:// in etcd_cluster_endpoints and etcd_cluster_client_urls, or unset them.",
+        ),
+    )
+
+
+def explain(error: Exception, connection: Connection) -> tuple[str, Text]:
+    """Why TLS failed, with the library's words, and what to do next."""
+    words = str(error)
+    if isinstance(error, ssl.SSLCertVerificationError):
+        return _explain_certificate(error, connection)
+    if any(sign in words for sign in _NO_TLS):
+        return explain_plaintext(error)
+    if connection.client_cert is None:
+        return (
+            f"the server closed the TLS connection ({words})",
+            "It probably requires a client certificate. " + Advice(_SET_IDENTITY, terms.USE_HTTPS, _SET_IDENTITY),
+        )
+    return (
+        f"the server did not accept the client certificate {connection.client_cert} ({_defect(connection) or words})",
+        _replace("client_cert", "a valid certificate for client authentication from a CA that the server trusts"),
+    )
+
+
+def _defect(connection: Connection) -> str:
+    """The server's alert does not say why it could not parse a certificate."""
+    chain = _certificates(connection.client_cert, "client_cert")
+    return next((f"it has {one.defect}" for one in chain if one.defect), "")
+
+
+def _certificates(path: str | None, option: str) -> list[Certificate]:
+    try:
+        return read_certificates(read_file(path, option)) if path else []
+    except (TlsSettingsError, NoCertificate):
+        return []
+
+
+_SET_IDENTITY = advise("Set {} and {}.", terms.option("client_cert"), terms.option("client_key"))
+
+
+# OpenSSL's numbers for why a certificate did not verify (openssl/x509_vfy.h).
+_EXPIRED = 10
+SELF_SIGNED = 18
+# Issuer not found, self-signed, self-signed in the chain, issuer not found locally, no signature verified.
+_UNKNOWN_CA = frozenset((2, 18, 19, 20, 21))
+_HOSTNAME_MISMATCH = 62
+_IP_ADDRESS_MISMATCH = 64
+
+
+def is_trust_unknown(error: Exception) -> bool:
+    """Whether a certificate chain ends at a CA that is not trusted here, or is its own."""
+    return isinstance(error, ssl.SSLCertVerificationError) and error.verify_code in _UNKNOWN_CA
+
+
+def is_hang_up(error: Exception) -> bool:
+    """Whether the other side just closed the connection.
+
+    Debian 12's Python (3.11.2) tells this of a handshake as an orderly end of TLS.
+    """
+    return isinstance(error, (ConnectionError, ssl.SSLEOFError, ssl.SSLZeroReturnError))
+
+
+def is_alert(error: Exception) -> bool:
+    """Whether the other side ended the handshake in TLS's own words."""
+    return isinstance(error, ssl.SSLError) and "ALERT" in str(error).upper()
+
+
+def is_name_mismatch(error: ssl.SSLCertVerificationError) -> bool:
+    """Whether the certificate is trusted but made for another host."""
+    return error.verify_code in (_HOSTNAME_MISMATCH, _IP_ADDRESS_MISMATCH)
+
+
+def _explain_certificate(error: ssl.SSLCertVerificationError, connection: Connection) -> tuple[str, Text]:
+    if is_name_mismatch(error):
+        return (
+            f"the server's certificate is for another host: {error.verify_message}",
+            Advice(
+                "Use an endpoint that is listed in the certificate.",
+                "Add that name to etcd_cluster_certificate_names and run quorum.etcd.deploy, or correct "
+                "etcd_cluster_endpoints.",
+                "Set etcd_cluster_client_urls of that host to a URL whose host is listed in the certificate.",
+            ),
+        )
+    if error.verify_code == _EXPIRED:
+        return _explain_expiry(connection.ca_cert)
+    source = connection.ca_cert or "the system's trust store"
+    if error.verify_code == SELF_SIGNED:
+        return (
+            (
+                f"the server's certificate is not trusted by {source}: it is self-signed, or has the same subject as "
+                "its CA, which OpenSSL treats as self-signed"
+            ),
+            Advice(
+                _TRUST_SELF_SIGNED,
+                "Issue it from a CA with a different subject, and run quorum.etcd.deploy.",
+                _TRUST_SELF_SIGNED,
+            ),
+        )
+    return (
+        f"the server's certificate is not trusted by {source}: {error.verify_message}",
+        _replace("ca_cert", "the CA that signed it"),
+    )
+
+
+_TRUST_SELF_SIGNED = advise(
+    "Set {} to a file with the certificates of all members. Members with auto-tls have no CA: to connect without "
+    "verifying them, use {}.",
+    terms.option("ca_cert"),
+    terms.setting("validate_certs", "false"),
+)
+
+
+def _explain_expiry(ca_cert: str | None) -> tuple[str, Text]:
+    """OpenSSL reports an expired CA and an expired server certificate with the same code."""
+    bundle = _certificates(ca_cert, "ca_cert")
+    expired = [one.common_name or "without a name" for one in bundle if one.is_ca and one.not_after <= time.time()]
+    if not expired:
+        return "the server's certificate has expired", advise(
+            "Check this host's clock, and renew the certificate ({}).", _RENEW
+        )
+    cause = f"the CA {', '.join(dict.fromkeys(expired))} in {ca_cert} has expired"
+    return (
+        cause if len(expired) == len(bundle) else f"the server's certificate chain has expired, and {cause}",
+        advise("Check this host's clock, and renew the CA ({}).", _RENEW),
+    )
+
+
+_RENEW = Advice(
+    "on a cluster of the role, quorum.etcd.rotate_certificates",
+    "quorum.etcd.rotate_certificates",
+    "with the tool that issued it",
+)
+
+
+def is_spoken_at(address: Address, patience: float = 1.0) -> bool:
+    """Whether the port answers a TLS greeting with TLS, accepted or not. For telling why plaintext got no answer."""
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.check_hostname = False
+    context.verify_mode = ssl.CERT_NONE
+    try:
+        with socket.create_connection((address.host, address.port), patience) as sock, context.wrap_socket(sock):
+            return True
+    except OSError as error:
+        return is_alert(error)

@@ -1,0 +1,105 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Which certificate an address of etcd serves, and whether it accepts another one: found out by a handshake with it."""
+
+from __future__ import annotations
+
+import ssl
+import time
+import typing as t
+from dataclasses import dataclass
+
+from ..._formats.pki.x509 import Certificate, NoCertificate, read_der
+from ..endpoint import Connection
+from ..grpc.http2 import GREETING, is_greeting
+from . import tls
+from .addresses import Address, parse_endpoint
+from .tcp import TIMED_OUT, open_tcp, remaining, words_of
+
+_REQUEST = b"GET /version HTTP/1.0\r\n\r\n"
+
+
+@dataclass(frozen=True)
+class Served:
+    """What an address serves, None where no handshake came about; `problem` says why ours was not accepted, `untrusted`
+    why what it serves was not, each empty where it was.
+    """
+
+    url: str
+    certificate: Certificate | None = None
+    problem: str = ""
+    untrusted: str = ""
+
+
+def look_at(
+    url: str,
+    client_cert: str,
+    client_key: str,
+    timeout: float,
+    ca_cert: str = "",
+    *,
+    own_listener: t.Callable[[str], str] | None = None,
+) -> Served:
+    """Shakes hands with a client or peer URL, as whom these two files say, and asks for its release; takes at most
+    `timeout` seconds.
+
+    Raises InvalidEndpoint. The files may be empty texts. Without `ca_cert` nothing is said about trust in what is
+    served: it may be of a CA that this host does not know. `own_listener` is passed to open_tcp.
+    """
+    address = parse_endpoint(url, "https")
+    connection = Connection(
+        endpoints=(url,),
+        client_cert=client_cert or None,
+        client_key=client_key or None,
+        ca_cert=ca_cert or None,
+        validate_certs=bool(ca_cert),
+    )
+    deadline = time.monotonic() + timeout
+    served = _attempt(url, address, connection, deadline, own_listener, http2=False)
+    if served.certificate is None or not served.problem:
+        return served
+    # A gRPC-only port closes connections that do not negotiate HTTP/2. Up to 3.5, the peer port closes those that do.
+    second = _attempt(url, address, connection, deadline, own_listener, http2=True)
+    return served if second.problem or second.untrusted else second
+
+
+def _attempt(
+    url: str,
+    address: Address,
+    connection: Connection,
+    deadline: float,
+    own_listener: t.Callable[[str], str] | None,
+    http2: bool,
+) -> Served:
+    certificate = None
+    try:
+        context = tls.client_context(connection)
+        if http2:
+            context.set_alpn_protocols(["h2"])
+        with open_tcp(address.host, address.port, deadline, own_listener) as plain:
+            plain.settimeout(remaining(deadline))
+            with tls.handshake(plain, address, context) as secured:
+                certificate = _served(secured)
+                # Since TLS 1.3 a client learns only from the first answer that its certificate was refused.
+                secured.settimeout(remaining(deadline))
+                secured.sendall(GREETING if http2 else _REQUEST)
+                start = secured.recv(5)
+                has_responded = is_greeting(start) if http2 else start == b"HTTP/"
+                return Served(url, certificate, "" if has_responded else "it closed the connection without a response")
+    except tls.TlsSettingsError as error:
+        return Served(url, certificate, str(error))
+    except ssl.SSLCertVerificationError as error:
+        return Served(url, certificate, untrusted=tls.explain(error, connection)[0])
+    except TIMED_OUT:
+        return Served(url, certificate, "it did not respond in time")
+    except NoCertificate as error:
+        return Served(url, certificate, str(error))
+    except OSError as error:
+        return Served(url, certificate, words_of(error))
+
+
+def _served(secured: ssl.SSLSocket) -> Certificate:
+    return read_der(secured.getpeercert(binary_form=True) or b"")

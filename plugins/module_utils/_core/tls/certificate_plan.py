@@ -1,0 +1,203 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The inputs and the result of a certificate plan."""
+
+from __future__ import annotations
+
+import typing as t
+from dataclasses import dataclass, field
+
+from ..state.quorum import Quorum
+from .ca_expiry import CaExpiry
+from .ca_state import (
+    LEAF_FILES,
+)
+from .expiry import Expiring
+from .trust import TRUST_MARK
+
+# Renewal scopes: the certificates that are due, all certificates, or the CAs as well.
+DUE = "due"
+ALL = "all"
+ROTATE_CA = "ca"
+
+
+@dataclass(frozen=True)
+class HostCertificates:
+    """A host's TLS state.
+
+    `files` has the installed certificates and CA bundles by file name, and `given` the user-provided ones. `missing`
+    lists absent keys and certificates. `due` has the renewal reason by certificate kind, and `unusable` the kinds that
+    etcd cannot serve with.
+
+    `mark` is the running process's trust mark, and `outdated` the settings that changed since it started.
+    `starts_at_boot` means that the host has member data and an enabled unit.
+    """
+
+    name: str
+    is_running: bool = False
+    mark: str = ""
+    outdated: tuple[str, ...] = ()
+    files: t.Mapping[str, str] = field(default_factory=dict)
+    missing: tuple[str, ...] = ()
+    due: t.Mapping[str, str] = field(default_factory=dict)
+    given: t.Mapping[str, str] = field(default_factory=dict)
+    unusable: tuple[str, ...] = ()
+    expiring: tuple[Expiring, ...] = ()
+    starts_at_boot: bool = False
+    ca_expiry: CaExpiry = field(default_factory=CaExpiry)
+
+    @property
+    def serves_tls(self) -> bool:
+        """Whether the member runs with usable certificates. Only then can a new certificate be verified on it."""
+        return self.is_running and not self.missing and not self.serves_unusable
+
+    @property
+    def serves_unusable(self) -> bool:
+        """Whether its member runs with certificates that peers or clients reject."""
+        return self.is_running and not self.missing and bool(self.unusable or self.ca_expiry.certificates)
+
+    def depends_on_expired(self, found: Expiring) -> bool:
+        return found.is_expired_ca and found.file in self.ca_expiry.affected_bundles
+
+    @property
+    def reasons(self) -> t.Mapping[str, str]:
+        """The renewal reason by file name; empty for a host that gets its first certificates."""
+        if set(self.missing) >= set(LEAF_FILES):
+            return {}
+        missing = dict.fromkeys(self.missing, "it is missing")
+        due = {f"{kind}.crt": why for kind, why in self.due.items()}
+        return {file: why for file in LEAF_FILES for why in (missing.get(file) or due.get(file),) if why}
+
+
+@dataclass(frozen=True)
+class Intent:
+    """The renewal scope, and whether to stop before the old CAs are dropped or, with `pause`, before the new sign."""
+
+    is_private: bool = True
+    renew: str = DUE
+    keep_old_ca: bool = False
+    pause: bool = False
+
+
+@dataclass(frozen=True)
+class HostPlan:
+    """The changes on one host: new CA bundles, and new keys and certificates."""
+
+    name: str
+    installs_ca: bool
+    renews: bool
+    has_arrived: bool
+    serves_tls: bool = False
+    serves_unusable: bool = False
+    reasons: t.Mapping[str, str] = field(default_factory=dict)
+
+    @property
+    def is_due(self) -> bool:
+        return self.installs_ca or self.renews
+
+
+@dataclass(frozen=True)
+class CaRecovery:
+    """The recovery from expired private CAs: the paths of the CAs to `extend`, and the members to `restart` together.
+
+    `problem` names the expired CAs that running members depend on.
+    """
+
+    extend: tuple[str, ...] = ()
+    restart: tuple[str, ...] = ()
+    problem: str = ""
+
+    @property
+    def text(self) -> str:
+        lines = [f"The expired CA {path}.crt would be extended with the same key.\n" for path in self.extend]
+        if self.restart:
+            lines.append(
+                f"Because a CA on the hosts has expired, {', '.join(self.restart)} would be restarted at the same time "
+                "with valid CAs and certificates. The remaining steps can be checked only after that.\n"
+            )
+        return "".join(lines)
+
+
+@dataclass(frozen=True)
+class CertificatePlan:
+    """The certificate changes for all hosts.
+
+    `restarts_all` is whether every member needs a restart for its CAs. `text` describes the rotation, if any.
+    `warnings` name expiring certificates that are not renewed. `changes_trust` is whether a running member needs a
+    rolling restart for a new CA bundle.
+    """
+
+    hosts: tuple[HostPlan, ...]
+    restarts_all: bool
+    text: str
+    renew: str = DUE
+    is_private: bool = True
+    warnings: tuple[str, ...] = ()
+    recovery: CaRecovery = field(default_factory=CaRecovery)
+    changes_trust: bool = False
+
+    @property
+    def rolling(self) -> tuple[str, ...]:
+        """The members that serve TLS and need renewal. Each is verified before the next is renewed."""
+        return tuple(host.name for host in self.hosts if host.renews and host.serves_tls)
+
+    @property
+    def unusable(self) -> tuple[str, ...]:
+        """The members that are unreachable over TLS until renewed, which may make the whole cluster unreachable."""
+        return tuple(
+            host.name
+            for host in self.hosts
+            if (host.renews and host.serves_unusable) or host.name in self.recovery.restart
+        )
+
+    @property
+    def cut_off(self) -> str:
+        """Describes the files to replace before the cluster can be queried; empty while a quorum is reachable."""
+        if self.recovery.text:
+            return self.recovery.text
+        accepted = sum(1 for host in self.hosts if host.serves_tls)
+        if not self.unusable or Quorum(accepted + len(self.unusable), accepted).holds:
+            return ""
+        width = max(map(len, self.unusable))
+        lines = (
+            f"    ~ {host.name:<{width}}  {file:<10}  {reason}\n"
+            for host in self.hosts
+            if host.name in self.unusable
+            for file, reason in host.reasons.items()
+        )
+        return f"{_UNREACHABLE_HEADER}\n{''.join(lines)}{_UNREACHABLE_FOOTER}\n"
+
+    @property
+    def due(self) -> tuple[str, ...]:
+        return tuple(host.name for host in self.hosts if host.renews)
+
+    @property
+    def has_arrived(self) -> bool:
+        """Whether every host has completed the current stage, so that the next one can begin."""
+        return all(host.has_arrived for host in self.hosts)
+
+    def outdated(self, host: HostCertificates) -> tuple[str, ...]:
+        """The settings that require a restart of this member during a renewal.
+
+        New certificates need no restart, even if other settings are outdated. New CAs require a restart of every
+        member.
+        """
+        if not self.is_private or (self.renew == ROTATE_CA and not self.restarts_all):
+            return host.outdated
+        if self.renew == ROTATE_CA:
+            return (TRUST_MARK,)
+        return host.outdated if self.renew == ALL and self.changes_trust else ()
+
+
+_UNREACHABLE_HEADER = "The cluster cannot be queried, because the members reject these certificates:"
+_UNREACHABLE_FOOTER = "quorum.etcd.deploy replaces them first. Everything else can be planned only after that."
+
+
+def changes_trust(hosts: t.Sequence[HostCertificates], plans: t.Sequence[HostPlan]) -> bool:
+    return any(
+        plan.installs_ca and TRUST_MARK in host.outdated and not host.ca_expiry.bundles
+        for host, plan in zip(hosts, plans)
+    )

@@ -1,0 +1,73 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Refuses a run if the hosts trust a CA that is not in the CA directory."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..refusals import refusal as codes
+from ..refusals.refusal import Refusal
+from .ca_state import (
+    CA_SOURCE,
+    CAS,
+    CaState,
+    Reader,
+)
+from .certificate_plan import (
+    HostCertificates,
+)
+from .trust import Signed
+
+
+def refuse_lost_ca(ca: CaState, hosts: t.Sequence[HostCertificates], read: Reader) -> Refusal | None:
+    for host in hosts:
+        for name in CAS:
+            refusal = _refuse_bundle(ca, host, name, read)
+            if refusal is not None:
+                return refusal
+    return None
+
+
+def _refuse_bundle(ca: CaState, host: HostCertificates, name: str, read: Reader) -> Refusal | None:
+    file = f"{name}.crt"
+    if not host.files.get(file):
+        return None
+    trusted = read(host.name, file, host.files[file])
+    if not trusted:
+        return Refusal(
+            codes.CA_LOST,
+            f"{file} of {host.name} is damaged, so it is unknown which CA the member trusts",
+            f"Copy {file} from another member, or from etcd_cluster_ca_dir, then run this again.",
+        )
+
+    def holds(place: str, text: str, matches: t.Callable[[Signed, Signed], bool]) -> bool:
+        return bool(text) and any(matches(one, other) for one in read(place, file, text) for other in trusted)
+
+    if holds(CA_SOURCE, ca.bundle(name), Signed.is_same_ca):
+        return None
+    message = f"{host.name} trusts a CA ({file}) that is not among the private CAs of this cluster"
+    if holds(CA_SOURCE, ca.bundle(name), Signed.has_key_of):
+        return Refusal(
+            codes.CA_LOST,
+            message,
+            f"{file} in etcd_cluster_ca_dir has the same key, but a different subject, key identifier or CA flag. "
+            "Restore the previous certificate, and extend it with quorum.etcd.etcd_ca_extend.",
+        )
+    places = [place for place, text in ca.elsewhere.items() if holds(place, text, Signed.is_same_ca)]
+    return Refusal(
+        codes.CA_LOST,
+        message,
+        f"{_lost_ca_advice(places)} If the certificates are externally managed, set etcd_cluster_certificates to "
+        "given. The running members would not trust new CAs.",
+    )
+
+
+def _lost_ca_advice(places: t.Sequence[str]) -> str:
+    """Advice on locating the CA that the hosts trust."""
+    if places:
+        return f"It is in {places[0]}. Move that directory to a persistent location, and set etcd_cluster_ca_dir to it."
+    return "Set etcd_cluster_ca_host and etcd_cluster_ca_dir to the location of the CAs, or restore them from a backup."

@@ -1,0 +1,244 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Visits every page and element of a bbolt database once and checks its structure.
+
+This covers bbolt's own check (bbolt 1.5.0 tx_check.go). It also relies on bbolt packing the keys and values of a page
+without gaps (internal/common/inode.go WriteInodeToPage), which exposes damaged counts, offsets and sizes.
+
+Memory use is one byte per page, plus the pages between the root and the current leaf.
+"""
+
+from __future__ import annotations
+
+import struct
+import typing as t
+
+from ..wire_format import Malformed
+from .database import ReadAt, newest_meta
+from .database_pages import MAX_KEY_SIZE, DamagedPage
+
+_HEADER = struct.Struct("<QHHI")
+_BRANCH_PAGE, _LEAF_PAGE, _META_PAGE, _FREELIST_PAGE = 0x01, 0x02, 0x04, 0x10
+_BRANCH, _LEAF = struct.Struct("<IIQ"), struct.Struct("<IIII")
+_ELEMENT_SIZE = 16
+_BUCKET = struct.Struct("<QQ")
+_PAGE_NUMBER = struct.Struct("<Q")
+_IS_BUCKET = 0x01
+_META_PAGES = 2
+_LONG_FREELIST = 0xFFFF
+_MAX_DEPTH = 64
+_MAX_BUFFER = 256 * 1024
+
+
+class LargePage:
+    """A page that is too large to buffer. Slicing it reads from the file."""
+
+    def __init__(self, read_at: ReadAt, position: int, size: int) -> None:
+        self._read_at = read_at
+        self._position = position
+        self._size = size
+
+    def __len__(self) -> int:
+        return self._size
+
+    def __getitem__(self, part: slice) -> bytes:
+        start, end, _step = part.indices(self._size)
+        return _read(self._read_at, self._position + start, end - start)
+
+
+Content = t.Union[bytes, LargePage]
+RecordCheck = t.Callable[[bytes, Content, int, int], None]
+"""Called with a key, its page, and the start and end of its value in that page. Raises Malformed."""
+
+
+class Summary(t.NamedTuple):
+    """The number of records in all buckets, the number of pages in use, and the bucket names."""
+
+    keys: int
+    pages: int
+    buckets: frozenset[bytes]
+
+
+def walk(read_at: ReadAt, checks: t.Mapping[bytes, RecordCheck]) -> Summary:
+    """Checks all pages, and passes each record to the check for its bucket. Raises NoDatabase and DamagedPage."""
+    return _Walk(read_at, checks).run()
+
+
+class _Walk:
+    def __init__(self, read_at: ReadAt, checks: t.Mapping[bytes, RecordCheck]) -> None:
+        self._read_at = read_at
+        self._checks = checks
+        self._meta = newest_meta(read_at)
+        # The page count must match the file before it determines an allocation.
+        _read(read_at, self._meta.pages * self._meta.page_size - 1, 1)
+        self._seen = bytearray(self._meta.pages)
+        self._buckets: set[bytes] = set()
+        self._keys = 0
+
+    def run(self) -> Summary:
+        for number in range(_META_PAGES):
+            self._claim(number)
+            header = _HEADER.unpack(_read(self._read_at, number * self._meta.page_size, _HEADER.size))
+            if header[:2] != (number, _META_PAGE):
+                raise DamagedPage(f"meta page {number} has an invalid header")
+        self._tree(self._meta.root, _IS_BUCKET, self._bucket)
+        in_use = self._seen.count(1)
+        if self._meta.freelist is not None:
+            self._freelist(self._meta.freelist)
+        return Summary(self._keys, in_use, frozenset(self._buckets))
+
+    def _bucket(self, name: bytes, content: Content, start: int, end: int) -> None:
+        self._buckets.add(name)
+        check = self._checks.get(name, _accept)
+        try:
+            if not _BUCKET.size <= end - start <= self._meta.page_size:
+                raise DamagedPage("its header has an invalid size")
+            value = content[start:end]
+            root, inline = _BUCKET.unpack_from(value)[0], value[_BUCKET.size :]
+            if root and inline:
+                raise DamagedPage("it has both a root page and an inline page")
+            self._keys += self._tree(root, 0, check) if root else self._inline(inline, check)
+        except DamagedPage as error:
+            raise DamagedPage(f"bucket {name[:40].decode('ascii', 'replace')!r}: {error}") from error
+
+    def _inline(self, content: bytes, check: RecordCheck) -> int:
+        if len(content) < _HEADER.size or _HEADER.unpack_from(content)[1] != _LEAF_PAGE:
+            raise DamagedPage("its inline page has an invalid header")
+        count: int = _HEADER.unpack_from(content)[2]
+        try:
+            if _leaf(content, count, 0, check, b"", None) != len(content):
+                raise Malformed("its size does not match its elements")
+        except Malformed as error:
+            raise DamagedPage(f"inline page: {error}") from error
+        return count
+
+    def _tree(
+        self, number: int, flags: int, check: RecordCheck, low: bytes = b"", high: bytes | None = None, depth: int = 0
+    ) -> int:
+        """Returns the number of records below a page. They must have these flags, start at `low` and end before `high`.
+
+        bbolt finds a page in its parent by its first key, and links it twice if the two differ (node.go spill).
+        """
+        kind, count, content = self._page(number)
+        try:
+            # bbolt pads pages with zeros (tx.go write), so data after the last element means that some of it was lost.
+            if not count and (depth or kind != _LEAF_PAGE or any(_table(content, 1))):
+                raise Malformed("its element count is zero")
+            if kind == _LEAF_PAGE:
+                end = _leaf(content, count, flags, check, low, high)
+                if len(content) - end > self._meta.page_size or any(content[end : end + 1]):
+                    raise Malformed("its size does not match its elements")
+                return count
+            if kind != _BRANCH_PAGE:
+                raise Malformed("it is neither a branch nor a leaf")
+            if depth == _MAX_DEPTH:
+                raise Malformed("the tree is too deep")
+            return sum(
+                self._tree(child, flags, check, first, limit, depth + 1)
+                for child, first, limit in _children(content, count, low, high)
+            )
+        except Malformed as error:
+            raise DamagedPage(f"page {number}: {error}") from error
+
+    def _page(self, number: int) -> tuple[int, int, Content]:
+        """Claims a page with its overflow pages, and returns its type, element count and content."""
+        self._claim(number)
+        size = self._meta.page_size
+        position = number * size
+        content = _read(self._read_at, position, size)
+        stored_number, kind, count, overflow = _HEADER.unpack_from(content)
+        if stored_number != number or number + overflow >= len(self._seen):
+            raise DamagedPage(f"page {number} has an invalid header")
+        if not overflow:
+            return kind, count, content
+        for following in range(number + 1, number + 1 + overflow):
+            self._claim(following)
+        size *= 1 + overflow
+        if size > _MAX_BUFFER:
+            return kind, count, LargePage(self._read_at, position, size)
+        return kind, count, _read(self._read_at, position, size)
+
+    def _claim(self, number: int) -> None:
+        if number >= len(self._seen):
+            raise DamagedPage(f"page {number} is referenced but does not exist")
+        if self._seen[number]:
+            raise DamagedPage(f"page {number} is referenced more than once")
+        self._seen[number] = 1
+
+    def _freelist(self, number: int) -> None:
+        """A stored freelist must list exactly the unused pages."""
+        kind, count, content = self._page(number)
+        start = _HEADER.size
+        if count == _LONG_FREELIST:
+            (count,) = _PAGE_NUMBER.unpack(content[start : start + _PAGE_NUMBER.size])
+            start += _PAGE_NUMBER.size
+        end = start + count * _PAGE_NUMBER.size
+        if kind != _FREELIST_PAGE or end > len(content):
+            raise DamagedPage(f"freelist page {number} has an invalid header")
+        for position in range(start, end, _MAX_BUFFER):
+            for (free,) in _PAGE_NUMBER.iter_unpack(content[position : min(position + _MAX_BUFFER, end)]):
+                self._claim(free)
+        if 0 in self._seen:
+            raise DamagedPage(f"page {self._seen.index(0)} is neither in use nor in the freelist")
+
+
+def _leaf(content: Content, count: int, expected_flags: int, check: RecordCheck, low: bytes, high: bytes | None) -> int:
+    """Checks the elements of a leaf and returns the end of its last value."""
+    size, element, previous = len(content), _HEADER.size, b""
+    end = element + count * _ELEMENT_SIZE
+    for flags, offset, key_size, value_size in _LEAF.iter_unpack(_table(content, count)):
+        start = end
+        value = start + key_size
+        end = value + value_size
+        if element + offset != start or end > size or key_size > MAX_KEY_SIZE or flags != expected_flags:
+            raise Malformed("an element has an invalid offset, size or type")
+        key = content[start:value]
+        if key <= previous or (not previous and low and key != low):
+            raise Malformed("its keys are out of order")
+        check(key, content, value, end)
+        previous = key
+        element += _ELEMENT_SIZE
+    if high is not None and previous >= high:
+        raise Malformed("its keys are out of order")
+    return end
+
+
+def _children(
+    content: Content, count: int, low: bytes, high: bytes | None
+) -> t.Iterator[tuple[int, bytes, bytes | None]]:
+    """Yields each child of a branch with the bounds of its keys."""
+    size, element, previous, previous_child = len(content), _HEADER.size, b"", 0
+    end = element + count * _ELEMENT_SIZE
+    for offset, key_size, child in _BRANCH.iter_unpack(_table(content, count)):
+        start, end = end, end + key_size
+        if element + offset != start or end > size or key_size > MAX_KEY_SIZE:
+            raise Malformed("an element has an invalid offset or size")
+        key = content[start:end]
+        if key <= previous or (not previous and low and key != low):
+            raise Malformed("its keys are out of order")
+        if previous:
+            yield previous_child, previous, key
+        previous, previous_child = key, child
+        element += _ELEMENT_SIZE
+    yield previous_child, previous, high
+
+
+def _table(content: Content, count: int) -> bytes:
+    end = _HEADER.size + count * _ELEMENT_SIZE
+    if end > len(content):
+        raise Malformed("its element count exceeds its size")
+    return content[_HEADER.size : end]
+
+
+def _read(read_at: ReadAt, position: int, size: int) -> bytes:
+    content = read_at(position, size)
+    if len(content) < size:
+        raise DamagedPage("the file ends before its last page")
+    return content
+
+
+def _accept(_key: bytes, _content: Content, _start: int, _end: int) -> None:
+    """The check for buckets whose records are not decoded."""
