@@ -43,10 +43,9 @@ CONTROLLER_OPTIONS = {
 
 
 class ActionModule(Action):
-    """Has the module take a snapshot in the directory that Ansible makes for the task, fetches it, checks it here, and
-    removes old ones.
+    """Takes a snapshot in the task's remote temporary directory, fetches and verifies it, and removes old backups.
 
-    Not with the module fetch: where root has to read a file, that has all of it in the memory of both sides.
+    The fetch module is not used: with become, it holds the whole file in memory on both the host and the controller.
     """
 
     TRANSFERS_FILES = True
@@ -145,8 +144,8 @@ def _warn(warnings: t.Iterable[str]) -> None:
         Display().warning(warning)
 
 
-def _diff(words: str) -> dict[str, str]:
-    return {"before": "", "after": f"a backup of the cluster: {words}\n"}
+def _diff(destination: str) -> dict[str, str]:
+    return {"before": "", "after": f"a backup of the cluster: {destination}\n"}
 
 
 _NO_DIRECTORY = (

@@ -17,8 +17,9 @@ SIGNS = f"{COLLECTION}.x509_certificate"
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
-    """Runs the module, with what only the controller can tell: whether it has the collection that creates CAs, and what
-    is in keys that are encrypted with ansible-vault.
+    """Adds information that only the controller has.
+
+    It checks for the collection that creates CAs, and decrypts keys that are encrypted with ansible-vault.
     """
 
     _supports_check_mode = True
@@ -28,7 +29,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         found = self._execute_module(task_vars=task_vars)
         vaulted = [name for name, protection in found.get("keys", {}).items() if protection == "vault"]
         if vaulted and self._connection.transport == "local":
-            # Without the password of the vault the module says what is missing.
+            # Without the vault password, the module reports the problem.
             with contextlib.suppress(AnsibleError):
                 decrypted = {name: self._decrypted(name, task_vars) for name in vaulted}
                 arguments = {**self._task.args, "decrypted_keys": decrypted}
@@ -39,7 +40,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return {**result, **found}
 
     def _decrypted(self, name: str, task_vars: dict[str, t.Any] | None) -> str:
-        """The contents of a key, in memory alone."""
+        """Decrypts a key in memory only."""
         file = os.path.join(str(self._task.args["path"]).strip(), f"{name}.key")
         lookup = lookup_loader.get("ansible.builtin.file", loader=self._loader, templar=self._templar)
         (text,) = lookup.run([file], variables=task_vars, rstrip=False)

@@ -12,7 +12,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._strategy import strat
 
 
 class ActionModule(Action):
-    """Runs the module, unless the play would make each of its hosts carry out a plan of its own."""
+    """Runs the module, unless the play's strategy would make each host apply its own plan."""
 
     _supports_check_mode = True
 
@@ -20,7 +20,7 @@ class ActionModule(Action):
         for problem in strategy_problems(self._task):
             return {"failed": True, "msg": problem}
         planned: Result = self._execute_module(task_vars=task_vars, wrap_async=self._task.async_val)
-        # Of a plan that is refused nothing is shown as a difference.
+        # Ansible shows no diff for a refused plan.
         if planned.get("failed") and planned.get("text"):
             Display().display(planned["text"])
         return planned

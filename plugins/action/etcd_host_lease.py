@@ -25,16 +25,16 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._leases import uptime
 
 _KEPT = ("holder", "renewed", "directory", "previous_run")
 PAUSE = 3.0
-# How often a run that waits says so.
-SECONDS_OF_SILENCE = 30.0
+# The interval between progress messages while waiting.
+PROGRESS_SECONDS = 30.0
 # Paths are resolved on the host, by the module.
 CONTROLLER_OPTIONS = {name: OPTIONS[name] for name in ("state", "ttl", "wait_timeout", "last")}
 
 
 class ActionModule(Action):
-    """Tells the module which run this is, takes over from a dead one of this controller, and waits for a live one.
+    """Identifies the run to the module, takes over from a dead run on this controller, and waits for a live one.
 
-    A host whose lease this run has only just taken or renewed is not asked again.
+    The host is not contacted if this run has just taken or renewed its lease.
     """
 
     _supports_check_mode = True
@@ -45,18 +45,18 @@ class ActionModule(Action):
         except InvalidOption as problem:
             return {"failed": True, "msg": str(problem)}
         host, last = self._host(task_vars), self._task.args.pop("last", None) or {}
-        if self._is_still_good(host, last):
+        if self._is_still_held(host, last):
             return {"changed": False, **{key: last.get(key) for key in _KEPT}}
         now = uptime()
-        took = self._take_or_wait(task_vars)
-        renewed = {} if took.get("failed") or now is None else {"renewed": {"host": host, "at": now}}
-        return {**took, **renewed}
+        result = self._take_or_wait(task_vars)
+        renewed = {} if result.get("failed") or now is None else {"renewed": {"host": host, "at": now}}
+        return {**result, **renewed}
 
     def _host(self, task_vars: dict[str, t.Any]) -> str:
         return str(self._task.delegate_to or task_vars.get("inventory_hostname"))
 
-    def _is_still_good(self, host: str, last: Result) -> bool:
-        """Whether this run has the lease of this host by its last result, too recently for anybody to have taken it."""
+    def _is_still_held(self, host: str, last: Result) -> bool:
+        """Whether the last result shows that this run renewed the host's lease too recently to have lost it."""
         renewed, now = last.get("renewed"), uptime()
         if self._task.check_mode or self._task.args.get("state") == "absent" or not renewed or now is None:
             return False
@@ -64,46 +64,46 @@ class ActionModule(Action):
         return bool(last.get("holder")) and renewed["host"] == host and is_fresh(now - float(renewed["at"]), ttl)
 
     def _take_or_wait(self, task_vars: dict[str, t.Any] | None) -> Result:
-        began = said = time.monotonic()
+        started = reported = time.monotonic()
         while True:
-            tried = self._try(task_vars)
-            if self._task.check_mode and "refusal" in tried and tried["holder"]:
-                return _as_warning(tried)
-            if not _is_in_progress(tried):
-                return tried
+            result = self._try(task_vars)
+            if self._task.check_mode and "refusal" in result and result["holder"]:
+                return _as_warning(result)
+            if not _is_in_progress(result):
+                return result
             now = time.monotonic()
-            if now - began >= self._seconds_to_wait():
-                return tried
-            if said == began or now - said >= SECONDS_OF_SILENCE:
-                said = now
-                Display().display(self._waiting_words(tried, now - began))
+            if now - started >= self._seconds_to_wait():
+                return result
+            if reported == started or now - reported >= PROGRESS_SECONDS:
+                reported = now
+                Display().display(self._waiting_message(result, now - started))
             time.sleep(PAUSE)
 
     def _try(self, task_vars: dict[str, t.Any] | None) -> Result:
         mine = this_run(self._task)
         arguments = {**self._task.args, "holder": holder_to_dict(mine)}
-        tried: Result = self._execute_module(module_args=arguments, task_vars=task_vars)
-        if _is_in_progress(tried):
-            other = holder_from_dict(tried["holder"])
+        result: Result = self._execute_module(module_args=arguments, task_vars=task_vars)
+        if _is_in_progress(result):
+            other = holder_from_dict(result["holder"])
             if is_dead_local_run(other, mine):
                 arguments["dead_run"] = other.run_id
-                tried = self._execute_module(module_args=arguments, task_vars=task_vars)
-        return tried
+                result = self._execute_module(module_args=arguments, task_vars=task_vars)
+        return result
 
     def _seconds_to_wait(self) -> float:
         return float(self._task.args.get("wait_timeout") or 0)
 
-    def _waiting_words(self, tried: Result, seconds: float) -> str:
+    def _waiting_message(self, result: Result, seconds: float) -> str:
         return (
             f"Waiting for another run to finish ({seconds:.0f} of at most {self._seconds_to_wait():.0f} s): "
-            f"{holder_from_dict(tried['holder'])}"
+            f"{holder_from_dict(result['holder'])}"
         )
 
 
-def _is_in_progress(tried: Result) -> bool:
-    return bool((tried.get("refusal") or {}).get("code") == RUN_IN_PROGRESS)
+def _is_in_progress(result: Result) -> bool:
+    return bool((result.get("refusal") or {}).get("code") == RUN_IN_PROGRESS)
 
 
-def _as_warning(tried: Result) -> Result:
-    words = f"Another run is changing this cluster: {holder_from_dict(tried['holder'])}."
-    return {"changed": False, "holder": tried["holder"], "warnings": [words]}
+def _as_warning(result: Result) -> Result:
+    message = f"Another run is changing this cluster: {holder_from_dict(result['holder'])}."
+    return {"changed": False, "holder": result["holder"], "warnings": [message]}

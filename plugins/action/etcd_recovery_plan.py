@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-# The same holds for every plan of a whole group.
+# Every plan for a whole group needs the same strategy check.
 from ansible_collections.quorum.etcd.plugins.action.etcd_cluster_plan import ActionModule
 
 __all__ = ["ActionModule"]

@@ -18,7 +18,7 @@ ARGUMENTS = {
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
-    """Evaluates each variable once. Ansible would evaluate one, and all that it is made of, each time it is named."""
+    """Evaluates each variable once. Ansible would evaluate it and its dependencies at every reference."""
 
     TRANSFERS_FILES = False
     _requires_connection = False
@@ -29,7 +29,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         variables = {**(task_vars or {}), "ansible_search_path": self._task.get_search_path()}
         values: dict[str, t.Any] = {}
         for name in arguments["variables"]:
-            # Where it is needed after all, it is evaluated there, and that fails with the same words.
+            # A task that needs the variable evaluates it again, and fails with the same message.
             with contextlib.suppress(AnsibleError):
                 variables[name] = values[name] = as_data(self._evaluated(name, variables))
         problems = self._evaluated(arguments["problems"], variables)

@@ -12,7 +12,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._archive import delive
 
 
 class ActionModule(Action):
-    """Brings the archive to the task's temporary directory on the host, and runs the module."""
+    """Transfers the archive to the task's temporary directory on the host, and runs the module."""
 
     TRANSFERS_FILES = True
 

@@ -11,7 +11,7 @@ from ansible.utils.display import Display
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
-    """Shows text on the terminal as it is, which neither the module debug nor any other can: they print JSON."""
+    """Prints text verbatim. Modules, including debug, can only print JSON."""
 
     TRANSFERS_FILES = False
     _requires_connection = False

@@ -136,11 +136,11 @@ def _head(cluster: Found) -> list[str]:
 
 def _versions(cluster: Found) -> t.Iterator[str]:
     version, downgrade = cluster.get("cluster_version"), cluster.get("downgrade") or {}
-    words = [f"cluster version {_minor(version)}"] if version else []
+    details = [f"cluster version {_minor(version)}"] if version else []
     if downgrade.get("enabled"):
-        words.append(f"a downgrade to {_minor(downgrade['target_version'])} is in progress")
-    if words:
-        yield ", ".join(words)
+        details.append(f"a downgrade to {_minor(downgrade['target_version'])} is in progress")
+    if details:
+        yield ", ".join(details)
 
 
 def _minor(version: str | None) -> str:

@@ -136,10 +136,10 @@ from ansible.plugins.inventory import BaseInventoryPlugin, Cacheable, Constructa
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.inventory import InventoryHost, Naming, hosts_of
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import CONNECTION, environment_warnings
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_members import (
-    NoInventory,
+    InventoryError,
     connection_options,
     describe_members,
-    doubts_about,
+    inventory_warnings,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._module.option_forms import InvalidOption, parse_options
 from ansible_collections.quorum.etcd.plugins.plugin_utils._templating import as_data
@@ -174,10 +174,10 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: i
             for warning in environment_warnings(connection):
                 self.display.warning(f"{path}: {warning}")
             cluster = self._cluster(path, connection, cache)
-        except NoInventory as problem:
+        except InventoryError as problem:
             raise AnsibleParserError(str(problem)) from None
-        for doubt in doubts_about(cluster):
-            self.display.warning(f"{path}: {doubt}")
+        for message in inventory_warnings(cluster):
+            self.display.warning(f"{path}: {message}")
         for group in naming.groups:
             self.inventory.add_group(group)
         for host in hosts_of(cluster, naming):

@@ -210,7 +210,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments impo
     CONNECTION,
     CONNECTION_TOGETHER,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_alarm import treat_alarms
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_alarm import manage_alarms
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.maintenance import LEASE
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
@@ -229,7 +229,7 @@ def main() -> None:
         required_together=CONNECTION_TOGETHER,
         supports_check_mode=True,
     )
-    run_module(module, lambda: treat_alarms(module.params, module.check_mode))
+    run_module(module, lambda: manage_alarms(module.params, module.check_mode))
 
 
 if __name__ == "__main__":

@@ -169,7 +169,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments impo
     CONNECTION,
     CONNECTION_TOGETHER,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_downgrade import bring_about
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_downgrade import ensure_downgrade
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
 
@@ -190,7 +190,7 @@ def main() -> None:
         required_together=CONNECTION_TOGETHER,
         supports_check_mode=True,
     )
-    run_module(module, lambda: bring_about(module.params, module.check_mode))
+    run_module(module, lambda: ensure_downgrade(module.params, module.check_mode))
 
 
 if __name__ == "__main__":

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Brings a release archive to the task's temporary directory on a host."""
+"""Transfers a release archive to the task's temporary directory on a host."""
 
 from __future__ import annotations
 

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What a step of the role can do: read the run's state, run modules on its host, and end the task."""
+"""The API for the role's steps: read the run's state, run modules on the host, and end the task."""
 
 from __future__ import annotations
 

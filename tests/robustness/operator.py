@@ -123,7 +123,7 @@ def _passes(run: Run) -> bool:
     """
     if run.refusal is None:
         return run.error == TIMEOUT
-    return CODES[run.refusal].patience != FINAL or run.seconds > SECONDS_TO_ANSWER
+    return CODES[run.refusal].retry_policy != FINAL or run.seconds > SECONDS_TO_ANSWER
 
 
 class PlainEtcd:

@@ -20,8 +20,8 @@ def test_codes_that_can_be_overridden():
     assert documented == {code for code, rule in CODES.items() if rule.acceptable}
 
 
-@pytest.mark.parametrize(("row", "patience"), [("| 5 s", ELECTION), ("| `wait_timeout`", WAIT)])
-def test_codes_that_are_waited_for(row, patience):
+@pytest.mark.parametrize(("row", "retry_policy"), [("| 5 s", ELECTION), ("| `wait_timeout`", WAIT)])
+def test_codes_that_are_waited_for(row, retry_policy):
     (line,) = (line for line in PAGE.splitlines() if line.startswith(row))
     documented = set(re.findall(r"`(\w+)`", line.split("|")[2]))
-    assert documented == {code for code, rule in CODES.items() if rule.patience == patience}
+    assert documented == {code for code, rule in CODES.items() if rule.retry_policy == retry_policy}

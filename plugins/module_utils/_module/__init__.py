@@ -8,5 +8,5 @@ from __future__ import annotations
 
 from .zip_imports import compile_once
 
-# Here, since every module's first import from the collection comes through here.
+# Every module imports this package before any other code of the collection.
 compile_once()

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Words a module's advice for the context that the role's actions pass in the environment."""
+"""Renders a module's advice for the context that the role's actions pass in the environment."""
 
 from __future__ import annotations
 

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""The arguments that modules share, and how they become values of the layers below."""
+"""The options that modules share, and their conversion to the types of the lower layers."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ EXACT = {"context": {"form": "exact", "keep_empty": True}}
 
 
 def set_in_environment(variable: str) -> str:
-    """Fallback that takes an empty variable for one that is not set: AWX sets all that a credential may have."""
+    """Fallback that treats an empty variable as unset, because AWX sets every variable of a credential type."""
     value = os.environ.get(variable)
     if not value:
         raise AnsibleFallbackNotFound
@@ -70,7 +70,7 @@ def user_from_environment(variable: str) -> str:
 
 
 def password_from_environment(variable: str, user_variable: str) -> str:
-    """Fallback for a password: its own variable, else what stands behind the colon of `user:password`."""
+    """Fallback for a password: its own variable, else the password in `user:password`."""
     password = os.environ.get(variable) or os.environ.get(user_variable, "").partition(":")[2]
     if not password:
         raise AnsibleFallbackNotFound
@@ -117,7 +117,7 @@ WAIT: dict[str, dict[str, t.Any]] = {
     "stall_timeout": {"type": "float", "default": 60.0},
 }
 
-# The least that a number may be. Ansible knows types of options and no ranges.
+# Minimum values. Ansible validates the types of options, but not their ranges.
 _AT_LEAST: dict[str, float] = {
     "bump_revision": 0,
     "request_timeout": 0.1,
@@ -133,7 +133,7 @@ _AT_LEAST: dict[str, float] = {
 
 
 def out_of_range(params: t.Mapping[str, t.Any]) -> str:
-    """What is wrong with a number among the parameters; empty where nothing is."""
+    """The error message for a numeric option that is out of range; empty if all are valid."""
     for name, least in _AT_LEAST.items():
         given = params.get(name)
         if given is not None and not least <= given < float("inf"):

@@ -48,6 +48,6 @@ def run_preflight(module: AnsibleModule, staged: t.Mapping[str, str]) -> list[st
 
 def verify_handshakes(module: AnsibleModule) -> None:
     """Raises EtcdError, InvalidEndpoint."""
-    from .etcd_served_certificate import OPTIONS, prove_served  # pylint: disable=import-outside-toplevel
+    from .etcd_served_certificate import OPTIONS, verify_served_certificates  # pylint: disable=import-outside-toplevel
 
-    prove_served(_validated(module, OPTIONS, module.params["handshakes"]))
+    verify_served_certificates(_validated(module, OPTIONS, module.params["handshakes"]))

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""client_files: from its parameters to its return values."""
+"""client_files: installs a client's etcd files and reloads the client."""
 
 from __future__ import annotations
 
@@ -23,16 +23,16 @@ from .arguments import VERBATIM
 from .etcd_host_files import diff_of
 from .results import Result
 
-_WORDS = {"type": "list", "elements": "str", "default": [], **VERBATIM}
+_STRINGS = {"type": "list", "elements": "str", "default": [], **VERBATIM}
 OPTIONS: dict[str, t.Any] = {
     "dest": {"type": "path", "required": True},
     "owner": {"type": "str", "default": "root"},
     "files": {"type": "dict", "default": {}, **VERBATIM},
     "secrets": {"type": "dict", "default": {}, "no_log": True, **VERBATIM},
-    "live_files": _WORDS,
-    "reload_command": _WORDS,
+    "live_files": _STRINGS,
+    "reload_command": _STRINGS,
     "force_reload": {"type": "bool", "default": False},
-    "health_command": _WORDS,
+    "health_command": _STRINGS,
     "manifest": {"type": "path"},
     "flags": {"type": "dict", "default": {}, **VERBATIM},
     "certificate": {
@@ -41,14 +41,14 @@ OPTIONS: dict[str, t.Any] = {
             "ca": {"type": "str", "default": "", **VERBATIM},
             "common_name": {"type": "str", **VERBATIM},
             "renew_before_days": {"type": "float", "default": 30.0},
-            "accepted_by": _WORDS,
+            "accepted_by": _STRINGS,
         },
     },
     "processes": {
         "type": "dict",
         "options": {
             "type": {"type": "str", "default": GENERIC, "choices": [GENERIC, KUBE_APISERVER, PATRONI]},
-            "endpoints": _WORDS,
+            "endpoints": _STRINGS,
             "seconds": {"type": "float", "default": 0.0},
         },
     },

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""How the modules run commands on their host."""
+"""Runs commands on a module's host."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ if t.TYPE_CHECKING:
 
 
 def runner_of(module: AnsibleModule) -> Runner:
-    """Runs commands as the module does; a program that is not there has the exit code that a shell gives it."""
+    """Wraps the module's run_command. A missing program returns the same exit code as in a shell."""
 
     environment = architecture_environment(os.uname().machine)
 

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""etcd_alarm: its parameters, and the alarms as its return values."""
+"""etcd_alarm: lists or disarms alarms."""
 
 from __future__ import annotations
 
@@ -21,24 +21,24 @@ from .._operations.cluster.keyspace import compare_keyspaces
 from .._operations.cluster.observe import observe
 from .._operations.cluster.unauthenticated import with_metrics
 from .arguments import connection_of
-from .maintenance import foreseen, maintenance_data, under_lease
+from .maintenance import check_mode_diff, maintenance_data, under_lease
 from .results import Result
 
 
-def treat_alarms(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
+def manage_alarms(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     """Lists or disarms the alarms. Raises ApplyFailed, EtcdError, InvalidEndpoint."""
     with EndpointPool(connection_of(params)) as pool:
         if params["state"] == "listed":
-            cluster = _look(pool)
+            cluster = _observe(pool)
             nothing = Outcome(cluster, cluster, Plan(), (), (), (), ())
             return _result(nothing, check_mode)
         allowed = DisarmOptions(params["compact"], frozenset(params["accept"]))
         with under_lease(params, check_mode, lambda cluster, done: _disarming(pool, cluster, allowed, done)) as plan:
-            outcome = maintain(pool, plan, params["wait_timeout"], check_mode, _look)
+            outcome = maintain(pool, plan, params["wait_timeout"], check_mode, _observe)
     return _result(outcome, check_mode)
 
 
-def _look(pool: EndpointPool) -> Cluster:
+def _observe(pool: EndpointPool) -> Cluster:
     return with_metrics(pool, observe(pool))
 
 
@@ -62,5 +62,8 @@ def _result(outcome: Outcome, check_mode: bool) -> Result:
             for member in (after.member(alarm.member_id),)
         ],
         "text": alarms_text(after),
-        "diff": {"before": alarms_text(outcome.before), "after": alarms_text(after) + foreseen(outcome, check_mode)},
+        "diff": {
+            "before": alarms_text(outcome.before),
+            "after": alarms_text(after) + check_mode_diff(outcome, check_mode),
+        },
     }

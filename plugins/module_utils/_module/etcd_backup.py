@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""etcd_backup, the part of it that runs on the host: a snapshot where Ansible can fetch it."""
+"""The host side of etcd_backup: stages a snapshot for Ansible to fetch."""
 
 from __future__ import annotations
 
@@ -18,28 +18,28 @@ from .._operations.restore.rehearsal import rehearse
 from . import etcd_data_dir_snapshot, etcd_snapshot
 from .results import Result, failure
 
-# Beside them may be what others keep, such as in /tmp.
-_FOLDERS_OF_ANSIBLE = "ansible-tmp-*"
+# Their parent directory may be shared with other programs, as /tmp is.
+_ANSIBLE_TMP_DIRS = "ansible-tmp-*"
 
 
 def stage_backup(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     """Takes a snapshot to `staging`. Raises Refused, EtcdError, InvalidEndpoint."""
     path = params["staging"]
-    folder = os.path.dirname(path)
+    directory = os.path.dirname(path)
     if not check_mode:
-        remove_leftovers(os.path.join(os.path.dirname(folder), _FOLDERS_OF_ANSIBLE))
+        remove_leftovers(os.path.join(os.path.dirname(directory), _ANSIBLE_TMP_DIRS))
     if params["src"]:
         return {"changed": False, "removed": [], "damaged_members": [], **_existing(params)}
     provide = (etcd_data_dir_snapshot if params["data_dir"] else etcd_snapshot).provide_snapshot
     fixed = {"dest": path, "state": "present", "force": True, "keep": None, "keep_days": None}
-    # etcd_data_dir_snapshot rehearses by itself, and only then accepts a running member.
+    # etcd_data_dir_snapshot runs its own rehearsal, without which it refuses a running member.
     options = {**params, **fixed, "rehearse_with": params["rehearse_with"] if params["data_dir"] else None}
     taken = {"rehearsed": False, "damaged_members": [], **provide(options, check_mode)}
     if params["rehearse_with"] and not check_mode:
         taken.update({"rehearsed": True} if params["data_dir"] else _rehearse(path, params["rehearse_with"]))
     if not check_mode and os.geteuid() == 0:
-        # Ansible fetches it as the user that it logs in as, and not as root. The directory is that user's.
-        owner = os.stat(folder)
+        # Ansible fetches the file as the remote user, who owns the directory, and not as root.
+        owner = os.stat(directory)
         os.chown(path, owner.st_uid, owner.st_gid)
     return taken
 

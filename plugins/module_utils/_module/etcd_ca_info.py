@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""etcd_ca_info: from its parameters to its return values."""
+"""etcd_ca_info: reads the private or user-supplied CAs."""
 
 from __future__ import annotations
 
@@ -42,11 +42,11 @@ ARGUMENTS: dict[str, t.Any] = {
 
 
 class UnusableFiles(Exception):
-    """Files are not there, or hold something else than certificates; the text says what to do."""
+    """Files are missing or do not contain certificates. The message includes the next step."""
 
 
 def describe_cas(module: AnsibleModule) -> None:
-    """Exits with the CAs as they are, or fails where one of their files cannot be read."""
+    """Exits with the state of the CAs, or fails if one of their files cannot be read."""
     try:
         result = (
             _given(module.params) if module.params["files"] or module.params["bundles"] else _private(module.params)
@@ -83,17 +83,17 @@ def _given_files(files: t.Mapping[str, str]) -> dict[str, str]:
 
 
 def _private(params: t.Mapping[str, t.Any]) -> Result:
-    folder = params["path"]
-    former = {path: _all_in(path) for path in params["former_paths"] if path != folder}
-    certificates = _certificates({name: os.path.join(folder, name + ".crt") for name in CA_PATHS})
+    ca_dir = params["path"]
+    former = {path: _certificates_in(path) for path in params["former_paths"] if path != ca_dir}
+    certificates = _certificates({name: os.path.join(ca_dir, name + ".crt") for name in CA_PATHS})
     ca = private_cas(certificates)
-    directory = observe_ca_directory(folder, certificates, params["passphrase"] or "", params["decrypted_keys"])
+    directory = observe_ca_directory(ca_dir, certificates, params["passphrase"] or "", params["decrypted_keys"])
     return {
         **_data(ca),
         "certificates": certificates,
         "keys": {name: key.protection for name, key in directory.keys.items()},
         "exposed": list(directory.exposed),
-        "access": access_to(folder),
+        "access": access_to(ca_dir),
         "problems": list(problems_of(directory, ca)),
         "warnings": list(warnings_of(directory, ca)),
         "elsewhere": {path: text for path, text in former.items() if text},
@@ -126,10 +126,10 @@ def _bundle(source: str, data: bytes) -> str:
         raise UnusableFiles(f"{source} {error}. Correct it, or restore it from a backup.") from error
 
 
-def _all_in(folder: str) -> str:
-    """The certificates of all CAs in a directory. What cannot be read there is none of ours."""
+def _certificates_in(ca_dir: str) -> str:
+    """The certificates of all CAs in a directory. Unreadable files are assumed not to belong to the role."""
     try:
-        return "\n".join(_certificates({name: os.path.join(folder, name + ".crt") for name in CA_PATHS}).values())
+        return "\n".join(_certificates({name: os.path.join(ca_dir, name + ".crt") for name in CA_PATHS}).values())
     except (OSError, UnusableFiles):
         return ""
 

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""etcd_certificate_check: from its parameters to its return values."""
+"""etcd_certificate_check: validates certificates and keys before etcd uses them."""
 
 from __future__ import annotations
 
@@ -55,7 +55,7 @@ def main(adapt: Adapter = standalone) -> None:
 
 
 def check_certificates(params: t.Mapping[str, t.Any]) -> Result:
-    """Says that the certificates can be used. Raises Refused with everything that is wrong."""
+    """Succeeds if the certificates are usable. Raises Refused with all problems."""
     if params["wanted"] is not None:
         return _check_trust(params)
     check_files(params["certificates"], read_unchanged)
@@ -63,7 +63,7 @@ def check_certificates(params: t.Mapping[str, t.Any]) -> Result:
 
 
 def check_files(certificates: t.Iterable[t.Mapping[str, t.Any]], read: Reader) -> None:
-    """Raises Refused with everything that is wrong."""
+    """Raises Refused with all problems."""
     uses = [
         CertificateUse(
             certificate=one["certificate"],

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""etcd_certificate_plan: from its parameters to its return values."""
+"""etcd_certificate_plan: plans certificate renewals and CA changes."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ from .results import Result
 
 
 def plan_for_hosts(params: t.Mapping[str, t.Any], now: float | None = None) -> Result:
-    """What is to be done about the certificates. Raises Refused, EtcdError."""
+    """Returns the certificate plan. Raises Refused, EtcdError."""
     certificates = params["ca_certificates"]
     ca = private_cas(certificates, params["elsewhere"]) if params["private"] else given_cas(certificates)
     hosts = [_host(found) for found in params["hosts"]]
@@ -72,7 +72,7 @@ def _data(plan: CertificatePlan, hosts: t.Sequence[HostCertificates], found: t.S
 
 
 def _host(found: t.Mapping[str, t.Any]) -> HostCertificates:
-    """A host as etcd_host_info has found it. Raises EtcdError where this is something else."""
+    """Parses a result of etcd_host_info. Raises EtcdError for any other input."""
     try:
         contents = {_file(path): text for path, text in found["contents"].items() if text is not None}
         there = {_file(path) for path, checksum in found["files"].items() if checksum is not None}
@@ -90,8 +90,8 @@ def _host(found: t.Mapping[str, t.Any]) -> HostCertificates:
             starts_at_boot=found["service"].get("enabled", False) and found["host"]["data_dir"]["state"] == DATA,
         )
     except (AttributeError, KeyError, TypeError) as problem:
-        words = f"an item of hosts is not a result of etcd_host_info: {problem!r} is missing or has the wrong type"
-        raise EtcdError(errors.SERVER_ERROR, words, next_step="Pass the registered results unchanged.") from problem
+        message = f"an item of hosts is not a result of etcd_host_info: {problem!r} is missing or has the wrong type"
+        raise EtcdError(errors.SERVER_ERROR, message, next_step="Pass the registered results unchanged.") from problem
 
 
 def _file(path: str) -> str:
@@ -122,5 +122,5 @@ def read_chain(name: str, file: str, text: str) -> Chain:
     try:
         return tuple(signed(one) for one in read_certificates(text.encode("utf-8")))
     except NoCertificate as problem:
-        words = f"{file} of {name}: {problem}"
-        raise EtcdError(errors.TLS_ERROR, words, next_step="Provide a file of PEM certificates.") from problem
+        message = f"{file} of {name}: {problem}"
+        raise EtcdError(errors.TLS_ERROR, message, next_step="Provide a file of PEM certificates.") from problem

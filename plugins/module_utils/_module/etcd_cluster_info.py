@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""etcd_cluster_info: a look at the whole cluster, and the moves from here to a wanted membership."""
+"""etcd_cluster_info: reports the cluster state, and the moves to a desired membership."""
 
 from __future__ import annotations
 
@@ -49,8 +49,9 @@ def main(adapt: Adapter = standalone) -> None:
 
 
 def describe_cluster(params: t.Mapping[str, t.Any]) -> Result:
-    """The cluster as it is. Raises EtcdError, InvalidEndpoint; Refused for desired members that cannot be ones, and
-    where nobody can log in.
+    """Returns the cluster state.
+
+    Raises EtcdError, InvalidEndpoint, and Refused if the desired members are invalid or login is impossible.
     """
     desired = params["desired_members"]
     wanted = None if desired is None else _wanted(desired)
@@ -62,13 +63,13 @@ def describe_cluster(params: t.Mapping[str, t.Any]) -> Result:
     found = [*(_hash_concerns(cluster, comparison) if comparison else ()), *concerns(cluster, expiring)]
     return {
         "changed": False,
-        **_picture(cluster, found),
+        **_cluster_state(cluster, found),
         **({} if comparison is None else {"hash": _hash_data(comparison)}),
-        **({} if wanted is None else _way_to(cluster, wanted)),
+        **({} if wanted is None else _plan_membership(cluster, wanted)),
     }
 
 
-def _picture(cluster: Cluster, found: t.Sequence[Concern]) -> Result:
+def _cluster_state(cluster: Cluster, found: t.Sequence[Concern]) -> Result:
     return {
         **cluster_data(cluster),
         "members": [member_status_data(cluster, member) for member in sorted_members(cluster)],
@@ -108,19 +109,19 @@ def _hash_data(comparison: KeyspaceComparison) -> Result:
 
 def _wanted(desired: t.Sequence[t.Mapping[str, t.Any]]) -> tuple[tuple[str, tuple[str, ...]], ...]:
     """Names and normalised peer URLs. Raises Refused."""
-    # Only here, since every import is paid at each task, and most tasks ask for no way.
+    # Imported lazily: every import slows each task, and most tasks request no plan.
     from .identity_options import peer_urls_of  # pylint: disable=import-outside-toplevel
 
     return tuple((one["name"], peer_urls_of(one["peer_urls"])) for one in desired)
 
 
-def _way_to(cluster: Cluster, wanted: tuple[tuple[str, tuple[str, ...]], ...]) -> Result:
+def _plan_membership(cluster: Cluster, wanted: tuple[tuple[str, tuple[str, ...]], ...]) -> Result:
     from .._core.deploy.convergence import DesiredMember, moves  # pylint: disable=import-outside-toplevel
     from .._core.output.report import move_data, refusal_data  # pylint: disable=import-outside-toplevel
 
-    way = moves(cluster, tuple(DesiredMember(name, urls) for name, urls in wanted))
-    blocked = next((move.refusal for move in way if move.refusal is not None), None)
+    planned = moves(cluster, tuple(DesiredMember(name, urls) for name, urls in wanted))
+    blocked = next((move.refusal for move in planned if move.refusal is not None), None)
     return {
-        "plan": [move_data(move) for move in way if move.refusal is None],
+        "plan": [move_data(move) for move in planned if move.refusal is None],
         "refusal": refusal_data(blocked) if blocked else None,
     }

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""etcd_cluster_plan: hosts and consents from its parameters, and the decision as its return values."""
+"""etcd_cluster_plan: plans the changes to a cluster from the state of its hosts and the user's confirmations."""
 
 from __future__ import annotations
 
@@ -132,7 +132,7 @@ def main(adapt: Adapter = standalone) -> None:
 
 
 def plan_deployment(params: t.Mapping[str, t.Any]) -> Result:
-    """What makes the hosts the cluster. Raises Refused, EtcdError, InvalidEndpoint."""
+    """Plans the moves that make the cluster match the hosts. Raises Refused, EtcdError, InvalidEndpoint."""
     hosts = tuple(host_of(one) for one in params["hosts"])
     duplicated = check_hosts_distinct((one["name"], one) for one in params["hosts"])
     if duplicated:
@@ -170,37 +170,37 @@ def _decide(params: t.Mapping[str, t.Any], planner: Planner) -> Decision:
         return decide(pool, planner, params["wait_timeout"])
 
 
-# What a playbook that carries out the plan reads. The rest is for people.
-_READ = ("plan", "sequence", "bootstrap", "wipe", "start", "restart", "restore", "upgrade", "initial_cluster")
-_READ_OF_MEMBERS = ("id", "name", "peer_urls", "client_urls")
+# The return values that a playbook needs to apply the plan. The others are for display.
+_APPLIED_FIELDS = ("plan", "sequence", "bootstrap", "wipe", "start", "restart", "restore", "upgrade", "initial_cluster")
+_APPLIED_MEMBER_FIELDS = ("id", "name", "peer_urls", "client_urls")
 
 
 def _refuse_masked(result: Result, password: str) -> None:
-    """Raises Refused if Ansible would mask a part of what carries out the plan."""
-    read = [result[name] for name in _READ]
-    read += [member[name] for member in result["members"] for name in _READ_OF_MEMBERS]
+    """Raises Refused if Ansible would mask part of a value that is needed to apply the plan."""
+    read = [result[name] for name in _APPLIED_FIELDS]
+    read += [member[name] for member in result["members"] for name in _APPLIED_MEMBER_FIELDS]
     if is_masked(read, password):
         raise Refused(masked_result("cannot plan the cluster", "the plan"))
 
 
 def planner_of(params: t.Mapping[str, t.Any], hosts: tuple[Host, ...]) -> Planner:
-    """What decides: an upgrade or a downgrade where a release is asked for, else what makes the hosts the cluster."""
+    """Selects the planner: upgrade or downgrade if a version is requested, otherwise deployment."""
     accept = frozenset(params["accept"])
     if params["upgrade_to"] is not None:
         return lambda cluster: upgrade(cluster, hosts, params["upgrade_to"], accept, params["take_snapshots"])
     if params["downgrade_to"] is not None:
         return lambda cluster: downgrade(cluster, hosts, params["downgrade_to"], accept)
-    consents = _consents_of(params, accept)
+    overrides = _overrides_of(params, accept)
     if params["restore_from"] is not None:
-        # Only here: most plans are of other things.
+        # Imported lazily, because most plans do not need it.
         from .restoration import restoration_planner  # pylint: disable=import-outside-toplevel
 
-        return restoration_planner(params, hosts, consents)
+        return restoration_planner(params, hosts, overrides)
     decide_for = deploy_dual_scheme if params["serve_both"] else deploy
-    return lambda cluster: decide_for(cluster, hosts, consents)
+    return lambda cluster: decide_for(cluster, hosts, overrides)
 
 
-def _consents_of(params: t.Mapping[str, t.Any], accept: frozenset[str]) -> Overrides:
+def _overrides_of(params: t.Mapping[str, t.Any], accept: frozenset[str]) -> Overrides:
     return Overrides(
         remove_unlisted=params["remove_unlisted"],
         wipe_stale_data=params["wipe_stale_data"],
@@ -213,7 +213,7 @@ def _consents_of(params: t.Mapping[str, t.Any], accept: frozenset[str]) -> Overr
 
 
 def host_of(found: t.Mapping[str, t.Any]) -> Host:
-    """A host from what etcd_host_info returned of it. Raises Refused."""
+    """Parses a host from the result of etcd_host_info. Raises Refused."""
     data, first = found["data_dir"], found["first_start"]
     return Host(
         name=found["name"],
@@ -231,7 +231,7 @@ def host_of(found: t.Mapping[str, t.Any]) -> Host:
         is_running=found["running"],
         outdated=tuple(found["outdated"]),
         first_start=InitialClusterConfig(first["initial_cluster"], first["state"]) if first else None,
-        past=_past(found["past"] or {}),
+        past=_prior_config(found["past"] or {}),
         raft_files=_raft_files(found["raft_files"]) if found["raft_files"] else None,
         release=found["release"] or "",
         changes=tuple(SettingChange(flag, *values) for flag, values in (found.get("changes") or {}).items()),
@@ -253,7 +253,7 @@ def _raft_files(found: t.Mapping[str, t.Any]) -> RaftFiles:
     )
 
 
-def _past(found: t.Mapping[str, t.Any]) -> PriorConfig:
+def _prior_config(found: t.Mapping[str, t.Any]) -> PriorConfig:
     return PriorConfig(
         files=tuple(found.get("files") or ()),
         data_dir=found.get("data_dir") or "",
@@ -303,7 +303,7 @@ def result_of(decision: Decision, hosts: tuple[Host, ...], due: t.Sequence[DueCe
 
 
 def _connected(cluster: Cluster) -> list[str]:
-    """A member that raised NOSPACE counts as unhealthy, and works with the others as before."""
+    """A member that raised NOSPACE counts as unhealthy, but is still connected to its peers."""
     cluster = without_nospace(cluster)
     return [member.name for member in cluster.members if is_healthy(cluster, member)]
 

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""etcd_data_dir_info: what a data directory holds, from its parameters to its return values."""
+"""etcd_data_dir_info: reports the contents of a data directory."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def main(adapt: Adapter = standalone) -> None:
 
 
 def describe_data_dir(params: t.Mapping[str, t.Any]) -> Result:
-    """The data directory as it is."""
+    """Returns the state of the data directory."""
     found = read_data_directory(params["data_dir"], params["wal_dir"] or "", params["count_keys"])
     as_they_are = asdict(found)
     return {

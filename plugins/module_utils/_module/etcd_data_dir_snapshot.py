@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""etcd_data_dir_snapshot: its parameters, and the snapshot as its return values."""
+"""etcd_data_dir_snapshot: creates a snapshot from a data directory."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from .results import Result
 
 
 def provide_snapshot(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
-    """Makes the snapshot, or checks the one that is there. Raises Refused, EtcdError."""
+    """Creates the snapshot, or verifies the existing one. Raises Refused, EtcdError."""
     path = os.path.abspath(params["dest"])
     exists = os.path.lexists(path)
     is_due = params["force"] or not exists

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""etcd_defrag: its parameters, and what was freed as its return values."""
+"""etcd_defrag: defragments members and reports the freed space."""
 
 from __future__ import annotations
 
@@ -15,12 +15,12 @@ from .._core.state.model import Cluster, hex_id
 from .._operations.admin.maintenance import maintain
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .arguments import connection_of
-from .maintenance import foreseen, maintenance_data, under_lease
+from .maintenance import check_mode_diff, maintenance_data, under_lease
 from .results import Result
 
 
 def defragment(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
-    """Defragments the members that are worth it. Raises ApplyFailed, InvalidEndpoint."""
+    """Defragments the members that exceed the thresholds. Raises ApplyFailed, InvalidEndpoint."""
     names, accept = params["members"] or (), frozenset(params["accept"])
     threshold = Threshold(params["threshold"], params["min_size"])
     leased = under_lease(
@@ -30,9 +30,12 @@ def defragment(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
         outcome = maintain(pool, plan, params["wait_timeout"], check_mode)
     return {
         **maintenance_data(outcome, check_mode),
-        # Not `skipped`: of a task that returns that Ansible says that it was.
+        # Not named `skipped`, because Ansible would report the task as skipped.
         "left_alone": [_skip_data(skip) for skip in skipped_members(outcome.before, names, threshold, outcome.done)],
-        "diff": {"before": _sizes(outcome.before), "after": _sizes(outcome.after) + foreseen(outcome, check_mode)},
+        "diff": {
+            "before": _sizes(outcome.before),
+            "after": _sizes(outcome.after) + check_mode_diff(outcome, check_mode),
+        },
     }
 
 

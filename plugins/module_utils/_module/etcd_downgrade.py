@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""etcd_downgrade: what the task asks for, and what came of it as return values."""
+"""etcd_downgrade: manages the downgrade state of a cluster."""
 
 from __future__ import annotations
 
@@ -20,8 +20,8 @@ from .arguments import connection_of
 from .results import Result, waits_data
 
 
-def bring_about(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
-    """Brings about the state that the task asks for. Raises ApplyFailed, Refused, EtcdError, InvalidEndpoint."""
+def ensure_downgrade(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
+    """Ensures the requested state. Raises ApplyFailed, Refused, EtcdError, InvalidEndpoint."""
     operation = _OPERATIONS[params["state"]]
     minor = rules.parse_target(params["release"] or "")
     if minor is None and params["state"] != "cancelled":

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""etcd_gate: waiting until a rolling change may take its next step."""
+"""etcd_gate: waits until a rolling change can take its next step."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ def main(adapt: Adapter = standalone) -> None:
 
 
 def pass_gate(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
-    """Waits for what the task asks for. Raises ApplyFailed, EtcdError, InvalidEndpoint."""
+    """Waits for the requested state. Raises ApplyFailed, EtcdError, InvalidEndpoint."""
     goal = Goal(params["state"], Identity(name=params["name"] or ""), accept=frozenset(params["accept"]))
     with EndpointPool(connection_of(params)) as pool:
         if params["state"] != STOPPABLE:

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""etcd_host_files: from its parameters to its return values."""
+"""etcd_host_files: manages a member's account, directories and files."""
 
 from __future__ import annotations
 
@@ -59,8 +59,7 @@ OPTIONS: dict[str, t.Any] = {
             "path": {"type": "path", "required": True, **VERBATIM},
         },
     },
-    # Not among `files`: Ansible logs a list as Python writes it, where it does not find a secret of several lines
-    # again.
+    # Separate from `files`: Ansible logs the repr of a list, in which it fails to mask a multiline secret.
     "secrets": {"type": "dict", "default": {}, "no_log": True, **VERBATIM},
 }
 ACCOUNT: dict[str, t.Any] = {
@@ -75,11 +74,11 @@ ACCOUNT: dict[str, t.Any] = {
 
 def main(adapt: Adapter = standalone) -> None:
     module = adapt(EtcdModule)(argument_spec={**OPTIONS, "account": ACCOUNT}, supports_check_mode=True)
-    bring_host_files(module)
+    ensure_host_files(module)
 
 
-def bring_host_files(module: AnsibleModule) -> None:
-    """Exits with what was other than wanted, or fails with what stands in the way."""
+def ensure_host_files(module: AnsibleModule) -> None:
+    """Exits with the differences, or fails with the error."""
     account, check = module.params["account"], module.check_mode
     try:
         # Invalid paths fail before the account is created.
@@ -133,7 +132,7 @@ def _file(one: t.Mapping[str, t.Any], secrets: t.Mapping[str, str]) -> File:
 
 
 def diff_of(difference: Difference) -> Result:
-    before, after = ("" if words is None else words for words in (difference.before, difference.after))
+    before, after = ("" if text is None else text for text in (difference.before, difference.after))
     line = "" if difference.is_content else "\n"
     headers = {"before_header": difference.path, "after_header": difference.path}
     return {**headers, "before": before and before + line, "after": after and after + line}

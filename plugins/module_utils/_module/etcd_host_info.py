@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""etcd_host_info: what a host holds of etcd, from its parameters to its return values."""
+"""etcd_host_info: reports the etcd service, data and files on a host."""
 
 from __future__ import annotations
 
@@ -122,14 +122,14 @@ def main(adapt: Adapter = standalone) -> None:
 
 
 def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
-    """The host as it is."""
+    """Returns the state of the host."""
     service = _service(params, run)
     # The environment of another tool's process says nothing about the role's settings.
     pid = 0 if params["supervisor"] else service.pid
     # A unit that has started a container may have no process of its own.
     is_running = bool(service.pid) or (bool(params["supervisor"]) and is_in_use(params["data_dir"]))
-    told = read_environment_file(params["first_start_file"]) if params["first_start_file"] else {}
-    # The program of this release is what a restart starts, whatever runs now.
+    first_start = read_environment_file(params["first_start_file"]) if params["first_start_file"] else {}
+    # The version that a restart would start, which may differ from the running one.
     release = binary_version(run, params["program"])
     bundles = [certificates_only(read_text(path)) for path in params["trust_files"]]
     marks = {TRUST_MARK: bundle_digest(bundles)} if bundles else {}
@@ -144,8 +144,8 @@ def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
             "running": is_running,
             "outdated": outdated(pid, wanted) if pid else [],
             "changes": _changes(params, pid, release),
-            "first_start": _first_start(told),
-            "past": _past(params, pid),
+            "first_start": _first_start(first_start),
+            "past": _prior_config(params, pid),
             "release": release or None,
             "raft_files": _raft_files(params) if params["raft_files"] else None,
         },
@@ -268,9 +268,9 @@ def _job(run: Runner, timer: str, directory: str) -> Result | None:
     return find_schedule(run, timer, directory)
 
 
-def _past(params: t.Mapping[str, t.Any], pid: int) -> Result:
-    """What shows that the host was configured as a member before."""
-    told = (
+def _prior_config(params: t.Mapping[str, t.Any], pid: int) -> Result:
+    """Evidence that the host was configured as a member before."""
+    paths = (
         configured_data_paths(read_environment_file(params["settings_file"]))
         if params["settings_file"]
         else DataPaths()
@@ -278,19 +278,19 @@ def _past(params: t.Mapping[str, t.Any], pid: int) -> Result:
     process = process_data_paths(pid) if pid else DataPaths()
     return {
         "files": [path for path in params["member_files"] if os.path.exists(path)],
-        "data_dir": told.data_dir or None,
+        "data_dir": paths.data_dir or None,
         "process_data_dir": process.data_dir or None,
-        "holds_data": bool(told.data_dir) and not inspect_data_dir(told.data_dir).is_vacant,
-        "wal_dir": told.wal_dir or None,
+        "holds_data": bool(paths.data_dir) and not inspect_data_dir(paths.data_dir).is_vacant,
+        "wal_dir": paths.wal_dir or None,
         "process_wal_dir": process.wal_dir or None,
-        "holds_log": bool(told.wal_dir) and has_wal(told.wal_dir),
+        "holds_log": bool(paths.wal_dir) and has_wal(paths.wal_dir),
         "unfinished": bool(params["unfinished_file"]) and os.path.exists(params["unfinished_file"]),
     }
 
 
 def _data_dir(path: str, wal_dir: str, is_running: bool) -> Result:
     found = inspect_data_dir(path, wal_dir)
-    # Members that run tell their versions themselves, and for less.
+    # A running member reports its versions through the API, which is cheaper.
     content = None if is_running or found.state != DATA else _database(path)
     return {
         "path": os.path.normpath(path),
@@ -305,7 +305,7 @@ def _data_dir(path: str, wal_dir: str, is_running: bool) -> Result:
 
 
 def _database(data_dir: str) -> DatabaseContent | None:
-    # Most runs do without.
+    # Most runs do not need it.
     from .._operations.host.offline import read_database  # pylint: disable=import-outside-toplevel
 
     return read_database(data_dir)
@@ -326,12 +326,15 @@ def _raft_files(params: t.Mapping[str, t.Any]) -> Result:
         "last_change_index": found.last_change_index,
         "stored_index": (content.consistent_index if content else None) or 0,
         "removed": [hex_id(number) for number in (content.removed if content else None) or ()],
-        # Whom it holds for removed is not known then, and an upgrade has to know.
+        # Without the database the removed members are unknown, and an upgrade needs them.
         "reason": found.reason or (None if content else "the database cannot be read"),
     }
 
 
-def _first_start(told: t.Mapping[str, str]) -> Result | None:
-    if "ETCD_INITIAL_CLUSTER" not in told:
+def _first_start(first_start: t.Mapping[str, str]) -> Result | None:
+    if "ETCD_INITIAL_CLUSTER" not in first_start:
         return None
-    return {"initial_cluster": told["ETCD_INITIAL_CLUSTER"], "state": told.get("ETCD_INITIAL_CLUSTER_STATE", "")}
+    return {
+        "initial_cluster": first_start["ETCD_INITIAL_CLUSTER"],
+        "state": first_start.get("ETCD_INITIAL_CLUSTER_STATE", ""),
+    }

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""etcd_host_lease: from its parameters to its return values."""
+"""etcd_host_lease: takes, renews or releases the lease on a host."""
 
 from __future__ import annotations
 
@@ -52,11 +52,11 @@ OPTIONS: dict[str, t.Any] = {
 
 def main(adapt: Adapter = standalone) -> None:
     module = adapt(EtcdModule)(argument_spec=OPTIONS, supports_check_mode=True)
-    settle_lease(module)
+    ensure_lease(module)
 
 
-def settle_lease(module: AnsibleModule) -> None:
-    """Exits with whose the lease is, or fails with the run that holds it."""
+def ensure_lease(module: AnsibleModule) -> None:
+    """Exits with the lease holder, or fails if another run holds the lease."""
     params = module.params
     holders: list[Holder] = []
 
@@ -92,7 +92,7 @@ def settle_lease(module: AnsibleModule) -> None:
 
 
 def _refusal_data(refusal: Refusal) -> dict[str, t.Any]:
-    """As `report` has it, which would bring half of the core to a task that a run waits for before each move."""
+    """The same format as in `report`. Importing that would load half of the core before each move."""
     return {
         "code": refusal.code,
         "message": refusal.message,

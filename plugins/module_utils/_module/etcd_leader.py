@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""etcd_leader: where leadership is to be, as a goal, and the outcome as its return values."""
+"""etcd_leader: transfers leadership to or away from a member."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from .results import Result
 
 
 def move_leadership(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
-    """Brings leadership where the task wants it. Raises Refused, ApplyFailed, EtcdError, InvalidEndpoint."""
+    """Transfers leadership as requested. Raises Refused, ApplyFailed, EtcdError, InvalidEndpoint."""
     state = LEADER if params["member"] is not None else FOLLOWER
     text = params["member"] or params["away_from"]
     if not text:
@@ -34,7 +34,7 @@ def move_leadership(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
 
 
 def _identity(pool: EndpointPool, text: str) -> Identity:
-    """A name where a member has it, else a member id where it can be one."""
+    """Matches a member name first, and otherwise a member ID if the text is a valid one."""
     try:
         readings = parse_member_id(text)
     except InvalidMemberIDError:

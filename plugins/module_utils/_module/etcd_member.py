@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""etcd_member: its parameters as a goal, and the outcome as its return values."""
+"""etcd_member: adds, promotes, updates or removes a member."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from .results import Result
 
 
 def ensure_member(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
-    """Brings about the state that the task asks for. Raises Refused, ApplyFailed, EtcdError, InvalidEndpoint."""
+    """Ensures the requested state. Raises Refused, ApplyFailed, EtcdError, InvalidEndpoint."""
     goal = goal_of(params)
     with EndpointPool(connection_of(params)) as pool:
         outcome = apply(pool, goal, params["wait_timeout"], params["stall_timeout"], check_mode)
@@ -29,7 +29,7 @@ def ensure_member(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
 
 
 def goal_of(params: t.Mapping[str, t.Any]) -> Goal:
-    """The goal that a task's parameters describe. Raises Refused for peer URLs and ids that cannot be ones."""
+    """The goal that a task's parameters describe. Raises Refused for invalid peer URLs and IDs."""
     return Goal(
         state=params["state"],
         identity=identity_of(params),

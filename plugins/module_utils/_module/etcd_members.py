@@ -3,9 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""The inventory etcd_members: the same options as the modules', the same look at the cluster, the same words when it
-fails.
-"""
+"""Gives the inventory plugin etcd_members the same options, cluster query and error messages as the modules."""
 
 from __future__ import annotations
 
@@ -21,36 +19,32 @@ from .arguments import CONNECTION, CONNECTION_TOGETHER, out_of_range
 from .etcd_cluster_info import describe_cluster
 from .results import Result, failure
 
-# What keeps the member list from being trusted, or its names from being stable. How the members fare is in their
-# variables.
-_DOUBTS = ("cluster_id_mismatch", "split_brain", "removed_member_answers", "no_quorum", "duplicate_name")
+# Concerns that make the member list unreliable or its names unstable. Member health is reported in host variables.
+_WARNING_CODES = ("cluster_id_mismatch", "split_brain", "removed_member_answers", "no_quorum", "duplicate_name")
 
 
-class NoInventory(Exception):
-    """The options are wrong or the cluster cannot be asked; the text is for the user."""
+class InventoryError(Exception):
+    """The options are invalid or the cluster cannot be queried. The message is for the user."""
 
 
 def connection_options(given: t.Mapping[str, t.Any]) -> Result:
-    """The connection options as a module would have them, what is missing taken from the environment.
-
-    Raises NoInventory.
-    """
+    """Validates the connection options as a module does, with environment fallbacks. Raises InventoryError."""
     parameters = {name: value for name, value in given.items() if value is not None}
     checked = ArgumentSpecValidator(CONNECTION, required_together=CONNECTION_TOGETHER).validate(parameters)
     problem = "; ".join(checked.error_messages) or out_of_range(checked.validated_parameters)
     if problem:
-        raise NoInventory(problem)
+        raise InventoryError(problem)
     return checked.validated_parameters
 
 
 def describe_members(connection: Result) -> Result:
-    """What etcd_cluster_info returns of the cluster. Raises NoInventory with what went wrong and the next step."""
+    """Returns the result of etcd_cluster_info. Raises InventoryError with the cause and the next step."""
     try:
         return describe_cluster({**connection, "hash": False, "expires_within_days": 0, "desired_members": None})
     except (EtcdError, InvalidEndpoint, Refused) as cause:
-        raise NoInventory(wording(failure(cause)["msg"], MODULE)) from None
+        raise InventoryError(wording(failure(cause)["msg"], MODULE)) from None
 
 
-def doubts_about(cluster: Result) -> list[str]:
-    """Why the list of members, or what they are called, may be wrong."""
-    return [concern["message"] for concern in cluster["concerns"] if concern["code"] in _DOUBTS]
+def inventory_warnings(cluster: Result) -> list[str]:
+    """The reasons why the member list or the member names may be wrong."""
+    return [concern["message"] for concern in cluster["concerns"] if concern["code"] in _WARNING_CODES]

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""etcd_recovery_plan: what is left on the hosts from its parameters, and the decision as its return values."""
+"""etcd_recovery_plan: plans the recovery from quorum loss, based on the data that remains on the hosts."""
 
 from __future__ import annotations
 
@@ -33,10 +33,10 @@ HOSTS: dict[str, dict[str, t.Any]] = {
 
 
 def plan_recovery(params: t.Mapping[str, t.Any]) -> Result:
-    """What brings back a quorum. Raises Refused, EtcdError, InvalidEndpoint."""
+    """Plans how to restore quorum. Raises Refused, EtcdError, InvalidEndpoint."""
     hosts = [_remains(one) for one in params["hosts"]]
     connection = connection_of(params)
-    # Also of the members on hosts that cannot be reached: they may be alive.
+    # Includes the members on unreachable hosts, which may still be running.
     directories = [host.directory for host in hosts]
     members = [member for one in directories for member in one.members_at_last_index or ()]
     members += [member for one in directories if one.damaged for member in one.stored_members or ()]
@@ -57,7 +57,7 @@ def plan_recovery(params: t.Mapping[str, t.Any]) -> Result:
 
 
 def _remains(found: t.Mapping[str, t.Any]) -> SurvivingData:
-    """A host from what etcd_host_info and etcd_data_dir_info returned of it."""
+    """Parses a host from the results of etcd_host_info and etcd_data_dir_info."""
     directory = found["directory"]
     return SurvivingData(
         name=found["name"],

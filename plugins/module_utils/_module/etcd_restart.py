@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""etcd_restart: from its parameters to its return values."""
+"""etcd_restart: restarts a member without losing quorum."""
 
 from __future__ import annotations
 
@@ -59,7 +59,7 @@ def main(adapt: Adapter = standalone) -> None:
 def restart_member(module: AnsibleModule) -> Result:
     """Restarts the member of this host between two gates. Raises ApplyFailed, EtcdError, InvalidEndpoint."""
     params, run = module.params, runner_of(module)
-    unit, patience = params["service"], Timeouts(params["wait_timeout"], params["stall_timeout"])
+    unit, timeouts = params["service"], Timeouts(params["wait_timeout"], params["stall_timeout"])
 
     data_dir = params["data_dir"]
     awaits_return, check_mode = params["wait_for_return"], module.check_mode
@@ -74,7 +74,7 @@ def restart_member(module: AnsibleModule) -> Result:
         change = Change("", unit)
 
         def activation() -> Activation:
-            return Activation(run, change, patience.wait_timeout)
+            return Activation(run, change, timeouts.wait_timeout)
 
         def restart_own_unit(member: Member) -> None:
             nonlocal change
@@ -83,22 +83,22 @@ def restart_member(module: AnsibleModule) -> Result:
             if params["change_record"]:
                 change = stack.enter_context(opened(module, params["change_record"]))
             activation().activate(member.peer_urls)
-            supervisor_of(run, unit, params["manifest"], data_dir).restart(patience.wait_timeout)
+            supervisor_of(run, unit, params["manifest"], data_dir).restart(timeouts.wait_timeout)
             activation().verify_start()
 
         try:
-            outcome, seconds = restart(pool, goal, restart_own_unit, awaits_return, patience, check_mode)
+            outcome, seconds = restart(pool, goal, restart_own_unit, awaits_return, timeouts, check_mode)
         except ApplyFailed as stop:
             if change.phase != STAGED:
-                stop.cause = roll_back(pool, goal, stop, activation(), patience)
+                stop.cause = roll_back(pool, goal, stop, activation(), timeouts)
                 with contextlib.suppress(EtcdError):
-                    start_dependents(run, unit, patience.wait_timeout)
+                    start_dependents(run, unit, timeouts.wait_timeout)
             raise
         if awaits_return:
             change.commit()
     # Before the next member stops, so that its dependents are not down on two hosts at once.
     if awaits_return and not check_mode and not params["manifest"]:
-        start_dependents(run, unit, patience.wait_timeout)
+        start_dependents(run, unit, timeouts.wait_timeout)
     member = outcome.target
     status = outcome.after.status_of(member.member_id) if member and awaits_return and not check_mode else None
     return {**outcome_data(outcome, check_mode), "version": status.version if status else None, "seconds": seconds}

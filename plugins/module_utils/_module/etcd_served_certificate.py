@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""etcd_served_certificate: from its parameters to its return values."""
+"""etcd_served_certificate: verifies certificates with TLS handshakes."""
 
 from __future__ import annotations
 
@@ -44,11 +44,11 @@ def main(adapt: Adapter = standalone) -> None:
         supports_check_mode=True,
     )
     require_either(module, "certificates", "certificate")
-    run_module(module, lambda: prove_served(module.params))
+    run_module(module, lambda: verify_served_certificates(module.params))
 
 
-def prove_served(params: t.Mapping[str, t.Any]) -> Result:
-    """What the addresses serve. Raises EtcdError, InvalidEndpoint."""
+def verify_served_certificates(params: t.Mapping[str, t.Any]) -> Result:
+    """Verifies the certificates that the URLs serve. Raises EtcdError, InvalidEndpoint."""
     # The deprecated options describe one certificate, with the same keys.
     certificates = [params] if params["certificates"] is None else params["certificates"]
     proofs = [

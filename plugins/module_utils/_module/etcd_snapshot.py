@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""etcd_snapshot: its parameters, and the snapshot as its return values."""
+"""etcd_snapshot: takes and verifies snapshots."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from .results import Result
 
 
 def provide_snapshot(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
-    """Takes a snapshot, or checks the one that is there. Raises Refused, EtcdError, InvalidEndpoint."""
+    """Takes a snapshot, or verifies the existing one. Raises Refused, EtcdError, InvalidEndpoint."""
     path = os.path.abspath(params["dest"])
     exists = os.path.lexists(path)
     taken = None
@@ -71,7 +71,7 @@ def _take(params: t.Mapping[str, t.Any], path: str, check_mode: bool) -> Snapsho
 
 
 def _history(snapshot: Snapshot | None, taken: SnapshotResult | None) -> tuple[str | None, int | None]:
-    """Id and revision of the cluster, in check mode as they are now."""
+    """The cluster ID and revision. Check mode uses the current values."""
     if snapshot:
         return snapshot.cluster_id, snapshot.revision
     if taken:

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""etcd_snapshot_restore: the member to make from its parameters, and what was made as its return values."""
+"""etcd_snapshot_restore: restores a member's data directory from a snapshot."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ REVISIONS_AHEAD = BUMP
 
 
 def restore_member(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
-    """Makes the data directory of one member. Raises Refused."""
+    """Creates the data directory of one member. Raises Refused."""
     initial_cluster = {name: peer_urls_of(urls) for name, urls in params["initial_cluster"].items()}
     if params["name"] not in initial_cluster:
         raise Refused(_not_a_member(params["name"], initial_cluster))

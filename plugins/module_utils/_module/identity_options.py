@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Reading a goal from what a user wrote; what cannot be meant is refused before anything is sent."""
+"""Parses the options that identify a member. Invalid values are refused before any request is sent."""
 
 from __future__ import annotations
 
@@ -19,10 +19,7 @@ from .._operations.cluster.exceptions import Refused
 
 
 def identity_of(params: t.Mapping[str, t.Any]) -> Identity:
-    """Which member `name`, `peer_urls` and `member_id` mean.
-
-    Raises Refused where they mean nobody, or cannot be ones.
-    """
+    """The identity from `name`, `peer_urls` and `member_id`. Raises Refused if all are empty or one is invalid."""
     name = (params["name"] or "").strip()
     identity = Identity(name, peer_urls_of(params["peer_urls"]), member_ids_of(params["member_id"]))
     if identity == Identity():
@@ -45,7 +42,7 @@ def identity_of(params: t.Mapping[str, t.Any]) -> Identity:
 
 
 def peer_urls_of(urls: t.Sequence[str] | None) -> tuple[str, ...]:
-    """Normalised peer URLs; none where none were given. Raises Refused."""
+    """Normalised peer URLs; empty if none were given. Raises Refused."""
     if urls is None:
         return ()
     try:
@@ -57,7 +54,7 @@ def peer_urls_of(urls: t.Sequence[str] | None) -> tuple[str, ...]:
 
 
 def member_ids_of(text: str | None) -> tuple[int, ...]:
-    """The readings of a member id; none where none was given. Raises Refused."""
+    """The possible interpretations of a member ID; empty if none was given. Raises Refused."""
     if text is None:
         return ()
     try:

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What the jobs of the timers share: settings, a connection, a time limit and a status file."""
+"""The base of the scheduled jobs: settings, a connection, a time limit and a status file."""
 
 from __future__ import annotations
 

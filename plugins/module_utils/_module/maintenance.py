@@ -60,6 +60,6 @@ def maintenance_data(outcome: Outcome, check_mode: bool) -> Result:
     }
 
 
-def foreseen(outcome: Outcome, check_mode: bool) -> str:
-    """The steps that check mode does not make, as lines for a diff: what they free is known only once they are made."""
+def check_mode_diff(outcome: Outcome, check_mode: bool) -> str:
+    """Diff lines for the steps that check mode skips. The space that they would free is unknown until they run."""
     return "".join(f"would {step}\n" for step in outcome.plan.steps) if check_mode else ""

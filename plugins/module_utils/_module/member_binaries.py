@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""member_binaries: from its parameters to its return values."""
+"""member_binaries: verifies a release archive, and stages or installs its binaries."""
 
 from __future__ import annotations
 

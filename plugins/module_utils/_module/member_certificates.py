@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""member_certificates: from its parameters to its return values."""
+"""member_certificates: issues keys and certificates."""
 
 from __future__ import annotations
 

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""member_change: from its parameters to its return values."""
+"""member_change: stages, activates, commits or rolls back a change to a member's files."""
 
 from __future__ import annotations
 
@@ -190,8 +190,9 @@ def _advance(module: AnsibleModule, change: Change) -> Result:
 
 
 def require_lease(module: AnsibleModule, unit: str) -> None:
-    """Whoever started this task may have been killed while it waited, and another run may have taken over. Raises
-    Refused.
+    """The run that started this task may have been killed while it waited, and another may have taken over.
+
+    Raises Refused.
     """
     try:
         refusal = lease_file.change(

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""member_discovery_info: from its parameters to its return values."""
+"""member_discovery_info: discovers how etcd is configured and started on a host."""
 
 from __future__ import annotations
 

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""member_service: from its parameters to its return values."""
+"""member_service: controls a member's systemd unit or static pod."""
 
 from __future__ import annotations
 
@@ -80,7 +80,7 @@ def _enable(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Res
         raise EtcdError(RESTART_FAILED, "a static pod cannot be enabled", next_step="Use state=started.")
     name = params["service"]
     found = find_service(run, name)
-    # systemd does not ask for a reload for a unit whose file was missing when it last looked.
+    # systemd does not report that a reload is needed if the unit file was missing at the last load.
     reloads = found.needs_reload or not found.is_known
     if reloads and not check_mode:
         systemctl(run, "daemon-reload")

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What came of applying a goal, as the return values that etcd_member and etcd_gate share."""
+"""Converts the outcome of applying a goal to the return values that etcd_member and etcd_gate share."""
 
 from __future__ import annotations
 

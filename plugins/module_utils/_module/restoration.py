@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What etcd_cluster_plan needs for the plan of a restore alone."""
+"""The part of etcd_cluster_plan that only a restore needs."""
 
 from __future__ import annotations
 
@@ -15,8 +15,8 @@ from .._formats.raft.first_files import restored_cluster
 from .._operations.admin.deployment import Planner
 
 
-def restoration_planner(params: t.Mapping[str, t.Any], hosts: tuple[Host, ...], consents: Overrides) -> Planner:
-    """Plans with the cluster that etcd_snapshot_restore makes of these hosts and this snapshot."""
+def restoration_planner(params: t.Mapping[str, t.Any], hosts: tuple[Host, ...], overrides: Overrides) -> Planner:
+    """Plans for the cluster that etcd_snapshot_restore creates from these hosts and this snapshot."""
     snapshot = params["restore_from"]
     initial_cluster = {host.name: host.peer_urls for host in hosts}
     source = Source(
@@ -26,4 +26,4 @@ def restoration_planner(params: t.Mapping[str, t.Any], hosts: tuple[Host, ...], 
         has_authentication=bool(snapshot.get("authentication")),
     )
     has_password = bool(params["password"] or params.get("root_password_file"))
-    return lambda cluster: plan_restore(cluster, hosts, source, consents, has_password)
+    return lambda cluster: plan_restore(cluster, hosts, source, overrides, has_password)

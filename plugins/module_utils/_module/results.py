@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""The one place where results and errors become what a module prints."""
+"""Converts results and errors to module output."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ def _attempt(operation: t.Callable[[], Result]) -> tuple[bool, Result]:
     try:
         return False, operation()
     except ApplyFailed as stop:
-        return True, {**failure(stop.cause), **circumstances(stop)}
+        return True, {**failure(stop.cause), **failure_context(stop)}
     except (Refused, EtcdError, InvalidEndpoint) as cause:
         return True, {**failure(cause), "changed": False, "done": []}
     except Exception as fault:  # noqa: BLE001  # pylint: disable=broad-except  # no traceback reaches a user
@@ -62,7 +62,7 @@ _REPORT = "Report this bug with the output and the etcd versions in use. Check t
 
 
 def failure(cause: Exception) -> Result:
-    """`msg`, and `refusal` or `error`. The caller words their advice."""
+    """`msg`, and `refusal` or `error`. The caller renders their advice."""
     if isinstance(cause, Refused):
         refusal = cause.refusal
         return {
@@ -86,8 +86,8 @@ def _checks(refusal: Refusal) -> Result:
     return {"checks": [finding_data(one) for one in refusal.findings], "text": checks_text(refusal.findings)}
 
 
-def circumstances(stop: ApplyFailed) -> Result:
-    """What was done before the stop, what was waited for, and the cluster as it was last seen."""
+def failure_context(stop: ApplyFailed) -> Result:
+    """The steps and waits before the failure, and the last observed cluster state."""
     seen = cluster_data(stop.cluster) if stop.cluster else {}
     return {
         "changed": bool(stop.done),

@@ -3,11 +3,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Importing the collection's code from the archive that Ansible sends with each task, at half the cost.
+"""Halves the time to import the collection's code from the archive that Ansible sends with each task.
 
-An archive holds sources only, and Python's zipimport compiles a module twice: once to tell its file name, when it is
-looked for, and once to run it (Lib/zipimport.py, find_spec and get_filename). At some forty modules a task that is more
-than everything that is asked of etcd. The finder below names the file without compiling.
+The archive contains only sources, and zipimport compiles each module twice: once to determine its file name, and once
+to run it (Lib/zipimport.py, find_spec and get_filename). With about forty modules per task, that takes longer than all
+requests to etcd. This finder determines the file name without compiling.
 """
 
 from __future__ import annotations
@@ -21,16 +21,16 @@ from zipimport import ZipImportError, zipimporter
 if t.TYPE_CHECKING:
     from types import ModuleType
 
-# Of this collection alone: nobody else's imports are touched.
-_OURS = __name__.rsplit(".", 2)[0] + "."
+# Imports from outside this collection are not affected.
+_PACKAGE_PREFIX = __name__.rsplit(".", 2)[0] + "."
 
 
 class SingleCompilation:
-    """Finds modules of this collection in an archive; for all others the next finder is asked."""
+    """Finds this collection's modules in an archive, and leaves all others to the next finder."""
 
     @staticmethod
     def find_spec(fullname: str, path: t.Sequence[str] | None, _target: ModuleType | None = None) -> ModuleSpec | None:
-        if not path or not fullname.startswith(_OURS):
+        if not path or not fullname.startswith(_PACKAGE_PREFIX):
             return None
         importer, name = _importer(path[0]), fullname.rpartition(".")[2]
         if importer is None:
@@ -48,18 +48,18 @@ class SingleCompilation:
         return spec
 
 
-def _importer(folder: str) -> zipimporter | None:
-    """The importer of a folder, which Python makes when it first looks there; None where that is not in an archive."""
-    known = sys.path_importer_cache.get(folder)
+def _importer(directory: str) -> zipimporter | None:
+    """The importer for a directory, which Python creates on first use; None if the directory is not in an archive."""
+    known = sys.path_importer_cache.get(directory)
     if known is None:
         try:
-            sys.path_importer_cache[folder] = known = zipimporter(folder)
+            sys.path_importer_cache[directory] = known = zipimporter(directory)
         except ZipImportError:
             return None
     return known if isinstance(known, zipimporter) else None
 
 
 def compile_once() -> None:
-    """From now on; does nothing where the collection is not in an archive."""
+    """Installs the finder for later imports. Does nothing if the collection is not in an archive."""
     if isinstance(getattr(__spec__, "loader", None), zipimporter):
         sys.meta_path.insert(0, SingleCompilation)

@@ -27,7 +27,7 @@ _REACH_SECONDS = 10
 _SNAPSHOT_RETRIES = 30
 
 
-def patient(step: Step, module: str, **args: t.Any) -> Call:
+def waiting_call(step: Step, module: str, **args: t.Any) -> Call:
     """A call that waits for the cluster, and that the user may override."""
     options = step.run.options
     return step.etcd(module, **{"accept": options["accept"], "wait_timeout": options["wait_timeout"], **args})
@@ -142,8 +142,8 @@ def restart(step: Step) -> Result:
         "wait_for_return": not move["has_new_peer_urls"],
     }
     if takes_snapshot:
-        return _take_snapshot(step, patient(step, "etcd_restart", **args))
-    result = step.call(patient(step, "etcd_restart", **args))
+        return _take_snapshot(step, waiting_call(step, "etcd_restart", **args))
+    result = step.call(waiting_call(step, "etcd_restart", **args))
     if desired["version"] and not same_release(result["version"] or "", desired["version"]):
         step.fail(
             f"{move['name']} runs etcd {result['version']} after its restart, although {desired['binary']} is etcd "
@@ -194,7 +194,7 @@ def add(step: Step) -> Result:
     lease.on_query_host(step)
     run, move = step.run, step.run.move
     args = {"name": move["name"], "peer_urls": move["peer_urls"], "release": run.of(move["host"]).observed["version"]}
-    return step.call(patient(step, "etcd_member", **args, accept=[*run.options["accept"], "raft_files_unread"]))
+    return step.call(waiting_call(step, "etcd_member", **args, accept=[*run.options["accept"], "raft_files_unread"]))
 
 
 def join(step: Step) -> Result:
@@ -217,7 +217,7 @@ def promote(step: Step) -> Result:
 
     def attempt(seconds: float) -> Call:
         args = {"name": move["name"], "peer_urls": move["peer_urls"], "stall_timeout": options["stall_timeout"]}
-        return patient(step, "etcd_member", state="promoted", wait_timeout=seconds, **args)
+        return waiting_call(step, "etcd_member", state="promoted", wait_timeout=seconds, **args)
 
     def left() -> float:
         return float(options["wait_timeout"] - (time.monotonic() - began))
@@ -254,7 +254,7 @@ def stop_before_removal(step: Step) -> Result:
 
 def remove(step: Step) -> Result:
     lease.on_query_host(step)
-    return step.call(patient(step, "etcd_member", member_id=f"0x{step.run.move['id']}", state="absent"))
+    return step.call(waiting_call(step, "etcd_member", member_id=f"0x{step.run.move['id']}", state="absent"))
 
 
 def wipe(step: Step) -> Result:
@@ -276,7 +276,7 @@ def update_peer_urls(step: Step) -> Result:
     """If the restarted member is unreachable at its new URLs, the next task rolls it back."""
     lease.on_query_host(step)
     move = step.run.move
-    call = patient(step, "etcd_member", member_id=f"0x{move['id']}", peer_urls=move["peer_urls"])
+    call = waiting_call(step, "etcd_member", member_id=f"0x{move['id']}", peer_urls=move["peer_urls"])
     result = step.call(call._replace(required=False))
     is_unreachable = result.get("refusal", {}).get("code") == "peer_url_unreachable"
     if result.get("failed") and not (move["is_restarted"] and is_unreachable):

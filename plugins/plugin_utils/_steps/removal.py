@@ -27,7 +27,7 @@ def check(step: Step) -> Result:
         step.show(f"These units on {one.host} depend on etcd, and stay stopped once the member is removed: {units}")
     is_drained = leaving_member(run)["is_healthy"] and not run.check_mode
     step.when(is_drained, "the member serves requests, and this is not check mode")
-    result = step.call(members.patient(step, "etcd_member", name=name, state="absent")._replace(check_mode=True))
+    result = step.call(members.waiting_call(step, "etcd_member", name=name, state="absent")._replace(check_mode=True))
     step.changed = False
     return result
 
@@ -42,7 +42,7 @@ def stop_first(step: Step) -> Result:
 def remove(step: Step) -> Result:
     member = leaving_member(step.run)
     identity = {"name": member["name"] or None, "member_id": member["id"] or None}
-    result = step.call(members.patient(step, "etcd_member", state="absent", **identity))
+    result = step.call(members.waiting_call(step, "etcd_member", state="absent", **identity))
     step.require(removed_member(step.run, result["members"]))
     return result
 

@@ -95,7 +95,7 @@ def _maintain(step: Step, module: str, **args: object) -> Result:
     """These modules renew the lease on their own host while they work."""
     held = _leases.find(step.host)
     holder = {"name": held.service, "directory": held.directory, "run_id": lease.run_id(step)} if held else None
-    return step.call(members.patient(step, module, lease=holder, **args))
+    return step.call(members.waiting_call(step, module, lease=holder, **args))
 
 
 def disarm_alarms(step: Step) -> Result:

@@ -38,19 +38,19 @@ class Source(t.NamedTuple):
 
 
 def plan_restore(
-    cluster: Cluster | None, hosts: t.Sequence[Host], source: Source, consents: Overrides, has_password: bool = False
+    cluster: Cluster | None, hosts: t.Sequence[Host], source: Source, overrides: Overrides, has_password: bool = False
 ) -> Verdict:
     """`cluster` is the cluster that currently responds, if any."""
-    refusal = check_unique_identities(hosts) or check_dirs_unchanged(hosts, consents)
+    refusal = check_unique_identities(hosts) or check_dirs_unchanged(hosts, overrides)
     if refusal:
         return refusal
     others = [host for host in hosts if not _is_restored(host, source)]
     if any(_is_restored(host, source) and not host.past.is_unfinished for host in hosts):
         return _data_lost_after_restore(others, source) if others else _plan_start(hosts)
     return (
-        _check_snapshot(hosts, source, has_password or codes.ROOT_PASSWORD_UNKNOWN in consents.accept)
+        _check_snapshot(hosts, source, has_password or codes.ROOT_PASSWORD_UNKNOWN in overrides.accept)
         or _check_split_brain(cluster, hosts, source)
-        or _check_overwrite(cluster, others, source, consents)
+        or _check_overwrite(cluster, others, source, overrides)
         or Deployment(tuple(Move(RESTORE, 0, host.name, host.peer_urls) for host in hosts))
     )
 
@@ -118,25 +118,25 @@ def _check_split_brain(cluster: Cluster | None, hosts: t.Sequence[Host], source:
 
 
 def _check_overwrite(
-    cluster: Cluster | None, others: t.Sequence[Host], source: Source, consents: Overrides
+    cluster: Cluster | None, others: t.Sequence[Host], source: Source, overrides: Overrides
 ) -> Refusal | None:
     """Refuses to replace an existing cluster's data unless the user confirms the cluster name."""
-    if consents.forget and consents.forget == consents.cluster_name:
+    if overrides.forget and overrides.forget == overrides.cluster_name:
         return None
     if cluster is not None and cluster.cluster_id != source.cluster_id:
         quorum = quorum_of(cluster)
-        return _confirmation_required(_describe(cluster, quorum), consents, quorum)
+        return _confirmation_required(_describe(cluster, quorum), overrides, quorum)
     with_data = [host for host in others if not host.data_dir.is_vacant and host.data_dir.state != STAGED]
     if with_data:
         has = "has" if len(with_data) == 1 else "have"
         return _confirmation_required(
-            f"{host_names(with_data)} still {has} the data of a cluster that does not respond", consents
+            f"{host_names(with_data)} still {has} the data of a cluster that does not respond", overrides
         )
     lost = [host for host in others if host.has_lost_data]
     if lost:
         were = "was a member" if len(lost) == 1 else "were members"
         return _confirmation_required(
-            f"{host_names(lost)} {were} before, and the data may be on a disk that is not mounted", consents
+            f"{host_names(lost)} {were} before, and the data may be on a disk that is not mounted", overrides
         )
     return None
 
@@ -146,15 +146,15 @@ def _describe(cluster: Cluster, quorum: Quorum) -> str:
     return f"this group's cluster {hex_id(cluster.cluster_id)} responds and {state}"
 
 
-def _confirmation_required(found: str, consents: Overrides, before: Quorum | None = None) -> Refusal:
-    mismatch = f", not {consents.forget}" if consents.forget else ""
+def _confirmation_required(found: str, overrides: Overrides, before: Quorum | None = None) -> Refusal:
+    mismatch = f", not {overrides.forget}" if overrides.forget else ""
     return Refusal(
         codes.WOULD_REPLACE_DATA,
         f"{found}; a restore would replace all its data with the snapshot",
         advise(
             "Starting the stopped members loses no data, so try that first. To restore anyway, use {}{}. The old "
             "data stays on the hosts under another name.",
-            terms.setting("forget", consents.cluster_name),
+            terms.setting("forget", overrides.cluster_name),
             mismatch,
         ),
         before=before,

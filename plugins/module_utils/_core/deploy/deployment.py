@@ -96,28 +96,28 @@ class Deployment:
 Verdict = t.Union[Deployment, Refusal]
 
 
-def deploy(cluster: Cluster | None, hosts: t.Sequence[Host], consents: Overrides) -> Verdict:
+def deploy(cluster: Cluster | None, hosts: t.Sequence[Host], overrides: Overrides) -> Verdict:
     """Plans making the hosts the cluster's members. `cluster` is None if every endpoint refused the connection."""
     refusal = (
         check_unique_identities(hosts)
         or check_cloned_data_dirs(hosts)
-        or check_dirs_unchanged(hosts, consents)
+        or check_dirs_unchanged(hosts, overrides)
         or check_interrupted_restore(cluster, hosts)
-        or check_data_present(cluster, hosts, consents)
+        or check_data_present(cluster, hosts, overrides)
     )
     if refusal:
         return refusal
     if cluster is None:
         return _plan_offline(hosts)
-    return _plan_online(_assume_down(cluster, consents.rebuild), hosts, consents)
+    return _plan_online(_assume_down(cluster, overrides.rebuild), hosts, overrides)
 
 
-def deploy_dual_scheme(cluster: Cluster | None, hosts: t.Sequence[Host], consents: Overrides) -> Verdict:
+def deploy_dual_scheme(cluster: Cluster | None, hosts: t.Sequence[Host], overrides: Overrides) -> Verdict:
     """Like `deploy`, for members that temporarily serve HTTP and HTTPS on the same addresses."""
-    warnings = run_checks((lambda: _check_dual_scheme_support(cluster),), consents.accept)
+    warnings = run_checks((lambda: _check_dual_scheme_support(cluster),), overrides.accept)
     if isinstance(warnings, Refusal):
         return warnings
-    found = deploy(cluster, hosts, consents)
+    found = deploy(cluster, hosts, overrides)
     return found if isinstance(found, Refusal) else replace(found, warnings=(*warnings, *found.warnings))
 
 
@@ -199,17 +199,17 @@ def _startable(hosts: t.Sequence[Host]) -> list[Host]:
 # A cluster responds
 
 
-def _plan_online(cluster: Cluster, hosts: t.Sequence[Host], consents: Overrides) -> Verdict:
+def _plan_online(cluster: Cluster, hosts: t.Sequence[Host], overrides: Overrides) -> Verdict:
     first = None if cluster.has_quorum else _plan_regain_quorum(cluster, hosts)
     if first:
         return first
     wipes: list[Host] = []
     misplaced = {host.name: _misplaced_learner(cluster, host, hosts) for host in hosts}
     for host in hosts:
-        refusal = check_data_ownership(cluster, host, consents)
+        refusal = check_data_ownership(cluster, host, overrides)
         if refusal:
             return refusal
-        if is_stale(cluster, host) or _needs_rebuild(cluster, host, consents) or misplaced[host.name]:
+        if is_stale(cluster, host) or _needs_rebuild(cluster, host, overrides) or misplaced[host.name]:
             wipes.append(host)
     is_log_clean = _is_log_clean(cluster, hosts)
     desired = tuple(
@@ -219,17 +219,17 @@ def _plan_online(cluster: Cluster, hosts: t.Sequence[Host], consents: Overrides)
             has_data=host.data_dir.state == DATA and host not in wipes,
             release=host.release,
             is_log_clean=is_log_clean,
-            accept=consents.accept & _ACCEPTABLE_JOIN_CODES,
+            accept=overrides.accept & _ACCEPTABLE_JOIN_CODES,
             misplaced_id=misplaced[host.name],
         )
         for host in hosts
     )
-    planned = moves(cluster, desired, consents.remove_unlisted)
+    planned = moves(cluster, desired, overrides.remove_unlisted)
     found = _findings(planned, hosts)
     blocked = next((move.refusal for move in planned if move.refusal is not None), None)
     if blocked is not None:
         return _explain_address_change(cluster, hosts, blocked)._replace(findings=found)
-    restarts = _check_binaries(cluster, hosts, planned) or plan_restarts(cluster, hosts, planned, consents)
+    restarts = _check_binaries(cluster, hosts, planned) or plan_restarts(cluster, hosts, planned, overrides)
     if isinstance(restarts, Refusal):
         return restarts._replace(findings=(*found, *restarts.findings))
     rest, rolling = _order_restarts(cluster, planned, restarts)
@@ -237,7 +237,7 @@ def _plan_online(cluster: Cluster, hosts: t.Sequence[Host], consents: Overrides)
     return Deployment(
         moves=(*_with_wipes(rest, wipes), *rolling),
         starts=tuple(move.name for move in planned if move.action == START and _has_started(cluster, move)),
-        unlisted=() if consents.remove_unlisted else others,
+        unlisted=() if overrides.remove_unlisted else others,
         warnings=untested_warnings((*cluster.versions, *(host.release for host in hosts))),
         findings=found,
     )
@@ -306,9 +306,9 @@ def _assume_down(cluster: Cluster, name: str) -> Cluster:
     )
 
 
-def _needs_rebuild(cluster: Cluster, host: Host, consents: Overrides) -> bool:
+def _needs_rebuild(cluster: Cluster, host: Host, overrides: Overrides) -> bool:
     member = cluster.member(host.data_dir.member_id)
-    return host.name == consents.rebuild and member is not None and member.is_voter
+    return host.name == overrides.rebuild and member is not None and member.is_voter
 
 
 def _misplaced_learner(cluster: Cluster, host: Host, hosts: t.Sequence[Host]) -> int:

@@ -83,13 +83,13 @@ def check_single_cluster(hosts: t.Sequence[Host]) -> Refusal | None:
     )
 
 
-def check_dirs_unchanged(hosts: t.Sequence[Host], consents: Overrides) -> Refusal | None:
+def check_dirs_unchanged(hosts: t.Sequence[Host], overrides: Overrides) -> Refusal | None:
     """Refuses a changed data or WAL directory, with which the member would start empty.
 
     The change is allowed in a rebuild, which removes the member first, or if the data was already moved and the old
     directory is empty.
     """
-    others = [host for host in hosts if host.name != consents.rebuild]
+    others = [host for host in hosts if host.name != overrides.rebuild]
     return _data_dir_changed(others) or _wal_dir_changed(others)
 
 
@@ -162,40 +162,40 @@ def check_interrupted_restore(cluster: Cluster | None, hosts: t.Sequence[Host]) 
     )
 
 
-def check_data_present(cluster: Cluster | None, hosts: t.Sequence[Host], consents: Overrides) -> Refusal | None:
+def check_data_present(cluster: Cluster | None, hosts: t.Sequence[Host], overrides: Overrides) -> Refusal | None:
     """Refuses a former member with an empty data directory, because its disk may not be mounted.
 
     Started empty, the member would lose acknowledged writes. If all members did, they would form a new cluster.
     """
-    lost = [host for host in hosts if host.has_lost_data and host.name != consents.rebuild]
+    lost = [host for host in hosts if host.has_lost_data and host.name != overrides.rebuild]
     is_bootstrap = cluster is None and all(host.data_dir.is_vacant for host in hosts)
-    if is_bootstrap and consents.forget and consents.forget == consents.cluster_name:
+    if is_bootstrap and overrides.forget and overrides.forget == overrides.cluster_name:
         return None
     if not lost:
-        return _check_existing_cas(hosts, consents) if is_bootstrap else None
-    if not is_bootstrap and codes.DATA_LOST in consents.accept:
+        return _check_existing_cas(hosts, overrides) if is_bootstrap else None
+    if not is_bootstrap and codes.DATA_LOST in overrides.accept:
         return None
     return Refusal(
         codes.DATA_LOST,
         "; ".join(_describe_losses(lost)),
-        "Mount the disk if it is not mounted, then run this again. " + _data_loss_advice(lost, is_bootstrap, consents),
+        "Mount the disk if it is not mounted, then run this again. " + _data_loss_advice(lost, is_bootstrap, overrides),
     )
 
 
-def _check_existing_cas(hosts: t.Sequence[Host], consents: Overrides) -> Refusal | None:
+def _check_existing_cas(hosts: t.Sequence[Host], overrides: Overrides) -> Refusal | None:
     """Refuses a bootstrap if existing CAs suggest an earlier cluster, for example after all hosts were reinstalled."""
-    if not consents.ca_dir or any(host.awaits_first_start for host in hosts):
+    if not overrides.ca_dir or any(host.awaits_first_start for host in hosts):
         return None
     return Refusal(
         codes.DATA_LOST,
-        f"private CAs for {consents.cluster_name} already exist ({consents.ca_dir}), so the cluster may have run "
+        f"private CAs for {overrides.cluster_name} already exist ({overrides.ca_dir}), so the cluster may have run "
         f"before, but no host has data: {host_names(hosts)}",
         advise(
             "Mount any unmounted data disks, then run this again. If the CAs belong to another cluster, give this "
             "one a unique {}. ",
             terms.option("cluster_name"),
         )
-        + _data_loss_advice((), True, consents),
+        + _data_loss_advice((), True, overrides),
     )
 
 
@@ -216,8 +216,8 @@ def _describe_dirs(host: Host) -> str:
     return f"{data.path}, with the WAL in {data.wal_dir}" if has_separate_wal else data.path
 
 
-def _data_loss_advice(lost: t.Sequence[Host], is_bootstrap: bool, consents: Overrides) -> Advice:
-    if not is_bootstrap and consents.rebuild:
+def _data_loss_advice(lost: t.Sequence[Host], is_bootstrap: bool, overrides: Overrides) -> Advice:
+    if not is_bootstrap and overrides.rebuild:
         return advise("If the data is lost, add {} to rebuild {} too.", terms.accept(codes.DATA_LOST), host_names(lost))
     if not is_bootstrap:
         return advise(
@@ -225,8 +225,8 @@ def _data_loss_advice(lost: t.Sequence[Host], is_bootstrap: bool, consents: Over
             Advice(f"rebuild: {lost[0].name}", terms.rebuild(lost[0].name)),
             Advice("use " + terms.accept(codes.DATA_LOST), foreign="remove it from the group"),
         )
-    mismatch = f", not {consents.forget}" if consents.forget else ""
-    empty = advise(" For a new, empty cluster, use {}{}.", terms.setting("forget", consents.cluster_name), mismatch)
+    mismatch = f", not {overrides.forget}" if overrides.forget else ""
+    empty = advise(" For a new, empty cluster, use {}{}.", terms.setting("forget", overrides.cluster_name), mismatch)
     restore = terms.playbook("restore", restore_from="FILE")
     return advise("If the cluster is permanently lost, restore a backup ({}).", restore) + Advice(empty, foreign="")
 
@@ -239,10 +239,10 @@ def stale_data(message: str, wipe: Advice | None = None) -> Refusal:
     return Refusal(codes.STALE_DATA, message, step)
 
 
-def _wipe(host: Host, consents: Overrides) -> Advice:
+def _wipe(host: Host, overrides: Overrides) -> Advice:
     """During another member's rebuild, a rebuild of this one would be refused in turn."""
     consent = terms.setting("wipe_stale_data", "true")
-    if consents.rebuild not in ("", host.name):
+    if overrides.rebuild not in ("", host.name):
         return consent
     return Advice(consent, terms.playbook("deploy", wipe_stale_data="true"), terms.rebuild(host.name))
 
@@ -274,10 +274,10 @@ def is_stale(cluster: Cluster, host: Host) -> bool:
     )
 
 
-def check_data_ownership(cluster: Cluster, host: Host, consents: Overrides) -> Refusal | None:
+def check_data_ownership(cluster: Cluster, host: Host, overrides: Overrides) -> Refusal | None:
     data = host.data_dir
     if is_stale(cluster, host):
-        return _refuse_stale(cluster, host, consents)
+        return _refuse_stale(cluster, host, overrides)
     member = cluster.member(data.member_id) if data.state == DATA else None
     if member is not None and member.is_started and member.name != host.name:
         return Refusal(
@@ -288,8 +288,8 @@ def check_data_ownership(cluster: Cluster, host: Host, consents: Overrides) -> R
     return None
 
 
-def _refuse_stale(cluster: Cluster, host: Host, consents: Overrides) -> Refusal | None:
-    data, may_wipe, wipe = host.data_dir, consents.may_wipe(host), _wipe(host, consents)
+def _refuse_stale(cluster: Cluster, host: Host, overrides: Overrides) -> Refusal | None:
+    data, may_wipe, wipe = host.data_dir, overrides.may_wipe(host), _wipe(host, overrides)
     if data.state in (UNREADABLE, INCOMPLETE, STAGED):
         return (
             None

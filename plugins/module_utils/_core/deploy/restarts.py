@@ -26,7 +26,7 @@ from .storage_version import check_binary_against_cluster
 
 
 def plan_restarts(
-    cluster: Cluster, hosts: t.Sequence[Host], planned: t.Sequence[Move], consents: Overrides
+    cluster: Cluster, hosts: t.Sequence[Host], planned: t.Sequence[Move], overrides: Overrides
 ) -> tuple[Move, ...] | Refusal:
     """Restarts members with outdated settings, the leader last. Skips those that the plan starts or removes."""
     touched = {move.member_id for move in planned if move.action in (START, REMOVE)}
@@ -41,20 +41,20 @@ def plan_restarts(
     )
     if refused:
         return refused
-    quorum_refusal = _check_quorum(cluster, hosts, known[0][1].name, consents) if known else None
+    quorum_refusal = _check_quorum(cluster, hosts, known[0][1].name, overrides) if known else None
     if quorum_refusal:
         return quorum_refusal
     known.sort(key=lambda pair: (pair[0].member_id == cluster.leader_id, pair[1].name))
     return tuple(Move(RESTART, member.member_id, host.name, host.peer_urls) for member, host in known)
 
 
-def _check_quorum(cluster: Cluster, hosts: t.Sequence[Host], name: str, consents: Overrides) -> Refusal | None:
+def _check_quorum(cluster: Cluster, hosts: t.Sequence[Host], name: str, overrides: Overrides) -> Refusal | None:
     """Refuses a restart that would lose quorum even with a running member on every host in the group."""
-    kept = () if consents.remove_unlisted else tuple(one for one in unlisted(cluster, hosts) if one.is_voter)
+    kept = () if overrides.remove_unlisted else tuple(one for one in unlisted(cluster, hosts) if one.is_voter)
     down = tuple(member for member in kept if cluster.status_of(member.member_id) is None)
     voters = len(hosts) + len(kept)
     after = Quorum(voters, voters - len(down) - 1)
-    if voters == 1 or after.holds or (voters == 2 and codes.WOULD_LOSE_QUORUM in consents.accept):
+    if voters == 1 or after.holds or (voters == 2 and codes.WOULD_LOSE_QUORUM in overrides.accept):
         return None
     prefix = f"{name} must be restarted, but "
     if not down:

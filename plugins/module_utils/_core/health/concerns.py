@@ -94,7 +94,7 @@ def _members(cluster: Cluster) -> t.Iterator[Concern]:
                 "member_unstarted", f"The {member.label} is registered, but has not started. Start it or remove it."
             )
         elif found and found.kind != ALARMED:
-            yield Concern("member_unhealthy", f"{member.label} {found.words}.")
+            yield Concern("member_unhealthy", f"{member.label} {found.description}.")
         elif member.is_learner:
             yield Concern(
                 "learner_waiting",

@@ -118,7 +118,7 @@ def _members(cluster: Cluster) -> t.Iterator[Event]:
         found = diagnosis(cluster, member)
         status = cluster.status_of(member.member_id)
         if found and member.is_started and found.kind != ALARMED:
-            yield Event(MEMBER_DOWN, member.label, f"{member.label} {found.words}: {quorum_of(cluster)}.")
+            yield Event(MEMBER_DOWN, member.label, f"{member.label} {found.description}: {quorum_of(cluster)}.")
         elif member.is_learner and not found and status and lag_of(cluster, status) <= READY_LAG:
             yield Event(LEARNER_READY, member.label, f"{member.label} has caught up and can be promoted.")
 

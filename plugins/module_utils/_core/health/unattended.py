@@ -51,7 +51,7 @@ def check_not_corrupt(cluster: Cluster) -> Refusal | None:
 def unattended(
     verdict: Verdict, cluster: Cluster, member: str, other_run: Refusal | None, accept: t.Container[str]
 ) -> Verdict:
-    """What the timer on the host of `member` may do of a plan."""
+    """The part of a plan that the timer on the host of `member` may apply."""
     if not isinstance(verdict, Refusal) and not verdict.steps:
         return verdict
     # An alarm blocks the cluster's lock, and maintenance moves the leadership, so the names decide.

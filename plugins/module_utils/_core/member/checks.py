@@ -349,14 +349,14 @@ def learner_live(cluster: Cluster, target: Member) -> MaybeRefusal:
     """etcd would promote a learner that caught up and then died, which loses quorum if another member is down."""
     found = diagnosis(cluster, target)
     if found and found.kind != LAGGING:
-        words = found.words
+        description = found.description
     elif _is_behind(cluster, target) or target.member_id in cluster.live_learner_ids:
         return None
     else:
-        words = "responds, but its raft index is not advancing: it is disconnected from the leader"
+        description = "responds, but its raft index is not advancing: it is disconnected from the leader"
     return Refusal(
         codes.LEARNER_NOT_LIVE,
-        f"cannot promote {target.label}: it {words}",
+        f"cannot promote {target.label}: it {description}",
         advise(
             "Check its log and the network to its peer URLs {}. If it is still receiving the database, raise {}; "
             "a restart would start the transfer over. Otherwise, restart it.",

@@ -43,7 +43,7 @@ class RaftSnapshot(t.TypedDict):
 
 
 class Membership(t.TypedDict):
-    """What every module returns that has read the cluster."""
+    """The return values of every module that reads the cluster state."""
 
     changed: bool
     members: list[Member]

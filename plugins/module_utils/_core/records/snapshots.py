@@ -17,7 +17,7 @@ class Snapshot(t.TypedDict):
 
 
 class Backup(t.TypedDict):
-    """Of etcd_snapshot and etcd_backup."""
+    """The result of etcd_snapshot and etcd_backup."""
 
     changed: bool
     snapshot: Snapshot

@@ -82,7 +82,7 @@ def unhealthy_voters(cluster: Cluster) -> list[tuple[Member, Diagnosis]]:
 
 
 def describe_unhealthy(cluster: Cluster) -> str:
-    return "; ".join(f"{voter.label} {found.words}" for voter, found in unhealthy_voters(cluster))
+    return "; ".join(f"{voter.label} {found.description}" for voter, found in unhealthy_voters(cluster))
 
 
 def labels(members: t.Sequence[Member]) -> str:

@@ -104,24 +104,24 @@ class CodeRule(t.NamedTuple):
     """Whether the `accept` option can override a refusal code, and the code's wait policy."""
 
     acceptable: bool
-    patience: str = FINAL
+    retry_policy: str = FINAL
 
 
 # A code is acceptable only if the user can judge the risk better than the collection can. Overriding any other code
 # would destroy the cluster or be rejected by etcd.
 CODES: t.Mapping[str, CodeRule] = {
     WOULD_LOSE_QUORUM: CodeRule(acceptable=True),
-    NO_QUORUM: CodeRule(acceptable=False, patience=ELECTION),
+    NO_QUORUM: CodeRule(acceptable=False, retry_policy=ELECTION),
     LAST_MEMBER: CodeRule(acceptable=False),
     BELOW_MIN_FAULT_TOLERANCE: CodeRule(acceptable=True),
     REMOVE_UNHEALTHY_FIRST: CodeRule(acceptable=True),
-    MEMBER_UNSTARTED: CodeRule(acceptable=True, patience=WAIT),
-    ANOTHER_LEARNER: CodeRule(acceptable=True, patience=WAIT),
-    LEARNER_NOT_STARTED: CodeRule(acceptable=False, patience=WAIT),
-    LEARNER_NOT_LIVE: CodeRule(acceptable=True, patience=WAIT),
-    LEARNER_NOT_READY: CodeRule(acceptable=True, patience=WAIT),
+    MEMBER_UNSTARTED: CodeRule(acceptable=True, retry_policy=WAIT),
+    ANOTHER_LEARNER: CodeRule(acceptable=True, retry_policy=WAIT),
+    LEARNER_NOT_STARTED: CodeRule(acceptable=False, retry_policy=WAIT),
+    LEARNER_NOT_LIVE: CodeRule(acceptable=True, retry_policy=WAIT),
+    LEARNER_NOT_READY: CodeRule(acceptable=True, retry_policy=WAIT),
     LEARNER_STALLED: CodeRule(acceptable=False),
-    CLUSTER_UNSETTLED: CodeRule(acceptable=False, patience=WAIT),
+    CLUSTER_UNSETTLED: CodeRule(acceptable=False, retry_policy=WAIT),
     AMBIGUOUS_IDENTITY: CodeRule(acceptable=False),
     PEER_URL_IN_USE: CodeRule(acceptable=False),
     INVALID_PEER_URL: CodeRule(acceptable=False),
@@ -157,7 +157,7 @@ CODES: t.Mapping[str, CodeRule] = {
     LEASE_LOST: CodeRule(acceptable=False),
     MASKED_RESULT: CodeRule(acceptable=False),
     NOT_A_VOTER: CodeRule(acceptable=False),
-    MEMBER_UNHEALTHY: CodeRule(acceptable=False, patience=ELECTION),
+    MEMBER_UNHEALTHY: CodeRule(acceptable=False, retry_policy=ELECTION),
     WOULD_STOP_WRITES: CodeRule(acceptable=True),
     SPACE_NOT_FREED: CodeRule(acceptable=False),
     QUOTA_UNKNOWN: CodeRule(acceptable=True),
@@ -218,12 +218,12 @@ class Refusal(t.NamedTuple):
     progress: Progress | None = None
 
     @property
-    def patience(self) -> str:
+    def retry_policy(self) -> str:
         if self.final:
             return FINAL
         if self.brief:
             return ELECTION
-        return WAIT if self.passing else CODES[self.code].patience
+        return WAIT if self.passing else CODES[self.code].retry_policy
 
 
 Check = t.Callable[[], t.Optional[Refusal]]

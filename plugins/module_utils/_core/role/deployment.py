@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What follows from a plan: the conditions of the tasks after it."""
+"""Derives the conditions of later tasks from a plan."""
 
 from __future__ import annotations
 

@@ -118,7 +118,7 @@ def _check_job_units(options: Options) -> Refusal | None:
 
 
 def _check_replaceable(options: Options) -> Refusal | None:
-    """What no takeover can accept."""
+    """The problems that prevent any takeover."""
     instance = options["instance"]
     code = codes.NOT_ADOPTABLE if operation_of(options) is ADOPT else codes.MANAGED_ELSEWHERE
     subject = f"cannot replace {describe(instance)}"

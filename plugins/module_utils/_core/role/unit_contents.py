@@ -18,7 +18,7 @@ OWNED = re.compile(
 )
 # Their values are lists of words.
 DEPENDENCY = re.compile("After|Before|BindsTo|Conflicts|PartOf|Requires|RequiresMountsFor|Requisite|Wants|WantedBy")
-# What the role's unit has anyway.
+# Directives that the role's unit already has.
 IMPLIED = (
     *((key, target) for key in ("After", "Wants") for target in ("network.target", "network-online.target")),
     ("WantedBy", "multi-user.target"),

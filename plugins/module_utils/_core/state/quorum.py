@@ -86,10 +86,10 @@ LAGGING = "lagging"
 
 
 class Diagnosis(t.NamedTuple):
-    """The reason why a member is unhealthy. `words` follows the member's name in a sentence."""
+    """The reason why a member is unhealthy. `description` follows the member's name in a sentence."""
 
     kind: str
-    words: str
+    description: str
 
 
 def diagnosis(cluster: Cluster, member: Member) -> Diagnosis | None:
@@ -121,7 +121,7 @@ def diagnosis(cluster: Cluster, member: Member) -> Diagnosis | None:
 def unhealthy_reason(cluster: Cluster, member: Member) -> str:
     """The diagnosis text; empty for a healthy member."""
     found = diagnosis(cluster, member)
-    return found.words if found else ""
+    return found.description if found else ""
 
 
 def is_settled(cluster: Cluster) -> bool:

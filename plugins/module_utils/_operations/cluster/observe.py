@@ -110,7 +110,7 @@ class _MemberListReader:
 
     def __init__(self, pool: EndpointPool, query: StatusQuery) -> None:
         self._pool = pool
-        self._inquiry = query
+        self._query = query
         self.confirmed: MemberList | None = None
         self.local: MemberList | None = None
         self.source: Status | None = None
@@ -120,11 +120,11 @@ class _MemberListReader:
     def confirm(self) -> None:
         """Tries a linearizable read once on each responding member, including late ones, until one succeeds."""
         while self.confirmed is None and self._try_next():
-            _drain(self._inquiry)
+            _drain(self._query)
 
     def _try_next(self) -> bool:
         """Returns False if all members have been tried."""
-        url = next((url for url in self._inquiry.statuses if url not in self._tried), None)
+        url = next((url for url in self._query.statuses if url not in self._tried), None)
         if url is None:
             return False
         self._tried.add(url)
@@ -132,7 +132,7 @@ class _MemberListReader:
         return True
 
     def _try_at(self, url: str) -> None:
-        status = self._inquiry.statuses[url]
+        status = self._query.statuses[url]
         if status.is_learner or not status.leader_id:
             return
         try:
@@ -151,7 +151,7 @@ class _MemberListReader:
     def read_unconfirmed(self) -> MemberList:
         """The possibly stale list of the most up-to-date voting member. Raises EtcdError if none returns a list."""
         for url, status in sorted(
-            self._inquiry.statuses.items(), key=lambda pair: (-pair[1].raft_term, -pair[1].raft_index)
+            self._query.statuses.items(), key=lambda pair: (-pair[1].raft_term, -pair[1].raft_index)
         ):
             if status.is_learner:
                 continue
@@ -161,7 +161,7 @@ class _MemberListReader:
                 return self.local
             except EtcdError as error:
                 self.error = error
-        raise self.error or _only_learners_error(self._inquiry.statuses)
+        raise self.error or _only_learners_error(self._query.statuses)
 
 
 def _drain(query: StatusQuery) -> None:

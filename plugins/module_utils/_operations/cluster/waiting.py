@@ -86,9 +86,9 @@ class Waiter:
     def _limit_of(self, refusal: Refusal, cluster: Cluster, limit: float | None) -> float:
         if limit is not None:
             return limit
-        if refusal.patience == codes.FINAL:
+        if refusal.retry_policy == codes.FINAL:
             return 0.0 if refusal.final or is_settled(cluster) else ELECTION_WAIT_SECONDS
-        return ELECTION_WAIT_SECONDS if refusal.patience == codes.ELECTION else self._wait_timeout
+        return ELECTION_WAIT_SECONDS if refusal.retry_policy == codes.ELECTION else self._wait_timeout
 
     def _record_wait(self, refusal: Refusal, now: float) -> None:
         if refusal.code != self._code:

@@ -9,10 +9,10 @@ import os
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_members import (
-    NoInventory,
+    InventoryError,
     connection_options,
     describe_members,
-    doubts_about,
+    inventory_warnings,
 )
 
 
@@ -66,7 +66,7 @@ def test_options_come_from_the_file_then_from_the_environment(given, environment
     ],
 )
 def test_options_that_cannot_be_are_refused(given, problem):
-    with pytest.raises(NoInventory) as refused:
+    with pytest.raises(InventoryError) as refused:
         connection_options(given)
     assert str(refused.value) == problem
 
@@ -82,7 +82,7 @@ def test_options_that_cannot_be_are_refused(given, problem):
     ],
 )
 def test_an_endpoint_that_cannot_be_one_is_refused_without_repeating_a_password(endpoint, problem):
-    with pytest.raises(NoInventory) as refused:
+    with pytest.raises(InventoryError) as refused:
         describe_members(connection_options({"endpoints": [endpoint]}))
     assert str(refused.value) == f"{problem} Correct endpoints: they must be client URLs of etcd members."
 
@@ -92,4 +92,4 @@ def test_only_what_makes_the_list_or_its_names_doubtful_is_a_warning():
         {"code": code, "message": f"It is {code}."}
         for code in ("no_quorum", "even_size", "duplicate_name", "fragmented")
     ]
-    assert doubts_about({"concerns": concerns}) == ["It is no_quorum.", "It is duplicate_name."]
+    assert inventory_warnings({"concerns": concerns}) == ["It is no_quorum.", "It is duplicate_name."]

@@ -344,7 +344,7 @@ def test_refusal_matches_etcd_member():
 
 def test_transient_refusal_is_marked():
     _move, why = blocked(cluster(healthy("m1"), healthy("m2"), lagging("m3")), want("m1", "m2", "m3", "m4"))
-    assert why.patience == "wait"
+    assert why.retry_policy == "wait"
 
 
 @pytest.mark.parametrize("version", ["3.3.25"])

@@ -245,7 +245,7 @@ def test_an_election_does_not_start_a_member_that_was_removed():
     electing = cluster(*map(leaderless, ("m1", "m2", "m3")))
     removed = with_data_of("m4", "somebody removed")
     found = refusal(electing, *THREE, removed, consents=Overrides(wipe_stale_data=True))
-    assert (found.code, found.patience == FINAL) == ("no_quorum", False)
+    assert (found.code, found.retry_policy == FINAL) == ("no_quorum", False)
 
 
 def test_refusal_explains_changed_addresses():

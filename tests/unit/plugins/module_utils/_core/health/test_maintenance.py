@@ -109,9 +109,9 @@ def test_leadership_goes_to_a_healthy_voter(observed, goal, expected):
 
 
 def test_wait_policy_for_lagging_and_dead_transfer_targets():
-    assert refusal(cluster(healthy("m1"), healthy("m2"), lagging("m3")), leads("m3")).patience == WAIT
+    assert refusal(cluster(healthy("m1"), healthy("m2"), lagging("m3")), leads("m3")).retry_policy == WAIT
     gone = refusal(cluster(*voters(3, dead_ones=1)), leads("m3"))
-    assert gone.patience == ELECTION
+    assert gone.retry_policy == ELECTION
     assert "2 of 3 voters healthy, quorum 2" in gone.message
 
 
@@ -175,7 +175,7 @@ def test_skip_reasons():
 def test_a_member_that_is_catching_up_is_waited_for():
     observed = sized(cluster(healthy("m1"), lagging("m2")))
     assert summary(plan_defragmentation(observed, ("m1",), ALWAYS)) == "member_unhealthy"
-    assert refused(plan_defragmentation(observed, ("m1",), ALWAYS)).patience == WAIT
+    assert refused(plan_defragmentation(observed, ("m1",), ALWAYS)).retry_policy == WAIT
 
 
 # -- NOSPACE -----------------------------------------------------------------------------------------------------------

@@ -59,7 +59,7 @@ def test_exactly_one_timer_acts_without_the_lock_and_none_on_corruption():
 
 def test_it_waits_for_a_member_and_needs_one_to_spare():
     found = (unattended(Refusal(code, "", ""), THREE, "n1", None, ()) for code in ("member_unhealthy", "version_bug"))
-    assert [one.patience for one in found] == [WAIT, FINAL]
+    assert [one.retry_policy for one in found] == [WAIT, FINAL]
     assert unattended(WORK, cluster(*voters(2)), "n1", None, ()).code == "would_stop_writes"
     assert unattended(WORK, cluster(*voters(2)), "n1", None, ["would_stop_writes"]) == WORK
 

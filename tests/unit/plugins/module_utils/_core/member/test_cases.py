@@ -92,7 +92,7 @@ def test_quorum_loss_refuses_every_goal_and_suggests_recovery(goal):
     assert found.code == "no_quorum"
     assert "1 of 2 voters respond, 2 are needed" in found.message
     assert "recover" in module_step(found)
-    assert found.patience == ELECTION
+    assert found.retry_policy == ELECTION
 
 
 def test_leaderless_majority_is_distinguished_from_quorum_loss():
@@ -121,7 +121,7 @@ def test_a_second_learner_waits_for_the_first():
     found = refusal(observed, present("m5", [url(5)]))
     assert found.code == "another_learner"
     assert "m4" in found.message
-    assert found.patience == WAIT
+    assert found.retry_policy == WAIT
     assert verdict(cluster(*voters(4)), present("m5", [url(5)])) == "add_learner m5"
 
 
@@ -129,7 +129,7 @@ def test_lagging_learner_is_awaited_and_reports_progress():
     found = refusal(cluster(*voters(3), learner("m4", lag=250_000, live=False)), promoted("m4"))
     assert found.code == "learner_not_ready"
     assert "750000 of 1000000 raft entries (75%)" in found.message
-    assert found.patience == WAIT
+    assert found.retry_policy == WAIT
 
 
 @pytest.mark.parametrize(
@@ -147,7 +147,7 @@ def test_unstarted_learner_is_not_promoted(goal):
     found = refusal(cluster(*voters(3), unstarted_learner(4)), goal)
     assert found.code == "learner_not_started"
     assert "never started" in found.message
-    assert found.patience == WAIT
+    assert found.retry_policy == WAIT
 
 
 @pytest.mark.parametrize(("size", "down"), [(1, 0), (3, 0), (3, 1), (5, 2)])
@@ -192,7 +192,7 @@ def test_promoting_a_voter_or_an_unknown_member():
 def test_a_voter_that_never_started_is_not_promoted_yet():
     found = refusal(cluster(*voters(3), unstarted(4)), promoted("m4", [url(4)]))
     assert found.code == "member_unstarted"
-    assert found.patience == WAIT
+    assert found.retry_policy == WAIT
     assert (
         verdict(cluster(*voters(3), unstarted(4)), promoted("m4", [url(4)], accept=("member_unstarted",)))
         == "nothing to do"
@@ -561,7 +561,7 @@ def test_single_alarmed_voter_is_advised_to_disarm(kind):
     assert (
         module_step(found) == "Fix the cause of the alarm on m1 first, then disarm it (etcd_alarm with state: absent)."
     )
-    assert found.patience == FINAL
+    assert found.retry_policy == FINAL
 
 
 def test_nospace_allows_removing_dead_members():
@@ -597,20 +597,20 @@ def test_corrupt_alarm_of_a_removed_member_blocks_adding():
 def test_a_voter_that_lags_counts_as_down_and_is_waited_for():
     found = refusal(cluster(healthy("m1"), healthy("m2"), lagging("m3")), JOIN_M4)
     assert found.code == "would_lose_quorum"
-    assert found.patience == WAIT
+    assert found.retry_policy == WAIT
     assert "m3 is 6000 raft entries behind" in found.message
     assert module_step(found) == "Wait until m3 has caught up."
 
 
 def test_lag_is_awaited_only_if_catching_up_is_enough():
-    assert refusal(cluster(*voters(3), lagging("m4"), dead("m5")), present("m6", [url(6)])).patience == WAIT
+    assert refusal(cluster(*voters(3), lagging("m4"), dead("m5")), present("m6", [url(6)])).retry_policy == WAIT
     assert (
         refusal(
             cluster(healthy("m1"), healthy("m2"), healthy("m3"), dead("m4"), dead("m5")), present("m6", [url(6)])
-        ).patience
+        ).retry_policy
         == FINAL
     )
-    assert refusal(cluster(healthy("m1"), lagging("m2"), dead("m3")), JOIN_M4).patience == FINAL
+    assert refusal(cluster(healthy("m1"), lagging("m2"), dead("m3")), JOIN_M4).retry_policy == FINAL
 
 
 @pytest.mark.parametrize(("lag", "expected"), [(5000, "add_learner m4"), (5001, "would_lose_quorum")])

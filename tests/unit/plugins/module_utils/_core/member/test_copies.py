@@ -38,7 +38,7 @@ OLD_ENDPOINT = url(3).replace(":2380", ":2379")
 @pytest.mark.parametrize("goal", [JOIN, present("m1"), promoted("m1"), absent("m9")])
 def test_a_duplicate_refuses_every_goal_at_once(goal):
     found = refusal(replace(AFTER, duplicates=(Duplicate(id_of("m3"), ("a", "b")),)), goal)
-    assert (found.code, found.patience) == ("split_brain", FINAL)
+    assert (found.code, found.retry_policy) == ("split_brain", FINAL)
 
 
 @pytest.mark.parametrize("facts", [{"duplicates": (Duplicate(1, ("a", "b")),)}, {"rival_leader_ids": (1, 2)}])
@@ -49,7 +49,7 @@ def test_a_split_cluster_is_not_healthy(facts):
 
 def test_a_copy_that_has_not_published_its_name_is_not_added():
     found = refusal(replace(BEFORE, peer_views=(PeerView(url(4), BEFORE.members),)), JOIN)
-    assert (found.code, found.patience) == ("peer_url_in_use", ELECTION)
+    assert (found.code, found.retry_policy) == ("peer_url_in_use", ELECTION)
 
 
 def test_a_removed_member_that_still_runs_does_not_block_its_address():

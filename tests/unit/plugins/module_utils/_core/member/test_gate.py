@@ -75,8 +75,8 @@ def test_restart_requires_the_members_own_host(local_member_id, says):
 
 
 def test_stop_waits_for_recovering_members_except_in_a_cluster_of_two():
-    assert refusal(cluster(*voters(3, dead_ones=1)), stoppable("m2")).patience == WAIT
-    assert refusal(cluster(*voters(2)), stoppable("m2")).patience == FINAL
+    assert refusal(cluster(*voters(3, dead_ones=1)), stoppable("m2")).retry_policy == WAIT
+    assert refusal(cluster(*voters(2)), stoppable("m2")).retry_policy == FINAL
 
 
 def test_the_interruption_of_a_cluster_of_two_can_be_accepted():

@@ -210,8 +210,8 @@ def test_quorum_loss_cannot_be_accepted(goal):
 
 
 def test_wait_policies():
-    patient = {code for code, rule in CODES.items() if rule.patience == WAIT}
-    assert patient == {
+    retried = {code for code, rule in CODES.items() if rule.retry_policy == WAIT}
+    assert retried == {
         "member_unstarted",
         "another_learner",
         "learner_not_started",
@@ -219,14 +219,14 @@ def test_wait_policies():
         "learner_not_ready",
         "cluster_unsettled",
     }
-    assert {code for code, rule in CODES.items() if rule.patience == ELECTION} == {"no_quorum", "member_unhealthy"}
+    assert {code for code, rule in CODES.items() if rule.retry_policy == ELECTION} == {"no_quorum", "member_unhealthy"}
 
 
 def test_refusal_can_override_the_wait_policy():
-    assert Refusal(codes.ANOTHER_LEARNER, "m", "n").patience == WAIT
-    assert Refusal(codes.ANOTHER_LEARNER, "m", "n", final=True).patience == FINAL
-    assert Refusal(codes.WOULD_LOSE_QUORUM, "m", "n").patience == FINAL
-    assert Refusal(codes.WOULD_LOSE_QUORUM, "m", "n", passing=True).patience == WAIT
+    assert Refusal(codes.ANOTHER_LEARNER, "m", "n").retry_policy == WAIT
+    assert Refusal(codes.ANOTHER_LEARNER, "m", "n", final=True).retry_policy == FINAL
+    assert Refusal(codes.WOULD_LOSE_QUORUM, "m", "n").retry_policy == FINAL
+    assert Refusal(codes.WOULD_LOSE_QUORUM, "m", "n", passing=True).retry_policy == WAIT
 
 
 def test_public_state_values():

@@ -185,7 +185,7 @@ def test_host_mismatch_suggests_deploy():
 def test_failed_member_is_reported_with_counts_and_retried():
     refusal = judged(cluster(*voters(2), dead("m3"), version="3.7.3"), "3.6.16")
     assert isinstance(refusal, Refusal)
-    assert refusal.patience == WAIT
+    assert refusal.retry_policy == WAIT
     assert "m3 refuses connections; 2 of 3 voting members are healthy, and etcd needs all 3" in refusal.message
     assert refusal.before is not None
     assert "cancel" not in playbook_step(refusal)
@@ -255,7 +255,7 @@ def test_member_without_the_downgrade_target_is_not_ready():
 def test_pending_members_are_listed_with_their_status():
     refusal = check_storage_downgraded(of("3.7.3/3.6", "3.7.3", target="3.6.0"), V36)
     assert refusal is not None
-    assert refusal.patience == WAIT
+    assert refusal.retry_policy == WAIT
     assert "m2 runs 3.7.3 with storage version 3.7.0 and downgrade target 3.6.0" in refusal.message
     assert check_storage_downgraded(of("3.7.3/3.6", "3.7.3/3.6", target="3.6.0"), V36) is None
 
@@ -263,7 +263,7 @@ def test_pending_members_are_listed_with_their_status():
 def test_right_after_an_upgrade_it_cannot_be_enabled_yet():
     refusal = check_storage_upgraded(of("3.7.3/3.6", "3.7.3"), V36)
     assert refusal is not None
-    assert refusal.patience == WAIT
+    assert refusal.retry_policy == WAIT
     assert "m1 runs 3.7.3 with storage version 3.6.0" in refusal.message
     assert "m2" not in refusal.message
     assert check_storage_upgraded(of("3.7.3", "3.7.3"), V36) is None
@@ -288,7 +288,7 @@ def test_unreported_storage_version_is_not_upgraded():
 def test_incomplete_downgrade(observed, words):
     refusal = check_complete(observed, V36)
     assert refusal is not None
-    assert refusal.patience == WAIT
+    assert refusal.retry_policy == WAIT
     assert words in refusal.message
 
 
@@ -300,7 +300,7 @@ def test_complete_downgrade(observed, minor):
 def test_cancellation_is_verified_on_the_members():
     assert "(reported by m1, m2)" in cancellation_failed(of("3.7.3", "3.7.3", target="3.6.0")).message
     assert "is still in progress after" in cancellation_failed(of("3.5.34")).message
-    assert cancelled_by_another(of("3.7.3"), V36).patience == FINAL
+    assert cancelled_by_another(of("3.7.3"), V36).retry_policy == FINAL
 
 
 def test_check_mode_projection():

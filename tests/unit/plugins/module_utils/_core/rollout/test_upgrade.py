@@ -286,7 +286,7 @@ def test_from_3_6_to_3_7_the_storage_version_of_every_member_is_waited_for():
     observed = of("3.6.16", "3.6.16", "3.6.16")
     late = replace(observed.statuses[1], storage_version="3.5.0")
     found = refusal(replace(observed, statuses=(observed.statuses[0], late, observed.statuses[2])), "3.7.3")
-    assert (found.code, found.patience) == ("cluster_unsettled", WAIT)
+    assert (found.code, found.retry_policy) == ("cluster_unsettled", WAIT)
     assert "the storage version of m2 (3.5.0) is not 3.6 yet" in found.message
     assert "m1 (not reported)" in refusal(with_storage(observed, None), "3.7.3").message
     assert verdict(with_storage(observed, None), "3.6.17") == "m2 m3 m1"
@@ -309,7 +309,7 @@ def files(*found: RaftFiles | None) -> list[FoundHost]:
 
 def test_entries_that_3_7_cannot_read_are_refused_with_their_index():
     found = refusal(SIX, "3.7.3", files(OF_3_5, RaftFiles(snapshot_index=13), OF_3_5))
-    assert (found.code, found.patience) == ("v2_requests_in_log", FINAL)
+    assert (found.code, found.retry_policy) == ("v2_requests_in_log", FINAL)
     assert "m1 (entry 8, snapshot none), m3 (entry 8, snapshot none)" in found.message
     assert "etcd_cluster_upgrade_take_snapshots" in playbook_step(found)
 
@@ -457,10 +457,10 @@ def test_incomplete_or_unhealthy_cluster_is_refused(observed, code):
 
 
 def test_unhealthy_member_is_retried_but_a_wrong_version_is_not():
-    assert refusal(old(*voters(3, 1)), "3.5.30").patience == WAIT
-    assert refusal(old(*voters(5, 1)), "3.5.30").patience == WAIT
-    assert refusal(old(*voters(2)), "3.5.30").patience == FINAL
-    assert refusal(old(*voters(3, 1)), "3.6.14").patience == FINAL
+    assert refusal(old(*voters(3, 1)), "3.5.30").retry_policy == WAIT
+    assert refusal(old(*voters(5, 1)), "3.5.30").retry_policy == WAIT
+    assert refusal(old(*voters(2)), "3.5.30").retry_policy == FINAL
+    assert refusal(old(*voters(3, 1)), "3.6.14").retry_policy == FINAL
 
 
 def test_refusal_reports_quorum_counts():
