@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Putting one question to several endpoints at once."""
+"""Queries several endpoints in parallel."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from . import errors
 if t.TYPE_CHECKING:
     from .endpoint import Endpoint
 
-# How long after its deadline a question may still hand in its own, better worded, timeout.
+# Seconds past the deadline in which a query can still report its own, more specific timeout error.
 _GRACE = 0.25
 
 Value = t.TypeVar("Value")
@@ -25,7 +25,7 @@ Value = t.TypeVar("Value")
 
 @dataclass(frozen=True)
 class Answer(t.Generic[Value]):
-    """What one endpoint said: a `value`, or the `error` that came instead."""
+    """The result of querying one endpoint: a `value` or an `error`."""
 
     endpoint: Endpoint
     value: Value | None = None
@@ -33,46 +33,45 @@ class Answer(t.Generic[Value]):
 
 
 def ask_each(
-    endpoints: t.Sequence[Endpoint], question: t.Callable[[Endpoint], Value], timeout: float
+    endpoints: t.Sequence[Endpoint], query: t.Callable[[Endpoint], Value], timeout: float
 ) -> tuple[Answer[Value], ...]:
-    """Puts one question to every endpoint at once and returns their answers in the same order, after at most `timeout`
-    seconds.
+    """Runs `query` on all endpoints in parallel and returns the results in order, within `timeout` seconds.
 
-    A question may make several calls; none of them goes beyond the time that is left. An EtcdError becomes the `error`
-    of its answer; any other exception is a fault of the question and is raised.
+    All calls that a query makes share that timeout. An EtcdError becomes the `error` of its result. Any other exception
+    is a bug in the query and is re-raised.
     """
     if len(endpoints) == 1:
-        return (_ask(endpoints[0], question, timeout),)
-    return _ask_in_parallel(endpoints, question, timeout)
+        return (_query(endpoints[0], query, timeout),)
+    return _query_in_parallel(endpoints, query, timeout)
 
 
-def _ask(endpoint: Endpoint, question: t.Callable[[Endpoint], Value], timeout: float) -> Answer[Value]:
-    endpoint.budget_ends = time.monotonic() + timeout
+def _query(endpoint: Endpoint, query: t.Callable[[Endpoint], Value], timeout: float) -> Answer[Value]:
+    endpoint.overall_deadline = time.monotonic() + timeout
     try:
-        return Answer(endpoint, question(endpoint))
+        return Answer(endpoint, query(endpoint))
     except errors.EtcdError as error:
         return Answer(endpoint, error=error)
     finally:
-        endpoint.budget_ends = None
+        endpoint.overall_deadline = None
 
 
-def _ask_in_parallel(
-    endpoints: t.Sequence[Endpoint], question: t.Callable[[Endpoint], Value], timeout: float
+def _query_in_parallel(
+    endpoints: t.Sequence[Endpoint], query: t.Callable[[Endpoint], Value], timeout: float
 ) -> tuple[Answer[Value], ...]:
     outcomes: dict[int, Answer[Value] | BaseException] = {}
 
-    def ask(index: int) -> None:
+    def run(index: int) -> None:
         try:
-            outcomes[index] = _ask(endpoints[index], question, timeout)
-        except BaseException as fault:  # noqa: BLE001  # pylint: disable=broad-exception-caught  # raised again by whoever asked
-            outcomes[index] = fault
+            outcomes[index] = _query(endpoints[index], query, timeout)
+        except BaseException as error:  # noqa: BLE001  # pylint: disable=broad-exception-caught  # re-raised by the caller
+            outcomes[index] = error
 
-    threads = [threading.Thread(target=ask, args=(index,), daemon=True) for index in range(len(endpoints))]
-    ends = time.monotonic() + timeout + _GRACE
+    threads = [threading.Thread(target=run, args=(index,), daemon=True) for index in range(len(endpoints))]
+    deadline = time.monotonic() + timeout + _GRACE
     for thread in threads:
         thread.start()
     for thread in threads:
-        thread.join(max(0.0, ends - time.monotonic()))
+        thread.join(max(0.0, deadline - time.monotonic()))
     return tuple(_outcome(endpoint, outcomes.get(index), timeout) for index, endpoint in enumerate(endpoints))
 
 

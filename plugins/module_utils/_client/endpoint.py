@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""The port: everything that the collection asks of one etcd endpoint, whatever the wire."""
+"""The transport-independent interface to one etcd endpoint."""
 
 from __future__ import annotations
 
@@ -17,9 +17,9 @@ if t.TYPE_CHECKING:
 
 @dataclass(frozen=True)
 class Connection:
-    """How to reach a cluster.
+    """The connection settings for a cluster.
 
-    Paths are of files on this host; `request_timeout` is seconds for one request to one endpoint.
+    Paths refer to files on this host. `request_timeout` is in seconds and applies to one request to one endpoint.
     """
 
     endpoints: tuple[str, ...] = ("http://127.0.0.1:2379",)
@@ -34,9 +34,7 @@ class Connection:
 
     @property
     def default_scheme(self) -> str:
-        """The scheme of an endpoint that was given without one (`host:port`, as etcdctl takes it): https where TLS
-        files are given.
-        """
+        """The scheme for a bare `host:port` endpoint, which etcdctl also accepts: https if any TLS file is set."""
         return "https" if any((self.ca_cert, self.client_cert, self.client_key)) else "http"
 
     def __repr__(self) -> str:
@@ -44,7 +42,7 @@ class Connection:
 
 
 class KeyspaceHash(t.NamedTuple):
-    """A member's HashKV answer: the hash of all keys up to `revision`, compacted up to `compact_revision`."""
+    """A member's HashKV response: the hash of all keys up to `revision`, compacted up to `compact_revision`."""
 
     member_id: int
     hash: int
@@ -53,7 +51,7 @@ class KeyspaceHash(t.NamedTuple):
 
 
 class Blob(t.NamedTuple):
-    """A part of a snapshot, and how many bytes of the database are still to come by the member's word."""
+    """A chunk of a snapshot, and the number of database bytes that the member reports as remaining."""
 
     content: bytes
     remaining: int
@@ -68,37 +66,40 @@ class PasswordCheck(t.NamedTuple):
 
 
 class Endpoint(abc.ABC):
-    """One endpoint of an etcd cluster. Safe to use from one thread at a time.
+    """One endpoint of an etcd cluster. Not thread-safe.
 
-    Every method takes at most `timeout` seconds (None: the connection's `request_timeout`), asks for a leader where
-    it needs one, and raises EtcdError. A token is fetched when the first call needs one and renewed once when it has
-    expired.
+    Every method takes at most `timeout` seconds (None: the connection's `request_timeout`) and raises EtcdError. Calls
+    that need a leader fail immediately without one. A token is fetched on demand, and renewed once if it has expired.
     """
 
     url: str
-    # A reading of time.monotonic() by which every call ends, whatever its own timeout (see `ask.ask_each`).
-    budget_ends: float | None = None
+    # A time.monotonic() deadline that limits every call, regardless of its own timeout (see `ask.ask_each`).
+    overall_deadline: float | None = None
 
     @abc.abstractmethod
     def status(self, timeout: float | None = None) -> Status:
-        """The member's own view; answered without quorum, by learners too."""
+        """The member's local status. Works without quorum, and on learners."""
 
     @abc.abstractmethod
     def member_list(self, linearizable: bool = True, timeout: float | None = None) -> MemberList:
-        """The member list. Linearizable: confirmed by the quorum now (before 3.5, where the list itself cannot be, by a
-        linearizable read of one key on the same endpoint just before it). Otherwise as this member has it, perhaps
-        stale."""
+        """The member list: confirmed by a quorum if `linearizable`, otherwise local and possibly stale.
+
+        Before 3.5 the list cannot be linearizable, so a linearizable read of one key on the same endpoint precedes it.
+        """
 
     @abc.abstractmethod
     def member_add(
         self, peer_urls: t.Sequence[str], is_learner: bool, timeout: float | None = None
     ) -> tuple[int, MemberList]:
-        """Registers a member. Returns its id and the list with it."""
+        """Adds a member. Returns its ID and the new member list."""
 
     @abc.abstractmethod
     def member_update(self, member_id: int, peer_urls: t.Sequence[str], timeout: float | None = None) -> MemberList:
-        """Replaces a member's peer URLs. THE SERVER DOES NOT VALIDATE THEM: a malformed one ends the cluster for good
-        (etcd server/etcdserver/api/v3rpc/member.go), so only lists that passed `peer_urls.normalise` may come here."""
+        """Replaces a member's peer URLs, which must have passed `peer_urls.normalise`.
+
+        THE SERVER DOES NOT VALIDATE THEM: a malformed URL breaks the cluster permanently (etcd
+        server/etcdserver/api/v3rpc/member.go).
+        """
 
     @abc.abstractmethod
     def member_promote(self, member_id: int, timeout: float | None = None) -> MemberList: ...
@@ -108,47 +109,60 @@ class Endpoint(abc.ABC):
 
     @abc.abstractmethod
     def move_leader(self, target_id: int, timeout: float | None = None) -> None:
-        """Hands leadership to a voter; only the leader's own endpoint can."""
+        """Transfers leadership to a voter. Must be called on the leader's endpoint."""
 
     @abc.abstractmethod
     def downgrade_validate(self, version: str, timeout: float | None = None) -> None:
-        """Whether the cluster could go down to `version` (3.6 or 3.6.16): BAD_DOWNGRADE_TARGET unless it is one minor
-        release below the cluster version, else DOWNGRADE_IN_PROGRESS while a downgrade is on. Changes nothing. 3.5 on.
+        """Checks that the cluster can be downgraded to `version` (3.6 or 3.6.16). Read-only; 3.5 and newer.
+
+        Raises BAD_DOWNGRADE_TARGET unless it is one minor version below the cluster version, and otherwise
+        DOWNGRADE_IN_PROGRESS during a downgrade.
         """
 
     @abc.abstractmethod
     def downgrade_enable(self, version: str, timeout: float | None = None) -> None:
-        """From now on the cluster goes down to `version`. Errors as of `downgrade_validate`."""
+        """Starts a downgrade to `version`. Raises the same errors as `downgrade_validate`."""
 
     @abc.abstractmethod
     def downgrade_cancel(self, timeout: float | None = None) -> None:
-        """SUCCEEDS ALSO WHERE IT FAILED, from 3.6 on (server/etcdserver/v3_server.go, downgradeCancel): ask the status
-        afterwards. 3.5 answers NO_DOWNGRADE where none is on.
+        """Cancels a downgrade. 3.5 returns NO_DOWNGRADE if none is in progress.
+
+        Since 3.6, etcd REPORTS SUCCESS EVEN ON FAILURE (server/etcdserver/v3_server.go downgradeCancel), so check the
+        status afterwards.
         """
 
     @abc.abstractmethod
     def alarms(self, timeout: float | None = None) -> tuple[Alarm, ...]:
-        """All alarms that are on. Goes through raft, so it needs a quorum and advances the raft index by one
-        without touching the keyspace (etcd server/etcdserver/v3_server.go Alarm)."""
+        """All active alarms.
+
+        The call goes through raft, so it needs quorum and advances the raft index by one, without changing the keyspace
+        (etcd server/etcdserver/v3_server.go Alarm).
+        """
 
     @abc.abstractmethod
     def alarm_disarm(self, alarm: Alarm, timeout: float | None = None) -> None:
-        """Does nothing where the alarm is off."""
+        """Does nothing if the alarm is not active."""
 
     @abc.abstractmethod
     def compact(self, revision: int, timeout: float | None = None) -> None:
-        """Drops the history before `revision`; returns when this member has freed its room, and not before.
-        COMPACTED_REVISION where that was done already. Watchers that stand before `revision` are cancelled."""
+        """Discards the history before `revision`, and blocks until this member has freed the space.
+
+        COMPACTED_REVISION if it is already compacted. Watchers at an earlier revision are cancelled.
+        """
 
     @abc.abstractmethod
     def defragment(self, timeout: float | None = None) -> None:
-        """Rewrites this member's database without its free pages. Until then the member applies nothing, so whoever
-        asked it for something waits; that takes seconds for each GiB. Works without a quorum, and not on a learner."""
+        """Rewrites this member's database without its free pages. Works without quorum, but not on a learner.
+
+        This takes seconds per GiB. Meanwhile the member applies no entries, so requests to it block.
+        """
 
     @abc.abstractmethod
     def snapshot(self, silence: float) -> t.Iterator[Blob]:
-        """The member's database, and after it the SHA-256 of it. Works without a quorum. Has no time-out as a whole,
-        but one for silence, in seconds. Errors come from here until the first part is there, later from the iterator.
+        """Streams the member's database, followed by its SHA-256. Works without quorum.
+
+        `silence` is the idle timeout in seconds; there is no overall one. This method raises errors before the first
+        chunk, and the iterator raises later ones.
         """
 
     @abc.abstractmethod
@@ -157,9 +171,9 @@ class Endpoint(abc.ABC):
 
     @abc.abstractmethod
     def lease_grant(self, lease_id: int, ttl: int, timeout: float | None = None) -> int:
-        """Grants a lease under a chosen id, `ttl` in seconds.
+        """Grants a lease with the given ID. `ttl` is in seconds.
 
-        LEASE_EXISTS while another holds it. Changes no key and no revision.
+        LEASE_EXISTS if the ID is in use. Changes neither keys nor the revision.
         """
 
     @abc.abstractmethod
@@ -167,9 +181,11 @@ class Endpoint(abc.ABC):
 
     @abc.abstractmethod
     def requires_users(self, timeout: float | None = None) -> bool:
-        """Whether authentication is on, found out by a login as the connection's user, which every release answers:
-        AUTH_FAILED where it is on and the password is another one. While it is off etcd does not look at the password
-        (etcd server/auth/store.go CheckPassword). Without a user, the login uses an empty name."""
+        """Whether authentication is enabled. Logs in as the connection's user, which works on every release.
+
+        AUTH_FAILED if it is enabled and the password is wrong. While it is disabled, etcd ignores the password (etcd
+        server/auth/store.go CheckPassword). Without a user, the login uses an empty name.
+        """
 
     @abc.abstractmethod
     def check_password(self, user: str, password: str, timeout: float | None = None) -> PasswordCheck:
@@ -177,7 +193,7 @@ class Endpoint(abc.ABC):
 
     @abc.abstractmethod
     def auth_enable(self, timeout: float | None = None) -> None:
-        """From now on every call needs a user. The user root must exist and have the role root."""
+        """Enables authentication. The root user must exist and have the root role."""
 
     @abc.abstractmethod
     def user_list(self, timeout: float | None = None) -> tuple[str, ...]: ...
@@ -187,7 +203,7 @@ class Endpoint(abc.ABC):
 
     @abc.abstractmethod
     def user_add(self, user: str, password: str | None, timeout: float | None = None) -> None:
-        """USER_EXISTS where there is one. None adds a user that cannot log in with a password; 3.4 and newer."""
+        """USER_EXISTS if the user exists. None adds a user that cannot log in with a password; 3.4 and newer."""
 
     @abc.abstractmethod
     def user_delete(self, user: str, timeout: float | None = None) -> None:
@@ -199,7 +215,7 @@ class Endpoint(abc.ABC):
 
     @abc.abstractmethod
     def user_grant_role(self, user: str, role: str, timeout: float | None = None) -> None:
-        """Does nothing where the user has the role. The role root needs no definition."""
+        """Does nothing if the user has the role. The root role does not have to be created first."""
 
     @abc.abstractmethod
     def user_revoke_role(self, user: str, role: str, timeout: float | None = None) -> None:
@@ -210,7 +226,7 @@ class Endpoint(abc.ABC):
 
     @abc.abstractmethod
     def role_add(self, role: str, timeout: float | None = None) -> None:
-        """ROLE_EXISTS where there is one. A new role permits nothing."""
+        """ROLE_EXISTS if the role exists. A new role has no permissions."""
 
     @abc.abstractmethod
     def role_permissions(self, role: str, timeout: float | None = None) -> tuple[Permission, ...]:
@@ -226,7 +242,7 @@ class Endpoint(abc.ABC):
 
     @abc.abstractmethod
     def role_delete(self, role: str, timeout: float | None = None) -> None:
-        """ROLE_NOT_FOUND where there is none."""
+        """ROLE_NOT_FOUND if the role does not exist."""
 
     @abc.abstractmethod
     def close(self) -> None: ...

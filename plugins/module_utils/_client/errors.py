@@ -3,13 +3,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What can go wrong between us and one endpoint, in our words, with etcd's words kept."""
+"""The error codes and the exception for failed requests to an endpoint."""
 
 from __future__ import annotations
 
 from .._core.refusals.advice import Text
 
-# Errors that users see by these codes (design: "nothing is wrong with the goal").
+# Codes that are reported to users. Unlike a refusal, they do not mean that the desired state is wrong.
 CONNECTION_REFUSED = "connection_refused"
 TIMEOUT = "timeout"
 TLS_ERROR = "tls_error"
@@ -44,8 +44,8 @@ PUBLIC_CODES = frozenset(
     )
 )
 
-# What an etcd server answers to a request that reached it and was turned down. These stay inside the collection:
-# the operations judge them by re-reading the member list, and what is left becomes a refusal or `server_error`.
+# Internal codes for requests that etcd received and rejected. Operations handle them by re-reading the member list; an
+# unresolved one becomes a refusal or `server_error`.
 UNHEALTHY_CLUSTER = "unhealthy_cluster"
 NOT_ENOUGH_STARTED = "not_enough_started"
 NO_LEADER = "no_leader"
@@ -79,18 +79,20 @@ DOWNGRADE_IN_PROGRESS = "downgrade_in_progress"
 NO_DOWNGRADE = "no_downgrade"
 UNIMPLEMENTED = "unimplemented"
 
-# Whether a change was applied, or will be yet, is open: only another look can tell.
+# The change may have been applied, or may still be. Only re-reading the state shows the outcome.
 UNCERTAIN = frozenset((TIMEOUT, REQUEST_TIMED_OUT, SERVER_STOPPED, NO_LEADER, CONNECTION_REFUSED, NOT_LEADER))
 
 
 class EtcdError(Exception):
-    """One request to one endpoint did not succeed.
+    """A request to an endpoint failed.
 
-    `code` is one of the constants above, `message` says what was attempted, at which endpoint and why it failed,
-    `server_words` is etcd's own text (empty when no etcd answered), `endpoint` the URL that was asked, `next_step` what
-    makes it possible (empty when we know none). `sent` tells whether the request may have reached the server, that is
-    whether a change may yet be applied. `lacks_token`: the endpoint would have answered, but there was no token to be
-    had, as happens without a quorum.
+    `code`: one of the constants above.
+    `message`: the operation, the endpoint and the cause.
+    `endpoint`: the URL of the endpoint.
+    `server_words`: etcd's error message; empty if etcd did not respond.
+    `sent`: the request may have reached the server, so a change may still be applied.
+    `next_step`: how to fix the problem; empty if unknown.
+    `lacks_token`: the request failed only because no token could be fetched, for example without quorum.
     """
 
     lacks_token = False

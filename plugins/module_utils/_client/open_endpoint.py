@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""From the connection options to an endpoint that can be asked."""
+"""Creates an Endpoint from the connection options."""
 
 from __future__ import annotations
 
@@ -22,16 +22,16 @@ if t.TYPE_CHECKING:
 
 
 def open_endpoint(url: str, connection: Connection, login: Login | None = None) -> Endpoint:
-    """The endpoint at `url`, over the transport that `connection` names. Nothing is sent before the first question.
+    """The endpoint at `url`, using the transport set in `connection`. Nothing is sent before the first request.
 
-    Endpoints of one cluster should share one `login`: then one of them logs in for all.
+    Endpoints of one cluster should share a `login`, so that only one of them has to log in.
 
-    Raises InvalidEndpoint; EtcdError `transport_unavailable` where the transport named cannot be had on this host,
-    `tls_error` where a user would log in without TLS at a URL that only a server named.
+    Raises InvalidEndpoint or EtcdError: `transport_unavailable` if this host lacks the transport, and `tls_error` if
+    the password would be sent to an advertised plaintext URL although all configured endpoints use TLS.
     """
     address = parse_endpoint(url, connection.default_scheme)
     if connection.username and not address.is_tls and not _allows_plaintext(connection):
-        raise _would_be_read(address)
+        raise _plaintext_password_error(address)
     return TransportEndpoint(
         connection, _transport(address, connection), login, lambda: _transport(address, connection)
     )
@@ -41,7 +41,7 @@ def _allows_plaintext(connection: Connection) -> bool:
     return not all(parse_endpoint(url, connection.default_scheme).is_tls for url in connection.endpoints)
 
 
-def _would_be_read(address: Address) -> EtcdError:
+def _plaintext_password_error(address: Address) -> EtcdError:
     return EtcdError(
         TLS_ERROR,
         f"querying {address.url}: a member advertises this URL without TLS, which would expose the password",
@@ -55,7 +55,7 @@ def _would_be_read(address: Address) -> EtcdError:
 
 
 def _transport(address: Address, connection: Connection) -> Transport:
-    # Each imported only where it is used: module code is compiled from its source at every run.
+    # Imported lazily: module code is compiled from source on every run.
     if connection.transport == "grpc":
         from .grpc.transport_grpc import GrpcTransport  # pylint: disable=import-outside-toplevel
 

@@ -3,10 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""From answers of etcd's API (dictionaries, see `transport.Transport`) to the collection's values.
+"""Parses etcd API responses (dictionaries, see `transport.Transport`) into the collection's types.
 
-Every function but `understood` raises one of `OTHER_SHAPE` for an answer of another shape: not everything that speaks
-JSON is etcd.
+A server that returns JSON is not necessarily etcd. Every function except `understood` raises one of `PARSE_ERRORS` for
+a response with an unexpected structure.
 """
 
 from __future__ import annotations
@@ -24,40 +24,40 @@ if t.TYPE_CHECKING:
 
 Value = t.TypeVar("Value")
 
-OTHER_SHAPE = (ArithmeticError, AttributeError, KeyError, RecursionError, TypeError, ValueError)
+PARSE_ERRORS = (ArithmeticError, AttributeError, KeyError, RecursionError, TypeError, ValueError)
 
-# Each member is asked at each of its client URLs, so whoever lists thousands would keep us busy for minutes.
-_MOST_MEMBERS_AND_URLS = 500
-# Python reads no number of more than 4300 digits, and versions and ports are read as numbers later.
-_LONGEST_TEXT = 4096
+# Every client URL of every member is queried, so a list of thousands would take minutes.
+_MAX_MEMBERS_AND_URLS = 500
+# Versions and ports are later parsed as integers, which Python limits to 4300 digits.
+_MAX_STRING_LENGTH = 4096
 
 
-def understood(rpc: Rpc, url: str, answer: Fields, read: t.Callable[[Fields], Value]) -> Value:
-    """What one of the functions below reads of an answer. Raises EtcdError `not_etcd` for one of another shape."""
+def understood(rpc: Rpc, url: str, response: Fields, parser: t.Callable[[Fields], Value]) -> Value:
+    """Applies one of the parsers below. Raises EtcdError `not_etcd` if the structure is unexpected."""
     try:
-        return read(answer)
-    except OTHER_SHAPE as error:
+        return parser(response)
+    except PARSE_ERRORS as error:
         raise failure(errors.NOT_ETCD, rpc, url, f"the response is not from etcd: {error}") from error
 
 
-def status(answer: Fields) -> Status:
-    header = _header(answer)
+def status(response: Fields) -> Status:
+    header = _header(response)
     return Status(
         cluster_id=_number(header, "cluster_id"),
         member_id=_number(header, "member_id"),
-        version=_text(answer.get("version", "")),
-        leader_id=_number(answer, "leader"),
-        raft_term=_number(answer, "raftTerm"),
-        raft_index=_number(answer, "raftIndex"),
-        raft_applied_index=_number(answer, "raftAppliedIndex"),
+        version=_text(response.get("version", "")),
+        leader_id=_number(response, "leader"),
+        raft_term=_number(response, "raftTerm"),
+        raft_index=_number(response, "raftIndex"),
+        raft_applied_index=_number(response, "raftAppliedIndex"),
         revision=_number(header, "revision"),
-        db_size=_number(answer, "dbSize"),
-        db_size_in_use=_number(answer, "dbSizeInUse"),
-        db_size_quota=_number(answer, "dbSizeQuota"),
-        storage_version=_text(answer.get("storageVersion", "")),
-        downgrade_target=_downgrade_target(answer.get("downgradeInfo") or {}),
-        is_learner=bool(answer.get("isLearner")),
-        errors=_texts(answer, "errors"),
+        db_size=_number(response, "dbSize"),
+        db_size_in_use=_number(response, "dbSizeInUse"),
+        db_size_quota=_number(response, "dbSizeQuota"),
+        storage_version=_text(response.get("storageVersion", "")),
+        downgrade_target=_downgrade_target(response.get("downgradeInfo") or {}),
+        is_learner=bool(response.get("isLearner")),
+        errors=_texts(response, "errors"),
     )
 
 
@@ -65,11 +65,11 @@ def _downgrade_target(info: Fields) -> str:
     return _text(info.get("targetVersion", "")) if info.get("enabled") else ""
 
 
-def member_list(answer: Fields) -> MemberList:
-    header = _header(answer)
-    members = answer.get("members") or ()
-    if sum(1 + len(fields.get("clientURLs") or ()) for fields in members) > _MOST_MEMBERS_AND_URLS:
-        raise ValueError(f"it lists more than {_MOST_MEMBERS_AND_URLS} members and client URLs")
+def member_list(response: Fields) -> MemberList:
+    header = _header(response)
+    members = response.get("members") or ()
+    if sum(1 + len(fields.get("clientURLs") or ()) for fields in members) > _MAX_MEMBERS_AND_URLS:
+        raise ValueError(f"it lists more than {_MAX_MEMBERS_AND_URLS} members and client URLs")
     return MemberList(
         cluster_id=_number(header, "cluster_id"),
         answered_by=_number(header, "member_id"),
@@ -78,52 +78,52 @@ def member_list(answer: Fields) -> MemberList:
     )
 
 
-def added_member(answer: Fields) -> tuple[int, MemberList]:
-    """The new member's id, and the list with it."""
-    return _number(answer.get("member") or {}, "ID"), member_list(answer)
+def added_member(response: Fields) -> tuple[int, MemberList]:
+    """The new member's ID and the new member list."""
+    return _number(response.get("member") or {}, "ID"), member_list(response)
 
 
-def alarms(answer: Fields) -> tuple[Alarm, ...]:
+def alarms(response: Fields) -> tuple[Alarm, ...]:
     return tuple(
-        Alarm(_number(alarm, "memberID"), _text(alarm.get("alarm", "NONE"))) for alarm in answer.get("alarms") or ()
+        Alarm(_number(alarm, "memberID"), _text(alarm.get("alarm", "NONE"))) for alarm in response.get("alarms") or ()
     )
 
 
-def keyspace_hash(answer: Fields) -> KeyspaceHash:
-    """The revision is the answer's where it names one (3.6 on), else the store's."""
-    header = _header(answer)
+def keyspace_hash(response: Fields) -> KeyspaceHash:
+    """Uses `hash_revision` if the response has it (3.6 and newer), and otherwise the store's revision."""
+    header = _header(response)
     return KeyspaceHash(
         member_id=_number(header, "member_id"),
-        hash=_number(answer, "hash"),
-        revision=_number(answer, "hash_revision") or _number(header, "revision"),
-        compact_revision=_number(answer, "compact_revision"),
+        hash=_number(response, "hash"),
+        revision=_number(response, "hash_revision") or _number(header, "revision"),
+        compact_revision=_number(response, "compact_revision"),
     )
 
 
-def lease_id(answer: Fields) -> int:
-    return _number(answer, "ID")
+def lease_id(response: Fields) -> int:
+    return _number(response, "ID")
 
 
-def token(answer: Fields) -> str:
-    """Goes into headers of later calls, also to other members, so it may not hold the end of a line."""
-    found = str(answer["token"])
+def token(response: Fields) -> str:
+    """The token is sent in request headers, also to other members, so it must not contain a line break."""
+    found = str(response["token"])
     if not found.isascii() or not found.isprintable():
         raise ValueError("the token contains characters that are invalid in a header")
     return found
 
 
-def users(answer: Fields) -> tuple[str, ...]:
-    return _texts(answer, "users")
+def users(response: Fields) -> tuple[str, ...]:
+    return _texts(response, "users")
 
 
-def roles(answer: Fields) -> tuple[str, ...]:
-    return _texts(answer, "roles")
+def roles(response: Fields) -> tuple[str, ...]:
+    return _texts(response, "roles")
 
 
-def permissions(answer: Fields) -> tuple[Permission, ...]:
+def permissions(response: Fields) -> tuple[Permission, ...]:
     return tuple(
         Permission(_bytes(entry, "key"), _bytes(entry, "range_end"), _text(entry.get("permType", "READ")).lower())
-        for entry in answer.get("perm") or ()
+        for entry in response.get("perm") or ()
     )
 
 
@@ -133,8 +133,8 @@ def release(version: str) -> tuple[int, int] | None:
     return (int(parts[0]), int(parts[1])) if len(parts) > 1 and parts[0].isdecimal() and parts[1].isdecimal() else None
 
 
-def _header(answer: Fields) -> Fields:
-    header = answer.get("header")
+def _header(response: Fields) -> Fields:
+    header = response.get("header")
     if not isinstance(header, dict) or not _number(header, "cluster_id"):
         raise ValueError("the response has no cluster ID")
     return header
@@ -156,7 +156,7 @@ def _texts(fields: Fields, name: str) -> tuple[str, ...]:
 
 def _text(value: t.Any) -> str:
     text = str(value)
-    if len(text) > _LONGEST_TEXT:
+    if len(text) > _MAX_STRING_LENGTH:
         raise ValueError(f"oversized string of {len(text)} characters")
     return text
 

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""The calls of etcd's API that the collection makes (etcd api/etcdserverpb/rpc.proto), whatever carries them."""
+"""The etcd RPCs that the collection uses on any transport (etcd api/etcdserverpb/rpc.proto)."""
 
 from __future__ import annotations
 
@@ -11,12 +11,14 @@ import typing as t
 
 
 class Rpc(t.NamedTuple):
-    """One call. `path` is the gateway's, after its prefix; `attempt` is how messages name it.
+    """One RPC of the etcd API.
 
-    `needs_leader`: ask the server to refuse at once when it sees no leader; without that, remove, update and
-    move-leader hang for as long as the client waits (etcd server/etcdserver/server.go sets them no time limit).
-    `is_read`: may be sent again after a lost connection. `is_open`: some releases answer it to anyone, with auth on,
-    too.
+    `path`: the gateway path, without the version prefix.
+    `attempt`: describes the call in error messages.
+    `needs_leader`: the server must fail immediately if it has no leader. Otherwise remove, update and move-leader hang
+        until the client gives up (etcd server/etcdserver/server.go sets no timeout for them).
+    `is_read`: safe to retry after a lost connection.
+    `allows_anonymous`: some releases serve it without a token, even with authentication enabled.
     """
 
     service: str
@@ -25,7 +27,7 @@ class Rpc(t.NamedTuple):
     attempt: str
     needs_leader: bool = True
     is_read: bool = False
-    is_open: bool = False
+    allows_anonymous: bool = False
 
     @property
     def grpc_path(self) -> str:
@@ -33,7 +35,7 @@ class Rpc(t.NamedTuple):
 
     @property
     def message(self) -> str:
-        """How the names of its two messages begin: those of the service Auth repeat its name (AuthUserAddRequest)."""
+        """The prefix of the request and response type names. Auth messages start with `Auth` (AuthUserAddRequest)."""
         return f"Auth{self.method}" if self.service == "Auth" and not self.method.startswith("Auth") else self.method
 
 
@@ -46,7 +48,7 @@ STATUS = Rpc(
     "requesting the status of",
     needs_leader=False,
     is_read=True,
-    is_open=True,
+    allows_anonymous=True,
 )
 MEMBER_LIST = Rpc("Cluster", "MemberList", "/cluster/member/list", "listing the members at", is_read=True)
 MEMBER_LIST_LOCAL = Rpc(
@@ -56,15 +58,15 @@ MEMBER_LIST_LOCAL = Rpc(
     "listing the members at",
     needs_leader=False,
     is_read=True,
-    is_open=True,
+    allows_anonymous=True,
 )
 MEMBER_ADD = Rpc("Cluster", "MemberAdd", "/cluster/member/add", "adding a member at")
 MEMBER_UPDATE = Rpc("Cluster", "MemberUpdate", "/cluster/member/update", "updating a member at")
 MEMBER_PROMOTE = Rpc("Cluster", "MemberPromote", "/cluster/member/promote", "promoting a member at")
 MEMBER_REMOVE = Rpc("Cluster", "MemberRemove", "/cluster/member/remove", "removing a member at")
 MOVE_LEADER = Rpc("Maintenance", "MoveLeader", "/maintenance/transfer-leadership", "transferring leadership at")
-# One call for three purposes. To validate it reads through the quorum and changes nothing (server/etcdserver/version/
-# version.go, DowngradeValidate).
+# One RPC with three actions. Validation performs a linearizable read and changes nothing
+# (server/etcdserver/version/version.go DowngradeValidate).
 DOWNGRADE_VALIDATE = Rpc(
     "Maintenance", "Downgrade", "/maintenance/downgrade", "validating the downgrade at", is_read=True
 )
@@ -86,11 +88,13 @@ SNAPSHOT = Rpc(
     is_read=True,
 )
 LEASE_GRANT = Rpc("Lease", "LeaseGrant", "/lease/grant", "acquiring the lease at")
-# Later releases have /lease/revoke too, 3.3 this one alone.
+# 3.3 serves only this path; later releases also serve /lease/revoke.
 LEASE_REVOKE = Rpc("Lease", "LeaseRevoke", "/kv/lease/revoke", "revoking the lease at")
-# Not a call of the API, but the pages beside it, which are for anyone; for messages alone.
-OPEN_PAGES = Rpc("", "", "", "reading the unauthenticated endpoints of", needs_leader=False, is_read=True, is_open=True)
-# Users and roles. Anyone may make these calls while authentication is off, and only root while it is on.
+# Not an RPC: describes the unauthenticated HTTP endpoints in error messages.
+HTTP_ENDPOINTS = Rpc(
+    "", "", "", "reading the unauthenticated endpoints of", needs_leader=False, is_read=True, allows_anonymous=True
+)
+# Users and roles. Anyone may make these calls while authentication is disabled, and only root once it is enabled.
 AUTH_ENABLE = Rpc("Auth", "AuthEnable", "/auth/enable", "enabling authentication at")
 USER_LIST = Rpc("Auth", "UserList", "/auth/user/list", "listing the users at", is_read=True)
 USER_GET = Rpc("Auth", "UserGet", "/auth/user/get", "listing the roles of a user at", is_read=True)

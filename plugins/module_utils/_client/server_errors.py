@@ -3,10 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What etcd's answers mean: from its gRPC code and its words to one of our error codes.
+"""Maps etcd's gRPC status codes and error messages to the collection's error codes.
 
-Never judged by the HTTP status, which differs between releases for the same refusal (412 up to 3.4, 400 from 3.5 on).
-Words as in etcd api/v3rpc/rpctypes/error.go, 3.3 to 3.7.
+The HTTP status is ignored, because it differs between releases for the same error (412 up to 3.4, 400 since 3.5). The
+messages are from etcd api/v3rpc/rpctypes/error.go, 3.3 to 3.7.
 """
 
 from __future__ import annotations
@@ -19,12 +19,12 @@ DEADLINE_EXCEEDED = 4
 UNAVAILABLE = 14
 NO_PASSWORD_USER = "authentication failed, password was given for no password user"
 
-# Words after the prefix `etcdserver: ` (or `auth: `, which releases up to 3.5 let through from the inside).
-_BY_WORDS = {
+# Messages without the prefix `etcdserver: ` (or `auth: `, on internal errors that releases up to 3.5 pass through).
+_BY_MESSAGE = {
     "re-configuration failed due to not enough started members": errors.NOT_ENOUGH_STARTED,
     "unhealthy cluster": errors.UNHEALTHY_CLUSTER,
     "no leader": errors.NO_LEADER,
-    # raft's own words, while leadership moves (raft node.go, ErrProposalDropped).
+    # Returned by raft during a leadership transfer (raft node.go, ErrProposalDropped).
     "raft proposal dropped": errors.NO_LEADER,
     "server stopped": errors.SERVER_STOPPED,
     "leader changed": errors.REQUEST_TIMED_OUT,
@@ -80,30 +80,30 @@ _NEXT_STEPS: dict[str, Text] = {
     errors.NO_SPACE: advise("Free space and disarm the alarm ({}).", terms.DISARM),
 }
 
-# What leaves it open whether a change was, or will yet be, applied. All other answers are a definite no.
-_LEAVES_IT_OPEN = frozenset((errors.TIMEOUT, errors.REQUEST_TIMED_OUT, errors.SERVER_STOPPED, errors.SERVER_ERROR))
+# The change may have been applied, or may still be. All other errors are definite rejections.
+_OUTCOME_UNKNOWN = frozenset((errors.TIMEOUT, errors.REQUEST_TIMED_OUT, errors.SERVER_STOPPED, errors.SERVER_ERROR))
 
 
-def code_of(grpc_code: int, words: str) -> str:
-    """Our code for what a server answered; `server_error` for what no table knows."""
-    bare = words.strip()
+def code_of(grpc_code: int, message: str) -> str:
+    """The error code for a server's response; `server_error` if it is not recognized."""
+    bare = message.strip()
     for prefix in ("etcdserver: ", "auth: "):
         if bare.startswith(prefix):
             bare = bare[len(prefix) :]
     if bare.startswith("request timed out"):
         return errors.REQUEST_TIMED_OUT
-    return _BY_WORDS.get(bare) or _BY_GRPC_CODE.get(grpc_code, errors.SERVER_ERROR)
+    return _BY_MESSAGE.get(bare) or _BY_GRPC_CODE.get(grpc_code, errors.SERVER_ERROR)
 
 
-def refusal_of_server(attempt: str, endpoint: str, grpc_code: int, words: str) -> errors.EtcdError:
-    """The error for an answer of etcd itself. `attempt` as in `listing the members at`."""
-    code = code_of(grpc_code, words)
+def from_status(attempt: str, endpoint: str, grpc_code: int, message: str) -> errors.EtcdError:
+    """Converts an error response from etcd. `attempt` is a phrase such as `listing the members at`."""
+    code = code_of(grpc_code, message)
     return errors.EtcdError(
         code,
-        f"{attempt} {endpoint}: {words or f'etcd returned gRPC code {grpc_code} without a message'}",
+        f"{attempt} {endpoint}: {message or f'etcd returned gRPC code {grpc_code} without a message'}",
         endpoint=endpoint,
-        server_words=words,
+        server_words=message,
         grpc_code=grpc_code,
-        sent=code in _LEAVES_IT_OPEN,
+        sent=code in _OUTCOME_UNKNOWN,
         next_step=_NEXT_STEPS.get(code, ""),
     )

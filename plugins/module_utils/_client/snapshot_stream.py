@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""A snapshot as a member sends it: over gRPC, or over its JSON gateway where something in between knows no HTTP/2."""
+"""Streams a snapshot over gRPC, or over the JSON gateway if a proxy does not support HTTP/2."""
 
 from __future__ import annotations
 
@@ -22,17 +22,17 @@ if t.TYPE_CHECKING:
     from .net.addresses import Address
 
 
-def open_stream(address: Address, connection: Connection, silence: float, token: str | None) -> t.Iterator[Blob]:
-    """The parts of a snapshot, on a connection of its own. Raises EtcdError, here until the first part has come."""
+def open_stream(address: Address, connection: Connection, idle_timeout: float, token: str | None) -> t.Iterator[Blob]:
+    """Streams a snapshot over a dedicated connection. Waits for the first chunk. Raises EtcdError."""
     if connection.transport != "gateway":
         try:
-            return _begun(grpc_stream.blobs(SNAPSHOT, address, connection, silence, token))
+            return _prefetch_first(grpc_stream.blobs(SNAPSHOT, address, connection, idle_timeout, token))
         except NotGrpc as error:
             if connection.transport == "grpc":
                 raise failure(errors.NOT_ETCD, SNAPSHOT, address.url, str(error)) from error
-    return _begun(gateway_stream.blobs(SNAPSHOT, address, connection, silence, token))
+    return _prefetch_first(gateway_stream.blobs(SNAPSHOT, address, connection, idle_timeout, token))
 
 
-def _begun(stream: t.Iterator[Blob]) -> t.Iterator[Blob]:
+def _prefetch_first(stream: t.Iterator[Blob]) -> t.Iterator[Blob]:
     first = next(stream, None)
     return stream if first is None else itertools.chain((first,), stream)

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What carries calls to one endpoint, and the error for a call that got lost on the way."""
+"""The transport interface, and the error for transport failures."""
 
 from __future__ import annotations
 
@@ -18,18 +18,19 @@ if t.TYPE_CHECKING:
 
 Fields = t.Dict[str, t.Any]
 
-# In bytes. A list of ten thousand users is a fifth of it; what is read from more would take seconds.
+# A list of ten thousand users takes a fifth of this many bytes. Parsing a larger response would take seconds.
 LARGEST_ANSWER = 1024 * 1024
 # The server's time limit is slightly shorter than the client's, so that its more specific error arrives first.
-SHARE_OF_SERVER = 0.95
+SERVER_TIMEOUT_FRACTION = 0.95
 
 
 class Transport(abc.ABC):
-    """Carries calls to one endpoint. Requests and answers are dictionaries keyed by the names of rpc.proto; bytes are
-    bytes, a field with its zero value may be missing, a 64-bit number may be its decimal text, an enumeration is its
-    name.
+    """Sends calls to one endpoint.
 
-    `deadline` is a reading of time.monotonic(): every call ends by then, with an answer or an EtcdError.
+    Requests and responses are dictionaries keyed by the field names in rpc.proto. Bytes fields are `bytes`, fields with
+    a zero value may be missing, 64-bit integers may be decimal strings, and enums are given by name.
+
+    `deadline` is a time.monotonic() value. Every call returns or raises EtcdError by then.
     """
 
     url: str
@@ -42,12 +43,12 @@ class Transport(abc.ABC):
 
 
 def failure(
-    code: str, rpc: Rpc, url: str, why: str, sent: bool = True, next_step: Text = "", server_words: str = ""
+    code: str, rpc: Rpc, url: str, reason: str, sent: bool = True, next_step: Text = "", server_words: str = ""
 ) -> errors.EtcdError:
-    """The error for what went wrong on the way, before or instead of an answer of etcd."""
+    """The error for a call that failed without a response from etcd."""
     return errors.EtcdError(
         code,
-        f"{rpc.attempt} {url}: {why}",
+        f"{rpc.attempt} {url}: {reason}",
         endpoint=url,
         server_words=server_words,
         sent=sent,

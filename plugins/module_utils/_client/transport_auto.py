@@ -33,17 +33,17 @@ class AutoTransport(Transport):
         self._connection = connection
         self._current: Transport = GatewayTransport(address, connection)
         self._uses_gateway = True
-        self._has_answered = False
+        self._has_responded = False
 
     def unary(self, rpc: rpcs.Rpc, request: Fields, deadline: float, token: str | None) -> Fields:
-        if not (rpc.is_read or self._has_answered):
+        if not (rpc.is_read or self._has_responded):
             self._select_protocol(rpc, deadline)
         try:
             fields = self._send(rpc, request, deadline, token)
         except errors.EtcdError as error:
-            self._has_answered = self._has_answered or error.grpc_code is not None
+            self._has_responded = self._has_responded or error.grpc_code is not None
             raise
-        self._has_answered = True
+        self._has_responded = True
         return fields
 
     def close(self) -> None:
@@ -54,7 +54,7 @@ class AutoTransport(Transport):
         try:
             self.unary(rpcs.STATUS._replace(attempt=change.attempt), {}, deadline, None)
         except errors.EtcdError as error:
-            if not self._has_answered:
+            if not self._has_responded:
                 error.sent = False
                 raise
 
@@ -82,7 +82,7 @@ class AutoTransport(Transport):
                 self._switch(grpc, cause)
             elif error.code == errors.NOT_ETCD:
                 raise _neither_protocol(cause, error, rpc) from error
-            elif not grpc.has_answered and cause.code not in _REJECTED:
+            elif not grpc.has_responded and cause.code not in _REJECTED:
                 raise cause from error
             raise
         self._switch(grpc, cause)

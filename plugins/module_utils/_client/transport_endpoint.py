@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""One endpoint of etcd: the port's questions put as calls of its API, with a token where it wants one."""
+"""Implements Endpoint with etcd RPCs, and authenticates them if required."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ if t.TYPE_CHECKING:
 
 Value = t.TypeVar("Value")
 
-# The first release whose member list can be asked for linearizably (etcd api/etcdserverpb/rpc.proto).
+# The first release that supports a linearizable member list (etcd api/etcdserverpb/rpc.proto).
 _LINEARIZABLE_LIST_SINCE = (3, 5)
 
 
@@ -38,8 +38,9 @@ class TransportEndpoint(Endpoint):
         login: Login | None,
         open_another: t.Callable[[], Transport],
     ) -> None:
-        """`login` is that of all endpoints of the cluster, None for one of its own; `open_another` opens a second
-        transport to the same place, for use from another thread.
+        """`login` is shared by all endpoints of the cluster; None creates a separate one.
+
+        `open_another` opens a second transport to the same endpoint, for use from another thread.
         """
         self.url = transport.url
         self._connection = connection
@@ -47,71 +48,71 @@ class TransportEndpoint(Endpoint):
         self._login = login
         self._open_another = open_another
         self._version: tuple[int, int] | None = None
-        self._given_tokens: Tokens | None = None
+        self._cached_tokens: Tokens | None = None
 
     def __repr__(self) -> str:
         return f"TransportEndpoint({self.url!r})"
 
     def status(self, timeout: float | None = None) -> Status:
-        answer = self._ask(rpcs.STATUS, {}, self._deadline(timeout), responses.status)
-        self._version = responses.release(answer.version)
-        if self._connection.username and not answer.is_learner:
-            self._tokens.met_voter()
-        return answer
+        response = self._call(rpcs.STATUS, {}, self._deadline(timeout), responses.status)
+        self._version = responses.release(response.version)
+        if self._connection.username and not response.is_learner:
+            self._tokens.register_voter()
+        return response
 
     def member_list(self, linearizable: bool = True, timeout: float | None = None) -> MemberList:
         deadline = self._deadline(timeout)
         if not linearizable:
-            return self._ask(rpcs.MEMBER_LIST_LOCAL, {}, deadline, responses.member_list)
+            return self._call(rpcs.MEMBER_LIST_LOCAL, {}, deadline, responses.member_list)
         if self._release(deadline) < _LINEARIZABLE_LIST_SINCE:
             self._confirm_by_quorum(deadline)
-        return self._ask(rpcs.MEMBER_LIST, {"linearizable": True}, deadline, responses.member_list)
+        return self._call(rpcs.MEMBER_LIST, {"linearizable": True}, deadline, responses.member_list)
 
     def member_add(
         self, peer_urls: t.Sequence[str], is_learner: bool, timeout: float | None = None
     ) -> tuple[int, MemberList]:
         request = {"peerURLs": list(peer_urls), "isLearner": is_learner}
-        return self._ask(rpcs.MEMBER_ADD, request, self._deadline(timeout), responses.added_member)
+        return self._call(rpcs.MEMBER_ADD, request, self._deadline(timeout), responses.added_member)
 
     def member_update(self, member_id: int, peer_urls: t.Sequence[str], timeout: float | None = None) -> MemberList:
         request = {"ID": member_id, "peerURLs": list(peer_urls)}
-        return self._ask(rpcs.MEMBER_UPDATE, request, self._deadline(timeout), responses.member_list)
+        return self._call(rpcs.MEMBER_UPDATE, request, self._deadline(timeout), responses.member_list)
 
     def member_promote(self, member_id: int, timeout: float | None = None) -> MemberList:
-        return self._ask(rpcs.MEMBER_PROMOTE, {"ID": member_id}, self._deadline(timeout), responses.member_list)
+        return self._call(rpcs.MEMBER_PROMOTE, {"ID": member_id}, self._deadline(timeout), responses.member_list)
 
     def member_remove(self, member_id: int, timeout: float | None = None) -> MemberList:
-        return self._ask(rpcs.MEMBER_REMOVE, {"ID": member_id}, self._deadline(timeout), responses.member_list)
+        return self._call(rpcs.MEMBER_REMOVE, {"ID": member_id}, self._deadline(timeout), responses.member_list)
 
     def move_leader(self, target_id: int, timeout: float | None = None) -> None:
-        self._ask(rpcs.MOVE_LEADER, {"targetID": target_id}, self._deadline(timeout), _nothing)
+        self._call(rpcs.MOVE_LEADER, {"targetID": target_id}, self._deadline(timeout), _discard)
 
     def downgrade_validate(self, version: str, timeout: float | None = None) -> None:
         request = {"action": "VALIDATE", "version": version}
-        self._ask(rpcs.DOWNGRADE_VALIDATE, request, self._deadline(timeout), _nothing)
+        self._call(rpcs.DOWNGRADE_VALIDATE, request, self._deadline(timeout), _discard)
 
     def downgrade_enable(self, version: str, timeout: float | None = None) -> None:
         request = {"action": "ENABLE", "version": version}
-        self._ask(rpcs.DOWNGRADE_ENABLE, request, self._deadline(timeout), _nothing)
+        self._call(rpcs.DOWNGRADE_ENABLE, request, self._deadline(timeout), _discard)
 
     def downgrade_cancel(self, timeout: float | None = None) -> None:
-        self._ask(rpcs.DOWNGRADE_CANCEL, {"action": "CANCEL"}, self._deadline(timeout), _nothing)
+        self._call(rpcs.DOWNGRADE_CANCEL, {"action": "CANCEL"}, self._deadline(timeout), _discard)
 
     def alarms(self, timeout: float | None = None) -> tuple[Alarm, ...]:
-        return self._ask(rpcs.ALARMS, {}, self._deadline(timeout), responses.alarms)
+        return self._call(rpcs.ALARMS, {}, self._deadline(timeout), responses.alarms)
 
     def alarm_disarm(self, alarm: Alarm, timeout: float | None = None) -> None:
         request = {"action": "DEACTIVATE", "memberID": alarm.member_id, "alarm": alarm.kind}
-        self._ask(rpcs.ALARM_DISARM, request, self._deadline(timeout), _nothing)
+        self._call(rpcs.ALARM_DISARM, request, self._deadline(timeout), _discard)
 
     def compact(self, revision: int, timeout: float | None = None) -> None:
-        self._ask(rpcs.COMPACT, {"revision": revision, "physical": True}, self._deadline(timeout), _nothing)
+        self._call(rpcs.COMPACT, {"revision": revision, "physical": True}, self._deadline(timeout), _discard)
 
     def defragment(self, timeout: float | None = None) -> None:
-        self._ask(rpcs.DEFRAGMENT, {}, self._deadline(timeout), _nothing)
+        self._call(rpcs.DEFRAGMENT, {}, self._deadline(timeout), _discard)
 
     def snapshot(self, silence: float) -> t.Iterator[Blob]:
-        # Only here: no other call needs any of it.
+        # Imported lazily: only snapshots need it.
         from .snapshot_stream import open_stream  # pylint: disable=import-outside-toplevel
 
         address = parse_endpoint(self.url)
@@ -124,19 +125,19 @@ class TransportEndpoint(Endpoint):
         )
 
     def hash_kv(self, revision: int = 0, timeout: float | None = None) -> KeyspaceHash:
-        answer = self._ask(rpcs.HASH_KV, {"revision": revision}, self._deadline(timeout), responses.keyspace_hash)
-        return answer._replace(revision=revision) if revision else answer
+        response = self._call(rpcs.HASH_KV, {"revision": revision}, self._deadline(timeout), responses.keyspace_hash)
+        return response._replace(revision=revision) if revision else response
 
     def lease_grant(self, lease_id: int, ttl: int, timeout: float | None = None) -> int:
-        return self._ask(rpcs.LEASE_GRANT, {"ID": lease_id, "TTL": ttl}, self._deadline(timeout), responses.lease_id)
+        return self._call(rpcs.LEASE_GRANT, {"ID": lease_id, "TTL": ttl}, self._deadline(timeout), responses.lease_id)
 
     def lease_revoke(self, lease_id: int, timeout: float | None = None) -> None:
-        self._ask(rpcs.LEASE_REVOKE, {"ID": lease_id}, self._deadline(timeout), _nothing)
+        self._call(rpcs.LEASE_REVOKE, {"ID": lease_id}, self._deadline(timeout), _discard)
 
     def requires_users(self, timeout: float | None = None) -> bool:
         if not self._connection.username:
             return self.check_password("", "", timeout).is_enabled
-        return self._tokens.are_required(self._deadline(timeout))
+        return self._tokens.is_auth_enabled(self._deadline(timeout))
 
     def check_password(self, user: str, password: str, timeout: float | None = None) -> PasswordCheck:
         try:
@@ -152,61 +153,61 @@ class TransportEndpoint(Endpoint):
         return PasswordCheck(is_enabled=True, matches=True)
 
     def auth_enable(self, timeout: float | None = None) -> None:
-        self._ask(rpcs.AUTH_ENABLE, {}, self._deadline(timeout), _nothing)
-        self._tokens.expect_to_be_required()
+        self._call(rpcs.AUTH_ENABLE, {}, self._deadline(timeout), _discard)
+        self._tokens.mark_auth_enabled()
 
     def user_list(self, timeout: float | None = None) -> tuple[str, ...]:
-        return self._ask(rpcs.USER_LIST, {}, self._deadline(timeout), responses.users)
+        return self._call(rpcs.USER_LIST, {}, self._deadline(timeout), responses.users)
 
     def user_roles(self, user: str, timeout: float | None = None) -> tuple[str, ...]:
-        return self._ask(rpcs.USER_GET, {"name": user}, self._deadline(timeout), responses.roles)
+        return self._call(rpcs.USER_GET, {"name": user}, self._deadline(timeout), responses.roles)
 
     def user_add(self, user: str, password: str | None, timeout: float | None = None) -> None:
         login: Fields = {"options": {"no_password": True}} if password is None else {"password": password}
-        self._ask(rpcs.USER_ADD, {"name": user, **login}, self._deadline(timeout), _nothing)
+        self._call(rpcs.USER_ADD, {"name": user, **login}, self._deadline(timeout), _discard)
 
     def user_delete(self, user: str, timeout: float | None = None) -> None:
-        self._ask(rpcs.USER_DELETE, {"name": user}, self._deadline(timeout), _nothing)
+        self._call(rpcs.USER_DELETE, {"name": user}, self._deadline(timeout), _discard)
 
     def user_change_password(self, user: str, password: str, timeout: float | None = None) -> None:
         request = {"name": user, "password": password}
-        self._ask(rpcs.USER_CHANGE_PASSWORD, request, self._deadline(timeout), _nothing)
+        self._call(rpcs.USER_CHANGE_PASSWORD, request, self._deadline(timeout), _discard)
 
     def user_grant_role(self, user: str, role: str, timeout: float | None = None) -> None:
-        self._ask(rpcs.USER_GRANT_ROLE, {"user": user, "role": role}, self._deadline(timeout), _nothing)
+        self._call(rpcs.USER_GRANT_ROLE, {"user": user, "role": role}, self._deadline(timeout), _discard)
 
     def user_revoke_role(self, user: str, role: str, timeout: float | None = None) -> None:
-        self._ask(rpcs.USER_REVOKE_ROLE, {"name": user, "role": role}, self._deadline(timeout), _nothing)
+        self._call(rpcs.USER_REVOKE_ROLE, {"name": user, "role": role}, self._deadline(timeout), _discard)
 
     def role_list(self, timeout: float | None = None) -> tuple[str, ...]:
-        return self._ask(rpcs.ROLE_LIST, {}, self._deadline(timeout), responses.roles)
+        return self._call(rpcs.ROLE_LIST, {}, self._deadline(timeout), responses.roles)
 
     def role_add(self, role: str, timeout: float | None = None) -> None:
-        self._ask(rpcs.ROLE_ADD, {"name": role}, self._deadline(timeout), _nothing)
+        self._call(rpcs.ROLE_ADD, {"name": role}, self._deadline(timeout), _discard)
 
     def role_permissions(self, role: str, timeout: float | None = None) -> tuple[Permission, ...]:
-        return self._ask(rpcs.ROLE_GET, {"role": role}, self._deadline(timeout), responses.permissions)
+        return self._call(rpcs.ROLE_GET, {"role": role}, self._deadline(timeout), responses.permissions)
 
     def role_grant_permission(self, role: str, permission: Permission, timeout: float | None = None) -> None:
         entry = {"permType": permission.access.upper(), "key": permission.key, "range_end": permission.range_end}
-        self._ask(rpcs.ROLE_GRANT_PERMISSION, {"name": role, "perm": entry}, self._deadline(timeout), _nothing)
+        self._call(rpcs.ROLE_GRANT_PERMISSION, {"name": role, "perm": entry}, self._deadline(timeout), _discard)
 
     def role_revoke_permission(self, role: str, permission: Permission, timeout: float | None = None) -> None:
         request = {"role": role, "key": permission.key, "range_end": permission.range_end}
-        self._ask(rpcs.ROLE_REVOKE_PERMISSION, request, self._deadline(timeout), _nothing)
+        self._call(rpcs.ROLE_REVOKE_PERMISSION, request, self._deadline(timeout), _discard)
 
     def role_delete(self, role: str, timeout: float | None = None) -> None:
-        self._ask(rpcs.ROLE_DELETE, {"role": role}, self._deadline(timeout), _nothing)
+        self._call(rpcs.ROLE_DELETE, {"role": role}, self._deadline(timeout), _discard)
 
     def close(self) -> None:
         self._transport.close()
 
     def _deadline(self, timeout: float | None) -> float:
         own = time.monotonic() + (self._connection.request_timeout if timeout is None else timeout)
-        return own if self.budget_ends is None else min(own, self.budget_ends)
+        return own if self.overall_deadline is None else min(own, self.overall_deadline)
 
-    def _ask(self, rpc: rpcs.Rpc, request: Fields, deadline: float, read: t.Callable[[Fields], Value]) -> Value:
-        return responses.understood(rpc, self.url, self._answer(rpc, request, deadline), read)
+    def _call(self, rpc: rpcs.Rpc, request: Fields, deadline: float, parser: t.Callable[[Fields], Value]) -> Value:
+        return responses.understood(rpc, self.url, self._answer(rpc, request, deadline), parser)
 
     def _answer(self, rpc: rpcs.Rpc, request: Fields, deadline: float) -> Fields:
         if not self._connection.username:
@@ -215,9 +216,9 @@ class TransportEndpoint(Endpoint):
 
     @property
     def _tokens(self) -> Tokens:
-        if self._given_tokens is None:
-            self._given_tokens = Tokens(self._connection, self._transport, self._login, self._open_another)
-        return self._given_tokens
+        if self._cached_tokens is None:
+            self._cached_tokens = Tokens(self._connection, self._transport, self._login, self._open_another)
+        return self._cached_tokens
 
     def _release(self, deadline: float) -> tuple[int, int]:
         if self._version is None:
@@ -229,14 +230,17 @@ class TransportEndpoint(Endpoint):
         return self._version or (0, 0)
 
     def _confirm_by_quorum(self, deadline: float) -> None:
-        """Reads one key through the quorum. A refusal for want of rights will do: the server asks the quorum first and
-        looks at the rights after (etcd server/etcdserver/v3_server.go Range)."""
+        """Performs a linearizable read of one key.
+
+        PERMISSION_DENIED counts as success, because etcd confirms the quorum before it checks permissions (etcd
+        server/etcdserver/v3_server.go Range).
+        """
         try:
-            self._ask(rpcs.RANGE, {"key": b"\0", "limit": 1, "keys_only": True}, deadline, _nothing)
+            self._call(rpcs.RANGE, {"key": b"\0", "limit": 1, "keys_only": True}, deadline, _discard)
         except errors.EtcdError as error:
             if error.code != errors.PERMISSION_DENIED:
                 raise
 
 
-def _nothing(_answer: Fields) -> None:
-    """For an answer of which only the coming matters."""
+def _discard(_response: Fields) -> None:
+    """The parser for responses whose content is not needed."""

@@ -13,23 +13,23 @@ import typing as t
 
 from ..errors import EtcdError
 
-# How much of the time that is left a learner waits for a voter's token; the rest is for the call that needs it, or for
-# saying why there is none.
-_SHARE_OF_WAITING = 0.8
-# How long a token takes at most to reach every live member through raft: some milliseconds, and more on a busy host.
-_SECONDS_TO_SPREAD = 1.0
+# The fraction of the remaining time that a learner waits for a voter's token. The rest is left for the call itself, or
+# for reporting the error.
+_WAIT_FRACTION = 0.8
+# The maximum time for raft to replicate a token to every live member: milliseconds, but longer on a busy host.
+_REPLICATION_SECONDS = 1.0
 
 LogIn = t.Callable[[float], str]
-"""Takes a token by a deadline (a reading of time.monotonic()). Raises EtcdError."""
+"""Fetches a token before a time.monotonic() deadline. Raises EtcdError."""
 
 
 class Login:
-    """Whether authentication is on, and the token. Safe to use from several threads.
+    """The authentication state and the current token. Thread-safe.
 
-    etcd gives out tokens through raft, so that one is good at every member, also at a learner, which gives out none
-    itself (etcd server/etcdserver/api/v3rpc/interceptor.go: only reads and the status are for learners). A snapshot
-    holds no tokens (server/auth/simple_token.go keeps them in memory), so a member that was brought up to date by one
-    knows only those that were given out since.
+    etcd issues tokens through raft, so a token is valid on every member. That includes learners, which cannot issue one
+    (etcd server/etcdserver/api/v3rpc/interceptor.go: they serve only reads and the status). Snapshots contain no tokens
+    (server/auth/simple_token.go keeps them in memory), so a member that caught up from a snapshot knows only the tokens
+    issued after it.
     """
 
     def __init__(self) -> None:
@@ -38,7 +38,7 @@ class Login:
         self._voters: dict[str, LogIn] = {}
         self._token: str | None = None
         self._published_at = 0.0
-        self.is_off = False
+        self.auth_disabled = False
 
     @property
     def token(self) -> str | None:
@@ -51,30 +51,31 @@ class Login:
             self._changed.notify_all()
 
     def is_fresh(self, token: str | None) -> bool:
-        """Whether the token is so new that a member may refuse it only because it has not applied it yet."""
+        """Whether the token is so new that a member may reject it only because it has not applied it yet."""
         with self._changed:
-            is_new = time.monotonic() - self._published_at < _SECONDS_TO_SPREAD
+            is_new = time.monotonic() - self._published_at < _REPLICATION_SECONDS
             return token is not None and token == self._token and is_new
 
     def add_voter(self, url: str, log_in: LogIn) -> None:
-        """A voter, which gives out tokens; `log_in` takes a new one there, on a connection of its own."""
+        """Registers a voter that can issue tokens. `log_in` fetches one over a separate connection."""
         with self._changed:
             self._voters.setdefault(url, log_in)
 
     def for_learner(self, refused: str | None, deadline: float) -> str | None:
-        """A voter's token: for a learner that has refused one, a token that was given out after that. Several learners
-        share it. None if there is none by the deadline.
+        """A token from a voter, or None if there is none by the deadline.
+
+        If the learner rejected a token, the result is a newer one, which all learners share.
         """
         if refused is not None and self._renewing.acquire(timeout=max(0.0, deadline - time.monotonic())):
             try:
-                if self.other_than(refused) is None:
+                if self.token_other_than(refused) is None:
                     self._renew(deadline)
             finally:
                 self._renewing.release()
-        return self.other_than(refused, deadline)
+        return self.token_other_than(refused, deadline)
 
     def _renew(self, deadline: float) -> None:
-        """Logs in at the first voter that gives out a token; half of the time that is left goes to each."""
+        """Tries each voter until one issues a token. Each attempt gets half of the remaining time."""
         with self._changed:
             voters = list(self._voters.items())
         for url, log_in in voters:
@@ -86,11 +87,9 @@ class Login:
                 with self._changed:
                     self._voters.pop(url, None)
 
-    def other_than(self, refused: str | None, deadline: float = 0.0) -> str | None:
-        """A token that is not the refused one; waited for while `deadline` (a reading of time.monotonic()) is not too
-        near, None if there is none by then.
-        """
-        seconds = max(0.0, deadline - time.monotonic()) * _SHARE_OF_WAITING
+    def token_other_than(self, refused: str | None, deadline: float = 0.0) -> str | None:
+        """Waits until shortly before the time.monotonic() deadline for a token other than `refused`, else None."""
+        seconds = max(0.0, deadline - time.monotonic()) * _WAIT_FRACTION
         with self._changed:
             self._changed.wait_for(lambda: self._token not in (None, refused), seconds)
             return self._token if self._token != refused else None

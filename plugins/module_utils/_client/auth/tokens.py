@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Calls to one endpoint with a token, where authentication is on: fetched when a call needs one, renewed once."""
+"""Authenticates calls to one endpoint. A token is fetched on demand and renewed once per call."""
 
 from __future__ import annotations
 
@@ -17,20 +17,20 @@ from .login import Login
 if t.TYPE_CHECKING:
     from ..endpoint import Connection
 
-Answer = t.TypeVar("Answer")
+Result = t.TypeVar("Result")
 
-# A member that is behind the entry by which a token was given out waits for it, and refuses the token when the time of
-# the call is up (etcd server/auth/simple_token.go isValidSimpleToken). Behind by one entry, or with all of them, it
-# refuses at once what it does not know.
-_SHARE_OF_A_REFUSAL = 0.5
-_SECONDS_BETWEEN_ATTEMPTS = 0.02
-# Codes by which a server asks for a token, or for a fresh one, before it does anything. Without a token, gRPC takes the
-# client certificate's common name as the user, and returns AUTH_FAILED if there is no such user.
-_ASKS_FOR_TOKEN = (errors.INVALID_TOKEN, errors.AUTH_REQUIRED, errors.PERMISSION_DENIED, errors.AUTH_FAILED)
+# A member that has not applied the entry that issued a token waits for it, and rejects the token when the call times
+# out (etcd server/auth/simple_token.go isValidSimpleToken). A member that is up to date or only one entry behind
+# rejects an unknown token immediately. A rejection after this fraction of the timeout means that the member waited.
+_SLOW_REJECTION_FRACTION = 0.5
+_RETRY_SECONDS = 0.02
+# The server returns these codes, without executing the call, if it needs a token or a newer one. Without a token, gRPC
+# takes the client certificate's common name as the user, and returns AUTH_FAILED if there is no such user.
+_NEEDS_TOKEN = (errors.INVALID_TOKEN, errors.AUTH_REQUIRED, errors.PERMISSION_DENIED, errors.AUTH_FAILED)
 
 
 class Tokens:
-    """The calls of a user. `login` is shared by all endpoints of the cluster; None for one of its own."""
+    """Sends calls as a user. `login` is shared by all endpoints of the cluster; None creates a separate one."""
 
     def __init__(
         self,
@@ -49,81 +49,78 @@ class Tokens:
     def call(self, rpc: rpcs.Rpc, request: Fields, deadline: float) -> Fields:
         return self.attempt(rpc, deadline, lambda token: self._transport.unary(rpc, request, deadline, token))
 
-    def attempt(self, rpc: rpcs.Rpc, deadline: float, send: t.Callable[[str | None], Answer]) -> Answer:
-        """Sends a call, and sends it again with a token, or with another one, where the server asks for that."""
+    def attempt(self, rpc: rpcs.Rpc, deadline: float, send: t.Callable[[str | None], Result]) -> Result:
+        """Sends a call, and retries it once with a new token if the server requires one."""
         token = self._current_token(rpc, deadline)
         try:
             return self._with_token(rpc, send, deadline, token)
         except errors.EtcdError as error:
-            may_need_token = error.code == errors.INVALID_TOKEN or (token is None and error.code in _ASKS_FOR_TOKEN)
+            may_need_token = error.code == errors.INVALID_TOKEN or (token is None and error.code in _NEEDS_TOKEN)
             if not self._may_log_in or not may_need_token:
                 raise
         return self._with_token(rpc, send, deadline, self._authenticate(deadline, refused=token))
 
     def _with_token(
-        self, rpc: rpcs.Rpc, send: t.Callable[[str | None], Answer], deadline: float, token: str | None
-    ) -> Answer:
-        """Sends a call once more while its token may be too new for this member: what is refused has done nothing.
+        self, rpc: rpcs.Rpc, send: t.Callable[[str | None], Result], deadline: float, token: str | None
+    ) -> Result:
+        """Retries while the token may be too new for this member. This is safe: a rejected call has no effect.
 
-        Raises TIMEOUT, which another login would not help, where the member waited for the token in vain.
+        Raises TIMEOUT if the member timed out waiting for the token, because another login would not help.
         """
         now = time.monotonic()
-        waits_from = now + (deadline - now) * _SHARE_OF_A_REFUSAL
+        slow_after = now + (deadline - now) * _SLOW_REJECTION_FRACTION
         while True:
             try:
                 return send(token)
             except errors.EtcdError as error:
                 if error.code != errors.INVALID_TOKEN or token in (None, self._own_token):
                     raise
-                if time.monotonic() > waits_from:
-                    why = (
+                if time.monotonic() > slow_after:
+                    reason = (
                         "the member did not recognize the auth token in time, so it is disconnected from the leader "
                         "or far behind"
                     )
-                    raise failure(errors.TIMEOUT, rpc, self._url, why, sent=False) from error
+                    raise failure(errors.TIMEOUT, rpc, self._url, reason, sent=False) from error
                 if not self.login.is_fresh(token):
                     raise
-            time.sleep(_SECONDS_BETWEEN_ATTEMPTS)
+            time.sleep(_RETRY_SECONDS)
 
-    def met_voter(self) -> None:
-        """This endpoint is a voter's, which gives out tokens."""
+    def register_voter(self) -> None:
+        """Records that this endpoint is a voter and can issue tokens."""
         if self.login.token is not None:
-            self.login.add_voter(self._url, self._log_in_apart)
+            self.login.add_voter(self._url, self._log_in_separately)
 
-    def are_required(self, deadline: float) -> bool:
-        """Whether authentication is on, found out by a login."""
-        self.login.is_off = False
+    def is_auth_enabled(self, deadline: float) -> bool:
+        """Logs in to find out whether authentication is enabled."""
+        self.login.auth_disabled = False
         self._authenticate(deadline)
-        return not self.login.is_off
+        return not self.login.auth_disabled
 
-    def expect_to_be_required(self) -> None:
-        """Authentication has been switched on."""
-        self.login.is_off = False
+    def mark_auth_enabled(self) -> None:
+        self.login.auth_disabled = False
 
     @property
     def _may_log_in(self) -> bool:
-        return bool(self._connection.username) and not self.login.is_off
+        return bool(self._connection.username) and not self.login.auth_disabled
 
     def _current_token(self, rpc: rpcs.Rpc, deadline: float) -> str | None:
-        """The token to send. A call that some releases answer to anyone goes without one first: a token costs a
-        quorum.
-        """
-        if self.login.token is None and self._may_log_in and not rpc.is_open:
+        """The token to send. Login needs quorum, so calls that may allow anonymous access are tried without it."""
+        if self.login.token is None and self._may_log_in and not rpc.allows_anonymous:
             return self._authenticate(deadline)
         return self.login.token
 
     def _authenticate(self, deadline: float, refused: str | None = None) -> str | None:
-        """A token that was not refused: the one that another endpoint has got meanwhile, or a new one."""
-        token = self.login.other_than(refused)
+        """A token other than `refused`: one that another endpoint has fetched meanwhile, or a new one."""
+        token = self.login.token_other_than(refused)
         if token is not None:
             return token
         try:
             self._own_token = self._log_in(self._transport, deadline)
             self.login.publish(self._own_token)
-            self.login.add_voter(self._url, self._log_in_apart)
+            self.login.add_voter(self._url, self._log_in_separately)
         except errors.EtcdError as error:
             if error.code == errors.AUTH_NOT_ENABLED:
-                self.login.is_off = True
+                self.login.auth_disabled = True
             elif error.code != errors.NOT_FOR_LEARNER or self.login.for_learner(refused, deadline) is None:
                 error.lacks_token = error.code in errors.UNCERTAIN
                 raise
@@ -135,8 +132,8 @@ class Tokens:
             rpcs.AUTHENTICATE, self._url, transport.unary(rpcs.AUTHENTICATE, request, deadline, None), responses.token
         )
 
-    def _log_in_apart(self, deadline: float) -> str:
-        """A token, taken on a connection of its own: another thread may be asking on ours."""
+    def _log_in_separately(self, deadline: float) -> str:
+        """Fetches a token over a separate connection, because another thread may be using the main one."""
         transport = self._open_another()
         try:
             return self._log_in(transport, deadline)

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Bytes that a member sends in many parts over its JSON gateway: one object a line, in constant memory."""
+"""Reads a streamed response from the JSON gateway, one object per line, in constant memory."""
 
 from __future__ import annotations
 
@@ -14,11 +14,11 @@ import typing as t
 
 from .. import errors
 from ..endpoint import Blob
-from ..net.open_socket import closed_without_answer, open_connection
+from ..net.open_socket import closed_without_response, open_connection
 from ..net.tcp import TIMED_OUT
-from ..responses import OTHER_SHAPE
+from ..responses import PARSE_ERRORS
 from ..transport import failure
-from .gateway_errors import broken, not_json, refused
+from .gateway_errors import not_json, refused, transport_error
 from .http1 import HttpConnection, NotHttp
 
 if t.TYPE_CHECKING:
@@ -26,14 +26,16 @@ if t.TYPE_CHECKING:
     from ..net.addresses import Address
     from ..rpcs import Rpc
 
-# 32 KiB of the database, in base64, are 43.
-_LONGEST_LINE = 4 * 1024 * 1024
+# A 32 KiB database chunk takes 43 KiB in base64.
+_MAX_LINE_BYTES = 4 * 1024 * 1024
 _BLOB = b'"blob":'
 
 
-def blobs(rpc: Rpc, address: Address, connection: Connection, silence: float, token: str | None) -> t.Iterator[Blob]:
+def blobs(
+    rpc: Rpc, address: Address, connection: Connection, idle_timeout: float, token: str | None
+) -> t.Iterator[Blob]:
     """Raises EtcdError."""
-    deadline = time.monotonic() + silence
+    deadline = time.monotonic() + idle_timeout
     sock = open_connection(rpc, address, connection, deadline)
     http = HttpConnection(sock, address.host_and_port, deadline)
     headers = {"Accept": "application/json", "Content-Type": "application/json"}
@@ -43,38 +45,38 @@ def blobs(rpc: Rpc, address: Address, connection: Connection, silence: float, to
         try:
             response = http.exchange("POST", "/v3" + rpc.path, headers, b"{}")
             if response.content_type != "application/json":
-                raise not_json(rpc, address.url, response, response.read(_LONGEST_LINE))
-            for line in _lines(response.pieces()):
+                raise not_json(rpc, address.url, response, response.read(_MAX_LINE_BYTES))
+            for line in _lines(response.iter_body()):
                 yield _blob(rpc, address, line)
-                http.deadline = time.monotonic() + silence
+                http.deadline = time.monotonic() + idle_timeout
         except TIMED_OUT as error:
-            raise failure(errors.TIMEOUT, rpc, address.url, f"no data received for {silence:g} seconds") from error
+            raise failure(errors.TIMEOUT, rpc, address.url, f"no data received for {idle_timeout:g} seconds") from error
         except (OSError, NotHttp) as error:
-            if isinstance(error, OSError) and not http.has_answered:
-                raise closed_without_answer(rpc, address, connection, error) from error
-            raise broken(rpc, address.url, error) from error
+            if isinstance(error, OSError) and not http.has_responded:
+                raise closed_without_response(rpc, address, connection, error) from error
+            raise transport_error(rpc, address.url, error) from error
 
 
-def _lines(pieces: t.Iterable[bytes]) -> t.Iterator[bytes]:
+def _lines(chunks: t.Iterable[bytes]) -> t.Iterator[bytes]:
     parts: list[bytes] = []
     size = 0
-    for piece in pieces:
-        *whole, rest = piece.split(b"\n")
-        for part in whole:
+    for chunk in chunks:
+        *complete, rest = chunk.split(b"\n")
+        for part in complete:
             line = b"".join((*parts, part))
             parts, size = [], 0
             if line:
                 yield line
         parts.append(rest)
         size += len(rest)
-        if size > _LONGEST_LINE:
-            raise NotHttp(f"a line exceeds {_LONGEST_LINE} bytes")
+        if size > _MAX_LINE_BYTES:
+            raise NotHttp(f"a line exceeds {_MAX_LINE_BYTES} bytes")
     if size:
         yield b"".join(parts)
 
 
 def _blob(rpc: Rpc, address: Address, line: bytes) -> Blob:
-    """The bytes are cut out of the JSON before that is read: they are nearly all of it."""
+    """Removes the base64 data, which is nearly the whole line, before parsing the JSON."""
     name = line.find(_BLOB)
     start = line.find(b'"', name + len(_BLOB)) + 1 if name >= 0 else len(line)
     end = line.find(b'"', start) if name >= 0 else len(line)
@@ -83,11 +85,11 @@ def _blob(rpc: Rpc, address: Address, line: bytes) -> Blob:
         if "error" in fields:
             raise _error(address, rpc, fields["error"])
         return Blob(binascii.a2b_base64(line[start:end]), int(fields["result"].get("remaining_bytes", 0)))
-    except OTHER_SHAPE as error:
+    except PARSE_ERRORS as error:
         raise failure(errors.NOT_ETCD, rpc, address.url, f"the response is not from etcd: {error}") from error
 
 
 def _error(address: Address, rpc: Rpc, fields: t.Any) -> errors.EtcdError:
-    """What ends a stream. Its code has another name before etcd 3.6, whose gateway is a newer one."""
+    """The error that ends a stream. Its code field was renamed with the newer gateway in etcd 3.6."""
     code = fields.get("grpc_code", fields.get("code"))
     return refused(rpc, address, {"code": code, "message": fields.get("message")})

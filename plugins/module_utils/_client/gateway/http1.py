@@ -3,11 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""HTTP/1.1 on a connected socket, no more of it than etcd's gateway and a proxy in front of it speak.
+"""A minimal HTTP/1.1 client on a connected socket, for etcd's gateway and proxies in front of it.
 
-Of its own for two reasons: every read keeps one deadline, however slowly the bytes drip; and importing http.client
-(with email and ssl, which it brings along) takes a fifth of the time that importing Ansible's own basic.py takes, in
-every single task.
+It replaces http.client for two reasons. All reads share one deadline, however slowly data arrives. And importing
+http.client (with email and ssl) takes a fifth as long as importing Ansible's basic.py, in every task.
 """
 
 from __future__ import annotations
@@ -20,17 +19,17 @@ from ..net.tcp import remaining
 if t.TYPE_CHECKING:
     import socket
 
-_LONGEST_LINE = 65536
-_MOST_HEADERS = 100
-_PIECE = 65536
+_MAX_LINE_BYTES = 65536
+_MAX_HEADERS = 100
+_CHUNK_BYTES = 65536
 
 
 class NotHttp(Exception):
-    """What came is not an HTTP answer."""
+    """The data is not a valid HTTP response."""
 
 
 class Response:
-    """The head of an answer, and its body still to be read. Names of `headers` are in lower case."""
+    """A response whose body has not been read yet. Header names are lowercase."""
 
     def __init__(self, source: HttpConnection, status: int, reason: str, headers: dict[str, str]) -> None:
         self.status = status
@@ -43,44 +42,47 @@ class Response:
         return self.headers.get("content-type", "").partition(";")[0].strip().lower()
 
     def read(self, limit: int) -> bytes:
-        """The whole body. One that is longer than `limit` bytes raises NotHttp: nothing that we ask for is."""
+        """Reads the whole body. Raises NotHttp if it exceeds `limit` bytes, which no expected response does."""
         content = bytearray()
-        for piece in self.pieces():
-            content += piece
+        for chunk in self.iter_body():
+            content += chunk
             if len(content) > limit:
                 raise NotHttp(f"the response is longer than {limit} bytes")
         return bytes(content)
 
-    def pieces(self) -> t.Iterator[bytes]:
+    def iter_body(self) -> t.Iterator[bytes]:
         if self.headers.get("transfer-encoding", "").lower() == "chunked":
-            return self._source.chunks()
+            return self._source.read_chunked()
         if "content-length" in self.headers:
-            return self._source.exactly(_number(self.headers["content-length"], 10))
-        return self._source.until_closed()
+            return self._source.read_exactly(_number(self.headers["content-length"], 10))
+        return self._source.read_until_closed()
 
 
 class HttpConnection:
-    """One connection, one exchange at a time. `deadline` is a reading of time.monotonic(), renewed for each exchange;
-    `is_open` tells whether another exchange may follow once the body of the last has been read, `has_answered` whether
-    anything ever came."""
+    """A connection that handles one request at a time.
+
+    `deadline`: a time.monotonic() value, which the caller sets for each request.
+    `is_open`: the connection can be reused once the last response body has been read.
+    `has_responded`: the server has sent at least one byte.
+    """
 
     def __init__(self, sock: socket.socket, host: str, deadline: float) -> None:
         self.deadline = deadline
         self.is_open = True
-        self.has_answered = False
+        self.has_responded = False
         self._sock = sock
         self._host = host
-        self._reader = io.BufferedReader(_Reader(self), _PIECE)
+        self._reader = io.BufferedReader(_Reader(self), _CHUNK_BYTES)
 
     def exchange(self, method: str, path: str, headers: dict[str, str], body: bytes | None = None) -> Response:
-        """Sends a request and reads the head of the answer. Raises OSError (socket.timeout among them) and NotHttp."""
+        """Sends a request and reads the response headers. Raises OSError (including socket.timeout) and NotHttp."""
         lines = [f"{method} {path} HTTP/1.1", "Host: " + self._host]
         lines += ["{}: {}".format(*header) for header in headers.items()]
         if body is not None:
             lines.append(f"Content-Length: {len(body)}")
         self._sock.settimeout(remaining(self.deadline))
         self._sock.sendall("\r\n".join(lines + ["", ""]).encode("latin-1") + (body or b""))
-        return self._head()
+        return self._read_response()
 
     def close(self) -> None:
         self.is_open = False
@@ -89,32 +91,32 @@ class HttpConnection:
     def read_into(self, buffer: memoryview) -> int:
         self._sock.settimeout(remaining(self.deadline))
         count = self._sock.recv_into(buffer)
-        self.has_answered = self.has_answered or count > 0
+        self.has_responded = self.has_responded or count > 0
         return count
 
-    def chunks(self) -> t.Iterator[bytes]:
+    def read_chunked(self) -> t.Iterator[bytes]:
         while True:
             size = _number(self._line().partition(";")[0], 16)
             if size == 0:
                 break
-            yield from self.exactly(size)
+            yield from self.read_exactly(size)
             self._line()
         while self._line():
             pass
 
-    def exactly(self, size: int) -> t.Iterator[bytes]:
+    def read_exactly(self, size: int) -> t.Iterator[bytes]:
         while size:
-            piece = self._reader.read1(min(size, _PIECE))
-            if not piece:
+            chunk = self._reader.read1(min(size, _CHUNK_BYTES))
+            if not chunk:
                 raise ConnectionResetError("the connection was closed in the middle of a response")
-            size -= len(piece)
-            yield piece
+            size -= len(chunk)
+            yield chunk
 
-    def until_closed(self) -> t.Iterator[bytes]:
+    def read_until_closed(self) -> t.Iterator[bytes]:
         self.is_open = False
-        return iter(lambda: self._reader.read1(_PIECE), b"")
+        return iter(lambda: self._reader.read1(_CHUNK_BYTES), b"")
 
-    def _head(self) -> Response:
+    def _read_response(self) -> Response:
         status = 100
         while 100 <= status < 200:
             status, reason = self._status_line()
@@ -135,16 +137,16 @@ class HttpConnection:
 
     def _headers(self) -> dict[str, str]:
         headers: dict[str, str] = {}
-        for _number_of_line in range(_MOST_HEADERS):
+        for _line_number in range(_MAX_HEADERS):
             line = self._line()
             if not line:
                 return headers
             name, _colon, value = line.partition(":")
             headers[name.strip().lower()] = value.strip()
-        raise NotHttp(f"more than {_MOST_HEADERS} header lines")
+        raise NotHttp(f"more than {_MAX_HEADERS} header lines")
 
     def _line(self) -> str:
-        line = self._reader.readline(_LONGEST_LINE)
+        line = self._reader.readline(_MAX_LINE_BYTES)
         if not line:
             raise ConnectionResetError("the server closed the connection")
         if not line.endswith(b"\n"):

@@ -3,9 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What etcd tells anyone over HTTP at its client port: no token, no quorum, and whatever carries its API.
+"""Reads the HTTP endpoints on etcd's client port that need neither a token nor quorum.
 
-/version, /health, /readyz and /metrics (etcd server/embed/etcd.go, etcdserver/api/etcdhttp).
+These are /version, /health, /readyz and /metrics (etcd server/embed/etcd.go, etcdserver/api/etcdhttp). They do not
+depend on the API transport.
 """
 
 from __future__ import annotations
@@ -20,18 +21,18 @@ from ..._formats.prometheus_text import samples
 from .. import errors
 from ..net.addresses import parse_endpoint
 from ..net.open_socket import open_connection
-from ..net.tcp import TIMED_OUT, words_of
-from ..rpcs import OPEN_PAGES
+from ..net.tcp import TIMED_OUT, error_text
+from ..rpcs import HTTP_ENDPOINTS
 from ..transport import failure
 from .http1 import HttpConnection, NotHttp
 
 if t.TYPE_CHECKING:
     from ..endpoint import Connection
 
-# The metrics of a small cluster take 200 KB; all other pages are some words long.
-_LARGEST_PAGE = 4 * 1024 * 1024
-_LONGEST_WORDS = 2000
-# The check that is left out hangs for seconds where there is no quorum; /health tells at once that there is no leader.
+# The metrics of a small cluster take 200 KB; all other responses are tiny.
+_MAX_BODY_BYTES = 4 * 1024 * 1024
+_MAX_MESSAGE_LENGTH = 2000
+# Without quorum the excluded check hangs for seconds, whereas /health reports a missing leader immediately.
 _READY = "/readyz?verbose&exclude=linearizable_read"
 _FAILED_CHECK = re.compile(r"^\[-\](\w+)", re.MULTILINE)
 _FEATURE = "etcd_server_feature_enabled"
@@ -40,18 +41,18 @@ _KNOWN_PEERS = "etcd_network_known_peers"
 _SERVER_ID = "etcd_server_id"
 _STARTED = "process_start_time_seconds"
 _ALLOCATIONS = "go_memstats_mallocs_total"
-# etcd's own words for a cluster version that the leader has not yet set (etcdhttp/version.go).
+# etcd reports these until the leader has set the cluster version (etcdhttp/version.go).
 _UNDECIDED = ("not_decided", "unknown")
 
 
 def open_health(url: str, connection: Connection, timeout: float) -> EndpointHealth:
-    """What a member tells of itself without a login, within `timeout` seconds. Raises EtcdError if it tells nothing."""
-    with _Pages(url, connection, timeout) as pages:
-        versions = pages.json("/version")
+    """Reads a member's health without a login, within `timeout` seconds. Raises EtcdError if it is unavailable."""
+    with _HttpSession(url, connection, timeout) as session:
+        versions = session.json("/version")
         if not versions:
-            raise failure(errors.NOT_ETCD, OPEN_PAGES, url, "/version is not served")
-        failed_checks = tuple(_FAILED_CHECK.findall(pages.text(_READY)))
-        known = [sample for sample in samples(pages.read("/metrics"), (_KNOWN_PEERS,)) if sample.value]
+            raise failure(errors.NOT_ETCD, HTTP_ENDPOINTS, url, "/version is not served")
+        failed_checks = tuple(_FAILED_CHECK.findall(session.text(_READY)))
+        known = [sample for sample in samples(session.read("/metrics"), (_KNOWN_PEERS,)) if sample.value]
         return EndpointHealth(
             url,
             version=_version(versions, "etcdserver"),
@@ -59,15 +60,15 @@ def open_health(url: str, connection: Connection, timeout: float) -> EndpointHea
             storage_version=_version(versions, "storage"),
             failed_checks=failed_checks,
             known_members=len(known),
-            trouble=_trouble(pages),
+            trouble=_unhealthy_reason(session),
         )
 
 
 def open_figures(url: str, connection: Connection, timeout: float) -> EndpointMetrics:
-    """What a member tells in figures that its status lacks, within `timeout` seconds. Raises EtcdError."""
-    with _Pages(url, connection, timeout) as pages:
-        cluster_version = _version(pages.json("/version"), "etcdcluster")
-        found = samples(pages.read("/metrics"), (_FEATURE, _QUOTA))
+    """Reads the metrics that a member's status lacks, within `timeout` seconds. Raises EtcdError."""
+    with _HttpSession(url, connection, timeout) as session:
+        cluster_version = _version(session.json("/version"), "etcdcluster")
+        found = samples(session.read("/metrics"), (_FEATURE, _QUOTA))
     features = [sample for sample in found if sample.name == _FEATURE]
     return EndpointMetrics(
         cluster_version=cluster_version,
@@ -78,8 +79,8 @@ def open_figures(url: str, connection: Connection, timeout: float) -> EndpointMe
 
 def open_process(url: str, connection: Connection, timeout: float) -> Reading:
     """The member ID, start time and allocation count of the process. Raises EtcdError; the ID is 0 if unknown."""
-    with _Pages(url, connection, timeout) as pages:
-        found = {one.name: one for one in samples(pages.read("/metrics"), (_SERVER_ID, _STARTED, _ALLOCATIONS))}
+    with _HttpSession(url, connection, timeout) as session:
+        found = {one.name: one for one in samples(session.read("/metrics"), (_SERVER_ID, _STARTED, _ALLOCATIONS))}
     member_id = found[_SERVER_ID].label("server_id") if _SERVER_ID in found else ""
     return Reading(
         int(member_id, 16) if re.fullmatch(r"[0-9a-f]{1,16}", member_id) else 0,
@@ -89,21 +90,21 @@ def open_process(url: str, connection: Connection, timeout: float) -> Reading:
 
 
 def _version(versions: dict[str, t.Any], name: str) -> str:
-    version = str(versions.get(name, ""))[:_LONGEST_WORDS]
+    version = str(versions.get(name, ""))[:_MAX_MESSAGE_LENGTH]
     return "" if version in _UNDECIDED else version
 
 
-def _trouble(pages: _Pages) -> str:
-    """etcd's own words for why the member is not healthy; empty for a healthy one."""
+def _unhealthy_reason(session: _HttpSession) -> str:
+    """The reason that etcd reports for an unhealthy member; empty if it is healthy."""
     try:
-        health = pages.json("/health")
+        health = session.json("/health")
     except errors.EtcdError as error:
         return "the health check timed out" if error.code == errors.TIMEOUT else error.message
-    return "" if health.get("health") == "true" else str(health.get("reason") or "not healthy")[:_LONGEST_WORDS]
+    return "" if health.get("health") == "true" else str(health.get("reason") or "not healthy")[:_MAX_MESSAGE_LENGTH]
 
 
-class _Pages:
-    """The pages of one endpoint, read one after the other on a connection that is kept open, by one deadline."""
+class _HttpSession:
+    """Sends sequential GET requests to one endpoint, over a persistent connection and with a shared deadline."""
 
     def __init__(self, url: str, connection: Connection, timeout: float) -> None:
         self._url = url
@@ -112,7 +113,7 @@ class _Pages:
         self._deadline = time.monotonic() + timeout
         self._http: HttpConnection | None = None
 
-    def __enter__(self) -> _Pages:
+    def __enter__(self) -> _HttpSession:
         return self
 
     def __exit__(self, *_reason: object) -> None:
@@ -125,27 +126,27 @@ class _Pages:
         except (ValueError, RecursionError):
             found = None
         if not isinstance(found, dict):
-            raise failure(errors.NOT_ETCD, OPEN_PAGES, self._url, f"the response to {path} is not from etcd")
+            raise failure(errors.NOT_ETCD, HTTP_ENDPOINTS, self._url, f"the response to {path} is not from etcd")
         return found
 
     def text(self, path: str) -> str:
-        return self.read(path)[:_LONGEST_WORDS].decode("utf-8", "replace")
+        return self.read(path)[:_MAX_MESSAGE_LENGTH].decode("utf-8", "replace")
 
     def read(self, path: str) -> bytes:
-        """The page's content; empty where this release has no such page."""
+        """The response body; empty if this release does not serve the path."""
         try:
             response = self._open().exchange("GET", path, {"Accept": "*/*"})
-            content = response.read(_LARGEST_PAGE)
+            content = response.read(_MAX_BODY_BYTES)
         except TIMED_OUT as error:
             raise failure(
-                errors.TIMEOUT, OPEN_PAGES, self._url, f"timed out waiting for a complete response to {path}"
+                errors.TIMEOUT, HTTP_ENDPOINTS, self._url, f"timed out waiting for a complete response to {path}"
             ) from error
         except (OSError, NotHttp) as error:
-            raise failure(errors.NOT_ETCD, OPEN_PAGES, self._url, f"{path}: {words_of(error)}") from error
+            raise failure(errors.NOT_ETCD, HTTP_ENDPOINTS, self._url, f"{path}: {error_text(error)}") from error
         return content if response.status in (200, 503) else b""
 
     def _open(self) -> HttpConnection:
         if self._http is None or not self._http.is_open:
-            sock = open_connection(OPEN_PAGES, self._address, self._connection, self._deadline)
+            sock = open_connection(HTTP_ENDPOINTS, self._address, self._connection, self._deadline)
             self._http = HttpConnection(sock, self._address.host_and_port, self._deadline)
         return self._http

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""etcd's JSON gateway, with nothing but Python's standard library."""
+"""The transport for etcd's JSON gateway, using only the standard library."""
 
 from __future__ import annotations
 
@@ -13,23 +13,23 @@ import time
 import typing as t
 
 from .. import errors
-from ..net.open_socket import closed_without_answer, open_connection
+from ..net.open_socket import closed_without_response, open_connection
 from ..net.tcp import TIMED_OUT
 from ..rpcs import Rpc
-from ..transport import LARGEST_ANSWER, SHARE_OF_SERVER, Fields, Transport
-from .gateway_errors import NO_SUCH_CALL, broken, not_json, refused, switched_off
+from ..transport import LARGEST_ANSWER, SERVER_TIMEOUT_FRACTION, Fields, Transport
+from .gateway_errors import NOT_FOUND, gateway_disabled, not_json, refused, transport_error
 from .http1 import HttpConnection, NotHttp, Response
 
 if t.TYPE_CHECKING:
     from ..endpoint import Connection
     from ..net.addresses import Address
 
-# 3.4 and later answer under /v3, a 3.3 server under /v3beta alone (etcd embed/serve.go).
+# 3.4 and newer serve /v3; 3.3 serves only /v3beta (etcd embed/serve.go).
 _PREFIXES = ("/v3", "/v3beta")
 
 
 class GatewayTransport(Transport):
-    """Calls over HTTP/1.1 on one connection that is kept open. Safe to use from one thread at a time."""
+    """Sends calls over one persistent HTTP/1.1 connection. Not thread-safe."""
 
     def __init__(self, address: Address, connection: Connection) -> None:
         self.url = address.url
@@ -40,12 +40,12 @@ class GatewayTransport(Transport):
 
     def unary(self, rpc: Rpc, request: Fields, deadline: float, token: str | None) -> Fields:
         response = self._post(
-            rpc, request, self._headers(rpc, token, (deadline - time.monotonic()) * SHARE_OF_SERVER), deadline
+            rpc, request, self._headers(rpc, token, (deadline - time.monotonic()) * SERVER_TIMEOUT_FRACTION), deadline
         )
         return self._fields(rpc, response, self._read(rpc, response))
 
     def _post(self, rpc: Rpc, request: Fields, headers: dict[str, str], deadline: float) -> Response:
-        """Sends a call under the prefix that this server knows, and reads the head of the answer."""
+        """Sends a call with the path prefix that this server supports, and reads the response headers."""
         body = _encode(request)
         for prefix in (self._prefix,) if self._prefix else _PREFIXES:
             response = self._exchange(rpc, "POST", prefix + rpc.path, body, headers, deadline)
@@ -53,10 +53,10 @@ class GatewayTransport(Transport):
                 self._prefix = prefix
                 return response
             content = self._read(rpc, response)
-            if _is_json(response) or content.strip() == NO_SUCH_CALL.encode():
+            if _is_json(response) or content.strip() == NOT_FOUND.encode():
                 self._prefix = prefix
                 self._fields(rpc, response, content)
-        raise self._without_gateway(rpc, deadline)
+        raise self._no_gateway_error(rpc, deadline)
 
     def close(self) -> None:
         if self._http is not None:
@@ -64,7 +64,7 @@ class GatewayTransport(Transport):
             self._http = None
 
     def _headers(self, rpc: Rpc, token: str | None, seconds: float) -> dict[str, str]:
-        # Without Accept etcd would take the gateway's own certificate for the user (etcd server/auth/store.go
+        # Without Accept, etcd would derive the user from the gateway's own certificate (etcd server/auth/store.go
         # AuthInfoFromTLS).
         headers = {
             "Accept": "application/json",
@@ -80,13 +80,16 @@ class GatewayTransport(Transport):
     def _exchange(
         self, rpc: Rpc, method: str, path: str, body: bytes | None, headers: dict[str, str], deadline: float
     ) -> Response:
-        """Sends a request and reads the head of its answer. A kept connection that the server has closed meanwhile is
-        opened anew, once and for a read only: nobody knows what became of a change that was sent on it."""
-        was_kept = self._http is not None
+        """Sends a request and reads the response headers.
+
+        If the server has closed a reused connection, a read is retried once on a new one. A write is not, because its
+        outcome is unknown.
+        """
+        was_reused = self._http is not None
         try:
             return self._try_exchange(rpc, method, path, body, headers, deadline)
         except errors.EtcdError as error:
-            if not (was_kept and rpc.is_read and error.code in (errors.CONNECTION_REFUSED, errors.TLS_ERROR)):
+            if not (was_reused and rpc.is_read and error.code in (errors.CONNECTION_REFUSED, errors.TLS_ERROR)):
                 raise
         return self._try_exchange(rpc, method, path, body, headers, deadline)
 
@@ -98,24 +101,24 @@ class GatewayTransport(Transport):
             self._http = HttpConnection(sock, self._address.host_and_port, deadline)
         http = self._http
         http.deadline = deadline
-        return self._reading(rpc, lambda: http.exchange(method, path, headers, body))
+        return self._run_io(rpc, lambda: http.exchange(method, path, headers, body))
 
     def _read(self, rpc: Rpc, response: Response) -> bytes:
-        content = self._reading(rpc, lambda: response.read(LARGEST_ANSWER))
+        content = self._run_io(rpc, lambda: response.read(LARGEST_ANSWER))
         if self._http is not None and not self._http.is_open:
             self.close()
         return content
 
-    def _reading(self, rpc: Rpc, read: t.Callable[[], t.Any]) -> t.Any:
-        """Runs one step of an exchange; whatever goes wrong ends the connection and becomes an EtcdError."""
+    def _run_io(self, rpc: Rpc, read: t.Callable[[], t.Any]) -> t.Any:
+        """Runs one I/O step. On failure, closes the connection and raises EtcdError."""
         try:
             return read()
         except (OSError, NotHttp) as error:
-            has_answered = self._http is not None and self._http.has_answered
+            has_responded = self._http is not None and self._http.has_responded
             self.close()
-            if has_answered or isinstance(error, (NotHttp, *TIMED_OUT)):
-                raise broken(rpc, self.url, error) from error
-            raise closed_without_answer(rpc, self._address, self._connection, error) from error
+            if has_responded or isinstance(error, (NotHttp, *TIMED_OUT)):
+                raise transport_error(rpc, self.url, error) from error
+            raise closed_without_response(rpc, self._address, self._connection, error) from error
 
     def _fields(self, rpc: Rpc, response: Response, content: bytes) -> Fields:
         fields = _decode(content) if _is_json(response) else None
@@ -125,12 +128,12 @@ class GatewayTransport(Transport):
             raise not_json(rpc, self.url, response, content)
         raise refused(rpc, self._address, fields)
 
-    def _without_gateway(self, rpc: Rpc, deadline: float) -> errors.EtcdError:
-        """Neither prefix is served: an etcd whose gateway is switched off still answers /version."""
+    def _no_gateway_error(self, rpc: Rpc, deadline: float) -> errors.EtcdError:
+        """The error if neither prefix is served. With its gateway disabled, etcd still serves /version."""
         response = self._exchange(rpc, "GET", "/version", None, {"Accept": "application/json"}, deadline)
         content = self._read(rpc, response)
         if response.status == 200 and "etcdserver" in (_decode(content) or ()):
-            return switched_off(rpc, self.url)
+            return gateway_disabled(rpc, self.url)
         return not_json(rpc, self.url, response, content)
 
 

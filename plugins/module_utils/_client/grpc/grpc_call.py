@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""One gRPC call on a connection of its own, using only the standard library."""
+"""One gRPC call on a dedicated connection, using only the standard library."""
 
 from __future__ import annotations
 
@@ -12,8 +12,8 @@ from urllib.parse import unquote
 
 from ..._formats import wire_format
 from .. import errors, server_errors
-from ..net.open_socket import closed_without_answer
-from ..net.tcp import TIMED_OUT, words_of
+from ..net.open_socket import closed_without_response
+from ..net.tcp import TIMED_OUT, error_text
 from ..transport import Fields, failure
 from .http2 import CANCEL, Http2Call, NotHttp2, Reset
 
@@ -25,7 +25,7 @@ if t.TYPE_CHECKING:
     from ..rpcs import Rpc
 
 # etcd sends a snapshot in messages of 32 KiB (server/etcdserver/api/v3rpc/maintenance.go snapshotSendBufferSize).
-_LARGEST_MESSAGE = 4 * 1024 * 1024
+_MAX_MESSAGE_BYTES = 4 * 1024 * 1024
 _CONTENT_TYPE = "application/grpc"
 # Every message starts with a compression flag and a four-byte length.
 _PREFIX_BYTES = 5
@@ -35,7 +35,7 @@ class NotGrpc(Exception):
     """The server does not speak gRPC."""
 
 
-class HungUp(NotGrpc):
+class ConnectionClosed(NotGrpc):
     """A plaintext server closed the connection without a response: it does not speak gRPC, or it is stopping."""
 
 
@@ -56,23 +56,23 @@ class GrpcCall:
         Raises EtcdError, socket.timeout, or NotGrpc before the first message.
         """
         content = wire_format.encode(f"{self._rpc.message}Request", request)
-        has_begun = False
+        has_message = False
         try:
             self.http.request(self._headers(token, timeout), len(content).to_bytes(_PREFIX_BYTES, "big") + content)
             for message in _messages(self.http.content()):
-                fields = self._decoded(message)
-                has_begun = True
+                fields = self._decode(message)
+                has_message = True
                 yield fields
         except TIMED_OUT:
             raise
         except (OSError, NotHttp2, wire_format.Malformed, Reset) as error:
-            if not has_begun and not self.http.headers.get("content-type", _CONTENT_TYPE).startswith(_CONTENT_TYPE):
+            if not has_message and not self.http.headers.get("content-type", _CONTENT_TYPE).startswith(_CONTENT_TYPE):
                 raise self._not_grpc() from error
             if timeout is not None and isinstance(error, Reset) and error.code == CANCEL:
                 # grpc-go resets the stream when the time limit expires.
                 raise self._failure(errors.TIMEOUT, "timed out waiting for a response") from error
-            raise self._broken(error) from error
-        self._check_status(has_begun)
+            raise self._transport_error(error) from error
+        self._check_status(has_message)
 
     def _headers(self, token: str | None, timeout: float | None) -> t.Iterator[tuple[str, str]]:
         yield ":method", "POST"
@@ -89,51 +89,51 @@ class GrpcCall:
         if token:
             yield "token", token
 
-    def _decoded(self, message: bytes) -> Fields:
+    def _decode(self, message: bytes) -> Fields:
         try:
             return wire_format.decode(f"{self._rpc.message}Response", message)
         except wire_format.Malformed as error:
             raise self._failure(errors.NOT_ETCD, f"the response is not from etcd: {error}") from error
 
-    def _broken(self, error: Exception) -> Exception:
-        if self.http.has_answered:
-            return self._failure(errors.CONNECTION_REFUSED, f"the connection was lost: {words_of(error)}")
+    def _transport_error(self, error: Exception) -> Exception:
+        if self.http.has_responded:
+            return self._failure(errors.CONNECTION_REFUSED, f"the connection was lost: {error_text(error)}")
         if not isinstance(error, OSError):
-            return NotGrpc(f"the response is not gRPC: {words_of(error)}")
+            return NotGrpc(f"the response is not gRPC: {error_text(error)}")
         if self._address.is_tls:
-            return closed_without_answer(self._rpc, self._address, self._connection, error)
-        return HungUp(words_of(error))
+            return closed_without_response(self._rpc, self._address, self._connection, error)
+        return ConnectionClosed(error_text(error))
 
-    def _check_status(self, has_begun: bool) -> None:
-        status, words = self.http.headers.get("grpc-status", ""), unquote(self.http.headers.get("grpc-message", ""))
+    def _check_status(self, has_message: bool) -> None:
+        status, message = self.http.headers.get("grpc-status", ""), unquote(self.http.headers.get("grpc-message", ""))
         if not status.isdecimal() or len(status) > 2:
-            if has_begun:
+            if has_message:
                 raise self._failure(errors.CONNECTION_REFUSED, "the response ended without a gRPC status")
             raise self._not_grpc()
         code = int(status)
-        if code == server_errors.UNAVAILABLE and not words.startswith("etcdserver: "):
+        if code == server_errors.UNAVAILABLE and not message.startswith("etcdserver: "):
             # A proxy reports that it cannot reach etcd.
-            raise self._failure(errors.CONNECTION_REFUSED, f"the connection was lost: {words}")
+            raise self._failure(errors.CONNECTION_REFUSED, f"the connection was lost: {message}")
         if code:
-            raise server_errors.refusal_of_server(self._rpc.attempt, self._address.url, code, words)
+            raise server_errors.from_status(self._rpc.attempt, self._address.url, code, message)
 
     def _not_grpc(self) -> NotGrpc:
         return NotGrpc(f"the response is not gRPC: HTTP status {self.http.headers.get(':status', 'unknown')}")
 
-    def _failure(self, code: str, why: str) -> errors.EtcdError:
-        return failure(code, self._rpc, self._address.url, why)
+    def _failure(self, code: str, reason: str) -> errors.EtcdError:
+        return failure(code, self._rpc, self._address.url, reason)
 
 
-def _messages(pieces: t.Iterable[bytes]) -> t.Iterator[bytes]:
+def _messages(chunks: t.Iterable[bytes]) -> t.Iterator[bytes]:
     """Splits the response body into messages. Compression is not negotiated, so a compressed message is invalid."""
-    kept = bytearray()
-    for piece in pieces:
-        kept += piece
-        while len(kept) >= _PREFIX_BYTES:
-            end = _PREFIX_BYTES + int.from_bytes(kept[1:_PREFIX_BYTES], "big")
-            if kept[0] or end > _LARGEST_MESSAGE:
+    buffer = bytearray()
+    for chunk in chunks:
+        buffer += chunk
+        while len(buffer) >= _PREFIX_BYTES:
+            end = _PREFIX_BYTES + int.from_bytes(buffer[1:_PREFIX_BYTES], "big")
+            if buffer[0] or end > _MAX_MESSAGE_BYTES:
                 raise wire_format.Malformed("invalid gRPC message")
-            if len(kept) < end:
+            if len(buffer) < end:
                 break
-            yield bytes(kept[_PREFIX_BYTES:end])
-            del kept[:end]
+            yield bytes(buffer[_PREFIX_BYTES:end])
+            del buffer[:end]

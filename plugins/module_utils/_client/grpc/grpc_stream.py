@@ -23,13 +23,15 @@ if t.TYPE_CHECKING:
     from ..rpcs import Rpc
 
 
-def blobs(rpc: Rpc, address: Address, connection: Connection, silence: float, token: str | None) -> t.Iterator[Blob]:
+def blobs(
+    rpc: Rpc, address: Address, connection: Connection, idle_timeout: float, token: str | None
+) -> t.Iterator[Blob]:
     """Raises EtcdError, or NotGrpc before the first blob."""
-    with open_connection(rpc, address, connection, time.monotonic() + silence, protocol="h2") as sock:
-        call = GrpcCall(rpc, address, connection, sock, time.monotonic() + silence)
+    with open_connection(rpc, address, connection, time.monotonic() + idle_timeout, protocol="h2") as sock:
+        call = GrpcCall(rpc, address, connection, sock, time.monotonic() + idle_timeout)
         try:
             for fields in call.responses({}, token):
                 yield Blob(fields.get("blob", b""), fields.get("remaining_bytes", 0))
-                call.http.deadline = time.monotonic() + silence
+                call.http.deadline = time.monotonic() + idle_timeout
         except TIMED_OUT as error:
-            raise failure(errors.TIMEOUT, rpc, address.url, f"no data received for {silence:g} seconds") from error
+            raise failure(errors.TIMEOUT, rpc, address.url, f"no data received for {idle_timeout:g} seconds") from error

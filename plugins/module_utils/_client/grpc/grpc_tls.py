@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What the TLS options mean to gRPC, which knows no `validate_certs` and no trust store of the system."""
+"""Maps the TLS options to gRPC, which supports neither `validate_certs` nor the system trust store."""
 
 from __future__ import annotations
 
@@ -64,7 +64,7 @@ def _roots(connection: Connection) -> bytes:
 
 
 def _system_roots() -> bytes:
-    """The certificates that Python's ssl would trust by default: a file, or a folder of files named by hash."""
+    """The certificates that Python's ssl trusts by default: a file, or a directory of files named by hash."""
     paths = ssl.get_default_verify_paths()
     if paths.cafile:
         return tls.read_file(paths.cafile, "trust store")
@@ -75,38 +75,38 @@ def _system_roots() -> bytes:
 
 
 def _presented_certificate(rpc: Rpc, address: Address, connection: Connection, deadline: float) -> tuple[bytes, str]:
-    """What `validate_certs: false` takes: the certificate that the server shows now, and a name that it holds.
+    """The server's current certificate and one of its names, for `validate_certs: false`.
 
-    gRPC cannot leave a certificate unverified, so exactly this one is trusted, for this connection.
+    gRPC cannot skip verification, so this certificate is pinned for the connection.
     """
     with open_connection(rpc, address, connection, deadline) as sock:
         presented = t.cast(ssl.SSLSocket, sock).getpeercert(binary_form=True) or b""
     pem = ssl.DER_cert_to_PEM_cert(presented)
-    return pem.encode(), _name_in(rpc, pem, address, connection, deadline)
+    return pem.encode(), _certificate_name(rpc, pem, address, connection, deadline)
 
 
-def _name_in(rpc: Rpc, pem: str, address: Address, connection: Connection, deadline: float) -> str:
-    """Python tells the names of a verified certificate only, so this is verified against itself."""
+def _certificate_name(rpc: Rpc, pem: str, address: Address, connection: Connection, deadline: float) -> str:
+    """Python exposes the names of verified certificates only, so the certificate is verified against itself."""
     context = tls.client_context(connection)
     context.verify_mode = ssl.CERT_REQUIRED
-    context.verify_flags |= 0x80000  # X509_V_FLAG_PARTIAL_CHAIN, named by Python from 3.10 on
+    context.verify_flags |= 0x80000  # X509_V_FLAG_PARTIAL_CHAIN, which Python defines since 3.10
     context.load_verify_locations(cadata=pem)
     try:
         with open_tcp(address.host, address.port, deadline) as sock:
             sock.settimeout(remaining(deadline))
-            with tls.handshake(sock, address, context) as secured:
-                names = secured.getpeercert() or {}
+            with tls.handshake(sock, address, context) as tls_sock:
+                names = tls_sock.getpeercert() or {}
     except TIMED_OUT as error:
         raise failure(
             errors.TIMEOUT, rpc, address.url, "connected, but the TLS handshake timed out", sent=False
         ) from error
     except OSError as error:
-        why = f"gRPC cannot use the server's certificate, even with validate_certs false: {error}"
+        reason = f"gRPC cannot use the server's certificate, even with validate_certs false: {error}"
         raise failure(
             errors.TLS_ERROR,
             rpc,
             address.url,
-            why,
+            reason,
             sent=False,
             next_step="Use transport auto, or renew the certificate.",
         ) from error

@@ -3,14 +3,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""The headers of HTTP/2 (RFC 7541), for a client that has told the server to remember none."""
+"""HPACK header compression (RFC 7541), for a client that has disabled the dynamic table."""
 
 from __future__ import annotations
 
 import typing as t
 
-# Of the names and values that have a number, those that an answer of gRPC is judged by (appendix A).
-_NUMBERED = {
+# The static table entries that are needed to interpret a gRPC response (appendix A).
+_STATIC_TABLE = {
     8: (":status", "200"),
     9: (":status", "204"),
     10: (":status", "206"),
@@ -20,8 +20,8 @@ _NUMBERED = {
     14: (":status", "500"),
     31: ("content-type", ""),
 }
-# Huffman codes by their length in bits; within a length they count up (appendix B). The longer ones stand for what is
-# in no header of gRPC, which escapes it.
+# Huffman symbols by code length in bits; codes of one length are consecutive (appendix B). Longer codes are omitted,
+# because gRPC escapes those characters in headers.
 _SYMBOLS = {
     5: "012aceiost",
     6: " %-./3456789=A_bdfghlmnpru",
@@ -34,50 +34,50 @@ _SYMBOLS = {
     14: "^}",
     15: "<`{",
 }
-_LONGEST_CODE = max(_SYMBOLS)
+_MAX_CODE_BITS = max(_SYMBOLS)
 
 
 class BadHeaders(ValueError):
-    """The bytes are not headers."""
+    """The header block is malformed."""
 
 
 def encode(headers: t.Iterable[tuple[str, str]]) -> bytes:
-    """Each as it is, without a code."""
-    return b"".join(b"\0" + _text(name) + _text(value) for name, value in headers)
+    """Encodes each header as a literal, without Huffman coding."""
+    return b"".join(b"\0" + _encode_string(name) + _encode_string(value) for name, value in headers)
 
 
 def decode(block: bytes) -> dict[str, str]:
-    """Names and values; those that do not matter have numbers for names. Raises BadHeaders."""
+    """Decodes a header block. An omitted table entry gets its index as its name. Raises BadHeaders."""
     headers = {}
     position = 0
     try:
         while position < len(block):
             first = block[position]
             if first & 0x80:
-                number, position = _number(block, position, 7)
-                name, value = _NUMBERED.get(number, (str(number), ""))
+                index, position = _decode_integer(block, position, 7)
+                name, value = _STATIC_TABLE.get(index, (str(index), ""))
             elif first & 0xE0 == 0x20:
-                _size, position = _number(block, position, 5)
+                _size, position = _decode_integer(block, position, 5)
                 continue
             else:
-                number, position = _number(block, position, 6 if first & 0x40 else 4)
-                if number:
-                    name = _NUMBERED.get(number, (str(number), ""))[0]
+                index, position = _decode_integer(block, position, 6 if first & 0x40 else 4)
+                if index:
+                    name = _STATIC_TABLE.get(index, (str(index), ""))[0]
                 else:
-                    name, position = _string(block, position)
-                value, position = _string(block, position)
+                    name, position = _decode_string(block, position)
+                value, position = _decode_string(block, position)
             headers[name] = value
     except IndexError as error:
         raise BadHeaders("the header block is truncated") from error
     return headers
 
 
-def _text(text: str) -> bytes:
+def _encode_string(text: str) -> bytes:
     content = text.encode("latin-1")
-    return _length(len(content)) + content
+    return _encode_length(len(content)) + content
 
 
-def _length(value: int) -> bytes:
+def _encode_length(value: int) -> bytes:
     if value < 0x7F:
         return bytes((value,))
     encoded, value = bytearray((0x7F,)), value - 0x7F
@@ -88,12 +88,12 @@ def _length(value: int) -> bytes:
     return bytes(encoded)
 
 
-def _number(block: bytes, position: int, bits: int) -> tuple[int, int]:
-    """A number that begins in the last bits of a byte, and where the next thing begins."""
-    most = (1 << bits) - 1
-    value = block[position] & most
+def _decode_integer(block: bytes, position: int, bits: int) -> tuple[int, int]:
+    """Decodes an integer with a prefix of `bits` bits. Returns it and the next position."""
+    mask = (1 << bits) - 1
+    value = block[position] & mask
     position += 1
-    if value < most:
+    if value < mask:
         return value, position
     for shift in range(0, 35, 7):
         byte = block[position]
@@ -104,17 +104,17 @@ def _number(block: bytes, position: int, bits: int) -> tuple[int, int]:
     raise BadHeaders("an integer exceeds 5 bytes")
 
 
-def _string(block: bytes, position: int) -> tuple[str, int]:
-    is_coded = block[position] & 0x80
-    size, start = _number(block, position, 7)
+def _decode_string(block: bytes, position: int) -> tuple[str, int]:
+    is_huffman = block[position] & 0x80
+    size, start = _decode_integer(block, position, 7)
     content = block[start : start + size]
     if len(content) < size:
         raise BadHeaders("the header block is truncated")
-    return _decoded(content) if is_coded else content.decode("latin-1"), start + size
+    return _decode_huffman(content) if is_huffman else content.decode("latin-1"), start + size
 
 
-def _decoded(content: bytes) -> str:
-    """What is written in the Huffman code; what has a long code is left out, with all that follows."""
+def _decode_huffman(content: bytes) -> str:
+    """Decodes a Huffman string, and truncates it at the first code that is not in the table."""
     text = []
     code = length = first = 0
     for bit in (byte >> shift & 1 for byte in content for shift in range(7, -1, -1)):
@@ -123,7 +123,7 @@ def _decoded(content: bytes) -> str:
         if code - first < len(symbols):
             text.append(symbols[code - first])
             code = length = first = 0
-        elif length < _LONGEST_CODE:
+        elif length < _MAX_CODE_BITS:
             first += len(symbols)
         else:
             break

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""HTTP/2 on a connected socket (RFC 9113), no more of it than one call of gRPC needs."""
+"""A minimal HTTP/2 client (RFC 9113) for one gRPC call on a connected socket."""
 
 from __future__ import annotations
 
@@ -20,27 +20,27 @@ if t.TYPE_CHECKING:
 
 CANCEL = 0x8
 _PREFACE = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
-_HEAD = struct.Struct(">HBBBI")
+_FRAME_HEADER = struct.Struct(">HBBBI")
 _SETTING = struct.Struct(">HI")
-_NUMBER = struct.Struct(">I")
+_UINT32 = struct.Struct(">I")
 _DATA, _HEADERS, _RESET, _SETTINGS, _PING, _WINDOW_UPDATE = 0x0, 0x1, 0x3, 0x4, 0x6, 0x8
 _END_STREAM, _ACK, _END_HEADERS, _PADDED, _PRIORITY = 0x1, 0x1, 0x4, 0x8, 0x20
 _HEADER_TABLE_SIZE, _ENABLE_PUSH, _INITIAL_WINDOW = 0x1, 0x2, 0x4
-_LARGEST_FRAME = 16384
-_FIRST_WINDOW = 65535
-_MOST_HEADERS = 100
-# What the server may send before it hears of us again: enough for a fast network, and little memory.
+_MAX_FRAME_BYTES = 16384
+_DEFAULT_WINDOW = 65535
+_MAX_HEADERS = 100
+# The flow-control window: large enough for a fast network, without using much memory.
 _WINDOW = 4 * 1024 * 1024
 _READ_AHEAD = 256 * 1024
 _STREAM = 1
 
 
 class NotHttp2(Exception):
-    """What came is not HTTP/2."""
+    """The data is not valid HTTP/2."""
 
 
 class Reset(Exception):
-    """The server ended the call without an answer; `code` is a number of HTTP/2."""
+    """The server reset the stream. `code` is an HTTP/2 error code."""
 
     def __init__(self, code: int) -> None:
         super().__init__(f"the server reset the stream (HTTP/2 error {code})")
@@ -48,18 +48,20 @@ class Reset(Exception):
 
 
 class Http2Call(io.RawIOBase):
-    """One request, and its answer as it comes. `deadline` is a reading of time.monotonic(), to be renewed; `headers`
-    are those that have come, also after the content.
+    """One request and its streamed response.
+
+    `deadline` is a time.monotonic() value that the caller can extend. `headers` holds the headers and trailers received
+    so far.
     """
 
     def __init__(self, sock: socket.socket, deadline: float) -> None:
         super().__init__()
         self.deadline = deadline
         self.headers: dict[str, str] = {}
-        self.has_answered = False
+        self.has_responded = False
         self._sock = sock
         self._reader = io.BufferedReader(self, _READ_AHEAD)
-        self._taken = 0
+        self._consumed = 0
 
     def readable(self) -> bool:
         return True
@@ -71,26 +73,26 @@ class Http2Call(io.RawIOBase):
     def request(self, headers: t.Iterable[tuple[str, str]], content: bytes) -> None:
         """Raises OSError."""
         settings = ((_HEADER_TABLE_SIZE, 0), (_ENABLE_PUSH, 0), (_INITIAL_WINDOW, _WINDOW))
-        starts = range(0, len(content), _LARGEST_FRAME)
-        *pieces, last = [content[start : start + _LARGEST_FRAME] for start in starts] or [b""]
+        starts = range(0, len(content), _MAX_FRAME_BYTES)
+        *chunks, last = [content[start : start + _MAX_FRAME_BYTES] for start in starts] or [b""]
         self._send(
             _PREFACE,
             _frame(_SETTINGS, 0, 0, b"".join(_SETTING.pack(*setting) for setting in settings)),
-            _frame(_WINDOW_UPDATE, 0, 0, _NUMBER.pack(_WINDOW - _FIRST_WINDOW)),
+            _frame(_WINDOW_UPDATE, 0, 0, _UINT32.pack(_WINDOW - _DEFAULT_WINDOW)),
             _frame(_HEADERS, _END_HEADERS, _STREAM, hpack.encode(headers)),
-            *(_frame(_DATA, 0, _STREAM, piece) for piece in pieces),
+            *(_frame(_DATA, 0, _STREAM, chunk) for chunk in chunks),
             _frame(_DATA, _END_STREAM, _STREAM, last),
         )
 
     def content(self) -> t.Iterator[bytes]:
-        """In pieces. Raises OSError, NotHttp2 and Reset."""
+        """Yields the response body in chunks. Raises OSError, NotHttp2 and Reset."""
         while True:
             kind, flags, content = self._next_frame()
             if kind == _DATA:
-                self._allow_more(len(content))
+                self._update_window(len(content))
                 yield _without_padding(flags, content)
             elif kind == _HEADERS:
-                self._take_headers(flags, content)
+                self._parse_headers(flags, content)
             elif kind == _RESET:
                 raise Reset(int.from_bytes(content[:4], "big"))
             elif kind in (_SETTINGS, _PING) and not flags & _ACK:
@@ -99,38 +101,38 @@ class Http2Call(io.RawIOBase):
                 return
 
     def _next_frame(self) -> tuple[int, int, bytes]:
-        high, low, kind, flags, _stream = _HEAD.unpack(self._exactly(_HEAD.size))
+        high, low, kind, flags, _stream = _FRAME_HEADER.unpack(self._read_exactly(_FRAME_HEADER.size))
         size = high << 8 | low
-        if size > _LARGEST_FRAME:
+        if size > _MAX_FRAME_BYTES:
             raise NotHttp2(f"oversized frame of {size} bytes")
-        self.has_answered = True
-        return kind, flags, self._exactly(size)
+        self.has_responded = True
+        return kind, flags, self._read_exactly(size)
 
-    def _exactly(self, size: int) -> bytes:
+    def _read_exactly(self, size: int) -> bytes:
         content = self._reader.read(size)
         if len(content) < size:
             raise ConnectionResetError("the connection was closed in the middle of a response")
         return content
 
-    def _take_headers(self, flags: int, content: bytes) -> None:
+    def _parse_headers(self, flags: int, content: bytes) -> None:
         if not flags & _END_HEADERS:
             raise NotHttp2("headers span more than one frame")
         try:
             self.headers.update(hpack.decode(_without_padding(flags, content)[5 if flags & _PRIORITY else 0 :]))
         except hpack.BadHeaders as error:
             raise NotHttp2(f"headers cannot be read: {error}") from error
-        if len(self.headers) > _MOST_HEADERS:
-            raise NotHttp2(f"more than {_MOST_HEADERS} headers")
+        if len(self.headers) > _MAX_HEADERS:
+            raise NotHttp2(f"more than {_MAX_HEADERS} headers")
 
-    def _allow_more(self, size: int) -> None:
-        self._taken += size
-        if self._taken >= _WINDOW // 2:
-            more = _NUMBER.pack(self._taken)
-            self._reply(_frame(_WINDOW_UPDATE, 0, 0, more), _frame(_WINDOW_UPDATE, 0, _STREAM, more))
-            self._taken = 0
+    def _update_window(self, size: int) -> None:
+        self._consumed += size
+        if self._consumed >= _WINDOW // 2:
+            increment = _UINT32.pack(self._consumed)
+            self._reply(_frame(_WINDOW_UPDATE, 0, 0, increment), _frame(_WINDOW_UPDATE, 0, _STREAM, increment))
+            self._consumed = 0
 
     def _reply(self, *frames: bytes) -> None:
-        # A server that has said all it had to say may be gone.
+        # The server may close the connection as soon as it has sent the whole response.
         with contextlib.suppress(ConnectionError):
             self._send(*frames)
 
@@ -140,14 +142,14 @@ class Http2Call(io.RawIOBase):
 
 
 def _frame(kind: int, flags: int, stream: int, content: bytes) -> bytes:
-    return _HEAD.pack(len(content) >> 8, len(content) & 0xFF, kind, flags, stream) + content
+    return _FRAME_HEADER.pack(len(content) >> 8, len(content) & 0xFF, kind, flags, stream) + content
 
 
 # The connection preface of a client with default settings.
-GREETING = _PREFACE + _frame(_SETTINGS, 0, 0, b"")
+CLIENT_PREFACE = _PREFACE + _frame(_SETTINGS, 0, 0, b"")
 
 
-def is_greeting(start: bytes) -> bool:
+def is_server_preface(start: bytes) -> bool:
     """Whether the first bytes from a server start a SETTINGS frame, which is its connection preface."""
     return start[3:5] == bytes((_SETTINGS, 0))
 

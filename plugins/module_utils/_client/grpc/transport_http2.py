@@ -12,10 +12,10 @@ import time
 import typing as t
 
 from .. import errors
-from ..net.open_socket import closed_without_answer, open_connection
+from ..net.open_socket import closed_without_response, open_connection
 from ..net.tcp import TIMED_OUT
-from ..transport import SHARE_OF_SERVER, Fields, Transport, failure
-from .grpc_call import GrpcCall, HungUp, NotGrpc
+from ..transport import SERVER_TIMEOUT_FRACTION, Fields, Transport, failure
+from .grpc_call import ConnectionClosed, GrpcCall, NotGrpc
 
 if t.TYPE_CHECKING:
     from ..endpoint import Connection
@@ -26,30 +26,30 @@ if t.TYPE_CHECKING:
 class Http2Transport(Transport):
     """Opens a connection for each call, so a call never fails on a connection that the server has closed meanwhile.
 
-    `has_answered` is whether the server responded to the last call with HTTP/2.
+    `has_responded` is whether the server responded to the last call with HTTP/2.
     """
 
     def __init__(self, address: Address, connection: Connection) -> None:
         self.url = address.url
-        self.has_answered = False
+        self.has_responded = False
         self._address = address
         self._connection = connection
 
     def unary(self, rpc: Rpc, request: Fields, deadline: float, token: str | None) -> Fields:
-        self.has_answered = False
+        self.has_responded = False
         with open_connection(rpc, self._address, self._connection, deadline, protocol="h2") as sock:
             call = GrpcCall(rpc, self._address, self._connection, sock, deadline)
-            timeout = (deadline - time.monotonic()) * SHARE_OF_SERVER
+            timeout = (deadline - time.monotonic()) * SERVER_TIMEOUT_FRACTION
             try:
                 messages = list(itertools.islice(call.responses(request, token, timeout), 2))
             except TIMED_OUT as error:
                 raise failure(errors.TIMEOUT, rpc, self.url, "timed out waiting for a response") from error
-            except HungUp as error:
-                raise closed_without_answer(rpc, self._address, self._connection, error) from error
+            except ConnectionClosed as error:
+                raise closed_without_response(rpc, self._address, self._connection, error) from error
             except NotGrpc as error:
                 raise failure(errors.NOT_ETCD, rpc, self.url, str(error)) from error
             finally:
-                self.has_answered = call.http.has_answered
+                self.has_responded = call.http.has_responded
         if len(messages) != 1:
             raise failure(errors.NOT_ETCD, rpc, self.url, "the response is not from etcd: expected one message")
         return messages[0]

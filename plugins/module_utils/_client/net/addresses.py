@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Where an endpoint is: `http://10.0.0.1:2379`, `https://[::1]:2379`, and what etcdctl also takes, `10.0.0.1:2379`."""
+"""Parses endpoints: `http://10.0.0.1:2379`, `https://[::1]:2379` and, like etcdctl, `10.0.0.1:2379`."""
 
 from __future__ import annotations
 
@@ -18,11 +18,11 @@ _AUTHORITY = re.compile(
 
 
 class InvalidEndpoint(ValueError):
-    """The text is not the address of an endpoint; says what was seen and what is accepted."""
+    """The string is not a valid endpoint. The message states the problem and the accepted format."""
 
 
 class Address(t.NamedTuple):
-    """A client or peer URL taken apart. `host` without brackets, a zone as the system wants it (`fe80::1%eth0`)."""
+    """A parsed client or peer URL. `host` has no brackets, and an IPv6 zone is unescaped (`fe80::1%eth0`)."""
 
     scheme: str
     host: str
@@ -42,7 +42,7 @@ class Address(t.NamedTuple):
 
 
 def parse_endpoint(text: str, default_scheme: str = "http") -> Address:
-    """Takes an endpoint apart; `default_scheme` serves a text that names none. Raises InvalidEndpoint."""
+    """Parses an endpoint, using `default_scheme` if it has no scheme. Raises InvalidEndpoint."""
     bare = text.strip()
     match = _URL.fullmatch(bare)
     if not bare or match is None:

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Opening a connection to an endpoint, and saying what is wrong with one that cannot be used."""
+"""Connects to an endpoint and diagnoses connection failures."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from ..._core.refusals import terms
 from .. import errors
 from ..rpcs import Rpc
 from ..transport import failure
-from .tcp import TIMED_OUT, is_firewalled, open_tcp, remaining, unconnected_words, words_of
+from .tcp import TIMED_OUT, error_text, is_firewalled, open_tcp, remaining, unconnected_words
 
 if t.TYPE_CHECKING:
     import socket
@@ -30,25 +30,26 @@ _OPEN_PORTS = (
 def open_connection(
     rpc: Rpc, address: Address, connection: Connection, deadline: float, protocol: str = ""
 ) -> socket.socket:
-    """A connected socket; with https, after the TLS handshake, which asks for the `protocol`; a server that does not
-    know it speaks HTTP/1.1. Raises EtcdError with `sent` false.
+    """Returns a connected socket, after the TLS handshake for https. Raises EtcdError with `sent` false.
+
+    `protocol` is offered through ALPN. A server that does not support it uses HTTP/1.1.
     """
     try:
         sock = open_tcp(address.host, address.port, deadline)
     except OSError as error:
         raise not_connected(rpc, address, error) from error
-    return _secured(rpc, sock, address, connection, deadline, protocol) if address.is_tls else sock
+    return _wrap_tls(rpc, sock, address, connection, deadline, protocol) if address.is_tls else sock
 
 
 def not_connected(rpc: Rpc, address: Address, error: OSError) -> errors.EtcdError:
-    """The error for a connection that was not opened."""
+    """The error for a failed connection attempt."""
     code = errors.TIMEOUT if isinstance(error, TIMED_OUT) else errors.CONNECTION_REFUSED
     next_step = _OPEN_PORTS if is_firewalled(error) else ""
-    why = unconnected_words(error, address.port)
-    return failure(code, rpc, address.url, why, sent=False, next_step=next_step)
+    reason = unconnected_words(error, address.port)
+    return failure(code, rpc, address.url, reason, sent=False, next_step=next_step)
 
 
-def _secured(
+def _wrap_tls(
     rpc: Rpc, sock: socket.socket, address: Address, connection: Connection, deadline: float, protocol: str
 ) -> socket.socket:
     from . import tls  # pylint: disable=import-outside-toplevel
@@ -56,7 +57,7 @@ def _secured(
     try:
         context = tls.client_context(connection)
         if protocol:
-            # A server that knows none of those that are offered ends the handshake.
+            # The server aborts the handshake if it supports none of the offered protocols.
             context.set_alpn_protocols([protocol, "http/1.1"])
         sock.settimeout(remaining(deadline))
         return tls.handshake(sock, address, context)
@@ -70,15 +71,15 @@ def _secured(
         ) from error
     except OSError as error:
         sock.close()
-        is_plaintext = tls.is_hang_up(error) and _speaks_http(address, deadline)
-        why, next_step = tls.explain_plaintext(error) if is_plaintext else tls.explain(error, connection)
-        raise failure(errors.TLS_ERROR, rpc, address.url, why, sent=False, next_step=next_step) from error
+        is_plaintext = tls.is_connection_closed(error) and _speaks_http(address, deadline)
+        reason, next_step = tls.explain_plaintext(error) if is_plaintext else tls.explain(error, connection)
+        raise failure(errors.TLS_ERROR, rpc, address.url, reason, sent=False, next_step=next_step) from error
 
 
 def _speaks_http(address: Address, deadline: float) -> bool:
-    """Whether the port answers plaintext HTTP.
+    """Whether the port serves plaintext HTTP.
 
-    For telling why a TLS handshake failed: etcd's plaintext port just hangs up.
+    Used to diagnose a failed TLS handshake, because etcd's plaintext port just closes the connection.
     """
     try:
         with open_tcp(address.host, address.port, deadline) as sock:
@@ -91,20 +92,20 @@ def _speaks_http(address: Address, deadline: float) -> bool:
         return False
 
 
-def closed_without_answer(rpc: Rpc, address: Address, connection: Connection, error: Exception) -> errors.EtcdError:
-    """The error for a connection that was opened well and then ended by the server before it said anything."""
+def closed_without_response(rpc: Rpc, address: Address, connection: Connection, error: Exception) -> errors.EtcdError:
+    """The error for an established connection that the server closed without sending any data."""
     from . import tls  # pylint: disable=import-outside-toplevel
 
     if address.is_tls:
-        why, next_step = tls.explain(error, connection)
-        if connection.transport == "gateway" and tls.is_hang_up(error):
+        reason, next_step = tls.explain(error, connection)
+        if connection.transport == "gateway" and tls.is_connection_closed(error):
             next_step += " If the port serves only gRPC, use transport auto."
-        return failure(errors.TLS_ERROR, rpc, address.url, why, next_step=next_step)
-    if tls.is_spoken_at(address):
+        return failure(errors.TLS_ERROR, rpc, address.url, reason, next_step=next_step)
+    if tls.is_tls_port(address):
         return failure(errors.TLS_ERROR, rpc, address.url, "this port uses TLS", sent=False, next_step=terms.USE_HTTPS)
     return failure(
         errors.CONNECTION_REFUSED,
         rpc,
         address.url,
-        f"the server closed the connection without a response ({words_of(error)})",
+        f"the server closed the connection without a response ({error_text(error)})",
     )

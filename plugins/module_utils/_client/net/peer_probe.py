@@ -3,8 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Trying out a peer URL before anything depends on it: etcd accepts one that nobody can reach, and stays green until
-the next failure.
+"""Probes a peer URL before it is used.
+
+etcd accepts an unreachable peer URL, and the cluster appears healthy until the next failure.
 """
 
 from __future__ import annotations
@@ -16,7 +17,7 @@ import typing as t
 from ..._core.state.model import Member, Probe, hex_id
 from ..gateway.http1 import HttpConnection, NotHttp, Response
 from .addresses import Address, InvalidEndpoint, parse_endpoint
-from .tcp import TIMED_OUT, open_tcp, remaining, unconnected_words, words_of
+from .tcp import TIMED_OUT, error_text, open_tcp, remaining, unconnected_words
 
 if t.TYPE_CHECKING:
     import socket
@@ -24,36 +25,37 @@ if t.TYPE_CHECKING:
     from ..endpoint import Connection
 
 _CLUSTER_ID = "x-etcd-cluster-id"
-_LARGEST_LIST = 1024 * 1024
+_MAX_LIST_BYTES = 1024 * 1024
 
 
 class _Unreachable(Exception):
     """Why other members could not use the address."""
 
 
-class _Unproven(Exception):
-    """Why no more could be found out, though the address answers."""
+class _Unverified(Exception):
+    """The address accepts connections, but could not be verified further."""
 
 
 def probe_peer_url(
     url: str, connection: Connection, expected_cluster_id: int | None = None, timeout: float = 3.0
 ) -> Probe:
-    """Connects to a peer URL, with TLS where it says https, and asks which cluster is there; takes at most `timeout`
-    seconds.
+    """Connects to a peer URL, with TLS for https, and checks its cluster ID within `timeout` seconds.
 
-    Reachable means that nothing speaks against it. A certificate of a CA that `ca_cert` does not know is no
-    fault, since peers often have another than clients, nor is a server that wants a peer's certificate: `reason` then
-    notes what was not proven. A certificate that verifies, but for another host, is one; so is another cluster's id
-    (etcd server/etcdserver/api/etcdhttp/peer.go sends it with the member list), and a web server that is no etcd.
+    The URL counts as reachable unless a check fails. A certificate from a CA outside `ca_cert` is accepted, because
+    peers often have a separate CA, and so is a server that requires a peer certificate. `reason` then states what was
+    not verified.
+
+    The probe fails on a trusted certificate for another host, on a different cluster ID (etcd
+    server/etcdserver/api/etcdhttp/peer.go sends it with the member list), and on a web server other than etcd.
     """
     deadline = time.monotonic() + timeout
     try:
         address = parse_endpoint(url)
-        with _connected(address, deadline) as plain, _secured(plain, address, connection, deadline) as sock:
+        with _connect(address, deadline) as plain, _wrap_tls(plain, address, connection, deadline) as sock:
             _check_cluster(sock, address, expected_cluster_id, deadline)
-    except (_Unreachable, InvalidEndpoint) as failed:
-        return Probe(url, False, str(failed))
-    except _Unproven as note:
+    except (_Unreachable, InvalidEndpoint) as error:
+        return Probe(url, False, str(error))
+    except _Unverified as note:
         return Probe(url, True, str(note))
     return Probe(url, True)
 
@@ -63,24 +65,24 @@ def members_at_peer_url(url: str, connection: Connection, cluster_id: int, timeo
     deadline = time.monotonic() + timeout
     try:
         address = parse_endpoint(url)
-        with _connected(address, deadline) as plain, _secured(plain, address, connection, deadline) as sock:
-            records = json.loads(_check_cluster(sock, address, cluster_id, deadline).read(_LARGEST_LIST))
+        with _connect(address, deadline) as plain, _wrap_tls(plain, address, connection, deadline) as sock:
+            records = json.loads(_check_cluster(sock, address, cluster_id, deadline).read(_MAX_LIST_BYTES))
         return tuple(
             Member(one["id"], one.get("name", ""), tuple(one["peerURLs"]), tuple(one.get("clientURLs", ())))
             for one in records
         )
-    except (_Unreachable, _Unproven, InvalidEndpoint, NotHttp, OSError, ValueError, LookupError, TypeError):
+    except (_Unreachable, _Unverified, InvalidEndpoint, NotHttp, OSError, ValueError, LookupError, TypeError):
         return None
 
 
-def _connected(address: Address, deadline: float) -> socket.socket:
+def _connect(address: Address, deadline: float) -> socket.socket:
     try:
         return open_tcp(address.host, address.port, deadline)
     except OSError as error:
         raise _Unreachable(unconnected_words(error, address.port)) from error
 
 
-def _secured(sock: socket.socket, address: Address, connection: Connection, deadline: float) -> socket.socket:
+def _wrap_tls(sock: socket.socket, address: Address, connection: Connection, deadline: float) -> socket.socket:
     if not address.is_tls:
         return sock
     from . import tls  # pylint: disable=import-outside-toplevel
@@ -89,16 +91,17 @@ def _secured(sock: socket.socket, address: Address, connection: Connection, dead
         sock.settimeout(remaining(deadline))
         return tls.handshake(sock, address, tls.client_context(connection))
     except tls.TlsSettingsError as error:
-        raise _Unproven(f"the TLS options cannot be used, so its certificate was not checked: {error}") from error
+        raise _Unverified(f"the TLS options cannot be used, so its certificate was not checked: {error}") from error
     except TIMED_OUT as error:
         raise _Unreachable("connected, but the TLS handshake timed out") from error
     except OSError as error:
-        if tls.is_trust_unknown(error):
-            raise _Unproven(
-                f"the client CA does not trust its certificate, as is normal with a separate peer CA: {words_of(error)}"
+        if tls.is_unknown_ca(error):
+            raise _Unverified(
+                "the client CA does not trust its certificate, as is normal with a separate peer CA: "
+                f"{error_text(error)}"
             ) from error
         if tls.is_alert(error):
-            raise _Unproven(f"it uses TLS and requires a peer certificate: {words_of(error)}") from error
+            raise _Unverified(f"it uses TLS and requires a peer certificate: {error_text(error)}") from error
         raise _Unreachable(tls.explain(error, connection)[0]) from error
 
 
@@ -110,7 +113,7 @@ def _check_cluster(sock: socket.socket, address: Address, expected: int | None, 
     except NotHttp as error:
         raise _Unreachable(f"it does not respond as an etcd peer: {error}") from error
     except OSError as error:
-        raise _no_answer(address, error) from error
+        raise _no_response_error(address, error) from error
     found = response.headers.get(_CLUSTER_ID)
     if found is None:
         raise _Unreachable(f"it responds with HTTP {response.status} {response.reason:.100}, not as an etcd peer")
@@ -119,9 +122,9 @@ def _check_cluster(sock: socket.socket, address: Address, expected: int | None, 
     return response
 
 
-def _no_answer(address: Address, error: OSError) -> Exception:
+def _no_response_error(address: Address, error: OSError) -> Exception:
     from . import tls  # pylint: disable=import-outside-toplevel
 
-    if not address.is_tls and tls.is_spoken_at(address):
+    if not address.is_tls and tls.is_tls_port(address):
         return _Unreachable("this port uses TLS, but the URL scheme is http")
-    return _Unproven(f"it accepts connections, but did not report its cluster ID ({words_of(error)})")
+    return _Unverified(f"it accepts connections, but did not report its cluster ID ({error_text(error)})")

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""TCP connections of which every step together keeps one deadline: resolving, connecting, and what follows."""
+"""TCP connections with one deadline for name resolution, connecting and subsequent I/O."""
 
 from __future__ import annotations
 
@@ -13,42 +13,42 @@ import threading
 import time
 import typing as t
 
-# Ours, and the system's own when it gives up connecting: two classes before Python 3.10.
+# A socket timeout and the operating system's connect timeout are separate classes before Python 3.10.
 TIMED_OUT = (socket.timeout, TimeoutError)
 
 
-class Unanswered(socket.timeout):
-    """Nothing answered the attempt to connect, not even by a refusal."""
+class ConnectTimeout(socket.timeout):
+    """The connection attempt was neither accepted nor refused in time."""
 
 
 def unconnected_words(error: OSError, port: int) -> str:
-    """Why no connection was opened; with what it most likely is, where nothing refuses or where an ICMP message does.
+    """Describes a failed connection attempt, with the likely cause of a timeout or an ICMP rejection.
 
-    A system on which only etcd does not run refuses by TCP. A firewall drops the packets, or rejects them with
-    "prohibited", which the system tells as "No route to host".
+    If only etcd is down, the host refuses with a TCP reset. A firewall drops the packets, or rejects them with ICMP
+    "prohibited", which the operating system reports as "No route to host".
     """
-    if isinstance(error, Unanswered):
+    if isinstance(error, ConnectTimeout):
         return f"the connection timed out; most likely a firewall drops packets to port {port}, or the host is down"
     if isinstance(error, TIMED_OUT):
         return f"the connection timed out ({error})"
-    words = words_of(error)
+    message = error_text(error)
     if error.errno == errno.EHOSTUNREACH:
-        return f"{words}; most likely a firewall rejects connections to port {port}, or the host is down"
-    return words
+        return f"{message}; most likely a firewall rejects connections to port {port}, or the host is down"
+    return message
 
 
 def is_firewalled(error: OSError) -> bool:
-    """Whether a firewall is the most likely cause of a connection that was not opened."""
-    return isinstance(error, Unanswered) or error.errno == errno.EHOSTUNREACH
+    """Whether a firewall is the most likely cause of a failed connection attempt."""
+    return isinstance(error, ConnectTimeout) or error.errno == errno.EHOSTUNREACH
 
 
-def words_of(error: Exception) -> str:
-    """What the system or the library says of an error, without its number."""
+def error_text(error: Exception) -> str:
+    """The message of an exception, without its errno."""
     return (isinstance(error, OSError) and error.strerror) or str(error) or type(error).__name__
 
 
 def remaining(deadline: float) -> float:
-    """Seconds until `deadline`, a reading of time.monotonic(). Raises socket.timeout when it has passed."""
+    """Seconds until the time.monotonic() deadline. Raises socket.timeout if it has passed."""
     left = deadline - time.monotonic()
     if left <= 0:
         raise socket.timeout("timed out")
@@ -58,7 +58,7 @@ def remaining(deadline: float) -> float:
 def open_tcp(
     host: str, port: int, deadline: float, own_listener: t.Callable[[str], str] | None = None
 ) -> socket.socket:
-    """Connects to the first address of `host` that lets us. Raises OSError, socket.timeout among them.
+    """Connects to the first reachable address of `host`. Raises OSError, including socket.timeout.
 
     If `own_listener` maps an address of `host` to a listen address, the connection goes from the former to the latter.
     Otherwise the kernel chooses the source address.
@@ -85,7 +85,7 @@ def _connect(sock: socket.socket, address: t.Any) -> None:
     try:
         sock.connect(address)
     except TIMED_OUT as error:
-        raise Unanswered("timed out") from error
+        raise ConnectTimeout("timed out") from error
 
 
 def _resolve(host: str, port: int, deadline: float) -> list[t.Any]:
@@ -103,16 +103,16 @@ def _addresses(host: str, port: int, flags: int = 0) -> list[t.Any]:
 
 
 def _resolve_name(host: str, port: int, deadline: float) -> list[t.Any]:
-    """Asks the system's resolver, which knows no deadline, in a thread that may be left behind."""
+    """The system resolver has no timeout parameter, so it runs in a thread that is abandoned at the deadline."""
     outcome: list[t.Any] = []
 
-    def ask() -> None:
+    def resolve() -> None:
         try:
             outcome.append(_addresses(host, port))
         except OSError as error:
             outcome.append(error)
 
-    thread = threading.Thread(target=ask, daemon=True)
+    thread = threading.Thread(target=resolve, daemon=True)
     thread.start()
     thread.join(remaining(deadline))
     if not outcome:

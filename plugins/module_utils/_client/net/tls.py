@@ -3,11 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""TLS towards etcd: what the options mean, and what its failures mean in words that lead on.
+"""Builds the TLS client context from the connection options, and explains TLS failures.
 
-https never becomes plaintext, and a server is trusted through `ca_cert` alone when that is given, through the system's
-trust store otherwise, and unproven only with `validate_certs: false`. An http endpoint is plaintext, whatever the
-options.
+https never falls back to plaintext. The server is verified against `ca_cert` alone if that is set, and otherwise
+against the system trust store. Only `validate_certs: false` skips verification. An http endpoint is always plaintext.
 """
 
 from __future__ import annotations
@@ -28,16 +27,16 @@ if t.TYPE_CHECKING:
     from ..endpoint import Connection
     from .addresses import Address
 
-# etcd trusts every certificate in a CA bundle, also one that another CA signed; OpenSSL does so with this flag
-# (x509_vfy.h; Python has a name for it since 3.10).
+# etcd trusts every certificate in a CA bundle, including intermediates. OpenSSL needs this flag to do the same
+# (x509_vfy.h; Python defines it since 3.10).
 PARTIAL_CHAIN = 0x80000
 
 
 class TlsSettingsError(Exception):
-    """The TLS options cannot be used; `next_step` says which to mend."""
+    """The TLS options are invalid. `next_step` says which one to correct."""
 
-    def __init__(self, why: str, next_step: Text) -> None:
-        super().__init__(why)
+    def __init__(self, reason: str, next_step: Text) -> None:
+        super().__init__(reason)
         self.next_step = next_step
 
 
@@ -78,18 +77,18 @@ def _replace(option: str, wanted: str) -> Advice:
 
 
 def client_context(connection: Connection) -> ssl.SSLContext:
-    """The context for https towards etcd. Raises TlsSettingsError for files that are missing, unreadable or no PEM."""
+    """The SSL context for https endpoints. Raises TlsSettingsError if a file is missing, unreadable or not PEM."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.minimum_version = ssl.TLSVersion.TLSv1_2
     if not connection.validate_certs:
         context.check_hostname = False
         context.verify_mode = ssl.CERT_NONE
-    _trust(context, connection)
-    _identify(context, connection)
+    _load_trusted_cas(context, connection)
+    _load_client_cert(context, connection)
     return context
 
 
-def _trust(context: ssl.SSLContext, connection: Connection) -> None:
+def _load_trusted_cas(context: ssl.SSLContext, connection: Connection) -> None:
     if connection.ca_cert is None:
         if connection.validate_certs:
             context.load_default_certs(ssl.Purpose.SERVER_AUTH)
@@ -104,7 +103,7 @@ def _trust(context: ssl.SSLContext, connection: Connection) -> None:
     context.verify_flags |= PARTIAL_CHAIN
 
 
-def _identify(context: ssl.SSLContext, connection: Connection) -> None:
+def _load_client_cert(context: ssl.SSLContext, connection: Connection) -> None:
     certificate, key = connection.client_cert, connection.client_key
     if certificate is None and key is None:
         return
@@ -114,10 +113,10 @@ def _identify(context: ssl.SSLContext, connection: Connection) -> None:
     try:
         load_identity(context, blocks)
     except ssl.SSLError as error:
-        raise TlsSettingsError(*_why_no_identity(certificate, key or certificate, error)) from error
+        raise TlsSettingsError(*_explain_client_cert(certificate, key or certificate, error)) from error
 
 
-def _why_no_identity(certificate: str, key: str, error: Exception) -> tuple[str, Text]:
+def _explain_client_cert(certificate: str, key: str, error: Exception) -> tuple[str, Text]:
     if "KEY_VALUES_MISMATCH" in str(error):
         return (
             f"the key {key} does not belong to the client certificate {certificate}",
@@ -130,16 +129,16 @@ def _why_no_identity(certificate: str, key: str, error: Exception) -> tuple[str,
 
 
 def handshake(sock: socket.socket, address: Address, context: ssl.SSLContext) -> ssl.SSLSocket:
-    """Speaks TLS on a connected socket, within its timeout."""
+    """Performs the TLS handshake on a connected socket, within the socket's timeout."""
     return context.wrap_socket(sock, server_hostname=address.host.partition("%")[0])
 
 
-# OpenSSL's words for an answer that is no TLS record.
+# OpenSSL's errors for a response that is not a TLS record.
 _NO_TLS = ("WRONG_VERSION_NUMBER", "HTTP_REQUEST", "RECORD_LAYER_FAILURE", "PACKET_LENGTH")
 
 
 def explain_plaintext(error: Exception) -> tuple[str, Text]:
-    """The words for a port that does not speak TLS at all."""
+    """The cause and the next step for a port that does not use TLS."""
     return (
         f"this port does not use TLS ({error})",
         Advice(
@@ -151,19 +150,19 @@ def explain_plaintext(error: Exception) -> tuple[str, Text]:
 
 
 def explain(error: Exception, connection: Connection) -> tuple[str, Text]:
-    """Why TLS failed, with the library's words, and what to do next."""
-    words = str(error)
+    """The cause of a TLS failure, including the library's message, and the next step."""
+    message = str(error)
     if isinstance(error, ssl.SSLCertVerificationError):
         return _explain_certificate(error, connection)
-    if any(sign in words for sign in _NO_TLS):
+    if any(marker in message for marker in _NO_TLS):
         return explain_plaintext(error)
     if connection.client_cert is None:
         return (
-            f"the server closed the TLS connection ({words})",
+            f"the server closed the TLS connection ({message})",
             "It probably requires a client certificate. " + Advice(_SET_IDENTITY, terms.USE_HTTPS, _SET_IDENTITY),
         )
     return (
-        f"the server did not accept the client certificate {connection.client_cert} ({_defect(connection) or words})",
+        f"the server did not accept the client certificate {connection.client_cert} ({_defect(connection) or message})",
         _replace("client_cert", "a valid certificate for client authentication from a CA that the server trusts"),
     )
 
@@ -184,7 +183,7 @@ def _certificates(path: str | None, option: str) -> list[Certificate]:
 _SET_IDENTITY = advise("Set {} and {}.", terms.option("client_cert"), terms.option("client_key"))
 
 
-# OpenSSL's numbers for why a certificate did not verify (openssl/x509_vfy.h).
+# OpenSSL's certificate verification error codes (openssl/x509_vfy.h).
 _EXPIRED = 10
 SELF_SIGNED = 18
 # Issuer not found, self-signed, self-signed in the chain, issuer not found locally, no signature verified.
@@ -193,26 +192,26 @@ _HOSTNAME_MISMATCH = 62
 _IP_ADDRESS_MISMATCH = 64
 
 
-def is_trust_unknown(error: Exception) -> bool:
-    """Whether a certificate chain ends at a CA that is not trusted here, or is its own."""
+def is_unknown_ca(error: Exception) -> bool:
+    """Whether verification failed because of an untrusted CA or a self-signed certificate."""
     return isinstance(error, ssl.SSLCertVerificationError) and error.verify_code in _UNKNOWN_CA
 
 
-def is_hang_up(error: Exception) -> bool:
-    """Whether the other side just closed the connection.
+def is_connection_closed(error: Exception) -> bool:
+    """Whether the server closed the connection without an error alert.
 
-    Debian 12's Python (3.11.2) tells this of a handshake as an orderly end of TLS.
+    During a handshake, Debian 12's Python (3.11.2) reports this as a clean TLS shutdown.
     """
     return isinstance(error, (ConnectionError, ssl.SSLEOFError, ssl.SSLZeroReturnError))
 
 
 def is_alert(error: Exception) -> bool:
-    """Whether the other side ended the handshake in TLS's own words."""
+    """Whether the server aborted the handshake with a TLS alert."""
     return isinstance(error, ssl.SSLError) and "ALERT" in str(error).upper()
 
 
 def is_name_mismatch(error: ssl.SSLCertVerificationError) -> bool:
-    """Whether the certificate is trusted but made for another host."""
+    """Whether the certificate is trusted but issued for another host."""
     return error.verify_code in (_HOSTNAME_MISMATCH, _IP_ADDRESS_MISMATCH)
 
 
@@ -278,13 +277,13 @@ _RENEW = Advice(
 )
 
 
-def is_spoken_at(address: Address, patience: float = 1.0) -> bool:
-    """Whether the port answers a TLS greeting with TLS, accepted or not. For telling why plaintext got no answer."""
+def is_tls_port(address: Address, timeout: float = 1.0) -> bool:
+    """Whether the port completes a TLS handshake or sends an alert. Used to diagnose a failed plaintext request."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname = False
     context.verify_mode = ssl.CERT_NONE
     try:
-        with socket.create_connection((address.host, address.port), patience) as sock, context.wrap_socket(sock):
+        with socket.create_connection((address.host, address.port), timeout) as sock, context.wrap_socket(sock):
             return True
     except OSError as error:
         return is_alert(error)

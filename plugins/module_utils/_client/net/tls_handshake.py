@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Which certificate an address of etcd serves, and whether it accepts another one: found out by a handshake with it."""
+"""Uses a TLS handshake to read the certificate that etcd serves and to test a client certificate."""
 
 from __future__ import annotations
 
@@ -14,18 +14,20 @@ from dataclasses import dataclass
 
 from ..._formats.pki.x509 import Certificate, NoCertificate, read_der
 from ..endpoint import Connection
-from ..grpc.http2 import GREETING, is_greeting
+from ..grpc.http2 import CLIENT_PREFACE, is_server_preface
 from . import tls
 from .addresses import Address, parse_endpoint
-from .tcp import TIMED_OUT, open_tcp, remaining, words_of
+from .tcp import TIMED_OUT, error_text, open_tcp, remaining
 
 _REQUEST = b"GET /version HTTP/1.0\r\n\r\n"
 
 
 @dataclass(frozen=True)
 class Served:
-    """What an address serves, None where no handshake came about; `problem` says why ours was not accepted, `untrusted`
-    why what it serves was not, each empty where it was.
+    """The result of a TLS handshake with a URL.
+
+    `certificate` is the server's, or None if the handshake failed. `problem` is why the client certificate was not
+    accepted, and `untrusted` is why the server's was not. Both are empty on success.
     """
 
     url: str
@@ -43,11 +45,10 @@ def look_at(
     *,
     own_listener: t.Callable[[str], str] | None = None,
 ) -> Served:
-    """Shakes hands with a client or peer URL, as whom these two files say, and asks for its release; takes at most
-    `timeout` seconds.
+    """Connects to a client or peer URL with a client certificate and requests /version, within `timeout` seconds.
 
-    Raises InvalidEndpoint. The files may be empty texts. Without `ca_cert` nothing is said about trust in what is
-    served: it may be of a CA that this host does not know. `own_listener` is passed to open_tcp.
+    The paths may be empty. Without `ca_cert` the server's certificate is not verified, because this host may not know
+    its CA. `own_listener` is passed to open_tcp. Raises InvalidEndpoint.
     """
     address = parse_endpoint(url, "https")
     connection = Connection(
@@ -81,13 +82,13 @@ def _attempt(
             context.set_alpn_protocols(["h2"])
         with open_tcp(address.host, address.port, deadline, own_listener) as plain:
             plain.settimeout(remaining(deadline))
-            with tls.handshake(plain, address, context) as secured:
-                certificate = _served(secured)
-                # Since TLS 1.3 a client learns only from the first answer that its certificate was refused.
-                secured.settimeout(remaining(deadline))
-                secured.sendall(GREETING if http2 else _REQUEST)
-                start = secured.recv(5)
-                has_responded = is_greeting(start) if http2 else start == b"HTTP/"
+            with tls.handshake(plain, address, context) as tls_sock:
+                certificate = _served(tls_sock)
+                # With TLS 1.3, a client learns that its certificate was rejected only on the first read.
+                tls_sock.settimeout(remaining(deadline))
+                tls_sock.sendall(CLIENT_PREFACE if http2 else _REQUEST)
+                start = tls_sock.recv(5)
+                has_responded = is_server_preface(start) if http2 else start == b"HTTP/"
                 return Served(url, certificate, "" if has_responded else "it closed the connection without a response")
     except tls.TlsSettingsError as error:
         return Served(url, certificate, str(error))
@@ -98,8 +99,8 @@ def _attempt(
     except NoCertificate as error:
         return Served(url, certificate, str(error))
     except OSError as error:
-        return Served(url, certificate, words_of(error))
+        return Served(url, certificate, error_text(error))
 
 
-def _served(secured: ssl.SSLSocket) -> Certificate:
-    return read_der(secured.getpeercert(binary_form=True) or b"")
+def _served(tls_sock: ssl.SSLSocket) -> Certificate:
+    return read_der(tls_sock.getpeercert(binary_form=True) or b"")

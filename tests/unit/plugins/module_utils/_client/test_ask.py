@@ -24,7 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.open_endpoint 
 
 def endpoint(name: str) -> Any:
     """All that asking needs of an endpoint."""
-    return SimpleNamespace(url=name, budget_ends=None)
+    return SimpleNamespace(url=name, overall_deadline=None)
 
 
 @pytest.mark.parametrize("count", [0, 1, 2, 9])
@@ -102,9 +102,9 @@ def test_a_question_that_never_ends_is_a_timeout_of_that_endpoint(monkeypatch):
 def test_the_budget_holds_while_the_question_is_asked_only():
     endpoints = [endpoint("a"), endpoint("b")]
     began = time.monotonic()
-    answers = ask_each(endpoints, lambda asked: (asked.budget_ends or 0) - began, 500)
+    answers = ask_each(endpoints, lambda asked: (asked.overall_deadline or 0) - began, 500)
     assert all(499 < (answer.value or 0) < 501 + time.monotonic() - began for answer in answers)
-    assert [asked.budget_ends for asked in endpoints] == [None, None]
+    assert [asked.overall_deadline for asked in endpoints] == [None, None]
 
 
 def test_what_is_no_endpoint_is_not_opened():

@@ -132,5 +132,5 @@ def test_an_answer_that_holds_far_more_than_etcds_is_none(read, fields, problem)
 )
 def test_any_json_is_an_answer_or_of_another_shape(answer):
     for read in READERS:
-        with contextlib.suppress(*responses.OTHER_SHAPE):
+        with contextlib.suppress(*responses.PARSE_ERRORS):
             read(answer)

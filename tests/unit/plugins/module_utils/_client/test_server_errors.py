@@ -78,7 +78,7 @@ TABLE = [
     ("releases", "grpc_code", "words", "code"), TABLE, ids=[f"{row[0]}: {row[1]} {row[2]}" for row in TABLE]
 )
 def test_an_answer_has_one_code(releases, grpc_code, words, code):
-    error = server_errors.refusal_of_server("adding a member at", "http://h:1", grpc_code, words)
+    error = server_errors.from_status("adding a member at", "http://h:1", grpc_code, words)
     assert error.code == code
     assert error.server_words == words
     assert error.grpc_code == grpc_code
@@ -93,7 +93,7 @@ MAY_YET_BE_APPLIED = {errors.TIMEOUT, errors.REQUEST_TIMED_OUT, errors.SERVER_ST
     ("releases", "grpc_code", "words", "code"), TABLE, ids=[f"{row[0]}: {row[1]} {row[2]}" for row in TABLE]
 )
 def test_only_an_answer_that_leaves_it_open_may_yet_be_applied(releases, grpc_code, words, code):
-    assert server_errors.refusal_of_server("x", "y", grpc_code, words).sent is (code in MAY_YET_BE_APPLIED)
+    assert server_errors.from_status("x", "y", grpc_code, words).sent is (code in MAY_YET_BE_APPLIED)
 
 
 def test_every_code_of_a_server_is_reached_by_the_table():

@@ -30,7 +30,7 @@ def wired(monkeypatch):
     def up(over_gateway, over_grpc=GRPC, speaks_http2=True, **overrides):
         gateway = Scripted({**dict.fromkeys(METHODS, over_gateway), **overrides})
         grpc = Scripted(dict.fromkeys(METHODS, over_grpc))
-        monkeypatch.setattr(grpc, "has_answered", speaks_http2, raising=False)
+        monkeypatch.setattr(grpc, "has_responded", speaks_http2, raising=False)
         monkeypatch.setattr(transport_auto, "GatewayTransport", lambda _address, _connection: gateway)
         monkeypatch.setattr(transport_http2, "Http2Transport", lambda _address, _connection: grpc)
         return transport_auto.AutoTransport(parse_endpoint(URL), Connection()), gateway, grpc

@@ -313,10 +313,10 @@ def test_everything_that_one_call_needs_has_one_deadline():
 def test_the_budget_of_a_question_goes_before_the_timeout_of_a_call():
     transport = Scripted({"MoveLeader": {}})
     endpoint = endpoint_of(NOBODY, transport)
-    endpoint.budget_ends = time.monotonic() + 0.5
+    endpoint.overall_deadline = time.monotonic() + 0.5
     endpoint.move_leader(2, timeout=60)
-    assert transport.asked[0].deadline == endpoint.budget_ends
-    endpoint.budget_ends = None
+    assert transport.asked[0].deadline == endpoint.overall_deadline
+    endpoint.overall_deadline = None
     before = time.monotonic()
     endpoint.move_leader(2)
     assert before + USER.request_timeout <= transport.asked[1].deadline <= time.monotonic() + USER.request_timeout
