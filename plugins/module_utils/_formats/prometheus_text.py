@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""The text in which programs tell their metrics to Prometheus (prometheus.io/docs/instrumenting/exposition_formats)."""
+"""Parses the Prometheus text format (prometheus.io/docs/instrumenting/exposition_formats)."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ from dataclasses import dataclass
 _SAMPLE = re.compile(r"(?P<name>[A-Za-z_:][\w:]*)(?:\{(?P<labels>.*)\})? +(?P<value>\S+)")
 _LABEL = re.compile(r'\b(\w+)="((?:[^"\\]|\\.)*)"')
 
-# None of etcd's is a tenth as long; what is read from a longer one could fill the memory.
-_LONGEST_LINE = 4096
+# Bounds memory use. etcd's lines are less than a tenth as long.
+_MAX_LINE_LENGTH = 4096
 
 
 @dataclass(frozen=True)
@@ -27,15 +27,15 @@ class Sample:
     value: float
 
     def label(self, name: str) -> str:
-        """The label's value as it stands there; empty where there is no such label."""
+        """The label's raw value; empty if the label is missing."""
         return dict(self.labels).get(name, "")
 
 
 def samples(content: bytes, names: t.Collection[str]) -> list[Sample]:
-    """The samples of these metrics. Lines that are none are passed over."""
+    """The samples of the named metrics. Other lines are skipped."""
     wanted = tuple(names)
     lines = content.decode("utf-8", "replace").splitlines()
-    found = (_sample(line) for line in lines if line.startswith(wanted) and len(line) <= _LONGEST_LINE)
+    found = (_sample(line) for line in lines if line.startswith(wanted) and len(line) <= _MAX_LINE_LENGTH)
     return [sample for sample in found if sample is not None and sample.name in names]
 
 

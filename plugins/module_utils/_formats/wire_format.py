@@ -3,12 +3,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Protobuf's wire format for the messages that the collection exchanges (etcd api/etcdserverpb/rpc.proto,
-api/mvccpb/kv.proto, api/authpb/auth.proto), and for what etcd keeps on disk.
+"""A protobuf codec for etcd's API messages and on-disk records.
 
-Of its own because the messages that the etcd3 package carries (0.12, those of etcd 3.3) know no learners, no promotion
-and no linearizable list, and because this works unchanged with every release of protobuf. Unknown fields are skipped,
-as protobuf does.
+The API messages are from etcd api/etcdserverpb/rpc.proto, api/mvccpb/kv.proto and api/authpb/auth.proto. Unknown fields
+are skipped, as in protobuf.
+
+The messages in the etcd3 package (0.12) date from etcd 3.3, and lack learners, promotion and the linearizable member
+list. This codec also does not depend on the installed protobuf version.
 """
 
 from __future__ import annotations
@@ -21,7 +22,7 @@ Fields = t.Dict[str, t.Any]
 _VARINT, _FIXED64, _LENGTH, _FIXED32 = 0, 1, 2, 5
 _MASK64 = (1 << 64) - 1
 
-# Kinds of fields; any other text is the name of a message.
+# Field types. Any other string is the name of a message.
 UINT64, INT64, BOOL, STRING, BYTES, ALARM_TYPE = "uint64", "int64", "bool", "string", "bytes", "AlarmType"
 DOWNGRADE_ACTION, ALARM_ACTION, PERMISSION_TYPE = "DowngradeAction", "AlarmAction", "PermissionType"
 
@@ -34,7 +35,7 @@ _ENUMERATIONS = {
 
 
 class Malformed(ValueError):
-    """The bytes are not the message that they should be."""
+    """The data is not a valid encoding of the expected message."""
 
 
 @dataclass(frozen=True)
@@ -165,8 +166,7 @@ MESSAGES: dict[str, dict[str, Field]] = {
     "AuthRoleRevokePermissionResponse": {"header": _HEADER},
     "AuthRoleDeleteRequest": {"role": Field(1, STRING)},
     "AuthRoleDeleteResponse": {"header": _HEADER},
-    # On disk, in the write-ahead log (server/storage/wal/walpb/record.proto, api/etcdserverpb/etcdserver.proto,
-    # raftpb/raft.proto).
+    # WAL records (server/storage/wal/walpb/record.proto, api/etcdserverpb/etcdserver.proto, raftpb/raft.proto).
     "Record": {"type": Field(1, INT64), "crc": Field(2, UINT64), "data": Field(3, BYTES)},
     "Metadata": {"NodeID": Field(1, UINT64), "ClusterID": Field(2, UINT64)},
     "HardState": {"term": Field(1, UINT64), "vote": Field(2, UINT64), "commit": Field(3, UINT64)},
@@ -177,8 +177,8 @@ MESSAGES: dict[str, dict[str, Field]] = {
         "Index": Field(3, UINT64),
         "Data": Field(4, BYTES),
     },
-    # What an entry holds (api/etcdserverpb/raft_internal.proto, api/membershippb/membership.proto, and etcdserver.proto
-    # of 3.5): the fields by which one is told from the other, and those that change members.
+    # Entry payloads (api/etcdserverpb/raft_internal.proto, api/membershippb/membership.proto, and etcdserver.proto of
+    # 3.5): only the fields that distinguish the request types or change the membership.
     "InternalRaftRequest": {
         "ID": Field(1, UINT64),
         "v2": Field(2, "V2Request"),
@@ -205,7 +205,7 @@ MESSAGES: dict[str, dict[str, Field]] = {
         "Val": Field(4, STRING),
         "Dir": Field(5, BOOL),
     },
-    # On disk, in a file of a snapshot (server/etcdserver/api/snap/snappb/snap.proto, raftpb/raft.proto).
+    # Raft snapshot files (server/etcdserver/api/snap/snappb/snap.proto, raftpb/raft.proto).
     "SnapshotFile": {"crc": Field(1, UINT64), "data": Field(2, BYTES)},
     "Snapshot": {"data": Field(1, BYTES), "metadata": Field(2, "SnapshotMetadata")},
     "SnapshotMetadata": {"conf_state": Field(1, "ConfState"), "index": Field(2, UINT64), "term": Field(3, UINT64)},
@@ -214,27 +214,27 @@ MESSAGES: dict[str, dict[str, Field]] = {
 
 
 def encode(message: str, fields: Fields) -> bytes:
-    """The bytes of a message. A key that the message does not have raises KeyError: it would silently not be sent."""
+    """Encodes a message. An unknown field raises KeyError instead of being dropped silently."""
     schema = MESSAGES[message]
     return b"".join(
-        _encoded(schema[name], value)
+        _encode_field(schema[name], value)
         for name, values in fields.items()
         for value in (values if schema[name].repeated else (values,))
     )
 
 
-def _encoded(field: Field, value: t.Any) -> bytes:
+def _encode_field(field: Field, value: t.Any) -> bytes:
     if field.kind == STRING:
-        return _with_length(field.number, value.encode())
+        return _length_delimited(field.number, value.encode())
     if field.kind == BYTES:
-        return _with_length(field.number, value)
+        return _length_delimited(field.number, value)
     if field.kind in MESSAGES:
-        return _with_length(field.number, encode(field.kind, value))
+        return _length_delimited(field.number, encode(field.kind, value))
     number = _ENUMERATIONS[field.kind].index(value) if field.kind in _ENUMERATIONS else int(value)
     return _varint(field.number << 3 | _VARINT) + _varint(number & _MASK64)
 
 
-def _with_length(number: int, content: bytes) -> bytes:
+def _length_delimited(number: int, content: bytes) -> bytes:
     return _varint(number << 3 | _LENGTH) + _varint(len(content)) + content
 
 
@@ -248,7 +248,7 @@ def _varint(value: int) -> bytes:
 
 
 def decode(message: str, content: bytes) -> Fields:
-    """The fields of a message that are there. Raises Malformed."""
+    """Decodes a message. Absent fields are omitted. Raises Malformed."""
     by_number = {field.number: (name, field) for name, field in MESSAGES[message].items()}
     fields: Fields = {}
     position = 0
@@ -258,7 +258,7 @@ def decode(message: str, content: bytes) -> Fields:
         if tag >> 3 not in by_number:
             continue
         name, field = by_number[tag >> 3]
-        value = _decoded(field, raw)
+        value = _decode_field(field, raw)
         if field.repeated:
             fields.setdefault(name, []).append(value)
         else:
@@ -267,7 +267,7 @@ def decode(message: str, content: bytes) -> Fields:
 
 
 def read_varint(content: bytes, position: int) -> tuple[int, int]:
-    """The number at a position, and where the next field begins. Raises Malformed."""
+    """Decodes the varint at `position`. Returns it and the next position. Raises Malformed."""
     value = 0
     for shift in range(0, 70, 7):
         if position >= len(content):
@@ -294,9 +294,9 @@ def _read_raw(content: bytes, position: int, wire_type: int) -> tuple[int | byte
     return content[position : position + size], position + size
 
 
-def _decoded(field: Field, raw: int | bytes) -> t.Any:
+def _decode_field(field: Field, raw: int | bytes) -> t.Any:
     if isinstance(raw, bytes):
-        return _decoded_bytes(field, raw)
+        return _decode_bytes(field, raw)
     if field.kind == BOOL:
         return bool(raw)
     if field.kind == INT64:
@@ -309,7 +309,7 @@ def _decoded(field: Field, raw: int | bytes) -> t.Any:
     raise Malformed(f"field {field.number} is a number, not {field.kind}")
 
 
-def _decoded_bytes(field: Field, raw: bytes) -> t.Any:
+def _decode_bytes(field: Field, raw: bytes) -> t.Any:
     if field.kind == BYTES:
         return raw
     if field.kind == STRING:

@@ -3,10 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Whether etcd has just created a database, or kept keys in it.
+"""Reads and encodes bbolt meta pages, and detects whether etcd has initialized a database.
 
-Its pages are as large as those of the system that created it, mostly 4, 16 or 64 KiB; each of its two meta pages says
-how large (bbolt 1.5.0 db.go init and getPageSize, internal/common/meta.go, page.go and types.go; the same since 1.2).
+The page size is that of the system that created the database, usually 4, 16 or 64 KiB. Both meta pages record it (bbolt
+1.5.0 db.go init and getPageSize, internal/common/meta.go, page.go and types.go; unchanged since 1.2).
 """
 
 from __future__ import annotations
@@ -15,33 +15,33 @@ import struct
 import typing as t
 
 ReadAt = t.Callable[[int, int], bytes]
-"""Reads so many bytes at a position, or fewer where the file ends."""
+"""Takes an offset and a size, and returns that many bytes, or fewer at the end of the file."""
 
 _PAGE = struct.Struct("<QHHI")
 _LEAF_PAGE, _META_PAGE = 0x02, 0x04
 _META = struct.Struct("<IIIIQQQQQ")
 _MAGIC, _VERSION = 0xED0CDAED, 2
 _CHECKSUM = struct.Struct("<Q")
-# Stands for the page of the list of free pages: there is none, and bbolt finds them at its next start. Etcd keeps none
-# on Linux either (server/storage/backend/config_linux.go NoFreelistSync).
-_NO_LIST = (1 << 64) - 1
+# The freelist is not stored, so bbolt rebuilds it on open. etcd does not store one on Linux either
+# (server/storage/backend/config_linux.go NoFreelistSync).
+_NO_FREELIST = (1 << 64) - 1
 _ELEMENT = struct.Struct("<IIII")
 _PAGE_SIZES = tuple(1 << power for power in range(10, 25))
 # The limit for a page that is read whole, so that a damaged size cannot exhaust memory. Leaves of the key bucket can be
 # larger, and are read in parts.
-LARGEST_PAGE = 1 << 27
-# The system counts positions in a file so far.
-_LARGEST_FILE = 1 << 63
-# Etcd makes this bucket when it has its log, and those of the cluster before (server/storage/mvcc/kvstore.go NewStore).
-_BUCKET_OF_KEYS = b"key"
+MAX_PAGE_BYTES = 1 << 27
+# File offsets are signed 64-bit integers.
+_MAX_FILE_BYTES = 1 << 63
+# etcd creates this bucket after the WAL, and the cluster buckets before it (server/storage/mvcc/kvstore.go NewStore).
+_KEY_BUCKET = b"key"
 
 
 class NoDatabase(ValueError):
-    """The bytes are not those of a database, or of one of another byte order."""
+    """The data is not a bbolt database, or has a different byte order."""
 
 
 class Meta(t.NamedTuple):
-    """What a transaction left. `root` is the page of the buckets, and all pages are below the number `pages`."""
+    """A meta page. `root` is the page of the root bucket, and `pages` is the high-water mark of page numbers."""
 
     page_size: int
     root: int
@@ -51,33 +51,34 @@ class Meta(t.NamedTuple):
 
 
 def has_held_keys(read_at: ReadAt) -> bool:
-    """Whether the member whose database it is ever came as far as to have a log. Raises NoDatabase."""
+    """Whether the key bucket exists, which means that the member once had a WAL. Raises NoDatabase."""
     meta = newest_meta(read_at)
     start = meta.root * meta.page_size
     try:
-        _number, flags, count, following = _PAGE.unpack(read_at(start, _PAGE.size))
+        _number, flags, count, overflow = _PAGE.unpack(read_at(start, _PAGE.size))
         # The few buckets of a new database fit into one page.
         if flags != _LEAF_PAGE:
             return True
-        size = meta.page_size * (1 + following)
-        if size > LARGEST_PAGE:
+        size = meta.page_size * (1 + overflow)
+        if size > MAX_PAGE_BYTES:
             raise NoDatabase("its root bucket page is too large")
-        return _has_bucket_of_keys(read_at(start, size), count)
+        return _has_key_bucket(read_at(start, size), count)
     except struct.error as error:
         raise NoDatabase("it is truncated before its root bucket page") from error
 
 
-def _has_bucket_of_keys(page: bytes, count: int) -> bool:
+def _has_key_bucket(page: bytes, count: int) -> bool:
     for start in range(_PAGE.size, _PAGE.size + count * _ELEMENT.size, _ELEMENT.size):
         _flags, position, size, _value_size = _ELEMENT.unpack_from(page, start)
-        if size == len(_BUCKET_OF_KEYS) and page.startswith(_BUCKET_OF_KEYS, start + position):
+        if size == len(_KEY_BUCKET) and page.startswith(_KEY_BUCKET, start + position):
             return True
     return False
 
 
 def newest_meta(read_at: ReadAt) -> Meta:
-    """What the last whole transaction left. Each one writes one of the two meta pages, so one may be half written.
-    Raises NoDatabase.
+    """The meta page of the last committed transaction. Raises NoDatabase.
+
+    Transactions alternate between the two meta pages, so one of them may be partially written.
     """
     found = [_meta_at(read_at, 0), *(_meta_at(read_at, size) for size in _PAGE_SIZES)]
     metas = [meta for meta in found if meta]
@@ -87,15 +88,15 @@ def newest_meta(read_at: ReadAt) -> Meta:
 
 
 def meta_page(meta: Meta) -> tuple[int, bytes]:
-    """What a transaction writes last, and at which position."""
+    """The offset and content of the meta page that commits a transaction."""
     number = meta.transaction % 2
-    content = _META.pack(_MAGIC, _VERSION, meta.page_size, 0, meta.root, 0, _NO_LIST, meta.pages, meta.transaction)
-    head = _PAGE.pack(number, _META_PAGE, 0, 0)
-    return number * meta.page_size, head + content + _CHECKSUM.pack(_fnv1a(content))
+    content = _META.pack(_MAGIC, _VERSION, meta.page_size, 0, meta.root, 0, _NO_FREELIST, meta.pages, meta.transaction)
+    header = _PAGE.pack(number, _META_PAGE, 0, 0)
+    return number * meta.page_size, header + content + _CHECKSUM.pack(_fnv1a(content))
 
 
 def _meta_at(read_at: ReadAt, position: int) -> Meta | None:
-    """The meta page at a position, which is that of the first or of the second page; None where there is none."""
+    """The meta page at an offset; None unless it is valid and is the first or second page."""
     content = read_at(position + _PAGE.size, _META.size + _CHECKSUM.size)
     if len(content) < _META.size + _CHECKSUM.size:
         return None
@@ -105,9 +106,9 @@ def _meta_at(read_at: ReadAt, position: int) -> Meta | None:
     )
     if not is_meta or page_size not in _PAGE_SIZES or position not in (0, page_size):
         return None
-    if not root < pages <= _LARGEST_FILE // page_size:
+    if not root < pages <= _MAX_FILE_BYTES // page_size:
         return None
-    return Meta(page_size, root, pages, transaction, None if freelist == _NO_LIST else freelist)
+    return Meta(page_size, root, pages, transaction, None if freelist == _NO_FREELIST else freelist)
 
 
 def _fnv1a(content: bytes) -> int:

@@ -3,11 +3,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Changes of a database that nobody has open, written as bbolt writes a transaction: new pages behind all others, and
-at last the meta page that makes them count (bbolt 1.5.0 tx.go Commit; the same since 1.3).
+"""Modifies a database that no process has open.
 
-Pages that are no longer in use bbolt finds at its next start. It also splits and joins pages that are larger or smaller
-than it would have made them, when it changes them.
+Like a bbolt transaction, it appends new pages and then commits them by writing the meta page (bbolt 1.5.0 tx.go Commit;
+unchanged since 1.3).
+
+bbolt reclaims unused pages when it next opens the database. It also splits oversized pages and merges undersized ones
+when it modifies them.
 """
 
 from __future__ import annotations
@@ -24,21 +26,22 @@ _BRANCH, _LEAF = struct.Struct("<IIQ"), struct.Struct("<IIII")
 _BUCKET = struct.Struct("<QQ")
 _NUMBER = struct.Struct("<Q")
 _IS_BUCKET = 0x01
-_MOST_ELEMENTS = 0xFFFF
+_MAX_ELEMENTS = 0xFFFF
 
 Values = t.Mapping[bytes, bytes]
 
 
-class Piece(t.NamedTuple):
-    """Bytes that belong at a position."""
+class Write(t.NamedTuple):
+    """Bytes to write at a file offset."""
 
     position: int
     content: bytes
 
 
 class Transaction:
-    """Changes whole buckets, which have to be small, and appends to large ones. Raises NoDatabase when it is made, and
-    DamagedPage later.
+    """Replaces small buckets and appends to large ones.
+
+    The constructor raises NoDatabase. Any page access can raise DamagedPage.
     """
 
     def __init__(self, read_at: ReadAt) -> None:
@@ -46,18 +49,18 @@ class Transaction:
         self._meta = self._database.meta
         self._next = self._meta.pages
         self._buckets = self._database.buckets()
-        self._pages: list[Piece] = []
+        self._pages: list[Write] = []
 
     def values(self, bucket: bytes) -> dict[bytes, bytes]:
-        """All that a bucket holds."""
+        """All keys and values of a bucket."""
         return dict(self._database.items(bucket))
 
     def replace(self, bucket: bytes, values: Values) -> None:
-        """Lets a bucket hold these values and nothing else."""
+        """Replaces the entire content of a bucket."""
         self._buckets[bucket] = _BUCKET.pack(self._leaf(Element(0, *item) for item in sorted(values.items())), 0)
 
     def append(self, bucket: bytes, key: bytes, value: bytes) -> None:
-        """Adds a key that follows all others of the bucket. It gets its own leaf, because the last one may be huge."""
+        """Adds a key that sorts last in the bucket. It gets its own leaf, because the last one may be huge."""
         branches = self._database.last_branches(bucket)
         if not branches:
             self.replace(bucket, {**self.values(bucket), key: value})
@@ -67,36 +70,36 @@ class Transaction:
             number = self._branch([*others, Child(last.key, number)])
         self._buckets[bucket] = _BUCKET.pack(number, 0)
 
-    def pieces(self) -> tuple[Piece, ...]:
-        """What has to be written, in this order; nothing counts before the last piece is there."""
+    def pieces(self) -> tuple[Write, ...]:
+        """The writes to perform, in order. The last one commits the transaction."""
         root = self._leaf(Element(_IS_BUCKET, *item) for item in sorted(self._buckets.items()))
         meta = Meta(self._meta.page_size, root, self._next, self._meta.transaction + 1)
-        return (*self._pages, Piece(*meta_page(meta)))
+        return (*self._pages, Write(*meta_page(meta)))
 
     def _leaf(self, elements: t.Iterable[Element]) -> int:
         found = tuple(elements)
-        heads, data = bytearray(), bytearray()
+        headers, data = bytearray(), bytearray()
         for position, element in enumerate(found):
-            # Positions count from the head of the element.
+            # The offset is relative to the element's header.
             start = (len(found) - position) * _LEAF.size + len(data)
-            heads += _LEAF.pack(element.flags, start, len(element.key), len(element.value))
+            headers += _LEAF.pack(element.flags, start, len(element.key), len(element.value))
             data += element.key + element.value
-        return self._add(_LEAF_PAGE, len(found), bytes(heads + data))
+        return self._add(_LEAF_PAGE, len(found), bytes(headers + data))
 
     def _branch(self, children: t.Sequence[Child]) -> int:
-        heads, keys = bytearray(), bytearray()
+        headers, keys = bytearray(), bytearray()
         for position, child in enumerate(children):
-            heads += _BRANCH.pack((len(children) - position) * _BRANCH.size + len(keys), len(child.key), child.number)
+            headers += _BRANCH.pack((len(children) - position) * _BRANCH.size + len(keys), len(child.key), child.number)
             keys += child.key
-        return self._add(_BRANCH_PAGE, len(children), bytes(heads + keys))
+        return self._add(_BRANCH_PAGE, len(children), bytes(headers + keys))
 
     def _add(self, kind: int, count: int, content: bytes) -> int:
-        """The number of a new page, with as many pages after it as the content needs."""
-        if count > _MOST_ELEMENTS:
+        """Appends a page, with overflow pages as needed, and returns its number."""
+        if count > _MAX_ELEMENTS:
             raise DamagedPage("a page exceeds the maximum number of keys")
         size = self._meta.page_size
-        number, taken = self._next, -(-(_PAGE.size + len(content)) // size)
-        page = _PAGE.pack(number, kind, count, taken - 1) + content
-        self._pages.append(Piece(number * size, page.ljust(taken * size, b"\0")))
-        self._next += taken
+        number, page_count = self._next, -(-(_PAGE.size + len(content)) // size)
+        page = _PAGE.pack(number, kind, count, page_count - 1) + content
+        self._pages.append(Write(number * size, page.ljust(page_count * size, b"\0")))
+        self._next += page_count
         return number

@@ -3,10 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What etcd keeps in its database beside the values of keys (etcd 3.7.3 server/storage/schema, server/storage/mvcc;
-3.4 and 3.5 keep the same, as far as they have it).
+"""Reads the metadata in etcd's database. Password hashes are never read.
 
-Hashes of passwords are in the same database. They are never read.
+See etcd 3.7.3 server/storage/schema and server/storage/mvcc. 3.4 and 3.5 store a subset in the same format.
 """
 
 from __future__ import annotations
@@ -23,10 +22,10 @@ from .database_pages import DamagedPage, Database
 from .database_walk import Summary, walk
 
 _NUMBER = struct.Struct(">Q")
-# A revision: its number, a line, its place among those of one transaction, and a mark where the key was deleted
-# (server/storage/mvcc/revision.go).
+# A revision key: the main revision, an underscore, the sub-revision within the transaction, and an optional tombstone
+# marker (server/storage/mvcc/revision.go).
 _REVISION_SIZES = (17, 18)
-_REVISION_LINE = ord("_")
+_REVISION_SEPARATOR = ord("_")
 _FIRST_REVISION = 1
 
 T = t.TypeVar("T")
@@ -35,9 +34,10 @@ Values = t.Dict[bytes, bytes]
 
 @dataclass(frozen=True)
 class DatabaseContent:
-    """What a database holds. What it does not hold, or what cannot be read, is None; `problems` says what cannot be
-    read, and why. `alarms` are ids of members, each with its alarm. `size` is that of all pages, `transaction` the
-    number of the last one.
+    """The metadata of a database. A field is None if it is absent or unreadable.
+
+    `problems` lists what is unreadable, and why. `alarms` holds (member ID, alarm) pairs. `size` is the total size of
+    all pages, and `transaction` is the ID of the last transaction.
     """
 
     transaction: int
@@ -60,14 +60,14 @@ class DatabaseContent:
 
     @property
     def known_members(self) -> Members | None:
-        """None where they cannot be read."""
+        """None if the members cannot be read."""
         if self.members is None or self.removed is None:
             return None
         return Members({member.member_id: member for member in self.members}, frozenset(self.removed))
 
 
-class _Reading:
-    """Reads part by part. What is wrong with one part is noted, and the others are read all the same."""
+class _Reader:
+    """Reads each part separately, and records an error instead of stopping at it."""
 
     def __init__(self, database: Database) -> None:
         self.database = database
@@ -76,71 +76,72 @@ class _Reading:
     def part(self, name: str, read: t.Callable[[], T]) -> T | None:
         try:
             return read()
-        except (DamagedPage, NoMember, Malformed, _Unknown) as error:
+        except (DamagedPage, NoMember, Malformed, _InvalidValue) as error:
             self.problems.append(f"the {name} in the database cannot be read: {error}")
             return None
 
     def values(self, bucket: str) -> Values | None:
-        """All of a bucket that is never large."""
+        """All keys and values of a small bucket."""
         return self.part(f"bucket {bucket}", lambda: dict(self.database.items(bucket.encode())))
 
     def value(self, name: str, values: Values | None, key: bytes, read: t.Callable[[bytes], T | None]) -> T | None:
-        """The value of a key; None where there is none, or where its bucket cannot be read."""
-        kept = (values or {}).get(key)
-        return None if kept is None else self.part(name, lambda: read(kept))
+        """The parsed value of a key; None if the key is missing or its bucket cannot be read."""
+        stored = (values or {}).get(key)
+        return None if stored is None else self.part(name, lambda: read(stored))
 
 
-class _Unknown(ValueError):
-    """A value is not of the kind that it should be."""
+class _InvalidValue(ValueError):
+    """A value does not have the expected format."""
 
 
 def read_content(read_at: ReadAt) -> DatabaseContent:
-    """What a database holds. Raises NoDatabase."""
+    """Reads the metadata of a database. Raises NoDatabase."""
     database = Database(read_at)
-    reading = _Reading(database)
-    meta, cluster, auth = map(reading.values, ("meta", "cluster", "auth"))
-    compacted = None if meta is None else reading.part("compacted revision", lambda: _compacted(meta))
+    reader = _Reader(database)
+    meta, cluster, auth = map(reader.values, ("meta", "cluster", "auth"))
+    compacted = None if meta is None else reader.part("compacted revision", lambda: _compacted(meta))
     return DatabaseContent(
         transaction=database.meta.transaction,
         page_size=database.meta.page_size,
         size=database.meta.page_size * database.meta.pages,
-        consistent_index=reading.value("consistent index", meta, b"consistent_index", _number),
-        term=reading.value("term", meta, b"term", _number),
-        storage_version=reading.value("storage version", meta, b"storageVersion", _text),
-        cluster_version=reading.value("cluster version", cluster, b"clusterVersion", _text),
-        downgrade_target=reading.value("downgrade", cluster, b"downgrade", _downgrade_target),
-        revision=None if compacted is None else reading.part("revision", lambda: _current(database, compacted)),
+        consistent_index=reader.value("consistent index", meta, b"consistent_index", _number),
+        term=reader.value("term", meta, b"term", _number),
+        storage_version=reader.value("storage version", meta, b"storageVersion", _text),
+        cluster_version=reader.value("cluster version", cluster, b"clusterVersion", _text),
+        downgrade_target=reader.value("downgrade", cluster, b"downgrade", _downgrade_target),
+        revision=None if compacted is None else reader.part("revision", lambda: _current(database, compacted)),
         compacted_revision=compacted,
-        members=reading.part("bucket members", lambda: tuple(_members(database))),
-        removed=reading.part(
+        members=reader.part("bucket members", lambda: tuple(_members(database))),
+        removed=reader.part(
             "bucket members_removed",
             lambda: tuple(id_of(_name(key)) for key, _value in database.items(b"members_removed")),
         ),
         auth_enabled=None if auth is None else auth.get(b"authEnabled") == b"\x01",
-        users=reading.part("bucket authUsers", lambda: _names(database, b"authUsers")),
-        roles=reading.part("bucket authRoles", lambda: _names(database, b"authRoles")),
-        alarms=reading.part("bucket alarm", lambda: tuple(_alarms(database))),
-        problems=tuple(reading.problems),
+        users=reader.part("bucket authUsers", lambda: _names(database, b"authUsers")),
+        roles=reader.part("bucket authRoles", lambda: _names(database, b"authRoles")),
+        alarms=reader.part("bucket alarm", lambda: tuple(_alarms(database))),
+        problems=tuple(reader.problems),
     )
 
 
 def count_keys(read_at: ReadAt) -> Summary:
-    """Keys and pages of all buckets; every revision counts, as it does for `etcdutl snapshot status` of 3.5. Raises
-    NoDatabase and DamagedPage.
+    """Counts the keys and pages of all buckets. Raises NoDatabase and DamagedPage.
+
+    Every revision counts as a key, as in `etcdutl snapshot status` of 3.5.
     """
     return walk(read_at, {})
 
 
 def _number(value: bytes) -> int:
     if len(value) != _NUMBER.size:
-        raise _Unknown("it is not a number")
+        raise _InvalidValue("it is not a number")
     number: int = _NUMBER.unpack(value)[0]
     return number
 
 
 def _text(value: bytes) -> str:
     if not value.isascii() or not value.decode().isprintable():
-        raise _Unknown("it is not text")
+        raise _InvalidValue("it is not text")
     return value.decode()
 
 
@@ -153,20 +154,20 @@ def _names(database: Database, bucket: bytes) -> tuple[str, ...]:
 
 
 def _revision(key: bytes) -> int:
-    if len(key) not in _REVISION_SIZES or key[_NUMBER.size] != _REVISION_LINE:
-        raise _Unknown("it is not a revision")
+    if len(key) not in _REVISION_SIZES or key[_NUMBER.size] != _REVISION_SEPARATOR:
+        raise _InvalidValue("it is not a revision")
     revision: int = _NUMBER.unpack_from(key)[0]
     return revision
 
 
 def _compacted(meta: t.Mapping[bytes, bytes]) -> int:
-    """A compaction that has begun ends at the next start (server/storage/mvcc/kvstore.go restore)."""
-    kept = [meta.get(key) for key in (b"scheduledCompactRev", b"finishedCompactRev")]
-    return max((_revision(value) for value in kept if value), default=0)
+    """etcd completes a scheduled compaction at the next start (server/storage/mvcc/kvstore.go restore)."""
+    stored = [meta.get(key) for key in (b"scheduledCompactRev", b"finishedCompactRev")]
+    return max((_revision(value) for value in stored if value), default=0)
 
 
 def _current(database: Database, compacted: int) -> int:
-    # A compaction may take away the last revision of all, if a key was deleted with it (kvstore.go restore).
+    # Compaction can remove the latest revision if it is a tombstone (kvstore.go restore).
     last = database.last_key(b"key")
     return max(_FIRST_REVISION, compacted, _revision(last) if last else 0)
 
@@ -176,7 +177,7 @@ def _downgrade_target(value: bytes) -> str | None:
         fields = json.loads(value)
         return str(fields["target-version"]) if fields["enabled"] else None
     except (ValueError, LookupError, TypeError, RecursionError) as error:
-        raise _Unknown("it is not a downgrade record") from error
+        raise _InvalidValue("it is not a downgrade record") from error
 
 
 def _members(database: Database) -> t.Iterator[StoredMember]:

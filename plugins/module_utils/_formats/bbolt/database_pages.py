@@ -3,11 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""The buckets of a database as its pages hold them (bbolt 1.5.0 internal/common/page.go, inode.go and bucket.go; the
-same since 1.2).
+"""Reads buckets from bbolt pages (bbolt 1.5.0 internal/common/page.go, inode.go and bucket.go; unchanged since 1.2).
 
-The pages have no checksums. What a damaged page says is checked as far as it can be: pages point at no others in a
-circle, nothing lies outside of its page, and keys are in their order.
+Pages have no checksums, so only their structure is checked: no cycles, no out-of-bounds elements, and sorted keys.
 """
 
 from __future__ import annotations
@@ -16,7 +14,7 @@ import struct
 import typing as t
 from dataclasses import dataclass
 
-from .database import LARGEST_PAGE, ReadAt, newest_meta
+from .database import MAX_PAGE_BYTES, ReadAt, newest_meta
 
 _PAGE = struct.Struct("<QHHI")
 _BRANCH_PAGE, _LEAF_PAGE = 0x01, 0x02
@@ -24,15 +22,15 @@ _BRANCH, _LEAF = struct.Struct("<IIQ"), struct.Struct("<IIII")
 _BUCKET = struct.Struct("<QQ")
 _IS_BUCKET = 0x01
 _META_PAGES = 2
-# All pages of a bucket that is read as a whole. Those of users and roles are the largest.
-_LARGEST_BUCKET = 1 << 25
-# Each page has two others below it at least, so no tree of 2^64 pages is deeper.
-_DEEPEST = 64
+# The limit for a bucket that is read whole. The user and role buckets are the largest of these.
+_MAX_BUCKET_BYTES = 1 << 25
+# Every branch has at least two children, so a tree of 2^64 pages cannot be deeper.
+_MAX_DEPTH = 64
 MAX_KEY_SIZE = 32768
 
 
 class DamagedPage(ValueError):
-    """A page is not what it should be."""
+    """A page is corrupt."""
 
 
 class Child(t.NamedTuple):
@@ -52,7 +50,7 @@ class Element(t.NamedTuple):
 
 @dataclass(frozen=True)
 class Page:
-    """A page of keys, or of pages below it; one inside of another page has the number 0."""
+    """A leaf or branch page. An inline page has the number 0."""
 
     number: int
     is_leaf: bool
@@ -60,7 +58,7 @@ class Page:
     content: bytes
 
     def elements(self) -> t.Iterator[Element]:
-        """Those of a leaf. Raises DamagedPage."""
+        """The elements of a leaf. Raises DamagedPage."""
         size = 0
         for position in range(self.count):
             element = _leaf_item(self, position)
@@ -73,18 +71,19 @@ class Page:
         """The elements of a branch. Raises DamagedPage."""
         end = _PAGE.size + self.count * _BRANCH.size
         if end > len(self.content):
-            raise _outside(self)
+            raise _out_of_bounds(self)
         for element in range(_PAGE.size, end, _BRANCH.size):
             offset, size, number = _BRANCH.unpack_from(self.content, element)
             start, end = end, end + size
             if element + offset != start or end > len(self.content):
-                raise _outside(self)
+                raise _out_of_bounds(self)
             yield Child(self.content[start:end], number)
 
 
 class Database:
-    """The buckets after the last transaction. Reads a page at a time, and only those that it needs. Raises NoDatabase
-    when it is made, DamagedPage later.
+    """The buckets as of the last transaction. Reads one page at a time, on demand.
+
+    The constructor raises NoDatabase, and the methods raise DamagedPage.
     """
 
     def __init__(self, read_at: ReadAt) -> None:
@@ -92,18 +91,18 @@ class Database:
         self._read_at = read_at
 
     def items(self, bucket: bytes) -> t.Iterator[tuple[bytes, bytes]]:
-        """Keys and values of a bucket in the order of the keys; none where there is no such bucket."""
+        """Yields the keys and values of a bucket in key order; nothing if the bucket does not exist."""
         root = self._root_of(bucket)
-        before = None
+        previous = None
         for leaf in self._leaves(root) if root else ():
             for _flags, key, value in leaf.elements():
-                if before is not None and key <= before:
+                if previous is not None and key <= previous:
                     raise DamagedPage(f"the keys of page {leaf.number} are out of order")
                 yield key, value
-                before = key
+                previous = key
 
     def last_key(self, bucket: bytes) -> bytes | None:
-        """The last key of a bucket; None where it has none. The values beside it, which may be large, are not read."""
+        """The last key of a bucket, or None if it has no keys. Does not read the values, which may be large."""
         value = self.buckets().get(bucket)
         if value is None:
             return None
@@ -111,12 +110,12 @@ class Database:
         if not number:
             page = _inline_page(value)
             return _leaf_item(page, page.count - 1)[1] if page.count else None
-        for _depth in range(_DEEPEST):
-            is_leaf, count, following = self._head(number)
+        for _depth in range(_MAX_DEPTH):
+            is_leaf, count, overflow = self._header(number)
             if is_leaf:
-                return self._key(number, count - 1, following) if count else None
+                return self._key(number, count - 1, overflow) if count else None
             number = _branch_child(self._page(number), count - 1)
-        raise DamagedPage(_IN_A_CIRCLE)
+        raise DamagedPage(_CYCLE_MESSAGE)
 
     def last_branches(self, bucket: bytes) -> list[list[Child]]:
         """The children of each branch between the root of a bucket and its last leaf. No values are read.
@@ -128,24 +127,24 @@ class Database:
         if not number:
             return []
         branches: dict[int, list[Child]] = {}
-        while number not in branches and len(branches) < _DEEPEST:
-            is_leaf, count, following = self._head(number)
+        while number not in branches and len(branches) < _MAX_DEPTH:
+            is_leaf, count, overflow = self._header(number)
             if is_leaf:
                 if count and not branches:
-                    return [[Child(self._key(number, 0, following), number)]]
+                    return [[Child(self._key(number, 0, overflow), number)]]
                 return list(branches.values())
             branches[number] = list(self._page(number).children())
             number = branches[number][-1].number
-        raise DamagedPage(_IN_A_CIRCLE)
+        raise DamagedPage(_CYCLE_MESSAGE)
 
-    def _key(self, number: int, position: int, following: int) -> bytes:
+    def _key(self, number: int, position: int, overflow: int) -> bytes:
         """A key in a leaf."""
         element = _PAGE.size + position * _LEAF.size
-        size = self.meta.page_size * (1 + following)
+        size = self.meta.page_size * (1 + overflow)
         start = number * self.meta.page_size + element
-        head = self._read_at(start, _LEAF.size)
-        if len(head) == _LEAF.size:
-            _flags, offset, key_size, _value_size = _LEAF.unpack(head)
+        header = self._read_at(start, _LEAF.size)
+        if len(header) == _LEAF.size:
+            _flags, offset, key_size, _value_size = _LEAF.unpack(header)
             if element + offset + key_size <= size and key_size <= MAX_KEY_SIZE:
                 return self._read_at(start + offset, key_size)
         raise DamagedPage(f"page {number} has an out-of-bounds element")
@@ -158,7 +157,7 @@ class Database:
         return self._page(root) if root else _inline_page(value)
 
     def buckets(self) -> dict[bytes, bytes]:
-        """What is kept of each bucket, by its name: the page of its keys, or these keys."""
+        """Maps each bucket name to its stored value: the root page number, or an inline page."""
         return {
             key: value
             for leaf in self._leaves(self._page(self.meta.root))
@@ -167,50 +166,50 @@ class Database:
         }
 
     def _leaves(self, root: Page) -> t.Iterator[Page]:
-        """Those of a bucket that is never large."""
-        waiting: list[Page | int] = [root]
+        """The leaf pages of a small bucket."""
+        stack: list[Page | int] = [root]
         read = 0
-        while waiting:
-            following = waiting.pop()
-            page = self._page(following) if isinstance(following, int) else following
+        while stack:
+            item = stack.pop()
+            page = self._page(item) if isinstance(item, int) else item
             read += len(page.content)
-            if read > min(_LARGEST_BUCKET, self.meta.pages * self.meta.page_size):
-                raise DamagedPage(_IN_A_CIRCLE)
+            if read > min(_MAX_BUCKET_BYTES, self.meta.pages * self.meta.page_size):
+                raise DamagedPage(_CYCLE_MESSAGE)
             if page.is_leaf:
                 yield page
             else:
-                waiting += [_branch_child(page, position) for position in reversed(range(page.count))]
+                stack += [_branch_child(page, position) for position in reversed(range(page.count))]
 
     def _page(self, number: int) -> Page:
-        is_leaf, count, following = self._head(number)
-        size = self.meta.page_size * (1 + following)
-        if size > LARGEST_PAGE:
+        is_leaf, count, overflow = self._header(number)
+        size = self.meta.page_size * (1 + overflow)
+        if size > MAX_PAGE_BYTES:
             raise DamagedPage(f"page {number} is too large")
         content = self._read_at(number * self.meta.page_size, size)
         if len(content) < size:
             raise DamagedPage(f"page {number} lies beyond the end of the file")
         return Page(number, is_leaf, count, content)
 
-    def _head(self, number: int) -> tuple[bool, int, int]:
-        """Whether it is a leaf, how many elements it has, and how many pages follow that belong to it."""
+    def _header(self, number: int) -> tuple[bool, int, int]:
+        """Whether the page is a leaf, its element count, and its number of overflow pages."""
         if not _META_PAGES <= number < self.meta.pages:
             raise DamagedPage(f"page {number} is referenced but does not exist")
-        head = self._read_at(number * self.meta.page_size, _PAGE.size)
-        if len(head) < _PAGE.size:
+        header = self._read_at(number * self.meta.page_size, _PAGE.size)
+        if len(header) < _PAGE.size:
             raise DamagedPage(f"page {number} lies beyond the end of the file")
-        itself, flags, count, following = _PAGE.unpack(head)
-        if itself != number or flags not in (_BRANCH_PAGE, _LEAF_PAGE) or number + following >= self.meta.pages:
+        stored_number, flags, count, overflow = _PAGE.unpack(header)
+        if stored_number != number or flags not in (_BRANCH_PAGE, _LEAF_PAGE) or number + overflow >= self.meta.pages:
             raise DamagedPage(f"page {number} is not the expected branch or leaf page")
         if not count and flags == _BRANCH_PAGE:
             raise DamagedPage(f"page {number} has no child pages")
-        return flags == _LEAF_PAGE, count, following
+        return flags == _LEAF_PAGE, count, overflow
 
 
-_IN_A_CIRCLE = "the pages form a cycle or exceed the page limit"
+_CYCLE_MESSAGE = "the pages form a cycle or exceed the page limit"
 
 
 def _bucket_root(value: bytes) -> int:
-    """The page of a bucket; 0 where its only page is in its value."""
+    """The root page number of a bucket; 0 for an inline bucket."""
     if len(value) < _BUCKET.size:
         raise DamagedPage("a bucket has no root page")
     root: int = _BUCKET.unpack_from(value)[0]
@@ -221,7 +220,7 @@ def _inline_page(value: bytes) -> Page:
     content = value[_BUCKET.size :]
     if len(content) < _PAGE.size:
         raise DamagedPage("a bucket has no root page")
-    _itself, flags, count, _following = _PAGE.unpack_from(content)
+    _number, flags, count, _overflow = _PAGE.unpack_from(content)
     if flags != _LEAF_PAGE:
         raise DamagedPage("a bucket's inline page is not a leaf page")
     return Page(0, True, count, content)
@@ -232,11 +231,11 @@ def _leaf_item(page: Page, position: int) -> Element:
     try:
         flags, offset, key_size, value_size = _LEAF.unpack_from(page.content, element)
     except struct.error as error:
-        raise _outside(page) from error
+        raise _out_of_bounds(page) from error
     key = element + offset
     value = key + key_size
     if value + value_size > len(page.content):
-        raise _outside(page)
+        raise _out_of_bounds(page)
     return Element(flags, page.content[key:value], page.content[value : value + value_size])
 
 
@@ -244,9 +243,9 @@ def _branch_child(page: Page, position: int) -> int:
     try:
         _offset, _size, number = _BRANCH.unpack_from(page.content, _PAGE.size + position * _BRANCH.size)
     except struct.error as error:
-        raise _outside(page) from error
+        raise _out_of_bounds(page) from error
     return number  # type: ignore[no-any-return]
 
 
-def _outside(page: Page) -> DamagedPage:
+def _out_of_bounds(page: Page) -> DamagedPage:
     return DamagedPage(f"page {page.number} has an out-of-bounds element")

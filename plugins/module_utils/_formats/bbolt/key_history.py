@@ -50,7 +50,7 @@ class _History(Database):
                 yield from self._descend(self._page(child.number), last, depth + 1)
 
     def _page(self, number: int) -> Page:
-        if self._head(number)[2] * self.meta.page_size > _MAX_PAGE_BYTES:
+        if self._header(number)[2] * self.meta.page_size > _MAX_PAGE_BYTES:
             raise _TooLarge
         return super()._page(number)
 

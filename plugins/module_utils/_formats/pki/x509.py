@@ -3,11 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What a certificate says of itself: until when it is valid, for which names, and who signed it. With nothing but the
-standard library.
+"""Parses the validity period, names and issuer of X.509 certificates, using only the standard library.
 
-Managed nodes need not have a library for certificates, and Python's own ssl module reads only those of a connection.
-Reads just the fields it is asked for (RFC 5280, 4.1), and proves no signature: whoever trusts a certificate does that.
+Managed nodes may have no certificate library, and Python's ssl module parses only the certificates of a connection.
+Only the required fields are parsed (RFC 5280, 4.1). Signatures are not verified: that is up to the relying party.
 """
 
 from __future__ import annotations
@@ -38,7 +37,7 @@ _UTC_TIME = 0x17
 _BOOLEAN = 0x01
 _DNS_NAME, _IP_ADDRESS = 0x82, 0x87
 _KEY_IDENTIFIER = 0x80
-# What a certificate may be used for (RFC 5280, 4.2.1.12), in the words of OpenSSL. Others are left out.
+# Extended key usages (RFC 5280, 4.2.1.12) with their OpenSSL names. Others are ignored.
 _USAGES = {
     bytes((0x2B, 6, 1, 5, 5, 7, 3, 1)): "serverAuth",
     bytes((0x2B, 6, 1, 5, 5, 7, 3, 2)): "clientAuth",
@@ -47,21 +46,22 @@ _USAGES = {
 
 
 class NoCertificate(ValueError):
-    """The bytes are no certificate in PEM form."""
+    """The data is not a valid certificate."""
 
 
 @dataclass(frozen=True)
 class Certificate:
-    """`not_before` and `not_after` in seconds since the epoch; `names` are DNS names and addresses, in the form of
-    Python's socket module.
+    """A parsed X.509 certificate.
 
-    `fingerprint` is the SHA-256 of the whole. Key identifiers are those of its own key and of the key that signed it,
-    empty where it does not say (RFC 5280, 4.2.1.1 and 4.2.1.2); `subject` and `issuer` are the two names. All of these
-    in hexadecimal.
+    `not_before` and `not_after` are seconds since the epoch. `names` are the DNS names and IP addresses, formatted as
+    by Python's socket module.
 
-    `usages` is None where it does not restrict its use. `declares_ca` is the CA flag of its basic constraints; an
-    X.509 v1 root has no extensions and `is_ca` without it. The `unsupported` fields name algorithms that etcd lacks.
-    `defect` is what OpenSSL tolerates and Go's parser rejects.
+    `fingerprint` (the SHA-256 of the certificate), `subject`, `issuer` and the key identifiers are hexadecimal. The
+    subject and authority key identifiers are empty if absent (RFC 5280, 4.2.1.1 and 4.2.1.2).
+
+    `usages` is None if usage is unrestricted. `declares_ca` is the CA flag of the basic constraints; an X.509 v1 root
+    has no extensions and `is_ca` without it. The `unsupported` fields name algorithms that etcd lacks. `defect` is a
+    flaw that OpenSSL tolerates and Go's parser rejects.
     """
 
     not_after: int
@@ -97,7 +97,7 @@ def read_certificates(pem: bytes) -> list[Certificate]:
 
 
 def read_der(content: bytes) -> Certificate:
-    """A certificate in the form that connections carry. Raises NoCertificate."""
+    """Parses a DER-encoded certificate. Raises NoCertificate."""
     try:
         fields, is_v1 = _fields_of(content)
         extensions = dict(_extensions(fields))
@@ -142,7 +142,7 @@ def _time(fields: list[Value], which: int) -> int:
 
 
 def _extensions(fields: list[Value]) -> t.Iterator[tuple[bytes, bytes]]:
-    """Each extension's identifier, and what is in it."""
+    """Yields the OID and value of each extension."""
     for tag, content in fields:
         if tag != _EXTENSIONS:
             continue

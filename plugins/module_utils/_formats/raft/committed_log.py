@@ -3,11 +3,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Going on with a log, so that all of its entries count as committed.
+"""Builds the WAL records that mark all existing entries as committed.
 
-A member writes a new entry to its log before the write is acknowledged, and that the entry is committed often only with
-the next one. So the last entries of a member that was killed may be acknowledged, and etcd drops them if it is told to
-go on alone (`--force-new-cluster`, etcd 3.5.34 server/etcdserver/raft.go restartAsStandaloneNode).
+A member writes an entry to its WAL before the write is acknowledged, but often records the commit index only with the
+next entry. The last entries of a killed member may therefore be acknowledged writes, which `--force-new-cluster` would
+discard (etcd 3.5.34 server/etcdserver/raft.go restartAsStandaloneNode).
 """
 
 from __future__ import annotations
@@ -24,9 +24,9 @@ _CONFIGURATION_ENTRY = 1
 
 
 def committed_end(log: RaftLog, promoted: StoredMember | None = None) -> bytes:
-    """What follows the last whole record of a log whose entries are all to be committed.
+    """The records to append after the last complete WAL record to commit all entries.
 
-    `promoted` is the member itself if it is a learner: etcd panics if the only member that stays has no vote.
+    `promoted` is the local member if it is a learner: etcd panics if the only remaining member is not a voter.
     """
     term, index, checksum = max(log.term, log.last_term), log.last_index, log.checksum
     written = b""
@@ -34,7 +34,7 @@ def committed_end(log: RaftLog, promoted: StoredMember | None = None) -> bytes:
         index += 1
         entry = {"Type": _CONFIGURATION_ENTRY, "Term": term, "Index": index, "Data": _promotion(index, promoted)}
         written, checksum = _record(ENTRY, encode("Entry", entry), checksum)
-    # A vote belongs to its term.
+    # A vote is valid only in its term.
     state = {"term": term, "vote": log.vote if term == log.term else 0, "commit": index}
     return written + _record(STATE, encode("HardState", state), checksum)[0]
 
@@ -45,7 +45,7 @@ def _record(kind: int, data: bytes, before: int) -> tuple[bytes, int]:
 
 
 def _promotion(change_id: int, member: StoredMember) -> bytes:
-    """As the leader writes it (server/etcdserver/server.go promoteMember)."""
+    """The ConfChange that the leader would write (server/etcdserver/server.go promoteMember)."""
     context = {"id": member.member_id, "peerURLs": list(member.peer_urls), "isPromote": True}
     return encode(
         "ConfChange",

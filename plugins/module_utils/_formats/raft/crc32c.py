@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""The checksum of etcd's files: CRC-32 with Castagnoli's polynomial (RFC 3720, appendix B.4), which zlib has not."""
+"""CRC-32C (Castagnoli; RFC 3720, appendix B.4), which etcd's files use and zlib does not provide."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _FOLD_ABOVE_BYTES = 4096
 
 
 def crc32c(content: bytes, crc: int = 0) -> int:
-    """The checksum of what `crc` is the checksum of, with `content` after it."""
+    """Updates the running checksum `crc` with `content`."""
     table = _table()
     crc ^= _ALL_ONES
     while len(content) > _FOLD_ABOVE_BYTES:
@@ -57,10 +57,10 @@ def _fold(content: bytes, register: int) -> bytes:
 
 @lru_cache(maxsize=1)
 def _table() -> tuple[int, ...]:
-    return tuple(map(_of_byte, range(256)))
+    return tuple(map(_table_entry, range(256)))
 
 
-def _of_byte(crc: int) -> int:
+def _table_entry(crc: int) -> int:
     for _bit in range(8):
         crc = crc >> 1 ^ _POLYNOMIAL if crc & 1 else crc >> 1
     return crc

@@ -3,12 +3,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""The files with which a member of a new cluster starts that has its keys already: the write-ahead log, the snapshot of
-raft, and what the database says of the members.
+"""Builds the WAL, raft snapshot and database membership records for a member of a restored cluster.
 
-They are those that `etcdutl snapshot restore` writes (etcd 3.7.0 etcdutl/snapshot/v3_snapshot.go saveWALAndSnap), and
-every release from 3.4 on starts from them. That of 3.4 leaves the members of the old cluster in the database (etcd
-#20967); here they are never.
+They match the output of `etcdutl snapshot restore` (etcd 3.7.0 etcdutl/snapshot/v3_snapshot.go saveWALAndSnap), and
+every release since 3.4 can start from them. Unlike the restore of 3.4 (etcd #20967), this never leaves the old
+cluster's members in the database.
 """
 
 from __future__ import annotations
@@ -28,7 +27,7 @@ _ID = struct.Struct(">Q")
 _TERM = 1
 _NEVER = "0001-01-01T00:00:00Z"
 
-# How far the revision goes up with a restore: more than are written between two snapshots.
+# The revision bump for a restore: more revisions than are written between two snapshots.
 BUMP = 1_000_000_000
 LOG_NAME = f"{0:016x}-{0:016x}.wal"
 
@@ -46,7 +45,7 @@ class FirstMember(t.NamedTuple):
 
 
 class NewCluster(t.NamedTuple):
-    """A cluster that begins with these members, in the order of their ids. Its log holds one entry for each."""
+    """A new cluster and its initial members, sorted by ID. Its raft log has one entry per member."""
 
     cluster_id: int
     members: tuple[FirstMember, ...]
@@ -60,8 +59,9 @@ class NewCluster(t.NamedTuple):
 
 
 def new_cluster(initial_cluster: t.Mapping[str, t.Sequence[str]], token: str) -> NewCluster:
-    """The cluster of these names and peer URLs. The ids are those that etcd gives (server/etcdserver/api/membership
-    member.go computeMemberID, cluster.go genID): the same token makes the same cluster.
+    """Derives the member and cluster IDs as etcd does, so the same peer URLs and token give the same IDs.
+
+    See server/etcdserver/api/membership: member.go computeMemberID and cluster.go genID.
     """
     members = []
     for name, urls in initial_cluster.items():
@@ -74,17 +74,19 @@ def new_cluster(initial_cluster: t.Mapping[str, t.Sequence[str]], token: str) ->
 def restored_cluster(
     initial_cluster: t.Mapping[str, t.Sequence[str]], token: str, sha256: str, bump: int = BUMP
 ) -> NewCluster:
-    """The cluster that a snapshot becomes, by its hash. A run that was killed is finished by the next, since that makes
-    the same cluster. Members whose keys differ are never of one cluster.
+    """The cluster restored from a snapshot, with IDs that depend on the snapshot's hash.
+
+    A rerun derives the same IDs, so it can finish an interrupted restore. Members restored from different data never
+    share a cluster ID.
     """
     return new_cluster(initial_cluster, f"{token}-{sha256}-{bump}")
 
 
 def first_log(cluster: NewCluster, name: str) -> bytes:
-    """The write-ahead log of a member: its identity, and all members as committed entries."""
+    """A member's initial WAL: its metadata, and a committed entry that adds each member."""
     last = len(cluster.members)
     records = [
-        *((_ENTRY, _added(index, member)) for index, member in enumerate(cluster.members, 1)),
+        *((_ENTRY, _add_member_entry(index, member)) for index, member in enumerate(cluster.members, 1)),
         (_STATE, encode("HardState", {"term": _TERM, "vote": cluster.voters[0], "commit": last})),
         (_SNAPSHOT, encode("SnapshotRecord", {"index": last, "term": _TERM, "conf_state": _conf_state(cluster)})),
     ]
@@ -107,7 +109,7 @@ def new_log(member_id: int, cluster_id: int, content: t.Iterable[tuple[int, byte
 
 
 def first_snapshot(cluster: NewCluster) -> tuple[str, bytes]:
-    """Name and content of the file of raft's snapshot. Until 3.5 etcd knows the members from it."""
+    """The name and content of the raft snapshot file. Up to 3.5, etcd loads the membership from it."""
     index = len(cluster.members)
     metadata = {"conf_state": _conf_state(cluster), "index": index, "term": _TERM}
     data = encode("Snapshot", {"data": _v2_store(cluster), "metadata": metadata})
@@ -115,12 +117,12 @@ def first_snapshot(cluster: NewCluster) -> tuple[str, bytes]:
 
 
 def members_bucket(cluster: NewCluster) -> dict[bytes, bytes]:
-    """What the database holds of the members."""
+    """The content of the database's `members` bucket."""
     return {f"{member.member_id:x}".encode(): member.record.encode() for member in cluster.members}
 
 
 def raft_state(cluster: NewCluster) -> dict[bytes, bytes]:
-    """What the database says of raft: up to which entry it holds the log, and who votes."""
+    """The raft state in the database: the consistent index, the term and the voters."""
     return {
         b"consistent_index": _ID.pack(len(cluster.members)),
         b"term": _ID.pack(_TERM),
@@ -129,12 +131,12 @@ def raft_state(cluster: NewCluster) -> dict[bytes, bytes]:
 
 
 def _id_of(content: bytes) -> int:
-    # Etcd counts on nothing but its spread.
+    # Not used for security: etcd only needs evenly distributed IDs.
     number: int = _ID.unpack_from(hashlib.sha1(content).digest())[0]  # noqa: S324
     return number
 
 
-def _added(index: int, member: FirstMember) -> bytes:
+def _add_member_entry(index: int, member: FirstMember) -> bytes:
     change = {"id": 0, "type": 0, "node_id": member.member_id, "context": member.record.encode()}
     entry = {"Type": _CONFIGURATION_ENTRY, "Term": _TERM, "Index": index, "Data": encode("ConfChange", change)}
     return encode("Entry", entry)
@@ -145,14 +147,14 @@ def _conf_state(cluster: NewCluster) -> dict[str, t.Any]:
 
 
 def _v2_store(cluster: NewCluster) -> bytes:
-    """The members as etcd's version 2 keeps them (server/etcdserver/api/v2store/store.go and node.go)."""
+    """The membership in the v2 store format (server/etcdserver/api/v2store/store.go and node.go)."""
     members = {}
     for index, member in enumerate(cluster.members, 1):
         path = f"/0/members/{member.member_id:x}"
         urls = _node(f"{path}/raftAttributes", index, _json({"peerURLs": member.peer_urls}), None)
         members[f"{member.member_id:x}"] = _node(path, index, "", {"raftAttributes": urls})
-    etcds_own = _node("/0", 0, "", {"members": _node("/0/members", 1, "", members)})
-    root = _node("/", 0, "", {"0": etcds_own, "1": _node("/1", 0, "", {})})
+    cluster_node = _node("/0", 0, "", {"members": _node("/0/members", 1, "", members)})
+    root = _node("/", 0, "", {"0": cluster_node, "1": _node("/1", 0, "", {})})
     return _json({"Root": root, "CurrentIndex": len(cluster.members), "CurrentVersion": 2}).encode()
 
 

@@ -3,11 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What the write-ahead log of a member holds: raft's state, snapshots, changes of members, and requests of the form
-that etcd had before 3.6.
+"""Parses a member's WAL: the HardState, snapshots, membership changes, and v2 requests from before 3.6.
 
-Reads what etcd reads at its start (etcd 3.7.3 server/storage/wal/wal.go ReadAll and ValidSnapshotEntries, decoder.go;
-the same from 3.4 to 3.7), and verifies the checksum of every record.
+Reads the same records as etcd does at startup (etcd 3.7.3 server/storage/wal/wal.go ReadAll and ValidSnapshotEntries,
+decoder.go; unchanged from 3.4 to 3.7), and verifies the checksum of every record.
 """
 
 from __future__ import annotations
@@ -18,7 +17,7 @@ from dataclasses import dataclass, field
 
 from ..wire_format import Fields, Malformed, decode, read_varint
 from .crc32c import all_match, crc32c
-from .stored_members import MemberChange, NoMember, attributes_set, attributes_set_in_v2, configuration_change
+from .stored_members import MemberChange, NoMember, attribute_change, configuration_change, v2_attribute_change
 from .write_ahead_log import Torn, end_of_frame, frames
 
 _METADATA, ENTRY, STATE, _CHECKSUM, _SNAPSHOT = 1, 2, 3, 4, 5
@@ -28,31 +27,30 @@ _BATCH_BYTES = 1 << 20
 _CHECKSUM_MASK = 0xFFFFFFFF
 
 _VARINT = rb"[\x80-\xff]{0,9}[\x00-\x7f]"
-# The groups: type, checksum, and length of the data that follow.
-_RECORD_HEAD = re.compile(rb"\x08([\x01-\x05])\x10(V)\x1a(V)".replace(b"V", _VARINT))
-# There may be a million entries. The groups: index, and the field after the id of what the entry holds, where it is one
-# of a change of members (0x10), of a request of the old form (0x12), or the header before a request of etcd's own
-# bookkeeping (0xa2).
-_ENTRY_HEAD = re.compile(rb"(?:\x08\x00)?\x10V\x18(V)(?:\x22V(?:\x08V)?([\x10\x12\xa2])?)?".replace(b"V", _VARINT))
-# A record of raft's state, its padding, and the start of the next frame. The group is the commit index.
+# Groups: record type, checksum and data length.
+_RECORD_HEADER = re.compile(rb"\x08([\x01-\x05])\x10(V)\x1a(V)".replace(b"V", _VARINT))
+# A fast path, because there may be a million entries. Groups: the index, and the payload's tag after its ID if that
+# indicates a membership change (0x10), a v2 request (0x12) or the header of an internal request (0xa2).
+_ENTRY_HEADER = re.compile(rb"(?:\x08\x00)?\x10V\x18(V)(?:\x22V(?:\x08V)?([\x10\x12\xa2])?)?".replace(b"V", _VARINT))
+# A HardState record, its padding, and the start of the next frame. The group is the commit index.
 _STATE_BEFORE_FRAME = re.compile(
     rb"\x08\x03\x10V\x1aV\x08V(?:\x10V)?\x18(V)\x00{0,7}.{4}\x00{3}[\x00\x81-\x87]\x08".replace(b"V", _VARINT),
     re.DOTALL,
 )
-_LONGEST_MATCH = 128
+_MAX_MATCH_BYTES = 128
 
 
 class Damaged(ValueError):
     """A segment cannot be read."""
 
 
-class _HalfWritten(Damaged):
-    """A record is not whole: some of its sectors are still zero (decoder.go isTornEntry)."""
+class _TornRecord(Damaged):
+    """A record was partially written: some of its sectors are still zero (decoder.go isTornEntry)."""
 
 
 @dataclass(frozen=True)
 class V2Request:
-    """A request of etcd's version 2, or of its own bookkeeping until 3.5, and the index of the entry that holds it."""
+    """A v2 request and the index of its entry. Up to 3.5, etcd also uses v2 requests internally."""
 
     index: int
     method: str
@@ -61,12 +59,14 @@ class V2Request:
 
 @dataclass(frozen=True)
 class RaftLog:
-    """What a log holds. `snapshots` are term and index of those that are committed, in the order of the log;
-    `v2_requests` and `changes` are in the order of their indexes, and none of them was overwritten by a later term.
-    `term`, `vote` and `commit` are those of raft's state. `last_index` and `last_term` are those of the last entry, or
-    of the newest snapshot where no entry is after it. `torn` says of the last record that it is half written, which is
-    what a host leaves that stops meanwhile, and what etcd cuts off at its start. `end` is where the last whole record
-    ends in its segment, and `checksum` that of everything up to there: whoever goes on with the log needs both.
+    """The content of a WAL.
+
+    `snapshots`: the term and index of each committed snapshot, in WAL order.
+    `v2_requests`, `changes`: in index order, without entries that a later term overwrote.
+    `last_index`, `last_term`: from the last entry, or from the newest snapshot if no entry follows it.
+    `term`, `vote`, `commit`: the HardState.
+    `torn`: describes a partially written last record, which a host crash leaves and etcd truncates at startup.
+    `end`, `checksum`: the segment offset and running checksum after the last complete record, needed for appending.
     """
 
     snapshots: tuple[tuple[int, int], ...]
@@ -83,41 +83,43 @@ class RaftLog:
 
 
 def read_log(segments: t.Iterable[tuple[str, t.Iterable[bytes]]]) -> RaftLog:
-    """What successive segments hold, each with its name and read piece by piece. The last one may end in the middle of
-    a record, as etcd writes it, or did when its host stopped. Raises Damaged.
+    """Parses consecutive WAL segments, each given as its name and its chunks. Raises Damaged.
+
+    The last segment may end in a partial record, if etcd is writing it or the host crashed.
     """
-    reading = _Reading()
+    reader = _Reader()
     name = problem = ""
     try:
-        for following, pieces in segments:
+        for next_name, chunks in segments:
             if problem:
                 raise Damaged(problem)
-            name = following
-            problem = reading.read(pieces)
-        return reading.result(problem)
+            name = next_name
+            problem = reader.read(chunks)
+        return reader.result(problem)
     except (Damaged, Malformed, NoMember) as error:
         raise Damaged(f"{name} cannot be read: {error}") from error
 
 
-def synced_beyond(index: int, pieces: t.Iterable[bytes]) -> bool:
+def synced_beyond(index: int, chunks: t.Iterable[bytes]) -> bool:
     """Whether the unreadable rest of a segment shows that entries after `index` were synced to disk.
 
-    A power cut can leave holes in the last write only. Etcd ends a write with raft's state, and syncs entries before it
-    writes again (wal.go Save). So a state that commits later entries, with another record after it, rules that out.
+    A power failure can leave holes in the last write only. etcd ends a write with the HardState, and syncs entries
+    before it writes again (wal.go Save). A HardState that commits later entries and is followed by another record
+    therefore rules out a torn write.
     """
     window = b""
-    for piece in pieces:
-        window = window[-_LONGEST_MATCH:] + piece
+    for chunk in chunks:
+        window = window[-_MAX_MATCH_BYTES:] + chunk
         if any(read_varint(state.group(1), 0)[0] > index for state in _STATE_BEFORE_FRAME.finditer(window)):
             return True
     return False
 
 
-def _batches(pieces: t.Iterable[bytes]) -> t.Iterator[list[tuple[int, bytes]]]:
+def _batches(chunks: t.Iterable[bytes]) -> t.Iterator[list[tuple[int, bytes]]]:
     """The frames of a segment, in groups whose checksums are verified together. Raises Torn after the last group."""
     batch: list[tuple[int, bytes]] = []
     try:
-        for frame in frames(pieces):
+        for frame in frames(chunks):
             batch.append(frame)
             if frame[0] - batch[0][0] > _BATCH_BYTES:
                 yield batch
@@ -131,18 +133,19 @@ def _batches(pieces: t.Iterable[bytes]) -> t.Iterator[list[tuple[int, bytes]]]:
 def _parse(content: bytes) -> tuple[int, int, bytes]:
     """Type, checksum and data of a record. The type is 0 if it is malformed."""
     try:
-        head = _RECORD_HEAD.match(content)
-        if head and read_varint(head.group(3), 0)[0] == len(content) - head.end():
-            return content[1], read_varint(head.group(2), 0)[0] & _CHECKSUM_MASK, content[head.end() :]
+        header = _RECORD_HEADER.match(content)
+        if header and read_varint(header.group(3), 0)[0] == len(content) - header.end():
+            return content[1], read_varint(header.group(2), 0)[0] & _CHECKSUM_MASK, content[header.end() :]
         record = decode("Record", content)
     except Malformed:
         return 0, 0, b""
     return record.get("type", 0), record.get("crc", 0) & _CHECKSUM_MASK, record.get("data", b"")
 
 
-class _Reading:
-    """What was read of a log so far. `_checksum` is that of everything up to the last record. `_state` and `_entry` are
-    the data of the last records of their kinds.
+class _Reader:
+    """Accumulates state across WAL segments.
+
+    `_checksum` is the running checksum. `_state` and `_entry` hold the data of the last record of each type.
     """
 
     def __init__(self) -> None:
@@ -178,17 +181,17 @@ class _Reading:
             checksum=self._checksum,
         )
 
-    def read(self, pieces: t.Iterable[bytes]) -> str:
-        """Takes up a segment. Returns what is wrong with it where only its end is missing. Raises Damaged."""
+    def read(self, chunks: t.Iterable[bytes]) -> str:
+        """Parses a segment. Returns the error message if its end is torn, else an empty string. Raises Damaged."""
         self._end = 0
         try:
-            for batch in _batches(pieces):
-                self._take_batch(batch)
-        except (Torn, _HalfWritten) as error:
+            for batch in _batches(chunks):
+                self._read_batch(batch)
+        except (Torn, _TornRecord) as error:
             return str(error)
         return ""
 
-    def _take_batch(self, batch: list[tuple[int, bytes]]) -> None:
+    def _read_batch(self, batch: list[tuple[int, bytes]]) -> None:
         records = [_parse(content) for _position, content in batch]
         previous = [self._checksum, *(record[1] for record in records)]
         is_verified = all_match(
@@ -196,22 +199,22 @@ class _Reading:
         )
         for (position, content), (kind, checksum, data) in zip(batch, records):
             if not _METADATA <= kind <= _SNAPSHOT:
-                raise _damage(position, content, "is malformed")
+                raise _record_error(position, content, "is malformed")
             # The first record of a segment continues the checksum of the one before, which may not have been read.
             if kind == _CHECKSUM:
                 if self._checksum not in (0, checksum):
-                    raise _damage(position, content, "does not continue the checksum of the previous segment")
+                    raise _record_error(position, content, "does not continue the checksum of the previous segment")
             elif not is_verified and crc32c(data, self._checksum) != checksum:
-                raise _damage(position, content, "has a checksum mismatch")
+                raise _record_error(position, content, "has a checksum mismatch")
             try:
-                self._take(kind, data)
+                self._read_record(kind, data)
             except Malformed as error:
                 raise Damaged(f"its record at byte {position} is malformed ({error})") from error
             self._checksum, self._end = checksum, end_of_frame(position, content)
 
-    def _take(self, kind: int, data: bytes) -> None:
+    def _read_record(self, kind: int, data: bytes) -> None:
         if kind == ENTRY:
-            self._take_entry(data)
+            self._read_entry(data)
         elif kind == STATE:
             self._state = data
         elif kind == _SNAPSHOT:
@@ -224,36 +227,36 @@ class _Reading:
                 raise Damaged("its metadata records differ")
             self._metadata = data
 
-    def _take_entry(self, data: bytes) -> None:
-        head = _ENTRY_HEAD.match(data)
-        if head and not head.group(2):
-            self._append(read_varint(head.group(1), 0)[0], data)
+    def _read_entry(self, data: bytes) -> None:
+        header = _ENTRY_HEADER.match(data)
+        if header and not header.group(2):
+            self._append(read_varint(header.group(1), 0)[0], data)
             return
         entry = decode("Entry", data)
         index = entry.get("Index", 0)
         self._append(index, data)
         kind = entry.get("Type", _NORMAL_ENTRY)
         if kind == _NORMAL_ENTRY:
-            self._take_request(index, entry.get("Data", b""))
+            self._read_request(index, entry.get("Data", b""))
         elif kind == _CONFIGURATION_ENTRY:
             self._changes.extend(configuration_change(index, entry.get("Data", b"")))
         else:
             raise Damaged(f"entry {index} has the unknown type {kind}")
 
-    def _take_request(self, index: int, data: bytes) -> None:
+    def _read_request(self, index: int, data: bytes) -> None:
         if not data:
             return
         request = v2_request(data)
         if request is not None:
             method, path = request.get("Method", ""), request.get("Path", "")
             self._requests.append(V2Request(index, method, path))
-            self._changes.extend(attributes_set_in_v2(index, method, path, request.get("Val", "")))
+            self._changes.extend(v2_attribute_change(index, method, path, request.get("Val", "")))
         else:
-            self._changes.extend(attributes_set(index, data))
+            self._changes.extend(attribute_change(index, data))
 
     def _append(self, index: int, data: bytes) -> None:
         last = self._last_entry
-        # An entry of a later term takes the place of one that was never committed, and of all after it.
+        # An entry from a later term overwrites the uncommitted entry at its index and all that follow.
         if index <= last:
             _drop_from(index, self._requests)
             _drop_from(index, self._changes)
@@ -264,16 +267,16 @@ class _Reading:
 
 
 def _drop_from(index: int, found: list[t.Any]) -> None:
-    """Takes away what is of this entry and of later ones, which are at the end."""
+    """Removes the items at or after a raft index from a sorted list."""
     while found and found[-1].index >= index:
         found.pop()
 
 
 def v2_request(data: bytes) -> Fields | None:
-    """The request of version 2 in an entry; None where it holds one that every release since 3.0 can read.
+    """The v2 request in an entry, or None for a v3 request (3.0 and newer). Raises Malformed if it is neither.
 
-    Since every field of it is always written, and the fifth is a number, it never passes for the other (etcd 3.5.34
-    server/etcdserver/server.go applyEntryNormal). Raises Malformed where it is neither.
+    A v2 request never decodes as v3, because all of its fields are always written and field 5 is a varint (etcd 3.5.34
+    server/etcdserver/server.go applyEntryNormal).
     """
     try:
         return decode("InternalRaftRequest", data).get("v2")
@@ -281,10 +284,10 @@ def v2_request(data: bytes) -> Fields | None:
         return decode("V2Request", data)
 
 
-def _damage(position: int, content: bytes, problem: str) -> Damaged:
-    """What is wrong with the record at a position of its segment."""
+def _record_error(position: int, content: bytes, problem: str) -> Damaged:
+    """The exception for an invalid record at a segment offset, distinguishing a torn write from corruption."""
     sectors = _sectors(position, content)
-    kind = _HalfWritten if any(not any(sector) for sector in sectors) else Damaged
+    kind = _TornRecord if any(not any(sector) for sector in sectors) else Damaged
     return kind(f"its record at byte {position} {problem}")
 
 

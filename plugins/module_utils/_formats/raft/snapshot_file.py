@@ -3,9 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""The file that etcd writes for a snapshot of its raft log (server/etcdserver/api/snap/snapshotter.go; the same from
-3.4 to 3.7).
-"""
+"""Parses raft snapshot files (etcd server/etcdserver/api/snap/snapshotter.go; unchanged from 3.4 to 3.7)."""
 
 from __future__ import annotations
 
@@ -20,7 +18,7 @@ _NAME = re.compile(r"([0-9a-f]{16})-([0-9a-f]{16})\.snap")
 
 @dataclass(frozen=True)
 class SnapshotFile:
-    """A snapshot: the entry that it stands for, and what etcd's version 2 held then, as JSON."""
+    """A raft snapshot: the term and index of its last entry, and the v2 store as JSON."""
 
     term: int
     index: int
@@ -28,13 +26,13 @@ class SnapshotFile:
 
 
 def named(name: str) -> tuple[int, int] | None:
-    """Term and index by the name of a file; None where it is not that of a snapshot."""
+    """Parses the term and index from a snapshot's file name; None for any other name."""
     parts = _NAME.fullmatch(name)
     return (int(parts.group(1), 16), int(parts.group(2), 16)) if parts else None
 
 
 def read_snapshot(content: bytes) -> SnapshotFile:
-    """The snapshot in a file. Raises Malformed, and etcd then passes over the file."""
+    """Parses a snapshot file. Raises Malformed for a file that etcd would skip."""
     file = decode("SnapshotFile", content)
     data = file.get("data", b"")
     if not data or crc32c(data) != file.get("crc"):

@@ -3,10 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Members as etcd keeps them on disk: in the database, in the file of a snapshot, and as changes in the log.
+"""Parses the membership that etcd stores in the database, in raft snapshots and in the WAL.
 
-Until 3.5 etcd starts with the members of the snapshot, since 3.6 with those of the database, and applies to them what
-its log holds after that (etcd 3.5.34 and 3.6.16 server/etcdserver/api/membership/cluster.go Recover).
+At startup etcd loads the members from the snapshot (up to 3.5) or the database (since 3.6), and then applies later
+changes from the WAL (etcd 3.5.34 and 3.6.16 server/etcdserver/api/membership/cluster.go Recover).
 """
 
 from __future__ import annotations
@@ -21,11 +21,11 @@ from ..wire_format import Malformed, decode
 ADD, PROMOTE, REMOVE, UPDATE, ATTRIBUTES = "add", "promote", "remove", "update", "attributes"
 _ADD_NODE, _REMOVE_NODE, _UPDATE_NODE, _ADD_LEARNER_NODE = range(4)
 _HEXADECIMAL = re.compile("[0-9a-f]{1,16}")
-_PATH_OF_ATTRIBUTES = re.compile("/0/members/([0-9a-f]{1,16})/attributes")
+_ATTRIBUTES_PATH = re.compile("/0/members/([0-9a-f]{1,16})/attributes")
 
 
 class NoMember(ValueError):
-    """The bytes are not those of a member."""
+    """The data is not a valid member record."""
 
 
 @dataclass(frozen=True)
@@ -41,7 +41,7 @@ class StoredMember:
 
 @dataclass(frozen=True)
 class MemberChange:
-    """A change of one member, and the index of the entry that holds it. Of `member` only what is changed counts."""
+    """A membership change and the index of its entry. Only the changed fields of `member` are meaningful."""
 
     index: int
     kind: str
@@ -49,21 +49,21 @@ class MemberChange:
 
 
 class Members(t.NamedTuple):
-    """Members by their id, and the ids of those that were removed and may not come again."""
+    """The current members by ID, and the IDs of removed members, which cannot be reused."""
 
     present: t.Mapping[int, StoredMember]
     removed: frozenset[int]
 
 
 def id_of(text: str) -> int:
-    """The id that etcd writes as a key. Raises NoMember."""
+    """Parses a hexadecimal member ID, which etcd uses as a key. Raises NoMember."""
     if not _HEXADECIMAL.fullmatch(text):
         raise NoMember(f"{text!r:.60} is not a member ID")
     return int(text, 16)
 
 
 def member_of(value: str | bytes, member_id: int) -> StoredMember:
-    """The member in the JSON of a database or of a change. Raises NoMember."""
+    """Parses a JSON member record from the database or a ConfChange. Raises NoMember."""
     fields = _json(value)
     if fields.get("id") != member_id:
         raise NoMember(f"the record of member {member_id:x} does not match that ID")
@@ -73,22 +73,20 @@ def member_of(value: str | bytes, member_id: int) -> StoredMember:
 def _member(member_id: int, fields: t.Mapping[str, t.Any]) -> StoredMember:
     name, is_learner = fields.get("name") or "", fields.get("isLearner") or False
     urls = [fields.get(key) or [] for key in ("peerURLs", "clientURLs")]
-    well = isinstance(name, str) and isinstance(is_learner, bool) and all(isinstance(each, list) for each in urls)
-    if not well or not all(isinstance(url, str) for each in urls for url in each):
+    is_valid = isinstance(name, str) and isinstance(is_learner, bool) and all(isinstance(each, list) for each in urls)
+    if not is_valid or not all(isinstance(url, str) for each in urls for url in each):
         raise NoMember(f"the record of member {member_id:x} is malformed")
     return StoredMember(member_id, name, tuple(urls[0]), tuple(urls[1]), is_learner)
 
 
 def members_in_v2(store: bytes) -> Members | None:
-    """The members in the content of version 2, as the file of a snapshot holds it; None where it holds none.
-    Raises NoMember.
-    """
+    """The members in the v2 store of a snapshot file; None if the store is empty. Raises NoMember."""
     if not store:
         return None
     try:
-        kept = json.loads(store)["Root"]["Children"]["0"]["Children"]
-        members = (kept["members"].get("Children") or {}).items()
-        removed = (kept.get("removed_members") or {}).get("Children") or {}
+        nodes = json.loads(store)["Root"]["Children"]["0"]["Children"]
+        members = (nodes["members"].get("Children") or {}).items()
+        removed = (nodes.get("removed_members") or {}).get("Children") or {}
         values = {
             id_of(name): {key: value["Value"] for key, value in node["Children"].items()} for name, node in members
         }
@@ -108,9 +106,7 @@ def members_in_v2(store: bytes) -> Members | None:
 
 
 def configuration_change(index: int, data: bytes) -> t.Iterator[MemberChange]:
-    """The change in an entry that changes raft's configuration (etcd server/etcdserver/server.go applyConfChange).
-    Raises NoMember and Malformed.
-    """
+    """Parses a ConfChange entry (etcd server/etcdserver/server.go applyConfChange). Raises NoMember and Malformed."""
     change = decode("ConfChange", data)
     kind, member_id = change.get("type", _ADD_NODE), change.get("node_id", 0)
     if kind == _REMOVE_NODE:
@@ -126,7 +122,7 @@ def configuration_change(index: int, data: bytes) -> t.Iterator[MemberChange]:
         yield MemberChange(index, PROMOTE if _json(context).get("isPromote") else ADD, member)
 
 
-def attributes_set(index: int, data: bytes) -> t.Iterator[MemberChange]:
+def attribute_change(index: int, data: bytes) -> t.Iterator[MemberChange]:
     """The name and client URLs that a member publishes with this request, since 3.6. Raises Malformed."""
     request = decode("InternalRaftRequest", data).get("cluster_member_attr_set")
     if request:
@@ -137,23 +133,25 @@ def attributes_set(index: int, data: bytes) -> t.Iterator[MemberChange]:
         yield MemberChange(index, ATTRIBUTES, member)
 
 
-def attributes_set_in_v2(index: int, method: str, path: str, value: str) -> t.Iterator[MemberChange]:
-    """The same until 3.5, as a request of version 2. Raises NoMember."""
-    found = _PATH_OF_ATTRIBUTES.fullmatch(path)
+def v2_attribute_change(index: int, method: str, path: str, value: str) -> t.Iterator[MemberChange]:
+    """The name and client URLs that a member publishes with a v2 request, up to 3.5. Raises NoMember."""
+    found = _ATTRIBUTES_PATH.fullmatch(path)
     if found and method == "PUT":
         yield MemberChange(index, ATTRIBUTES, _member(int(found.group(1), 16), _json(value)))
 
 
 def applied(members: Members, changes: t.Iterable[MemberChange]) -> Members:
-    """The members after these changes. Like etcd it passes over a change that does not fit, which was committed all the
-    same (etcd 3.7.3 server/etcdserver/api/membership/cluster.go ValidateConfigurationChange).
+    """The members after applying the changes.
+
+    Like etcd, this skips a change that is committed but invalid (etcd 3.7.3 server/etcdserver/api/membership/cluster.go
+    ValidateConfigurationChange).
     """
     present, removed = dict(members.present), set(members.removed)
     owners = {url: member.member_id for member in present.values() for url in member.peer_urls}
     for change in changes:
         member_id = change.member.member_id
         before = present.get(member_id)
-        if member_id in removed or not _fits(change, before, owners):
+        if member_id in removed or not _is_valid_change(change, before, owners):
             continue
         for url in before.peer_urls if before else ():
             owners.pop(url, None)
@@ -161,13 +159,13 @@ def applied(members: Members, changes: t.Iterable[MemberChange]) -> Members:
             del present[member_id]
             removed.add(member_id)
         else:
-            present[member_id] = _changed(before, change)
+            present[member_id] = _apply_change(before, change)
             owners.update(dict.fromkeys(present[member_id].peer_urls, member_id))
     return Members(present, frozenset(removed))
 
 
-def _fits(change: MemberChange, before: StoredMember | None, owners: t.Mapping[str, int]) -> bool:
-    """`owners` tells which member has a peer URL."""
+def _is_valid_change(change: MemberChange, before: StoredMember | None, owners: t.Mapping[str, int]) -> bool:
+    """`owners` maps each peer URL to its member ID."""
     member = change.member
     if change.kind in (ADD, UPDATE) and any(
         owners.get(url, member.member_id) != member.member_id for url in member.peer_urls
@@ -178,7 +176,7 @@ def _fits(change: MemberChange, before: StoredMember | None, owners: t.Mapping[s
     return before is not None and (change.kind != PROMOTE or before.is_learner)
 
 
-def _changed(before: StoredMember | None, change: MemberChange) -> StoredMember:
+def _apply_change(before: StoredMember | None, change: MemberChange) -> StoredMember:
     member = change.member
     if before is None:
         return member

@@ -3,10 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Which keys of etcd's version 2 a release without it does not start with.
+"""Finds v2 store content that prevents etcd 3.6 and newer from starting.
 
-What 3.6 lets pass is what etcd itself kept in version 2 until 3.5: its members and the version of the cluster
-(etcd 3.6.16 server/etcdserver/apply_v2.go, api/membership/storev2.go IsMetaStoreOnly; `etcdutl check v2store` of 3.5.34
+3.6 accepts only the metadata that etcd itself kept in the v2 store up to 3.5: the members and the cluster version (etcd
+3.6.16 server/etcdserver/apply_v2.go, api/membership/storev2.go IsMetaStoreOnly; `etcdutl check v2store` of 3.5.34
 applies the same rules).
 """
 
@@ -16,7 +16,7 @@ import json
 import re
 import typing as t
 
-_OF_ETCD, _OF_USERS, _OF_AUTHENTICATION = "/0", "/1", "/2"
+_CLUSTER_PREFIX, _KEYS_PREFIX, _AUTH_PREFIX = "/0", "/1", "/2"
 _ATTRIBUTES = re.compile("/0/members/[0-9A-Fa-f]{1,16}/attributes")
 _CLUSTER_VERSION = "/0/version"
 
@@ -24,50 +24,52 @@ Node = t.Mapping[str, t.Any]
 
 
 class NoStore(ValueError):
-    """The bytes are not the content of version 2."""
+    """The data is not a valid v2 store."""
 
 
 def is_custom(method: str, path: str) -> bool:
-    """Whether 3.6 panics at an entry with this request."""
+    """Whether 3.6 panics when it applies this request."""
     return method != "PUT" or not (_ATTRIBUTES.search(path) or path == _CLUSTER_VERSION)
 
 
 def only_reads(method: str) -> bool:
-    """Whether a request that is custom changes no key. Every answer of 3.4 at /health leaves one in the log, of 3.5
-    with enable-v2 as well (etcd 3.5.34 server/etcdserver/api/etcdhttp/health.go checkV2API).
+    """Whether a custom request is read-only.
+
+    Every /health request writes one to the WAL on 3.4, and on 3.5 with enable-v2 (etcd 3.5.34
+    server/etcdserver/api/etcdhttp/health.go checkV2API).
     """
     return method == "QGET"
 
 
 def key_of(path: str) -> str:
-    """A key as a user of version 2 knows it."""
-    return path[len(_OF_USERS) :] if path.startswith(_OF_USERS + "/") else path
+    """Converts a store path to the key that v2 clients see."""
+    return path[len(_KEYS_PREFIX) :] if path.startswith(_KEYS_PREFIX + "/") else path
 
 
 def custom_keys(store: bytes) -> t.Iterator[str]:
-    """The keys in a snapshot with which 3.6 does not start. Raises NoStore."""
+    """The keys in a snapshot's v2 store that prevent 3.6 from starting. Raises NoStore."""
     try:
         root = json.loads(store)["Root"] if store else {}
         for top in _children(root):
-            if top["Path"] == _OF_AUTHENTICATION:
-                # The empty directories of users and roles stay for good, and a switch beside them.
+            if top["Path"] == _AUTH_PREFIX:
+                # The empty user and role directories and the enabled flag are never removed.
                 yield from (leaf for part in _children(top) if _children(part) for leaf in _leaves(part))
-            elif top["Path"] != _OF_ETCD and _children(top):
+            elif top["Path"] != _CLUSTER_PREFIX and _children(top):
                 yield from _leaves(top)
     except (ValueError, LookupError, TypeError, AttributeError, RecursionError) as error:
         raise NoStore(f"the v2 store cannot be read ({type(error).__name__})") from error
 
 
 def _leaves(node: Node) -> t.Iterator[str]:
-    """The keys below a node, and directories that are empty."""
-    below = _children(node)
-    if not below:
+    """The keys and empty directories below a node."""
+    children = _children(node)
+    if not children:
         yield key_of(node["Path"])
-    for child in below:
+    for child in children:
         yield from _leaves(child)
 
 
 def _children(node: Node) -> list[Node]:
-    """What version 2 lists of a directory: names with an underscore before them are hidden (v2store/node.go Repr)."""
+    """The visible children of a directory. Names that start with an underscore are hidden (v2store/node.go Repr)."""
     children: t.Iterable[Node] = (node.get("Children") or {}).values()
     return [child for child in children if not child["Path"].rpartition("/")[2].startswith("_")]

@@ -3,11 +3,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""The frames of a write-ahead log, and whose data it holds.
+"""Reads and encodes WAL frames, and reads the member and cluster IDs of a WAL.
 
-A segment is a row of frames: eight bytes of length, a record, padding. It begins with a checksum record, then the
-metadata record with the ids of the member and of its cluster; space for it is reserved, so zeros follow its last frame
-(etcd server/storage/wal/wal.go Create and cut, encoder.go, decoder.go; the same from 3.3 to 3.7).
+A segment is a sequence of frames: an eight-byte length, a record and padding. It starts with a checksum record,
+followed by the metadata record with the IDs. Segments are preallocated, so zeros follow the last frame (etcd
+server/storage/wal/wal.go Create and cut, encoder.go, decoder.go; unchanged from 3.3 to 3.7).
 """
 
 from __future__ import annotations
@@ -18,29 +18,29 @@ import typing as t
 
 from ..wire_format import Malformed, decode
 
-# More than the two records at the head need, whatever their padding.
+# Enough for the first two records, including padding.
 HEAD_BYTES = 4096
 
 LENGTH_BYTES = 8
 _LENGTH = struct.Struct("<Q")
-# The upper byte of a frame's length says how many bytes of padding follow the record.
+# The top byte of the length field encodes the number of padding bytes after the record.
 _LENGTH_MASK = (1 << 56) - 1
-# A record holds one request to etcd at most. What is damaged must not fill the memory.
-_LARGEST_RECORD = 1 << 27
+# A record holds at most one request. The limit keeps a corrupt length from exhausting memory.
+_MAX_RECORD_BYTES = 1 << 27
 _METADATA = 1
 _RECORDS_BEFORE_METADATA = 2
 
 
 class NoIdentity(ValueError):
-    """The bytes are not the head of a segment of a write-ahead log."""
+    """The data is not the start of a WAL segment."""
 
 
 class Torn(ValueError):
-    """A segment does not end with a whole frame: it is being written, or was when its host stopped."""
+    """A segment ends in a partial frame: etcd is writing it, or the host crashed during a write."""
 
 
 def identity_of(head: bytes) -> tuple[int, int]:
-    """Member id and cluster id from the first HEAD_BYTES of a segment. Raises NoIdentity."""
+    """The member ID and cluster ID from the first HEAD_BYTES of a segment. Raises NoIdentity."""
     try:
         for _number, (_position, content) in zip(range(_RECORDS_BEFORE_METADATA), frames((head,))):
             record = decode("Record", content)
@@ -55,45 +55,44 @@ def identity_of(head: bytes) -> tuple[int, int]:
 
 
 def framed(record: bytes) -> bytes:
-    """A record as it stands in a segment. Padding keeps lengths at multiples of eight bytes (encoder.go
-    encodeFrameSize).
-    """
+    """Encodes a record as a frame, padded to a multiple of eight bytes (encoder.go encodeFrameSize)."""
     padding = -len(record) % LENGTH_BYTES
     length = len(record) | (0x80 | padding) << 56 if padding else len(record)
     return _LENGTH.pack(length) + record + bytes(padding)
 
 
 def end_of_frame(position: int, record: bytes) -> int:
-    """Where the frame of the record at this position ends."""
+    """The end offset of the frame whose record starts at `position`."""
     return position + len(record) + -len(record) % LENGTH_BYTES
 
 
-def frames(pieces: t.Iterable[bytes]) -> t.Iterator[tuple[int, bytes]]:
-    """Position and content of each record of a segment that is read piece by piece, until its end or the zeros that
-    are reserved for more. Holds no more than a piece and a frame of it at a time. Raises Torn, also where the zeros are
-    not the end: of what a host wrote at last, a later part can be on the disk without an earlier one.
+def frames(chunks: t.Iterable[bytes]) -> t.Iterator[tuple[int, bytes]]:
+    """Yields the offset and content of each record in a segment, up to its end or the preallocated zeros.
+
+    Buffers at most one chunk and one frame. Raises Torn, also if data follows the zeros: parts of the last write can
+    reach the disk out of order.
     """
     rest, position = b"", 0
-    pieces = iter(pieces)
-    for piece in pieces:
-        rest += piece
+    chunks = iter(chunks)
+    for chunk in chunks:
+        rest += chunk
         at = 0
         while len(rest) - at >= LENGTH_BYTES:
             (length,) = _LENGTH.unpack_from(rest, at)
             if not length:
-                # Comparing takes a hundredth of the time of any search.
-                if all(one == bytes(len(one)) for one in itertools.chain((rest[at:],), pieces)):
+                # A comparison is a hundred times faster than searching for a non-zero byte.
+                if all(one == bytes(len(one)) for one in itertools.chain((rest[at:],), chunks)):
                     return
                 raise Torn(f"it has data after the zero padding at byte {position + at}")
             start = at + LENGTH_BYTES
             end = start + (length & _LENGTH_MASK)
-            if end - start > _LARGEST_RECORD:
+            if end - start > _MAX_RECORD_BYTES:
                 raise Torn(f"the frame at byte {position + at} is too large")
-            following = end + ((length >> 56) & 0x7 if length >> 63 else 0)
-            if following > len(rest):
+            next_frame = end + ((length >> 56) & 0x7 if length >> 63 else 0)
+            if next_frame > len(rest):
                 break
             yield position + start, rest[start:end]
-            at = following
+            at = next_frame
         rest, position = rest[at:], position + at
     if rest:
         raise Torn(f"it ends in the middle of the frame at byte {position}")

@@ -21,10 +21,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.stored_m
     NoMember,
     StoredMember,
     applied,
-    attributes_set,
-    attributes_set_in_v2,
+    attribute_change,
     configuration_change,
     members_in_v2,
+    v2_attribute_change,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import Malformed, encode
 
@@ -71,11 +71,11 @@ def test_name_and_client_urls_are_published_in_two_ways():
     expected = [MemberChange(5, ATTRIBUTES, StoredMember(2, "n2", client_urls=("https://b:2379",)))]
     attributes = {"name": "n2", "client_urls": ["https://b:2379"]}
     request = {"ID": 7, "cluster_member_attr_set": {"member_ID": 2, "member_attributes": attributes}}
-    assert list(attributes_set(5, encode("InternalRaftRequest", request))) == expected
+    assert list(attribute_change(5, encode("InternalRaftRequest", request))) == expected
     value = '{"name":"n2","clientURLs":["https://b:2379"]}'
-    assert list(attributes_set_in_v2(5, "PUT", "/0/members/2/attributes", value)) == expected
-    assert not list(attributes_set_in_v2(5, "PUT", "/0/version", "3.5.0"))
-    assert not list(attributes_set(5, encode("InternalRaftRequest", {"ID": 7, "put": b""})))
+    assert list(v2_attribute_change(5, "PUT", "/0/members/2/attributes", value)) == expected
+    assert not list(v2_attribute_change(5, "PUT", "/0/version", "3.5.0"))
+    assert not list(attribute_change(5, encode("InternalRaftRequest", {"ID": 7, "put": b""})))
 
 
 @pytest.mark.parametrize(
