@@ -100,7 +100,7 @@ text:
   returned: success
   sample: |
     NOSPACE raised by n1
-    n1 has 17000000 bytes, 4000000 in use, 101 per cent of a quota of 16777216
+    n1 has 17000000 bytes, 4000000 in use, 101% of a quota of 16777216
 defragmented:
   description: The defragmented members, in the order of defragmentation.
   type: list
@@ -179,7 +179,7 @@ waits:
   returned: when the cluster state could be read
   sample:
     - code: member_unhealthy
-      message: "cannot disarm NOSPACE: ..."
+      message: "cannot defragment while a member is unhealthy: ..."
       seconds: 1.5
 diff:
   description: The alarms and quota usage before and after the task. In check mode, the planned steps.
@@ -194,7 +194,8 @@ refusal:
     code: space_not_freed
     message: "cannot disarm NOSPACE: ..."
     arithmetic: {before: null, after: null}
-    next_step: "Let the history be dropped (compact: true), or ..."
+    next_step: "Allow discarding key history (compact: true), or delete keys and compact, or raise --quota-backend-bytes
+      and restart the members; then run this again."
 error:
   description: Details of a connection or server error. See RV(quorum.etcd.etcd_member#module:error) for the structure.
   type: dict
@@ -202,7 +203,7 @@ error:
   sample:
     code: permission_denied
     message: "disarming an alarm at http://10.0.0.1:2379: etcdserver: permission denied"
-    next_step: Use an etcd user with the role root.
+    next_step: Use a user with the root role.
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import (

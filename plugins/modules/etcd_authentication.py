@@ -112,9 +112,10 @@ refusal:
   returned: when the operation is refused
   sample:
     code: root_password_unknown
-    message: "cannot enable authentication: the user root exists already, perhaps with another password ..."
+    message: "cannot enable authentication: the root user already exists and may have a different password, which etcd
+      cannot verify while authentication is disabled"
     arithmetic: {before: null, after: null}
-    next_step: Accept root_password_unknown to give root the given password, if nobody needs the old one.
+    next_step: "If the old password is no longer needed, overwrite it (accept: [root_password_unknown])."
 error:
   description: Details of a connection or server error. See RV(quorum.etcd.etcd_member#module:error) for the structure.
   type: dict

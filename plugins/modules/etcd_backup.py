@@ -190,9 +190,9 @@ refusal:
   returned: when the operation is refused
   sample:
     code: too_little_room
-    message: the snapshot needs 2147483680 bytes in /srv/inventory/etcd-backups/orders, and 1073741824 are free
+    message: the snapshot needs 2147483680 bytes in /srv/inventory/etcd-backups/orders, but only 1073741824 are free
     arithmetic: {before: null, after: null}
-    next_step: Free some room there, or give another directory.
+    next_step: Free disk space, or choose another directory.
 error:
   description: Details of a connection or server error. See RV(quorum.etcd.etcd_member#module:error) for the structure.
   type: dict
@@ -200,7 +200,7 @@ error:
   sample:
     code: permission_denied
     message: "taking a snapshot at http://10.0.0.1:2379: etcdserver: permission denied"
-    next_step: Use an etcd user with the role root.
+    next_step: Use a user with the root role.
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import (

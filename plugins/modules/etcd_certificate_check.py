@@ -137,7 +137,7 @@ refusal:
   returned: when a certificate cannot be used
   sample:
     code: unusable_certificate
-    message: "files/n1.crt has expired 12 days ago: it must be valid now"
+    message: "files/n1.crt expired 12 days ago: renew it"
     arithmetic: {before: null, after: null}
     next_step: Nothing uses these files yet. Correct them first.
 error:
@@ -147,8 +147,8 @@ error:
   returned: when a file in O(wanted) or O(hosts) contains no certificate
   sample:
     code: tls_error
-    message: "server.crt of n1: it holds no certificate in PEM form"
-    next_step: Give a file of certificates in PEM form.
+    message: "server.crt of n1: it contains no certificate in PEM format"
+    next_step: Provide a file of PEM certificates.
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_certificate_check

@@ -254,7 +254,7 @@ refusal:
     code: untrusted_certificate
     message: the new ca.crt of n1 lacks the CA that signed server.crt of n2, which is in use
     arithmetic: {before: null, after: null}
-    next_step: Put that CA into the file as well, until every host has a certificate of another one.
+    next_step: Keep that CA in the bundle until every host has a certificate from another CA.
 error:
   description: Details of the file that could not be parsed. See RV(quorum.etcd.etcd_member#module:error) for the
     structure.
@@ -262,8 +262,8 @@ error:
   returned: when a file contains no certificate
   sample:
     code: tls_error
-    message: "server.crt of n1: it holds no certificate in PEM form"
-    next_step: Give a file of certificates in PEM form.
+    message: "server.crt of n1: it contains no certificate in PEM format"
+    next_step: Provide a file of PEM certificates.
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_certificate_plan import plan_for_hosts

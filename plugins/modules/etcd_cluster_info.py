@@ -257,8 +257,9 @@ members:
       description: The C(code) and C(message) of the failed status request. V(null) if the member responded.
       type: dict
       returned: always
-      sample: {code: connection_refused, message: "does not answer: asking the status of http://10.0.0.3:2379:
-        Connection refused"}
+      sample:
+        code: connection_refused
+        message: "does not respond: requesting the status of http://10.0.0.3:2379: Connection refused"
     version:
       description: The member's etcd version. V(null) if the member did not respond.
       type: str
@@ -484,7 +485,7 @@ error:
   returned: failure
   sample:
     code: connection_refused
-    message: "asking the status of http://10.0.0.1:2379: Connection refused"
+    message: "requesting the status of http://10.0.0.1:2379: Connection refused"
     next_step: Start etcd there (systemctl start), or correct endpoints.
 """
 

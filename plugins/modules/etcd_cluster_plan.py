@@ -591,7 +591,7 @@ text:
   type: str
   returned: success, and if an upgrade or a join is refused
   sample: |
-    No etcd answers, and no host has data of etcd.
+    No member responds, and no host has etcd data.
 
     The plan has one move:
         + n1  bootstrap             https://10.0.0.1:2380
@@ -614,18 +614,19 @@ refusal:
   returned: when there is no safe plan
   sample:
     code: cluster_id_mismatch
-    message: "the hosts have the data of 2 different clusters, and no member answers (c1: n1, n2; c2: n3)"
+    message: "the hosts have data from 2 different clusters, and no member responds (c1: n1, n2; c2: n3)"
     arithmetic: {before: null, after: null}
-    next_step: Take the hosts of the other clusters out of the group, or delete their data directories if nobody needs
-      them.
+    next_step: Remove the other clusters' hosts from the group, or delete their data directories if they are not needed.
 error:
   description: Details of a connection or server error. See RV(quorum.etcd.etcd_member#module:error) for the structure.
   type: dict
   returned: on failures other than a refusal
   sample:
     code: timeout
-    message: "asking the status of http://10.0.0.1:2379: no answer in time"
-    next_step: Check what runs at these addresses, and whether this host can reach them.
+    message: "requesting the status of http://10.0.0.1:2379: connected, but timed out waiting for a complete response; a
+      new cluster is only created if every endpoint refuses the connection"
+    next_step: Check what runs at these addresses, and whether this host can reach them. Firewalls must allow each
+      host's client and peer ports (2379 and 2380 by default).
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_cluster_plan

@@ -124,7 +124,7 @@ refusal:
   returned: when the operation is refused
   sample:
     code: data_in_use
-    message: an etcd runs with the data in /var/lib/etcd
+    message: a running etcd process is using the data in /var/lib/etcd
     arithmetic: {before: null, after: null}
     next_step: Stop it first.
 error:
@@ -135,7 +135,7 @@ error:
   sample:
     code: server_error
     message: "/usr/bin/etcd cannot be started: No such file or directory"
-    next_step: Install etcd there first, of the release that the member ran.
+    next_step: Install the etcd version that the member ran at that path.
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_data_dir_snapshot import provide_snapshot

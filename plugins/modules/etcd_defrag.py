@@ -132,7 +132,7 @@ left_alone:
     reason:
       description: The reason why the member was skipped.
       type: str
-      sample: is a learner, and etcd defragments only voters
+      sample: is a learner, and etcd defragments only voting members
 cluster_id:
   description: The cluster ID in hexadecimal.
   type: str
@@ -177,7 +177,7 @@ waits:
   returned: when the cluster state could be read
   sample:
     - code: member_unhealthy
-      message: "cannot defragment while a member is missing: ..."
+      message: "cannot defragment while a member is unhealthy: ..."
       seconds: 1.5
 diff:
   description: The database sizes and the leader before and after the task. In check mode, the planned steps.
@@ -190,9 +190,10 @@ refusal:
   returned: when the operation is refused
   sample:
     code: member_unhealthy
-    message: "cannot defragment while a member is missing: ..."
+    message: "cannot defragment while a member is unhealthy: ..."
     arithmetic: {before: null, after: null}
-    next_step: "Bring it back, or remove it (quorum.etcd.etcd_member with state: absent), then run this again."
+    next_step: 'Bring it back (systemctl start), or remove it (etcd_member with state: absent, member_id:
+      "0x8e9e05c52164694d"), then run this again.'
 error:
   description: Details of a connection or server error. See RV(quorum.etcd.etcd_member#module:error) for the structure.
   type: dict
@@ -200,7 +201,7 @@ error:
   sample:
     code: permission_denied
     message: "defragmenting http://10.0.0.1:2379: etcdserver: permission denied"
-    next_step: Use an etcd user with the role root.
+    next_step: Use a user with the root role.
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import (

@@ -130,7 +130,7 @@ waits:
   returned: when the cluster state could be read
   sample:
     - code: cluster_unsettled
-      message: "the downgrade to 3.6 is enabled, and not every member is ready for it: n1 runs 3.7.3 with storage ..."
+      message: "the downgrade to 3.6 is enabled, but not every member is ready for it: ..."
       seconds: 2.0
 text:
   description: A human-readable summary of etcd versions, storage versions and downgrade status. Includes the next step
@@ -152,9 +152,11 @@ refusal:
   returned: when the operation is refused
   sample:
     code: another_learner
-    message: "cannot downgrade to 3.6: n4 is a learner, and etcd ends a downgrade only when every member runs ..."
+    message: "cannot downgrade to 3.6: n4 is a learner, and etcd completes a downgrade only when every member, including
+      learners, runs the older version"
     arithmetic: {before: null, after: null}
-    next_step: "Promote it (state: promoted) or remove it (state: absent) first."
+    next_step: 'Promote it (etcd_member with state: promoted) or remove it (etcd_member with state: absent, member_id:
+      "0x8e9e05c52164694d") first.'
 error:
   description: Details of a connection or server error. See RV(quorum.etcd.etcd_member#module:error) for the structure.
   type: dict
@@ -162,7 +164,7 @@ error:
   sample:
     code: permission_denied
     message: "validating the downgrade at http://10.0.0.1:2379: etcdserver: permission denied"
-    next_step: Use an etcd user with the role root.
+    next_step: Use a user with the root role.
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import (

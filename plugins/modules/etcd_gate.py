@@ -135,16 +135,17 @@ refusal:
   returned: when the operation is refused
   sample:
     code: would_lose_quorum
-    message: "cannot stop n1: 1 of 3 voters would be healthy and 2 are needed (n3 does not answer)"
+    message: "cannot stop n1: 1 of 3 voters would be healthy and 2 are needed (n3 does not respond: requesting the
+      status of http://10.0.0.3:2379: Connection refused)"
     arithmetic: {before: null, after: null}
-    next_step: Bring the other members back first.
+    next_step: Bring the other members back first (systemctl start).
 error:
   description: Details of a connection or server error. See RV(quorum.etcd.etcd_member#module:error) for the structure.
   type: dict
   returned: on failures other than a refusal
   sample:
     code: connection_refused
-    message: "status http://10.0.0.1:2379: connection refused"
+    message: "requesting the status of http://10.0.0.1:2379: Connection refused"
     next_step: Start etcd there (systemctl start), or correct endpoints.
 """
 

@@ -170,7 +170,7 @@ holder:
     host: ci-7
     user: alice
     playbook: quorum.etcd.restart
-    play: Restart the etcd members of the group one at a time
+    play: Restart the etcd members
     since: 2026-11-27 18:40:12 UTC
     process: 4711
     process_start: "3664635"
@@ -199,11 +199,11 @@ refusal:
   returned: when another run holds the lease, or the lease file is unreadable or has a newer format
   sample:
     code: run_in_progress
-    message: "another run is changing this cluster: quorum.etcd.restart (play \"Restart the etcd members of the group
-      one at a time\"), which alice runs on ci-7 since 2026-11-27 18:40:12 UTC as process 4711"
+    message: 'another run is changing this cluster: quorum.etcd.restart (play "Restart the etcd members"), run by alice
+      on ci-7 since 2026-11-27 18:40:12 UTC as process 4711'
     arithmetic: {before: null, after: null}
-    next_step: Run this again when it has ended, or wait for it with etcd_cluster_wait_for_run. If it was killed, its
-      lease ends by itself in 312 s.
+    next_step: Run this again when it has finished, or wait for it (wait_timeout). If it was killed, its lease expires
+      in 312 s.
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_host_lease

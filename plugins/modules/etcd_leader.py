@@ -127,15 +127,15 @@ refusal:
     code: member_unhealthy
     message: "cannot move leadership to n2: ..."
     arithmetic: {before: null, after: null}
-    next_step: Bring n2 back first, or name a voter that is healthy.
+    next_step: Bring n2 back first, or choose a healthy voting member.
 error:
   description: Details of a connection or server error. See RV(quorum.etcd.etcd_member#module:error) for the structure.
   type: dict
   returned: on failures other than a refusal
   sample:
     code: permission_denied
-    message: "moving the leadership at http://10.0.0.1:2379: etcdserver: permission denied"
-    next_step: Use an etcd user with the role root.
+    message: "transferring leadership at http://10.0.0.1:2379: etcdserver: permission denied"
+    next_step: Use a user with the root role.
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import (

@@ -248,7 +248,7 @@ quorum:
   description: The quorum size and fault tolerance of the cluster.
   type: dict
   returned: when the cluster state could be read
-  sample: &quorum {voters: 3, size: 2, healthy: 3, fault_tolerance: 1}
+  sample: {voters: 3, size: 2, healthy: 3, fault_tolerance: 1}
   contains: &quorum_keys
     voters:
       description: Number of voting members.
@@ -303,8 +303,8 @@ waits:
   returned: when the cluster state could be read
   sample:
     - code: cluster_unsettled
-      message: "cannot remove n2: etcd answers 'etcdserver: unhealthy cluster', since not all of its voters have been
-        connected to each other for 5 s"
+      message: "cannot remove n2: etcd returned 'etcdserver: unhealthy cluster' because its voting members have not all
+        been connected to each other for 5 s"
       seconds: 3.2
   contains:
     code:
@@ -361,9 +361,9 @@ refusal:
   sample:
     code: would_lose_quorum
     message: "cannot add n4 as a learner: 2 of 4 voters would be healthy and 3 are needed; the new member counts as down
-      until it has started"
+      until it has started; n3 does not respond: requesting the status of http://10.0.0.3:2379: Connection refused"
     arithmetic:
-      before: *quorum
+      before: {voters: 3, size: 2, healthy: 2, fault_tolerance: 0}
       after: {voters: 4, size: 3, healthy: 2, fault_tolerance: 0}
     next_step: "Start n3 again (systemctl start), or remove it first (etcd_member with state: absent, ...)."
   contains:
@@ -377,14 +377,14 @@ refusal:
       description: The attempted change, the affected member and the reason for the refusal.
       type: str
       returned: always
-      sample: "cannot add n4 as a learner: 2 of 4 voters would be healthy and 3 are needed"
+      sample: "cannot add n4 as a learner: 2 of 4 voters would be healthy and 3 are needed; ..."
     arithmetic:
       description: The quorum C(before) and C(after) the change, each with the structure of RV(quorum), or V(null) if it
         does not apply.
       type: dict
       returned: always
       sample:
-        before: *quorum
+        before: {voters: 3, size: 2, healthy: 2, fault_tolerance: 0}
         after: {voters: 4, size: 3, healthy: 2, fault_tolerance: 0}
     next_step:
       description: The recommended action.
@@ -405,7 +405,7 @@ error:
   returned: on failures other than a refusal
   sample:
     code: connection_refused
-    message: "status http://10.0.0.1:2379: connection refused"
+    message: "requesting the status of http://10.0.0.1:2379: Connection refused"
     next_step: Start etcd there (systemctl start), or correct endpoints.
   contains:
     code:
@@ -419,7 +419,7 @@ error:
       description: The failed request, its endpoint and the cause, including any message from etcd.
       type: str
       returned: always
-      sample: "status http://10.0.0.1:2379: connection refused"
+      sample: "requesting the status of http://10.0.0.1:2379: Connection refused"
     next_step:
       description: The recommended action.
       type: str

@@ -143,11 +143,11 @@ text:
     n2    unreachable  -      -     -           -          -
     n3    unreachable  -      -     -           -          -
 
-    The log of n1 goes furthest: to entry 1206 of term 4.
+    n1 has the most recent log: entry 1206 of term 4.
 
     A write was acknowledged once 2 of 3 voters had it in their logs. The logs of
-    n2, n3 cannot be read. Writes that only they had are lost: usually those of the
-    last moment, and more if n1 was cut off or stopped before.
+    n2, n3 cannot be read. Writes stored only there are lost: usually just the
+    latest ones, but more if n1 was disconnected or stopped earlier.
 done:
   description: Always empty, because the module changes nothing.
   type: list
@@ -165,19 +165,20 @@ refusal:
   returned: when the operation is refused
   sample:
     code: recovery_unconfirmed
-    message: there is no quorum without n2, n3, whose data cannot be read; n1 has the most of what is left
+    message: there is no quorum without n2, n3, whose data cannot be read; n1 has the newest data left
     arithmetic:
       before: {voters: 3, size: 2, healthy: 1, fault_tolerance: 0}
       after: null
-    next_step: "Only if n2, n3 will never come back, make a new cluster: -e etcd_cluster_recover_from=n1"
+    next_step: "Only if n2, n3 will never return, create a new cluster: survivor: n1"
 error:
   description: Details of a connection or server error. See RV(quorum.etcd.etcd_member#module:error) for the structure.
   type: dict
   returned: on failures other than a refusal
   sample:
     code: tls_error
-    message: "asking the status of https://10.0.0.1:2379: the certificate has expired"
-    next_step: Check ca_cert, client_cert, client_key and whether the endpoint speaks https.
+    message: "requesting the status of https://10.0.0.1:2379: the server's certificate has expired"
+    next_step: Check this host's clock, and renew the certificate (on a cluster of the role,
+      quorum.etcd.rotate_certificates).
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import (

@@ -166,9 +166,10 @@ refusal:
   returned: when the operation is refused
   sample:
     code: would_lose_quorum
-    message: "cannot stop n1: 1 of 3 voters would be healthy and 2 are needed (n3 does not answer)"
+    message: "cannot stop n1: 1 of 3 voters would be healthy and 2 are needed (n3 does not respond: requesting the
+      status of http://10.0.0.3:2379: Connection refused)"
     arithmetic: {before: null, after: null}
-    next_step: Bring the other members back first.
+    next_step: Bring the other members back first (systemctl start).
 error:
   description:
     - Details of the failure. See RV(quorum.etcd.etcd_member#module:error) for the structure.

@@ -143,7 +143,7 @@ error:
     code: tls_error
     message: "https://10.0.0.2:2380 does not accept /etc/etcd/pki/peer.crt: [SSL: TLSV1_ALERT_UNKNOWN_CA] tlsv1 alert
       unknown ca"
-    next_step: Look at the log of the etcd that listens there.
+    next_step: Check that member's log (journalctl --unit etcd) and its configured TLS files, then run this again.
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_served_certificate

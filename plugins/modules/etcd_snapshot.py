@@ -281,7 +281,7 @@ error:
   sample:
     code: permission_denied
     message: "taking a snapshot at http://10.0.0.1:2379: etcdserver: permission denied"
-    next_step: Use an etcd user with the role root.
+    next_step: Use a user with the root role.
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import CONNECTION, CONNECTION_TOGETHER

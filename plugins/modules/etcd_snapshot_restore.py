@@ -224,8 +224,9 @@ refusal:
   returned: when the operation is refused
   sample:
     code: snapshot_damaged
-    message: "the snapshot /var/tmp/orders.db is damaged: it was cut off"
-    next_step: Use another snapshot.
+    message: "the snapshot /var/tmp/orders.db is damaged: it is truncated: it has 16384 bytes, but its pages require
+      20480"
+    next_step: "Use another snapshot, or take this one again (force: true)."
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import VERBATIM
