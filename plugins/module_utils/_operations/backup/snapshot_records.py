@@ -10,7 +10,6 @@ from __future__ import annotations
 import calendar
 import contextlib
 import fcntl
-import hashlib
 import os
 import time
 import typing as t
@@ -20,6 +19,7 @@ from ..._core.refusals.refusal import RECORD_UNREADABLE, Refusal
 from ..._core.state.model import Member, hex_id
 from ..._formats.bbolt.database import NoDatabase, newest_meta
 from ..cluster.exceptions import Refused
+from ..host.digest import file_digest
 from ..host.stored_format import Fields, StoredFormat, field, warning_text
 
 SUFFIX = ".json"
@@ -125,14 +125,12 @@ def mismatch_warning(path: str) -> str:
 
 def differs_from_record(path: str) -> bool:
     """Whether the file's checksum differs from its record. Reads the whole file. Raises OSError."""
-    record, checksum = read_record(path), hashlib.sha256()
+    record = read_record(path)
     try:
-        with open(path, "rb") as file:
-            for chunk in iter(lambda: file.read(1024 * 1024), b""):
-                checksum.update(chunk)
+        checksum = file_digest(path)
     except FileNotFoundError:
         return False
-    return record is not None and record.sha256 != checksum.hexdigest()
+    return record is not None and record.sha256 != checksum
 
 
 def _parse(fields: Fields) -> Record:

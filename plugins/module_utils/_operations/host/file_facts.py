@@ -7,7 +7,6 @@
 
 from __future__ import annotations
 
-import hashlib
 from dataclasses import dataclass
 
 from ..._client.net.tls_loading import load_identity
@@ -16,6 +15,7 @@ from ..._core.tls.renewal import IssuedCertificate, Requirement, reason_to_renew
 from ..._core.tls.trust import Signed
 from ..._formats.pki.tls_files import CERTIFICATE, KEY, contents, format_problem
 from ..._formats.pki.x509 import Certificate, NoCertificate, read_certificate, read_certificates
+from .digest import file_digest
 
 
 @dataclass(frozen=True)
@@ -36,8 +36,7 @@ class CertificateSpec:
 def checksum(path: str) -> str | None:
     """The file's SHA-256, or None if it does not exist."""
     try:
-        with open(path, "rb") as file:
-            return hashlib.sha256(file.read()).hexdigest()
+        return file_digest(path)
     except FileNotFoundError:
         return None
 

@@ -7,7 +7,6 @@
 
 from __future__ import annotations
 
-import hashlib
 import os
 import shutil
 import tarfile
@@ -15,6 +14,7 @@ import typing as t
 import zlib
 
 from ..._core.state.sizes import size_text
+from .digest import file_digest
 from .host_files import HostFileProblem
 
 if t.TYPE_CHECKING:
@@ -27,11 +27,7 @@ _CHUNK = 1 << 20
 
 def checksum_of(path: str, algorithm: str) -> str:
     """In the form `algorithm:digest`. Raises OSError."""
-    digest = hashlib.new(algorithm)
-    with open(path, "rb") as file:
-        for chunk in iter(lambda: file.read(_CHUNK), b""):
-            digest.update(chunk)
-    return f"{algorithm}:{digest.hexdigest()}"
+    return f"{algorithm}:{file_digest(path, algorithm)}"
 
 
 def unpack(run: Runner, archive: str, directory: str) -> list[str]:
