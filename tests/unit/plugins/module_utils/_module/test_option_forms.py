@@ -13,6 +13,7 @@ from unittest import mock
 
 import pytest
 from ansible.module_utils import basic
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options import converters
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import connection_of
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule, is_canonical
 from ansible_collections.quorum.etcd.plugins.module_utils._module.option_forms import InvalidOption, parse_options
@@ -136,6 +137,28 @@ def test_invalid_value_names_the_option_and_masks_the_password(module, option, v
         assert result.get("failed"), value
         assert option in result["msg"]
         assert "hunter2" not in str(result)
+
+
+@pytest.mark.parametrize(
+    ("option", "convert", "expected", "forms"),
+    [
+        (
+            {"type": "list", "elements": "str"},
+            converters.list_of(converters.text),
+            ["a", "b"],
+            ["[a,b]", "a\nb\n", "a, b,", '["a", "b"]', "['a', 'b']", [" a", "b"]],
+        ),
+        ({"type": "bool"}, converters.boolean, True, [" Yes", "on", 1, 1.0]),
+        ({"type": "bool"}, converters.boolean, False, [" No", "off", 0, 0.0]),
+        ({"type": "int"}, converters.integer, 1000, [" 1000", "+1000", "1_000", "1000.0", 1000.0]),
+        ({"type": "dict"}, converters.dictionary, {"a": "1", "b": "2"}, ["a=1,b=2", "a=1 b=2", "{'a': '1', 'b': '2'}"]),
+        ({"context": {"form": "size"}}, converters.size, 1 << 20, ["1MiB", "1048576"]),
+        ({"context": {"form": "release"}}, converters.version, "3.6.16", [" v3.6.16"]),
+    ],
+)
+def test_modules_and_the_role_parse_alike(option, convert, expected, forms, warn):
+    for form in forms:
+        assert parse_options({"x": option}, {"x": form}, warn)["x"] == convert(form) == expected, form
 
 
 def test_numeric_password_works_with_a_warning(warn):
