@@ -28,7 +28,7 @@ etcd_cluster__inventory_dirs: >-
 etcd_cluster__inventory_paths: >-
   {{ etcd_cluster__inventory_dirs[0] | quorum.etcd.inventory_paths(ansible_inventory_sources, etcd_cluster_name) }}
 etcd_cluster__beside_inventory: "{{ etcd_cluster__inventory_paths.files }}"
-# Another CA host has no inventory to keep clear, and the controller cannot see which of its directories exist.
+# A remote CA host has no inventory directory to avoid, and the controller cannot see which of its directories exist.
 etcd_cluster__default_ca_dir: >-
   {{ etcd_cluster__inventory_paths.ca if etcd_cluster_ca_host in ['localhost', '127.0.0.1']
      else etcd_cluster__inventory_dirs[0] ~ '/etcd-ca/' ~ etcd_cluster_name }}
