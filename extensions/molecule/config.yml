@@ -1,14 +1,15 @@
 ---
-# What all scenarios share; they lie in molecule/ at the root, where `molecule test -s <name>` finds them.
-# (Molecule reads this file here also where the checkout has no .git.)
+# Base configuration of the scenarios in molecule/, where `molecule test -s <name>` finds them. Molecule reads this
+# location even if the checkout has no .git. The collection is loaded from the checkout through a symlink in .cache; an
+# installed copy would shadow it.
 
 # The collection is used from the checkout, through a link below .cache; an installed copy would shadow it.
 prerun: false
 dependency:
   enabled: false
 driver:
-  # Only its name and its connection: hosts are made by the test bed, all at once and in the state that the scenario
-  # starts from.
+  # Only the driver's name and connection are used. The test bed creates the hosts in parallel, in the scenario's
+  # initial state.
   name: docker
 provisioner:
   name: ansible
@@ -18,11 +19,10 @@ provisioner:
   config_options:
     defaults:
       collections_path: ${MOLECULE_PROJECT_DIRECTORY}/.cache/collections
-      # A converge that found no host would pass.
+      # Otherwise a converge that matches no host would pass.
       host_pattern_mismatch: error
       interpreter_python: /usr/bin/python3
-      # Ansible looks a thousand times a second whether a host has answered, which is a twelfth of the processor time of
-      # a run of the role.
+      # By default Ansible polls for results every millisecond, which costs a twelfth of a role run's CPU time.
       internal_poll_interval: 0.01
     connection:
       pipelining: true
@@ -30,10 +30,10 @@ verifier:
   name: testinfra
   options:
     c: ${MOLECULE_PROJECT_DIRECTORY}/molecule/pytest.ini
-    # The group etcd holds those hosts that are to be the members in the end.
+    # The etcd group contains the hosts that must be members at the end.
     hosts: ansible://etcd
-  # What holds after every scenario, from each scenario's folder of tests.
+  # Checks common to all scenarios. The path is relative to a scenario's tests directory.
   additional_files_or_dirs: [../../../tests/testbed/etcd_testbed/verification/test_cluster.py]
 scenario:
-  # The leading destroy matters: after a crash Molecule believes that the hosts are still there.
+  # Destroy first: after a crash, Molecule assumes that the hosts still exist.
   test_sequence: [destroy, create, converge, idempotence, verify, destroy]

@@ -1,5 +1,5 @@
 ---
-- name: Add the second member, as a learner at first
+- name: Add the second member through the learner stage
   hosts: etcd2
   gather_facts: false
   serial: 1

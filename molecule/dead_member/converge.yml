@@ -9,7 +9,7 @@
       quorum.etcd.etcd_cluster_info:
       register: cluster
 
-    - name: Try what must be refused
+    - name: Verify that the operation is refused
       quorum.etcd.etcd_member:
         name: "{{ inventory_hostname }}"
         peer_urls: "{{ [etcd_peer_url] }}"
@@ -17,13 +17,13 @@
       failed_when: attempt.refusal.code | default('none') != 'would_lose_quorum'
       when: "'etcd3' in cluster.members | map(attribute='name')"
 
-    - name: Ask etcd itself for its members
+    - name: List the members with etcdctl
       ansible.builtin.command: etcdctl member list
       environment: "{{ etcdctl_environment }}"
       register: listed
       changed_when: false
 
-    - name: Check that three are listed and the fourth is not, or that it joined before
+    - name: Verify that the refused member was not added
       ansible.builtin.assert:
         that:
           - listed.stdout_lines | length == 3

@@ -1,4 +1,4 @@
-# Three members with one dead: a fourth is refused; the dead one is removed, and then the fourth joins.
+# One of three members is dead. Adding a fourth is refused until the dead member is removed.
 platforms:
   - name: etcd1
     groups: [etcd]

@@ -1,12 +1,12 @@
 ---
-- name: Walk through the matrix of moves
+- name: Run the matrix of membership changes
   hosts: etcd1
   gather_facts: false
   module_defaults:
     group/quorum.etcd.etcd:
       endpoints: "{{ groups.all | map('extract', hostvars, 'etcd_client_url') | list }}"
   vars:
-    # `leads` is made the leader first. `again` takes each member out and brings it back empty.
+    # `leads` is made the leader first. `again` removes each member and adds it again without its data.
     matrix:
       - {what: move the only member, to: [etcd2]}
       - {what: one to two, to: [etcd1, etcd2]}
@@ -22,10 +22,10 @@
       - {what: two to one, leads: etcd2, to: [etcd1]}
       - {what: one to two once more, to: [etcd1, etcd4]}
   tasks:
-    - name: Create a cluster of one
+    - name: Create a single-member cluster
       ansible.builtin.import_tasks: tasks/bootstrap.yml
 
-    - name: Move
+    - name: Apply each membership change
       ansible.builtin.include_tasks: tasks/move.yml
       loop: "{{ matrix }}"
       loop_control:

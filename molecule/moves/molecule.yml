@@ -1,4 +1,4 @@
-# The matrix of moves over four hosts, each planned by etcd_cluster_info and done by etcd_member.
+# A matrix of membership changes on four hosts, each planned by etcd_cluster_info and applied by etcd_member.
 platforms:
   - name: etcd1
     groups: [etcd]
@@ -14,6 +14,5 @@ driver:
     cluster:
       size: 1
 scenario:
-  # It ends where it would begin anew, so a second run is no second run; that each move plans nothing more is part of
-  # it.
+  # No idempotence step: converge recreates the cluster. Instead, it verifies that the plan is empty after each change.
   test_sequence: [destroy, create, converge, verify, destroy]

@@ -1,15 +1,15 @@
 ---
-- name: Check that the hosts have Python only
+- name: Verify the behavior without Python packages
   hosts: etcd
   gather_facts: false
   tasks:
-    - name: List the packages that are not Python's own
+    - name: Verify that etcd3 is not installed
       ansible.builtin.command: python3 -c "import etcd3"
       register: imported
       changed_when: false
       failed_when: "'ModuleNotFoundError' not in imported.stderr"
 
-    - name: Use the transport that needs one
+    - name: Verify that the grpc transport reports the missing package
       quorum.etcd.etcd_cluster_info:
         endpoints: "{{ etcd_connection.endpoints }}"
         transport: grpc

@@ -1,4 +1,4 @@
-# Hosts with nothing but Python: the gateway transport works, and grpc says what it lacks.
+# On hosts without Python packages, the gateway transport works and grpc reports its missing dependency.
 platforms:
   - name: etcd1
     groups: [etcd]

@@ -1,6 +1,6 @@
 ---
-# Free, so that no host waits for the others between its tasks: etcd takes one learner at a time, and the module lets
-# them take turns.
+# With the free strategy, hosts do not wait for each other between tasks. etcd allows one learner at a time, so the
+# module serializes the joins.
 - name: Join three hosts at once
   hosts: etcd:!etcd1
   strategy: ansible.builtin.free

@@ -1,4 +1,4 @@
-# Three hosts join a cluster of one at once, with three forks.
+# Three hosts join a single-member cluster concurrently, with three forks.
 platforms:
   - name: etcd1
     groups: [etcd]

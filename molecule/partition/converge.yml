@@ -1,47 +1,47 @@
 ---
-- name: Cut one member off from the others
+- name: Isolate one member
   hosts: etcd3
   gather_facts: false
   tasks:
-    - name: Drop what comes from the other members
+    - name: Drop packets from the other members
       ansible.builtin.command: "iptables -w -A INPUT -p tcp -s {{ hostvars[item].etcd_address }} -j DROP"
       loop: [etcd1, etcd2]
       changed_when: false
 
-- name: Query the side of the minority
+- name: Query the minority partition
   hosts: etcd3
   gather_facts: false
   module_defaults:
     group/quorum.etcd.etcd: "{{ etcd_connection | combine({'endpoints': [etcd_client_url], 'request_timeout': 2}) }}"
   tasks:
-    - name: Wait until it has noticed that it is alone
+    - name: Wait until the member reports the loss of quorum
       quorum.etcd.etcd_cluster_info:
       register: cluster
       until: not cluster.has_quorum
       retries: 30
       delay: 1
 
-    - name: Ask for a change without a quorum
+    - name: Verify that a change without quorum is refused
       quorum.etcd.etcd_member:
         name: etcd1
         state: absent
       register: attempt
       failed_when: attempt.refusal.code | default('none') != 'no_quorum'
 
-- name: Query the side of the majority
+- name: Query the majority partition
   hosts: etcd1
   gather_facts: false
   module_defaults:
     group/quorum.etcd.etcd: "{{ etcd_connection | combine({'endpoints': [etcd_client_url], 'request_timeout': 2}) }}"
   tasks:
-    - name: Wait until it has a leader, perhaps a new one
+    - name: Wait for a leader
       quorum.etcd.etcd_cluster_info:
       register: cluster
       until: cluster.has_quorum
       retries: 30
       delay: 1
 
-    - name: Check which members can be counted on
+    - name: Verify the reported health and fault tolerance
       ansible.builtin.assert:
         that:
           - cluster.has_quorum
@@ -50,14 +50,14 @@
           - cluster.quorum.healthy == 2
           - cluster.quorum.fault_tolerance == 0
 
-    - name: Try to remove one of the two that hold the quorum
+    - name: Verify that removing a healthy member is refused
       quorum.etcd.etcd_member:
         name: etcd2
         state: absent
       register: attempt
       failed_when: attempt.refusal.code | default('none') != 'would_lose_quorum'
 
-    - name: Check that the member that was cut off can be removed
+    - name: Verify that the isolated member can be removed
       quorum.etcd.etcd_member:
         name: etcd3
         state: absent
@@ -66,13 +66,13 @@
       changed_when: false
       failed_when: removal.plan | map(attribute='action') | list != ['remove']
 
-- name: Heal the cut
+- name: Heal the partition
   hosts: etcd3
   gather_facts: false
   module_defaults:
     group/quorum.etcd.etcd: "{{ etcd_connection }}"
   tasks:
-    - name: Heal the network
+    - name: Flush the firewall rules
       ansible.builtin.command: iptables -w -F INPUT
       changed_when: false
 

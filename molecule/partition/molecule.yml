@@ -1,4 +1,4 @@
-# A minority is cut off: what the module says on each side, and after the cut is healed.
+# Checks the module results on both sides of a network partition, and after it heals.
 platforms:
   - name: etcd1
     groups: [etcd]

@@ -6,7 +6,7 @@
   module_defaults:
     group/quorum.etcd.etcd: "{{ etcd_connection }}"
   tasks:
-    - name: Restart with a second address, unless it listens there
+    - name: Restart etcd with a second peer listener, if it is missing
       ansible.builtin.shell:
         cmd: |
           [ -z "$(ss -Hltn 'sport = :2381')" ] || exit 0
@@ -34,7 +34,7 @@
   module_defaults:
     group/quorum.etcd.etcd: "{{ etcd_connection }}"
   tasks:
-    - name: Check that an address where nothing listens is refused
+    - name: Verify that an unreachable peer URL is refused
       quorum.etcd.etcd_member:
         name: "{{ inventory_hostname }}"
         peer_urls: "{{ ['https://' ~ etcd_address ~ ':2382'] }}"

@@ -15,7 +15,7 @@
   module_defaults:
     group/quorum.etcd.etcd: "{{ etcd_connection }}"
   tasks:
-    - name: Remove it
+    - name: Remove the member
       quorum.etcd.etcd_member:
         name: etcd2
         state: absent

@@ -5,7 +5,7 @@
   module_defaults:
     group/quorum.etcd.etcd: "{{ etcd_connection }}"
   tasks:
-    - name: Try what must be refused
+    - name: Verify that the operation is refused
       quorum.etcd.etcd_member:
         name: "{{ inventory_hostname }}"
         state: absent

@@ -1,5 +1,5 @@
 ---
-- name: Replace the dead host by one with another address
+- name: Replace the dead host with a host at another address
   hosts: etcd4
   gather_facts: false
   module_defaults:

@@ -1,4 +1,4 @@
-# A dead host's replacement joins under a new address; then a host that lost its disk joins again under its own.
+# A dead host is replaced at a new address. Then a host that lost its disk rejoins at its old address.
 platforms:
   - name: etcd1
     groups: [etcd]

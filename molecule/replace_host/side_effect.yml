@@ -1,5 +1,5 @@
 ---
-- name: Lose the disk of a host
+- name: Simulate a disk failure
   hosts: etcd2
   gather_facts: false
   tasks:

@@ -1,5 +1,5 @@
 ---
-- name: Record the state before
+- name: Record the initial state
   ansible.builtin.import_playbook: ../shared/note_starts.yml
 
 - name: Create the cluster
@@ -11,11 +11,11 @@
 - name: Record settings and unit
   ansible.builtin.import_playbook: playbooks/record.yml
 
-- name: Try wrong values
+- name: Verify that invalid variables are refused
   ansible.builtin.import_playbook: playbooks/refused.yml
   vars:
     refused_runs:
-      # Whatever else was agreed to.
+      # Refused regardless of the confirmation variables.
       - variables:
           etcd_cluster_data_dir: /var/lib/etcd/other
           etcd_cluster_wipe_stale_data: true
@@ -25,7 +25,7 @@
         says: >-
           (?s)(?=.*etcd_cluster_service is 'a b')(?=.*Use etcd_cluster_data_dir instead)(?=.*Did you mean
           quota-backend-bytes)
-      # Each known to other releases: whichever the hosts have, it does not know one of them.
+      # No etcd version supports both settings.
       - variables: {etcd_cluster_settings: {enable-v2: true, max-learners: 2}}
         says: sets (max-learners, which was added|enable-v2, which)
 
@@ -38,7 +38,7 @@
   ansible.builtin.import_playbook: playbooks/refused.yml
   vars:
     refused_runs:
-      # The consent to a new cluster is none to forget a member of one that runs.
+      # Confirming a new cluster does not confirm discarding a member of a running one.
       - variables:
           etcd_cluster_remove_unlisted: true
           etcd_cluster_wipe_stale_data: true

@@ -1,6 +1,5 @@
 ---
-# What an operator mistypes or forgets is refused, and changes nothing: another data directory, disks that are not
-# mounted. Under load.
+# Operator mistakes under load (a changed data directory, unmounted disks) are refused and change nothing.
 platforms:
   - name: etcd1
     groups: [etcd]
@@ -17,5 +16,5 @@ provisioner:
     links:
       group_vars: ../shared/role_vars
 scenario:
-  # How often each member was started is counted in the end.
+  # No idempotence step: verify counts the starts of each member.
   test_sequence: [destroy, create, converge, verify, destroy]

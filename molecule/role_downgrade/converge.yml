@@ -1,5 +1,5 @@
 ---
-- name: Record the state before
+- name: Record the initial state
   ansible.builtin.import_playbook: ../shared/note_starts.yml
 
 - name: Deploy the newer release

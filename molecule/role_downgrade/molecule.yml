@@ -1,6 +1,6 @@
 ---
-# Three members go from etcd 3.7 back to 3.6 under load: refused where they cannot, killed twice, cancelled half-way,
-# finished, and run again for nothing.
+# Downgrades three members from etcd 3.7 to 3.6 under load. Unsafe runs are refused. The downgrade is killed twice,
+# cancelled halfway, completed, and repeated without changes.
 platforms:
   - name: etcd1
     groups: [etcd]
@@ -19,5 +19,5 @@ provisioner:
     links:
       group_vars: ../shared/role_archive_vars
 scenario:
-  # How often each member was restarted is counted in the end.
+  # No idempotence step: verify counts the restarts of each member.
   test_sequence: [destroy, create, prepare, converge, verify, destroy]

@@ -1,6 +1,6 @@
 ---
-- name: Make release archives
+- name: Build the release archives
   ansible.builtin.import_playbook: ../shared/pack_releases.yml
   vars:
-    # The last is that of runs that say nothing of a release.
+    # The last is the default for runs that do not set `archived`.
     packed: [3.7.3, 3.6.16, 3.5.34]

@@ -6,10 +6,10 @@
       - variables: {}
         says: (?s)(?=.*firewall drops.*port 2379)(?=.*No route to host.*firewall rejects.*port 2379)(?=.*2380)
 
-- name: Open only the ports for clients
+- name: Open only the client ports
   ansible.builtin.import_playbook: playbooks/open_client_ports.yml
 
-- name: Deploy while the other members are shut out
+- name: Deploy with the peer ports blocked
   ansible.builtin.import_playbook: playbooks/refused.yml
   vars:
     refused_runs:

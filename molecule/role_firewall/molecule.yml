@@ -1,6 +1,6 @@
 ---
-# Firewalls that let nothing through: one that drops, one that rejects, and a host without any. The run says what is in
-# the way; then it opens the ports itself.
+# One host's firewall drops packets, one rejects them, and one host has no firewall. The role reports the blocked ports,
+# and then opens them.
 platforms:
   - name: etcd1
     groups: [etcd]

@@ -3,18 +3,18 @@
   hosts: ufw
   gather_facts: false
   tasks:
-    - name: Install it
+    - name: Install the package
       ansible.builtin.apt:
         name: ufw
         update_cache: true
         install_recommends: false
       register: installed
-      # The mirror is not ours.
+      # The external mirror can fail intermittently.
       until: installed is succeeded
       retries: 3
       delay: 5
 
-    - name: Switch it on, for everything but SSH
+    - name: Enable ufw and allow only SSH
       ansible.builtin.shell: ufw allow 22/tcp && ufw --force enable
       changed_when: true
 
@@ -22,8 +22,8 @@
   hosts: firewalld
   gather_facts: false
   tasks:
-    # In a container without privileges systemd cannot put services into the sandboxes that their packages ask for.
-    - name: Let it run in a container
+    # In an unprivileged container, systemd cannot apply the sandboxing of the packaged unit.
+    - name: Install a unit without sandboxing
       ansible.builtin.copy:
         dest: /etc/systemd/system/firewalld.service
         content: |
@@ -33,25 +33,25 @@
           ExecStart=/usr/sbin/firewalld --nofork --nopid
         mode: "0644"
 
-    # firewalld would wait for it, and it cannot start there either.
-    - name: Do without polkit
+    # firewalld would wait for polkit, which cannot start in the container either.
+    - name: Mask polkit
       ansible.builtin.systemd_service:
         name: polkit.service
         masked: true
 
-    - name: Install it
+    - name: Install the package
       ansible.builtin.apt:
         name: firewalld
         update_cache: true
         install_recommends: false
       register: installed
-      # The mirror is not ours.
+      # The external mirror can fail intermittently.
       until: installed is succeeded
       retries: 3
       delay: 5
 
-    # It lets through SSH, and nothing else.
-    - name: Start it
+    # By default it allows only SSH.
+    - name: Start firewalld
       ansible.builtin.systemd_service:
         name: firewalld
         state: started

@@ -1,10 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`company.py FOLDER "ADDRESS HOST ADDRESS HOST ..."`: what the operator of a company's CA hands out.
+"""Issues certificates from a company CA: `company.py FOLDER "ADDRESS HOST ADDRESS HOST ..."`.
 
-`new/HOST/` gets the keys and certificates of a host, `expired/HOST/` such that have expired, `new/` the CA bundles, and
-`both/` those with the old CAs, which are read from `old/HOST/`, as well.
+Writes each host's keys and certificates to `new/HOST/`, expired ones to `expired/HOST/`, and the CA bundles to `new/`.
+The bundles in `both/` also contain the old CAs, which are read from `old/HOST/`.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ import trustme
 BUNDLES = ("ca.crt", "peer-ca.crt")
 
 
-def hand_out(folder: Path, addresses: dict[str, str]) -> None:
+def issue_certificates(folder: Path, addresses: dict[str, str]) -> None:
     company = trustme.CA(organization_name="The company")
     yesterday = datetime.datetime.now(datetime.timezone.utc) - datetime.timedelta(days=1)
     for name, end in (("new", None), ("expired", yesterday)):
@@ -37,11 +37,11 @@ def hand_out(folder: Path, addresses: dict[str, str]) -> None:
 
 
 def _write(leaf: trustme.LeafCert, path: Path) -> None:
-    # As Windows saves it. etcd cannot read a key with a byte order mark.
+    # Use Windows encoding. etcd cannot read a key with a byte order mark.
     path.with_suffix(".key").write_text(leaf.private_key_pem.bytes().decode(), encoding="utf-8-sig", newline="\r\n")
     path.with_suffix(".crt").write_bytes(leaf.cert_chain_pems[0].bytes())
 
 
 if __name__ == "__main__":
     words = sys.argv[2].split()
-    hand_out(Path(sys.argv[1]), dict(zip(words[1::2], words[::2])))
+    issue_certificates(Path(sys.argv[1]), dict(zip(words[1::2], words[::2])))

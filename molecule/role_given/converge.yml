@@ -1,25 +1,25 @@
 ---
-- name: Record the state before
+- name: Record the initial state
   ansible.builtin.import_playbook: ../shared/note_starts.yml
 
 - name: Create the cluster
   ansible.builtin.import_playbook: quorum.etcd.deploy
 
-- name: Give the writer certificates
+- name: Fetch the writer's certificates
   ansible.builtin.import_playbook: ../shared/writer_certificates.yml
 
 - name: Start a writer
   ansible.builtin.import_playbook: ../shared/role_tls_writer.yml
 
-- name: Record the state before
+- name: Record the original certificates
   ansible.builtin.import_playbook: ../shared/keep_certificates.yml
   vars:
     kept: first
 
-- name: Create the certificates of the company
+- name: Issue certificates from the company CA
   ansible.builtin.import_playbook: playbooks/company.yml
 
-- name: Check that certificates that etcd cannot use, or that the members do not trust, are refused
+- name: Verify that invalid and untrusted certificates are refused
   ansible.builtin.import_playbook: ../shared/runs.yml
   vars:
     run_arguments: &given [-e, "@{{ lookup('ansible.builtin.env', 'MOLECULE_SCENARIO_DIRECTORY') }}/vars/given.yml"]
@@ -31,7 +31,7 @@
         arguments: [-e, bundles=both, -e, leaves=expired]
         says: expired 1 day ago
 
-- name: Check that nothing was done
+- name: Verify that the certificates are unchanged
   ansible.builtin.import_playbook: ../shared/unchanged.yml
   vars:
     kept: first
@@ -48,22 +48,22 @@
         arguments: [-e, bundles=both, -e, leaves=new]
         says: Replace and verify the certificates of etcd3
 
-- name: Give the writer certificates of the company
+- name: Fetch the writer's new certificates
   ansible.builtin.import_playbook: ../shared/writer_certificates.yml
 
-- name: Trust the company's CA alone
+- name: Trust only the company CA
   ansible.builtin.import_playbook: ../shared/runs.yml
   vars:
     run_arguments: *given
     runs:
       - {arguments: [-e, bundles=new, -e, leaves=new]}
 
-- name: Record the state before
+- name: Record the new certificates
   ansible.builtin.import_playbook: ../shared/keep_certificates.yml
   vars:
     kept: company
 
-- name: Deploy again with nothing to do, and let the monitor look, also long before the certificates expire
+- name: Verify idempotence, the health check and its expiry threshold
   ansible.builtin.import_playbook: ../shared/runs.yml
   vars:
     run_arguments: *given
@@ -77,7 +77,7 @@
         changes: false
         says: "FAILURE: A CA in ca.crt on etcd1, etcd2, etcd3 expires in "
 
-- name: Check that nothing was done
+- name: Verify that the certificates are unchanged
   ansible.builtin.import_playbook: ../shared/unchanged.yml
   vars:
     kept: company

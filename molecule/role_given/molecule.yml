@@ -1,6 +1,5 @@
 ---
-# Three members change from the role's private CA to certificates of a company's CA, in the three runs of the guide,
-# under a writer that comes over TLS.
+# Migrates three members from the role's private CA to a company CA in the guide's three runs, under TLS write load.
 platforms:
   - name: etcd1
     groups: [etcd]
@@ -17,5 +16,5 @@ provisioner:
     links:
       group_vars: ../shared/role_auth_vars
 scenario:
-  # How often each member was restarted is counted in the end.
+  # No idempotence step: verify counts the restarts of each member.
   test_sequence: [destroy, create, converge, verify, destroy]

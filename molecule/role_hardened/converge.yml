@@ -1,5 +1,5 @@
 ---
-- name: Record the state before
+- name: Record the initial state
   ansible.builtin.import_playbook: ../shared/note_starts.yml
 
 - name: Mount the disks
@@ -15,10 +15,10 @@
 - name: Start a writer
   ansible.builtin.import_playbook: ../shared/role_writer.yml
 
-- name: Unmount the log of one host
+- name: Unmount the WAL disk of one host
   ansible.builtin.import_playbook: playbooks/unmount.yml
 
-- name: Try what would lose a log
+- name: Verify that runs that would lose a WAL are refused
   ansible.builtin.import_playbook: playbooks/refused.yml
   vars:
     refused_runs:
@@ -30,10 +30,10 @@
       - variables: {etcd_cluster_data_dir: /srv/data, etcd_cluster_wipe_stale_data: true}
         says: "wal_dir_changed.*is configured with the WAL directory /srv/log/wal.*Revert etcd_cluster_wal_dir"
 
-- name: Mount it again
+- name: Mount the WAL disk again
   ansible.builtin.import_playbook: playbooks/mount.yml
 
-- name: Move the log of one host to another directory by a rebuild
+- name: Move the WAL of one host by rebuilding the member
   ansible.builtin.import_playbook: quorum.etcd.replace
   vars:
     etcd_cluster_member: etcd3
@@ -41,10 +41,10 @@
     etcd_cluster_wal_dir: "{{ '/srv/other' if inventory_hostname == 'etcd3' else '/srv/log' }}"
     etcd_cluster_backup_schedule: *schedule
 
-- name: Move the log of another host by hand
+- name: Move the WAL of another host manually
   ansible.builtin.import_playbook: playbooks/move.yml
 
-# The section [Unit] concerns no process: nobody is restarted for it.
+# The [Unit] section does not affect the process, so changing it restarts no member.
 - name: Deploy
   ansible.builtin.import_playbook: quorum.etcd.deploy
   vars:

@@ -1,6 +1,6 @@
 ---
-# The whole unit, with what an ordinary container is too weak for; data and log on disks of their own; and logs that
-# move to another disk under load. What would lose them is refused.
+# Tests the unit's full sandbox, which a default container lacks the privileges for, with separate data and WAL disks.
+# WALs move to another disk under load, and runs that would lose them are refused.
 platforms:
   - name: etcd1
     groups: [etcd]
@@ -12,12 +12,12 @@ driver:
   name: docker
   options:
     kind: systemd
-    # What systemd needs for a service in a mount namespace with filtered system calls.
+    # systemd needs this for mount namespaces and system call filters.
     capabilities: [SYS_ADMIN]
 provisioner:
   inventory:
     links:
       group_vars: ../shared/role_vars
 scenario:
-  # How often each member was started is counted in the end.
+  # No idempotence step: verify counts the starts of each member.
   test_sequence: [destroy, create, converge, verify, destroy]

@@ -19,10 +19,10 @@
 - name: Deploy, which starts and promotes the learner
   ansible.builtin.import_playbook: quorum.etcd.deploy
 
-- name: Keep systemd from reading units again
+- name: Make daemon-reload fail
   ansible.builtin.import_playbook: playbooks/stop_reload.yml
 
-- name: Deploy another unit and another address, in a run that ends before the unit is read
+- name: Change the unit and a peer URL in a run that fails at daemon-reload
   ansible.builtin.import_playbook: ../shared/runs.yml
   vars:
     run_arguments: &changes
@@ -33,7 +33,7 @@
 - name: Crash a member
   ansible.builtin.import_playbook: playbooks/crash.yml
 
-- name: Deploy the same again, until there is nothing to do
+- name: Repeat the deployment and verify idempotence
   ansible.builtin.import_playbook: ../shared/runs.yml
   vars:
     run_arguments: *changes

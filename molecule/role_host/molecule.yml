@@ -1,7 +1,6 @@
 ---
-# What hosts are like: etcd from the distribution, members that ran as root, accounts that were there before, packages
-# that are upgraded at night, members that were stopped in the middle of a join or before their address changed, a unit
-# that systemd has not read again.
+# Host conditions: etcd from distribution packages, members that ran as root, existing accounts, unattended upgrades,
+# members stopped during a join or before an address change, and a pending daemon-reload.
 platforms:
   - name: etcd1
     groups: [two, three, etcd]
@@ -19,5 +18,5 @@ provisioner:
     links:
       group_vars: group_vars
 scenario:
-  # How often each member was started is counted in the end.
+  # No idempotence step: verify counts the starts of each member.
   test_sequence: [destroy, create, prepare, converge, verify, destroy]

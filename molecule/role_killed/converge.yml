@@ -1,5 +1,5 @@
 ---
-- name: Record the state before
+- name: Record the initial state
   ansible.builtin.import_playbook: ../shared/note_starts.yml
 
 - name: Deploy the first release
@@ -10,14 +10,14 @@
 - name: Start a writer
   ansible.builtin.import_playbook: ../shared/role_writer.yml
 
-- name: Make the hops
+- name: Upgrade or downgrade through the versions
   hosts: localhost
   connection: local
   gather_facts: false
   vars:
     releases: "{{ lookup('ansible.builtin.env', 'QUORUM_ETCD_HOPS') | split('-') }}"
   tasks:
-    - name: Make one hop
+    - name: Change to the next version
       ansible.builtin.include_tasks: tasks/hop.yml
       loop: "{{ releases[:-1] | zip(releases[1:]) }}"
       loop_control:

@@ -1,6 +1,6 @@
 ---
-# A cluster goes along the releases in QUORUM_ETCD_HOPS (3.6.16-3.7.3) with a writer, and on each hop a run is killed
-# between any two tasks that may change something. It takes two minutes for each hop: `make kills`, or by its name.
+# Takes a cluster through the versions in QUORUM_ETCD_HOPS (3.6.16-3.7.3) under load, and kills a run after every task
+# that may change something. Each version change takes two minutes. Run it with `make kills` or by name.
 platforms:
   - name: etcd1
     groups: [etcd]
@@ -18,5 +18,5 @@ provisioner:
     links:
       group_vars: ../shared/role_archive_vars
 scenario:
-  # How often each member was restarted is counted in the end.
+  # No idempotence step: verify counts the restarts of each member.
   test_sequence: [destroy, create, prepare, converge, verify, destroy]

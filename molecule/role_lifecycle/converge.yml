@@ -11,7 +11,7 @@
 - name: Start a writer
   ansible.builtin.import_playbook: ../shared/role_tls_writer.yml
 
-- name: Lose a member
+- name: Simulate a member failure
   hosts: etcd3
   gather_facts: false
   tasks:
@@ -41,7 +41,7 @@
   vars:
     etcd_cluster_backup_dir: "{{ lookup('ansible.builtin.env', 'MOLECULE_EPHEMERAL_DIRECTORY') }}/lab/backups"
 
-- name: Lose the data of all members
+- name: Delete the data of all members
   hosts: etcd
   gather_facts: false
   tasks:

@@ -18,17 +18,17 @@
 - name: Move the clients
   ansible.builtin.import_playbook: playbooks/clients_move.yml
 
-- name: Give the writer certificates
+- name: Fetch the writer's certificates
   ansible.builtin.import_playbook: ../shared/writer_certificates.yml
 
 - name: Start a writer over TLS
   ansible.builtin.import_playbook: ../shared/role_tls_writer.yml
 
-# That also encrypts the keys of the CAs, and issues the certificate that is missing.
-- name: Close the port without TLS
+# This run also encrypts the CA keys and issues the missing certificate.
+- name: Disable plaintext access
   ansible.builtin.import_playbook: quorum.etcd.deploy
   vars:
     etcd_cluster_ca_passphrase: "Sesame-of-the-CAs"
 
-- name: Migrate again, with nothing to do
+- name: Migrate again (no changes expected)
   ansible.builtin.import_playbook: quorum.etcd.migrate_tls

@@ -1,6 +1,5 @@
 ---
-# Three members without TLS get it in place, peers and clients, under load: clients come without it first, and over it
-# in the end.
+# Migrates peer and client traffic of three members to TLS in place, under load. Clients use plaintext first, then TLS.
 platforms:
   - name: etcd1
     groups: [etcd]
@@ -12,12 +11,12 @@ driver:
   name: docker
   options:
     kind: systemd
-    # Before that a member that serves both may refuse whoever comes without TLS, and the playbook refuses the release.
+    # Older versions may reject plaintext clients while serving both protocols, so the playbook refuses them.
     since: 3.5.8
 provisioner:
   inventory:
     links:
       group_vars: ../shared/role_tls_vars
 scenario:
-  # How often each member was restarted is counted in the end.
+  # No idempotence step: verify counts the restarts of each member.
   test_sequence: [destroy, create, converge, verify, destroy]

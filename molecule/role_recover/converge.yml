@@ -1,16 +1,16 @@
 ---
-- name: Give the survivor another data directory than the first host of the play has
+- name: Give the survivor a different data directory from the first host
   hosts: localhost
   connection: local
   gather_facts: false
   tasks:
-    - name: Put it into the inventory
+    - name: Set the directory in the inventory
       ansible.builtin.copy:
         dest: "{{ lookup('ansible.builtin.env', 'MOLECULE_EPHEMERAL_DIRECTORY') }}/inventory/survivor.yml"
         content: "{etcd: {hosts: {etcd3: {etcd_cluster_data_dir: /srv/etcd}}}}"
         mode: "0600"
 
-    - name: Read the inventory again
+    - name: Refresh the inventory
       ansible.builtin.meta: refresh_inventory
 
 - name: Create the cluster
@@ -18,8 +18,8 @@
   vars:
     etcd_cluster_group: first
 
-# The others may have acknowledged a write among themselves that a follower lacks. A leader has every one.
-- name: Let the survivor lead
+# A follower may lack writes that the other members committed. The leader has all of them.
+- name: Make the survivor the leader
   hosts: etcd3
   gather_facts: false
   tasks:
@@ -28,13 +28,13 @@
       vars:
         leader: etcd3
 
-- name: Give the writer certificates
+- name: Fetch the writer's certificates
   ansible.builtin.import_playbook: ../shared/writer_certificates.yml
 
 - name: Start a writer
   ansible.builtin.import_playbook: ../shared/role_tls_writer.yml
 
-- name: Lose two members
+- name: Simulate the failure of two members
   hosts: etcd1,etcd2
   gather_facts: false
   tasks:
@@ -42,23 +42,23 @@
       ansible.builtin.command: systemctl kill --signal=KILL etcd
       changed_when: true
 
-    - name: Keep it down
+    - name: Prevent an automatic restart
       ansible.builtin.systemd_service:
         name: etcd
         state: stopped
 
-    - name: Lose a disk
+    - name: Simulate a disk failure
       ansible.builtin.file:
         path: /var/lib/etcd/data/member
         state: absent
       when: inventory_hostname == 'etcd1'
 
-- name: Have one more host that cannot be reached
+- name: Add an unreachable host
   hosts: localhost
   connection: local
   gather_facts: false
   tasks:
-    - name: Put it into the group
+    - name: Add the host to the inventory
       ansible.builtin.copy:
         dest: "{{ lookup('ansible.builtin.env', 'MOLECULE_EPHEMERAL_DIRECTORY') }}/inventory/unreachable.yml"
         content: "{etcd: {hosts: {etcd5: {ansible_host: 127.0.0.1, ansible_port: 1, etcd_address: 127.0.0.1}}}}"
@@ -85,17 +85,17 @@
         changes: false
         says: There is nothing to do
 
-- name: Take the host that cannot be reached out of the group
+- name: Remove the unreachable host
   hosts: localhost
   connection: local
   gather_facts: false
   tasks:
-    - name: Forget it
+    - name: Remove the host from the inventory
       ansible.builtin.file:
         path: "{{ lookup('ansible.builtin.env', 'MOLECULE_EPHEMERAL_DIRECTORY') }}/inventory/unreachable.yml"
         state: absent
 
-- name: Let the lost host come back with its old data
+- name: Start the failed member with its old data
   hosts: etcd2
   gather_facts: false
   tasks:

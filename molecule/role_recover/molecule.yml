@@ -1,7 +1,7 @@
 ---
-# Two of three members are lost under load: one host for good, and the disk of another. What is left becomes a cluster
-# of three again, in runs of which one is killed, while another host of the group cannot be reached. In the end the lost
-# host comes back with its old data. With TLS and authentication.
+# Two of three members fail under load: one loses its host, the other its disk. The survivor is recovered to a
+# three-member cluster, although one run is killed and another host is unreachable. Finally, the failed host returns
+# with its old data. Uses TLS and authentication.
 platforms:
   - name: etcd1
     groups: [first, etcd]
@@ -20,5 +20,5 @@ provisioner:
     links:
       group_vars: ../shared/role_auth_vars
 scenario:
-  # It ends elsewhere than it began.
+  # No idempotence step: converge replaces the initial members.
   test_sequence: [destroy, create, converge, verify, destroy]

@@ -2,8 +2,8 @@
 - name: Create the cluster
   ansible.builtin.import_playbook: quorum.etcd.deploy
 
-# The others may have acknowledged a write among themselves that a follower lacks. A leader has every one.
-- name: Let the survivor lead
+# A follower may lack writes that the other members committed. The leader has all of them.
+- name: Make the survivor the leader
   hosts: etcd1
   gather_facts: false
   tasks:
@@ -16,7 +16,7 @@
 - name: Start a writer
   ansible.builtin.import_playbook: ../shared/role_writer.yml
 
-- name: Lose the disks of two members
+- name: Simulate disk failures on two members
   hosts: etcd2,etcd3
   gather_facts: false
   tasks:
@@ -24,17 +24,17 @@
       ansible.builtin.command: systemctl kill --signal=KILL etcd
       changed_when: true
 
-    - name: Keep it down
+    - name: Prevent an automatic restart
       ansible.builtin.systemd_service:
         name: etcd
         state: stopped
 
-    - name: Lose the disk
+    - name: Delete the data
       ansible.builtin.file:
         path: /var/lib/etcd/data/member
         state: absent
 
-- name: Recover in runs that are killed, and once more for nothing
+- name: Recover in interrupted runs, and verify idempotence
   hosts: localhost
   connection: local
   gather_facts: false
@@ -45,14 +45,14 @@
       - --extra-vars=etcd_cluster_recover_from=etcd1 etcd_cluster_backup_dir={{ folder }}/backups
       - --inventory={{ folder }}/inventory
   tasks:
-    - name: Kill run after run
+    - name: Kill and resume the playbook repeatedly
       ansible.builtin.command:
         argv: >-
           {{ [ansible_playbook_python, lookup('ansible.builtin.env', 'MOLECULE_SCENARIO_DIRECTORY')
               ~ '/../shared/kill_chain.py', '--points=' ~ folder ~ '/kills/recover'] + run_arguments }}
       changed_when: true
 
-    - name: Run again
+    - name: Verify idempotence
       ansible.builtin.command:
         argv: "{{ [ansible_playbook_python | dirname ~ '/ansible-playbook'] + run_arguments }}"
       register: again

@@ -1,5 +1,5 @@
-# Two of three members are lost under load, and the recovery is killed between any two tasks that may change something.
-# It runs by its name only.
+# Two of three members fail under load, and the recovery is killed after every task that may change something. This
+# scenario runs only when selected by name.
 platforms:
   - name: etcd1
     groups: [etcd]
@@ -16,5 +16,5 @@ provisioner:
     links:
       group_vars: ../shared/role_vars
 scenario:
-  # It ends elsewhere than it began.
+  # No idempotence step: converge replaces the initial members.
   test_sequence: [destroy, create, converge, verify, destroy]

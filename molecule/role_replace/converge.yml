@@ -4,7 +4,7 @@
   vars:
     etcd_cluster_group: first
 
-# The death of a leader stops writes until another is elected, whoever looks after the cluster.
+# A leader failure stalls writes until the next election, regardless of the role.
 - name: Move leadership away from the host that will die
   hosts: etcd1
   gather_facts: false
@@ -18,7 +18,7 @@
 - name: Start a writer
   ansible.builtin.import_playbook: ../shared/role_writer.yml
 
-- name: Lose a host
+- name: Simulate a host failure
   hosts: etcd3
   gather_facts: false
   tasks:
@@ -26,19 +26,19 @@
       ansible.builtin.command: systemctl kill --signal=KILL etcd
       changed_when: true
 
-    - name: Keep it down
+    - name: Prevent an automatic restart
       ansible.builtin.systemd_service:
         name: etcd
         state: stopped
         enabled: false
 
-- name: Replace the dead host by another
+- name: Replace the dead host
   ansible.builtin.import_playbook: quorum.etcd.replace
   vars:
     etcd_cluster_group: second
     etcd_cluster_member: etcd3
 
-- name: Lose a disk
+- name: Simulate a disk failure
   hosts: etcd2
   gather_facts: false
   tasks:
@@ -47,12 +47,12 @@
         name: etcd
         state: stopped
 
-    - name: Lose its data
+    - name: Delete the data
       ansible.builtin.file:
         path: /var/lib/etcd/data/member
         state: absent
 
-- name: Check that it is not rebuilt unasked
+- name: Verify that deploy refuses to rebuild the member
   hosts: localhost
   connection: local
   gather_facts: false
@@ -77,7 +77,7 @@
     etcd_cluster_group: second
     etcd_cluster_member: etcd1
 
-- name: Do not say where the cluster is
+- name: Verify that moving the cluster without endpoints is refused
   hosts: localhost
   connection: local
   gather_facts: false
@@ -93,7 +93,7 @@
 - name: Move the cluster to two other hosts
   ansible.builtin.import_playbook: quorum.etcd.deploy
   vars:
-    # None of the group's own hosts knows where the cluster is.
+    # No host in the group is a current member.
     etcd_cluster_endpoints: ["http://{{ hostvars.etcd1.etcd_address }}:2379"]
     etcd_cluster_remove_unlisted: true
     etcd_cluster_wipe_stale_data: true

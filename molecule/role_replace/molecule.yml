@@ -1,6 +1,6 @@
 ---
-# A dead host is replaced by another, a host that lost its disk by itself, a healthy member on its own host, and in the
-# end all members move to other hosts, one of which has the data of a member that was removed. Under load.
+# Under load: replaces a dead host, rebuilds a member that lost its disk, and rebuilds a healthy member. Then moves the
+# cluster to other hosts, one of which has the stale data of a removed member.
 platforms:
   - name: etcd1
     groups: [first, second]
@@ -21,5 +21,5 @@ provisioner:
     links:
       group_vars: ../shared/role_vars
 scenario:
-  # It ends elsewhere than it began.
+  # No idempotence step: converge replaces the initial members.
   test_sequence: [destroy, create, converge, verify, destroy]

@@ -20,5 +20,5 @@ provisioner:
     links:
       group_vars: ../shared/role_vars
 scenario:
-  # It ends where it began; what a second run does is the business of role_secure.
+  # No idempotence step: converge grows and shrinks the cluster. role_secure tests idempotence.
   test_sequence: [destroy, create, converge, verify, destroy]

@@ -17,13 +17,13 @@
   vars:
     etcd_cluster_settings: *settings
 
-- name: Restart two of them, and try other runs meanwhile
+- name: Restart two members, and attempt concurrent runs
   ansible.builtin.import_playbook: playbooks/two_runs.yml
   vars:
     restart_variables:
       etcd_cluster_settings: *settings
       etcd_cluster_members: [etcd1, etcd3]
-      # For `remove`, which must not be carried out.
+      # For `remove`, which must be refused.
       etcd_cluster_member: etcd2
 
 - name: Show the result

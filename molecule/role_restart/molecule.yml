@@ -1,6 +1,5 @@
 ---
-# Four members, an even number, get new settings and are restarted once more, under load. Other runs that come
-# meanwhile are refused.
+# Reconfigures and restarts a cluster of even size (four) under load. Concurrent runs are refused.
 platforms:
   - name: etcd1
     groups: [etcd]
@@ -19,5 +18,5 @@ provisioner:
     links:
       group_vars: ../shared/role_vars
 scenario:
-  # How often each member was restarted is counted in the end.
+  # No idempotence step: verify counts the restarts of each member.
   test_sequence: [destroy, create, converge, verify, destroy]

@@ -5,16 +5,16 @@
 - name: Start a writer
   ansible.builtin.import_playbook: ../shared/role_writer.yml
 
-- name: Take a snapshot of all that was written
+- name: Take a snapshot after the last write
   ansible.builtin.import_playbook: playbooks/take_snapshot.yml
 
-- name: Check that a restore is refused while the cluster lives, and of a part of a snapshot
+- name: Verify that restoring over a live cluster or from a truncated snapshot is refused
   ansible.builtin.import_playbook: playbooks/refused.yml
 
-- name: Lose all hosts
+- name: Simulate the loss of all hosts
   ansible.builtin.import_playbook: playbooks/lose_hosts.yml
 
-- name: Restore in runs that are killed, then once more with nothing to do
+- name: Restore in interrupted runs, and verify idempotence
   ansible.builtin.import_playbook: ../shared/runs.yml
   vars:
     run_arguments: ["--extra-vars=etcd_cluster_restore_from={{ folder }}/whole.db"]
@@ -29,7 +29,7 @@
         changes: false
         arguments: [-e, etcd_cluster_restore_again=false, -e, etcd_cluster_forget=etcd]
 
-- name: Restore once more over the cluster that lives, which is backed up first
+- name: Restore over the live cluster, which is backed up first
   ansible.builtin.import_playbook: ../shared/runs.yml
   vars:
     runs:

@@ -1,5 +1,5 @@
 ---
-# A snapshot outlives all of its hosts: refused where it does not fit, restored on new ones in runs that are killed.
+# Restores a snapshot on fresh hosts in interrupted runs, after all hosts are lost. Unsafe restores are refused.
 platforms:
   - name: etcd1
     groups: [etcd]

@@ -17,5 +17,5 @@
   vars:
     etcd_cluster_group: other
 
-- name: Check that a group of two clusters is refused, also with every consent, and while they are stopped
+- name: Verify that a group that spans two clusters is refused
   ansible.builtin.import_playbook: playbooks/mixed.yml

@@ -1,5 +1,5 @@
 ---
-# Runs that are killed in the middle, of a beginning and of a join; and groups that must not be made one cluster.
+# Resumes runs that were killed during a bootstrap and a join. Refuses to merge hosts from different clusters.
 platforms:
   - name: etcd1
     groups: [two, three, mixed, etcd]

@@ -1,22 +1,22 @@
 ---
-- name: Record the state before
+- name: Record the initial state
   ansible.builtin.import_playbook: ../shared/note_starts.yml
 
 - name: Create the cluster
   ansible.builtin.import_playbook: quorum.etcd.deploy
 
-- name: Give the writer certificates
+- name: Fetch the writer's certificates
   ansible.builtin.import_playbook: ../shared/writer_certificates.yml
 
 - name: Start a writer
   ansible.builtin.import_playbook: ../shared/role_tls_writer.yml
 
-- name: Record the state before
+- name: Record the original certificates
   ansible.builtin.import_playbook: ../shared/keep_certificates.yml
   vars:
     kept: first
 
-- name: See in the plan what is due
+- name: Verify that the plan lists the certificates due for renewal
   ansible.builtin.import_playbook: ../shared/runs.yml
   vars:
     runs:

@@ -1,5 +1,5 @@
 ---
-# Three members get new certificates of the same CAs without a restart, under a writer that comes over TLS.
+# Renews the certificates of three members from the same CAs without a restart, under TLS write load.
 platforms:
   - name: etcd1
     groups: [etcd]
@@ -16,5 +16,5 @@ provisioner:
     links:
       group_vars: ../shared/role_auth_vars
 scenario:
-  # How often each member was restarted is counted in the end.
+  # No idempotence step: verify counts the restarts of each member.
   test_sequence: [destroy, create, converge, verify, destroy]

@@ -1,21 +1,21 @@
 ---
-- name: Record the state before
+- name: Record the initial state
   ansible.builtin.import_playbook: ../shared/note_starts.yml
 
-- name: Create the cluster, with CAs whose keys are encrypted
+- name: Create the cluster with encrypted CA keys
   ansible.builtin.import_playbook: quorum.etcd.deploy
   vars:
     etcd_cluster_ca_passphrase: Sesame-of-the-CAs
-    # Taken with the certificate of the member. The next deploy knows nothing of it.
+    # Backups use the member's certificate. The next deploy omits the schedule.
     etcd_cluster_backup_schedule: daily
 
-- name: Give the writer certificates
+- name: Fetch the writer's certificates
   ansible.builtin.import_playbook: ../shared/writer_certificates.yml
 
 - name: Start a writer
   ansible.builtin.import_playbook: ../shared/role_tls_writer.yml
 
-- name: Record the state before
+- name: Record the original certificates
   ansible.builtin.import_playbook: ../shared/keep_certificates.yml
   vars:
     kept: first
@@ -27,7 +27,7 @@
     runs:
       - {arguments: [--check, -e, etcd_cluster_rotate_ca=true], says: New CAs would be created}
 
-- name: Check that nothing was done
+- name: Verify that the certificates are unchanged
   ansible.builtin.import_playbook: ../shared/unchanged.yml
   vars:
     kept: first
@@ -37,7 +37,7 @@
   vars:
     run_arguments: *passphrase
     runs:
-      # The first of three is being restarted.
+      # Killed at the restart of the first member.
       - {arguments: [-e, etcd_cluster_rotate_ca=true], killed_at: Restart etcd}
       - {playbook: quorum.etcd.deploy}
       - {arguments: [-e, etcd_cluster_rotate_ca=true], killed_at: after Replace and verify the certificates}
@@ -46,7 +46,7 @@
       - arguments: [-e, etcd_cluster_rotate_ca=true, -e, etcd_cluster_keep_old_ca=true]
         says: Both the old and the new CAs are trusted
 
-- name: Give the writer certificates of the new CA
+- name: Fetch the writer's new certificates
   ansible.builtin.import_playbook: ../shared/writer_certificates.yml
 
 - name: Drop the old CAs, in runs that are killed

@@ -1,6 +1,5 @@
 ---
-# The CAs of three members are replaced, in runs that are killed in every stage, under a writer that comes over
-# TLS.
+# Rotates the CAs of three members under TLS write load. A run is killed in every stage.
 platforms:
   - name: etcd1
     groups: [etcd]
@@ -17,5 +16,5 @@ provisioner:
     links:
       group_vars: ../shared/role_tls_vars
 scenario:
-  # How often each member was restarted is counted in the end.
+  # No idempotence step: verify counts the restarts of each member.
   test_sequence: [destroy, create, converge, verify, destroy]

@@ -1,8 +1,9 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`expire.py CA < CERTIFICATE`: prints the certificate as if it had expired yesterday. CA is the path of the CA that
-signs it, without its suffix.
+"""Prints a copy of a certificate that expired yesterday: `expire.py CA < CERTIFICATE`.
+
+CA is the path of the signing CA, without the suffix.
 """
 
 from __future__ import annotations

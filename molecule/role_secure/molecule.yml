@@ -1,6 +1,6 @@
 ---
-# Three hosts become a cluster with TLS from a private CA, and with authentication. A second run changes nothing. Once
-# all certificates have expired and no member gets ready any more, another run brings the cluster back.
+# Deploys three members with authentication and TLS from a private CA, and verifies idempotence. Then all certificates
+# expire, so that no member becomes ready, and another run recovers the cluster.
 platforms:
   - name: etcd1
     groups: [etcd]

@@ -3,15 +3,15 @@
   hosts: etcd1
   gather_facts: false
   tasks:
-    - name: Write it
+    - name: Write the key with etcdctl
       ansible.builtin.command: etcdctl put before the-certificates-expired
       environment: "{{ etcdctl_environment }}"
       changed_when: true
 
-- name: Let all certificates expire
+- name: Expire all certificates
   ansible.builtin.import_playbook: playbooks/expire.yml
 
-- name: Look first, without a change
+- name: Preview the changes
   ansible.builtin.import_playbook: ../shared/runs.yml
   vars:
     runs:

@@ -1,13 +1,13 @@
 ---
-- name: Record the state before
+- name: Record the initial state
   ansible.builtin.import_playbook: ../shared/note_starts.yml
 
-- name: Deploy the release before
+- name: Deploy the previous version
   ansible.builtin.import_playbook: quorum.etcd.deploy
   vars:
     archived: 3.4.23
 
-- name: Look at the health of each member, as load balancers do
+- name: Simulate load balancer health checks
   ansible.builtin.import_playbook: playbooks/health.yml
 
 - name: Start a writer
@@ -24,7 +24,7 @@
           etcd_cluster_upgrade_to: 3.5.34
           etcd_cluster_install_from: present
         says: /opt/etcd/bin/etcd is etcd 3.4.23, but etcd 3.5.34 was requested
-      # One archive is another release: found before the first member gets its own.
+      # One host's archive has the wrong version. This is detected before any member is upgraded.
       - variables:
           etcd_cluster_upgrade_to: 3.5.34
           archived: "{{ '{{' }} '3.4.23' if inventory_hostname == 'etcd3' else '3.5.34' {{ '}}' }}"
@@ -33,12 +33,12 @@
 - name: Upgrade in runs that are killed
   ansible.builtin.import_playbook: playbooks/killed.yml
 
-- name: Upgrade again, with nothing to do
+- name: Upgrade again (no changes expected)
   ansible.builtin.import_playbook: quorum.etcd.upgrade
   vars:
     etcd_cluster_upgrade_to: 3.5.34
 
-- name: Deploy, with nothing to do
+- name: Deploy (no changes expected)
   ansible.builtin.import_playbook: quorum.etcd.deploy
 
 - name: Check that a downgrade is refused

@@ -1,6 +1,6 @@
 ---
-# Three members go from etcd 3.4 to 3.5 under load: refused where they cannot, killed in the middle, finished, and run
-# again for nothing.
+# Upgrades three members from etcd 3.4 to 3.5 under load. Unsafe runs are refused. The upgrade is killed, completed, and
+# repeated without changes.
 platforms:
   - name: etcd1
     groups: [etcd]
@@ -19,5 +19,5 @@ provisioner:
     links:
       group_vars: ../shared/role_archive_vars
 scenario:
-  # How often each member was restarted is counted in the end.
+  # No idempotence step: verify counts the restarts of each member.
   test_sequence: [destroy, create, prepare, converge, verify, destroy]

@@ -1,5 +1,5 @@
 ---
-- name: Record the state before
+- name: Record the initial state
   ansible.builtin.import_playbook: ../shared/note_starts.yml
 
 - name: Deploy etcd 3.5
@@ -10,7 +10,7 @@
 - name: Start a writer
   ansible.builtin.import_playbook: ../shared/role_writer.yml
 
-- name: Upgrade to etcd 3.6, killed at three points that are drawn, and finished
+- name: Upgrade to etcd 3.6, with kills at three random points
   ansible.builtin.import_playbook: ../shared/kill_chain.yml
   vars:
     run_arguments: [quorum.etcd.upgrade, --extra-vars=etcd_cluster_upgrade_to=3.6.16 archived=3.6.16]

@@ -1,8 +1,8 @@
 ---
-# A cluster whose members took no snapshots goes from etcd 3.5 through 3.6 to 3.7 with a writer. Its log still has
-# entries of the form of 3.5, at which 3.7 panics, and on the hosts of role_upgrade those of 3.4, at which 3.6 does. So
-# the members take snapshots first; a run that is killed in between is finished by the next. So are those to 3.6, which
-# are killed at points that are drawn.
+# Upgrades a cluster without Raft snapshots from etcd 3.5 through 3.6 to 3.7 under load. Its WAL still has entries from
+# 3.5, which make 3.7 panic. On the hosts of role_upgrade it also has entries from 3.4, which make 3.6 panic. The
+# members therefore take snapshots first. Runs are killed and resumed between two snapshots, and at random points of the
+# upgrade to 3.6.
 platforms:
   - name: etcd1
     groups: [etcd]
@@ -21,5 +21,5 @@ provisioner:
     links:
       group_vars: ../shared/role_archive_vars
 scenario:
-  # How often each member was restarted is counted in the end.
+  # No idempotence step: verify counts the restarts of each member.
   test_sequence: [destroy, create, prepare, converge, verify, destroy]

@@ -1,11 +1,11 @@
 ---
-- name: Make the hosts, and the cluster that the scenario starts from
+- name: Create the hosts and the initial cluster
   hosts: localhost
   connection: local
   gather_facts: false
   tasks:
-    # `make environment` links the collection to where Ansible looks for it, too; but Molecule may be called without
-    # make, or in a checkout that was moved since.
+    # `make environment` also links the collection into the collections path, but Molecule may run without make, or in a
+    # checkout that has moved.
     - name: Start all members at once
       ansible.builtin.shell:
         cmd: |
@@ -16,7 +16,7 @@
       changed_when: true
       failed_when: false
 
-    - name: Say what is missing
+    - name: Report the error
       ansible.builtin.fail:
         msg: "{{ lab.stderr | default(lab.msg, true) }}"
       when: lab.rc != 0

@@ -1,10 +1,10 @@
 ---
-- name: Remove the hosts of the scenario, those of a crashed run too
+- name: Remove the scenario's hosts, including leftovers of a crashed run
   hosts: localhost
   connection: local
   gather_facts: false
   tasks:
-    - name: Remove everything at once
+    - name: Remove the containers and the network
       ansible.builtin.command:
         cmd: "{{ ansible_playbook_python }} -m etcd_testbed.docker destroy"
         chdir: "{{ lookup('ansible.builtin.env', 'MOLECULE_PROJECT_DIRECTORY') }}"
@@ -12,7 +12,7 @@
       changed_when: true
       failed_when: false
 
-    - name: Say what is missing
+    - name: Report the error
       ansible.builtin.fail:
         msg: "{{ lab.stderr | default(lab.msg, true) }}"
       when: lab.rc != 0

@@ -1,5 +1,5 @@
 ---
-# What makes this host a voting member, whether or not it already is, or has begun to be one.
+# Makes this host a voting member. The tasks are idempotent and resume an interrupted join.
 - name: Register this host
   quorum.etcd.etcd_member:
     name: "{{ inventory_hostname }}"
@@ -12,7 +12,7 @@
   register: start
   changed_when: "'started' in start.stdout"
 
-- name: Promote it once it has caught up
+- name: Promote the learner once it has caught up
   quorum.etcd.etcd_member:
     name: "{{ inventory_hostname }}"
     peer_urls: "{{ [etcd_peer_url] }}"

@@ -1,6 +1,6 @@
 ---
-# Runs of one playbook, some of which are killed at points that are drawn (kill_chain.py), the last is let alone.
-- name: Run a playbook that is killed at points that are drawn
+# Runs a playbook repeatedly and kills it at random points (see kill_chain.py). The last run completes.
+- name: Run a playbook with kills at random points
   hosts: localhost
   connection: local
   gather_facts: false
@@ -8,7 +8,7 @@
     folder: "{{ lookup('ansible.builtin.env', 'MOLECULE_EPHEMERAL_DIRECTORY') }}"
     shared: "{{ lookup('ansible.builtin.env', 'MOLECULE_SCENARIO_DIRECTORY') }}/../shared"
   tasks:
-    - name: Kill run after run
+    - name: Kill and resume the playbook repeatedly
       ansible.builtin.command:
         argv: >-
           {{ [ansible_playbook_python, shared ~ '/kill_chain.py', '--points=' ~ folder ~ '/kills/drawn', '--draw=3']
@@ -16,6 +16,6 @@
       register: chain
       changed_when: true
 
-    - name: Show where they were killed
+    - name: Show the kill points
       ansible.builtin.debug:
         msg: "{{ chain.stdout_lines | select('match', 'QUORUM_ETCD_KILL_SEED|killed ') }}"

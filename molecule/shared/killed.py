@@ -33,7 +33,7 @@ def main(playbook: str, task: str, *arguments: str) -> int:
                 os.killpg(process.pid, signal.SIGKILL)
                 print("killed")
                 return 0
-        # No such task: the run has ended by itself, and has to have ended well.
+        # No task matched, so the run completed and must have succeeded.
         return process.wait(SECONDS)
 
 

@@ -1,14 +1,14 @@
 ---
-# Makes the member `leader` lead, while it is a member, so that the scenario knows whom it removes. By etcdctl, not by
-# us.
-- name: Ask etcd for its members
+# Transfers leadership to `leader`, if it is still a member, so that the scenario knows each member's role. Uses etcdctl
+# to stay independent of the collection.
+- name: List the members
   ansible.builtin.command: etcdctl member list
   environment: "{{ etcdctl_environment }}"
   register: listed
   changed_when: false
 
-# Only the members' own endpoints: etcdctl gives up at the first one that does not answer.
-- name: Move leadership to the wanted member
+# Use only the endpoints of current members: etcdctl fails at the first unreachable endpoint.
+- name: Transfer leadership
   ansible.builtin.command: >-
     etcdctl move-leader
     {{ (listed.stdout_lines | select('search', ', ' ~ leader ~ ', ') | first).split(',') | first }}

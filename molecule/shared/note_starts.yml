@@ -1,7 +1,6 @@
 ---
-# How often etcd was started on each host before the scenario did anything, and whether it runs: the hosts may be those
-# of an earlier scenario.
-- name: Record the state before
+# Records etcd's start count and service state, because the hosts may be reused from an earlier scenario.
+- name: Record the initial state
   hosts: etcd
   gather_facts: false
   tasks:

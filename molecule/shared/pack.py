@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Packs etcd releases of the test bed as upstream packs its own, each with its checksum beside it."""
+"""Builds release archives in the upstream format, with checksum files, from the test bed's etcd binaries."""
 
 from __future__ import annotations
 

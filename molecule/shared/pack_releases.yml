@@ -1,5 +1,5 @@
 ---
-- name: Make release archives
+- name: Build the release archives
   hosts: localhost
   connection: local
   gather_facts: false

@@ -1,6 +1,6 @@
 ---
-# Each attempt is a run of its own, as a user makes it, which has to fail and say why.
-- name: Try what must be refused
+# Each attempt is a separate ansible-playbook run, which must fail with the expected message.
+- name: Verify that the operation is refused
   ansible.builtin.command:
     argv:
       - "{{ ansible_playbook_python | dirname }}/ansible-playbook"

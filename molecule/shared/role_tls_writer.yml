@@ -1,5 +1,5 @@
 ---
-# A steady writer that comes over TLS, with the certificates of writer_certificates.yml.
+# Starts a background writer over TLS, with the certificates from writer_certificates.yml.
 - name: Start a writer over TLS
   ansible.builtin.import_playbook: role_writer.yml
   vars:

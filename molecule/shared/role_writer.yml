@@ -1,5 +1,5 @@
 ---
-# A steady writer to all hosts of the scenario, from now until it is verified.
+# Starts a background writer that writes to all hosts until the verify step.
 - name: Start a writer
   hosts: localhost
   connection: local

@@ -1,7 +1,7 @@
 ---
-# Runs of playbooks in processes of their own, one after the other. With `killed_at` one is killed as soon as that task
-# begins; one that is `refused` has to fail (with the exit code in `code`), and one with `changes: false` changes
-# nothing. `run_arguments` are for all.
+# Runs playbooks sequentially, each in a subprocess. `killed_at` kills a run when that task starts. A run with `refused`
+# must fail (with exit code `code`), and one with `changes: false` must change nothing. `run_arguments` apply to all
+# runs.
 - name: Run playbooks
   hosts: localhost
   connection: local

@@ -1,9 +1,9 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`start CONNECTION` starts the scenario's steady writer; `stop` ends it and prints its report.
+"""`start CONNECTION` starts the scenario's background writer; `stop` stops it and prints its report.
 
-For playbooks, which Molecule tells its folder.
+Called from playbooks, where Molecule sets MOLECULE_EPHEMERAL_DIRECTORY.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ import os
 import sys
 from pathlib import Path
 
-# Called by its path, and in the root of the checkout.
+# The script is run by path from the root of the checkout.
 sys.path.insert(0, os.getcwd())
 
 from etcd_testbed import writing

@@ -1,10 +1,10 @@
 ---
-# The writer is a client of its own, whose certificates the role does not renew; as its administrator we do.
-- name: Give the writer certificates
+# The writer is an external client, so the scenario renews its certificates instead of the role.
+- name: Fetch the writer's certificates
   hosts: etcd1
   gather_facts: false
   tasks:
-    - name: Fetch them
+    - name: Fetch the certificates and keys
       ansible.builtin.fetch:
         src: /etc/etcd/pki/{{ item }}
         dest: "{{ lookup('ansible.builtin.env', 'MOLECULE_EPHEMERAL_DIRECTORY') }}/lab/writer/"

@@ -5,7 +5,7 @@
   module_defaults:
     group/quorum.etcd.etcd: "{{ etcd_connection }}"
   tasks:
-    - name: Register the member, and stop there
+    - name: Register the member without starting it
       quorum.etcd.etcd_member:
         name: "{{ inventory_hostname }}"
         peer_urls: "{{ [etcd_peer_url] }}"

@@ -1,4 +1,4 @@
-# A join crashed before etcd was started: it is adopted and finished.
+# Resumes a join that was interrupted before etcd started.
 platforms:
   - name: etcd1
     groups: [etcd]

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A cluster of one has become one of two, and nobody who writes to it has noticed."""
+"""The cluster grew from one member to two without a failed write."""
 
 from __future__ import annotations
 

@@ -1,10 +1,10 @@
 ---
-- name: Remove the member, and its data with it
+- name: Remove the member and its data
   ansible.builtin.include_tasks: remove.yml
   vars:
     step: {member: {name: "{{ member }}"}}
 
-- name: Start it again, without its data
+- name: Add the member again
   ansible.builtin.include_tasks: "{{ action }}.yml"
   vars:
     step: {member: {name: "{{ member }}"}}

@@ -1,5 +1,5 @@
 ---
-- name: Start with no cluster
+- name: Delete the existing cluster
   ansible.builtin.shell:
     cmd: |
       etcd-stop KILL
@@ -7,7 +7,7 @@
       rm -rf "${ETCD_DATA_DIR:?}"
   changed_when: true
 
-- name: Start a new cluster of one
+- name: Bootstrap a single-member cluster
   ansible.builtin.command: etcd-start
   environment:
     ETCD_NAME: etcd1
@@ -24,14 +24,14 @@
   retries: 30
   delay: 1
 
-- name: Write what must survive every move
+- name: Write the test data
   ansible.builtin.command: etcdctl put {{ item.key }} {{ item.value | quote }}
   environment:
     ETCDCTL_ENDPOINTS: "{{ etcd_client_url }}"
   loop: "{{ etcd_data | dict2items }}"
   changed_when: true
 
-- name: Query etcd itself
+- name: Verify the cluster with etcdctl
   ansible.builtin.include_tasks: verify.yml
   vars:
     move: {what: nothing to one, to: [etcd1]}

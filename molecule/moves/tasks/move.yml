@@ -7,7 +7,7 @@
       ETCDCTL_ENDPOINTS: "{{ groups.all | map('extract', hostvars, 'etcd_client_url') | join(',') }}"
   when: move.leads is defined
 
-- name: Take each member out and bring it back
+- name: Remove and re-add each member
   ansible.builtin.include_tasks: again.yml
   loop: "{{ move.to if move.again | default(false) else [] }}"
   loop_control:
@@ -21,7 +21,7 @@
   register: way
   failed_when: way.refusal | default('no answer') is not none
 
-- name: Follow the steps
+- name: Apply the plan
   ansible.builtin.include_tasks: "{{ step.action }}.yml"
   loop: "{{ way.plan }}"
   loop_control:
@@ -36,10 +36,10 @@
       ETCDCTL_ENDPOINTS: "{{ groups.all | map('extract', hostvars, 'etcd_client_url') | join(',') }}"
   when: move.then_leads is defined
 
-- name: Query etcd itself
+- name: Verify the cluster with etcdctl
   ansible.builtin.include_tasks: verify.yml
 
-- name: Plan again
+- name: Verify that the plan is now empty
   quorum.etcd.etcd_cluster_info:
     desired_members: "{{ wanted }}"
   vars:

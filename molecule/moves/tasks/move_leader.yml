@@ -1,4 +1,4 @@
 ---
-- name: Check that its removal is next, which moves leadership by itself
+- name: Verify that the plan includes a removal, which transfers leadership
   ansible.builtin.assert:
     that: "'remove' in way.plan | map(attribute='action')"

@@ -5,7 +5,7 @@
     peer_urls: "{{ [hostvars[step.member.name].etcd_peer_url] }}"
     state: absent
 
-- name: Wait until its etcd has ended, and delete its data
+- name: Wait for etcd to exit, and delete its data
   ansible.builtin.shell:
     cmd: |
       polls=600

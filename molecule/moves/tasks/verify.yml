@@ -1,6 +1,6 @@
 ---
-# By etcdctl on the host, not by our own modules.
-- name: Check through each of them that the members are the wanted ones, each a started voter, and that no key is lost
+# Uses etcdctl, so that the check is independent of the collection.
+- name: Verify the member list and the test data on every member
   ansible.builtin.shell:
     executable: /bin/bash
     cmd: |

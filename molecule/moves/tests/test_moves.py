@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""After the last move two hosts are the cluster; after each the play has asked etcd itself (tasks/verify.yml)."""
+"""The final cluster has two members, and tasks/verify.yml ran after every change."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from etcd_testbed.verification.platforms import test_it_ran_on_every_platform_of
 __all__ = ["test_it_ran_on_every_platform_of_the_cluster"]
 
 
-def test_those_who_left_run_no_etcd(inventory_nodes: Callable[..., list[Node]]) -> None:
+def test_etcd_is_stopped_on_removed_members(inventory_nodes: Callable[..., list[Node]]) -> None:
     assert [former.is_running for former in inventory_nodes("ansible://former")] == [False, False]
 
 

@@ -11,5 +11,5 @@ from etcd_testbed.verification.platforms import test_it_ran_on_every_platform_of
 __all__ = ["test_it_ran_on_every_platform_of_the_cluster"]
 
 
-def test_the_host_has_no_package_manager_for_python(node: Node) -> None:
+def test_pip_is_not_installed(node: Node) -> None:
     assert node.host.run("python3 -m pip --version").failed

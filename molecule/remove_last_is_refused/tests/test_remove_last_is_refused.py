@@ -8,5 +8,5 @@ from __future__ import annotations
 from etcd_testbed.verification.node import Node
 
 
-def test_it_ran_on_one_host(nodes: list[Node]) -> None:
+def test_cluster_has_one_host(nodes: list[Node]) -> None:
     assert len(nodes) == 1

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The leader has handed over and gone; nobody who writes has noticed."""
+"""The leader transferred leadership and was removed without a failed write."""
 
 from __future__ import annotations
 
@@ -21,6 +21,6 @@ __all__ = [
 ]
 
 
-def test_the_removed_member_has_ended(inventory_nodes: Callable[..., list[Node]]) -> None:
+def test_removed_member_exits(inventory_nodes: Callable[..., list[Node]]) -> None:
     (former,) = inventory_nodes("ansible://former")
     assert former.ends()

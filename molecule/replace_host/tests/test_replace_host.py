@@ -1,9 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The new host is in for the dead one, and the host that lost its disk is back, as a new member with its old name and
-address.
-"""
+"""The dead host was replaced, and the wiped host rejoined as a new member with its old name and address."""
 
 from __future__ import annotations
 
@@ -13,7 +11,7 @@ from etcd_testbed.verification.platforms import test_it_ran_on_every_platform_of
 __all__ = ["test_it_ran_on_every_platform_of_the_cluster"]
 
 
-def test_nobody_lists_the_dead_host(node: Node) -> None:
+def test_dead_member_is_not_listed(node: Node) -> None:
     assert "etcd3" not in [member["name"] for member in node.members()]
 
 

@@ -1,5 +1,5 @@
 ---
-- name: Compare the settings, the unit and the data directory with those before
+- name: Verify that the settings, the unit and the data directory are unchanged
   hosts: etcd
   gather_facts: false
   tasks:
@@ -7,7 +7,7 @@
       ansible.builtin.command: sha256sum --check --strict --quiet /root/before
       changed_when: false
 
-    - name: List what is where the data should be, or stand for it
+    - name: Verify that no data or marker file was created
       ansible.builtin.command: >-
         find /var/lib/etcd/data /var/lib/etcd/other /etc/etcd/first_start.env /etc/etcd/unfinished
       register: found

@@ -3,6 +3,6 @@
   hosts: etcd
   gather_facts: false
   tasks:
-    - name: Record them
+    - name: Record the checksums
       ansible.builtin.shell: sha256sum /etc/etcd/* /etc/systemd/system/etcd.service > /root/before
       changed_when: true

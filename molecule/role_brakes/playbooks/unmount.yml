@@ -1,5 +1,5 @@
 ---
-# As after a reboot without the disk: the mount point is there, and it is empty.
+# Simulates a reboot without the disk: the mount point exists and is empty.
 - name: Stop etcd, and unmount the disk with its data
   hosts: "{{ unmounted | default('etcd') }}"
   gather_facts: false

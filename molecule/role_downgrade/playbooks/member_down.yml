@@ -21,11 +21,11 @@
           - variables: {etcd_cluster_downgrade_to: 3.6.16, etcd_cluster_wait_timeout: 1, archived: 3.6.16}
             says: Refused [(]cluster_unsettled[)].*etcd3.*etcd needs all 3
 
-- name: Start it again
+- name: Start the member again
   hosts: etcd3
   gather_facts: false
   tasks:
-    - name: Check that nothing was enabled
+    - name: Verify that the downgrade was not enabled
       ansible.builtin.command: etcdctl endpoint status --write-out=json
       environment:
         ETCDCTL_API: "3"

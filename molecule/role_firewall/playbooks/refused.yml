@@ -1,5 +1,5 @@
 ---
-- name: Try what must be refused
+- name: Verify that the operation is refused
   hosts: localhost
   connection: local
   gather_facts: false

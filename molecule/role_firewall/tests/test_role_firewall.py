@@ -1,14 +1,14 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Both ports are open in the firewall that a host has, now and after its next start, and nothing else is."""
+"""The role opened only the client and peer ports, in both the runtime and the permanent configuration."""
 
 from __future__ import annotations
 
 PORTS = {"2379/tcp", "2380/tcp"}
 
 
-def test_the_firewall_is_on_and_lets_etcd_through(node):
+def test_firewall_is_active_and_allows_etcd(node):
     firewall = {"etcd2": in_ufw, "etcd3": in_firewalld}.get(node.name)
     if firewall is not None:
         firewall(node.host)

@@ -5,14 +5,14 @@
   vars:
     given: "{{ lookup('ansible.builtin.env', 'MOLECULE_EPHEMERAL_DIRECTORY') }}/lab/given"
   tasks:
-    - name: Fetch them
+    - name: Fetch the certificates and keys
       ansible.builtin.fetch:
         src: /etc/etcd/pki/{{ item }}
         dest: "{{ given }}/old/{{ inventory_hostname }}/"
         flat: true
       loop: [server.crt, server.key, peer.crt, peer.key, client.crt, client.key, ca.crt, peer-ca.crt]
 
-    - name: Create the certificates of the company
+    - name: Issue certificates from the company CA
       ansible.builtin.command:
         argv:
           - "{{ ansible_playbook_python }}"

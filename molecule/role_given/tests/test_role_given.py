@@ -1,9 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The company's certificates are used and the old ones are refused, after two restarts of each member; nobody who wrote
-noticed.
-"""
+"""After two restarts, each member uses the company certificates and rejects the old ones. No write was lost."""
 
 from __future__ import annotations
 
@@ -32,7 +30,7 @@ __all__ = [
 ]
 
 
-def test_a_host_has_what_the_operator_gave(node):
+def test_host_has_the_provided_certificates(node):
     new = Path(os.environ["MOLECULE_EPHEMERAL_DIRECTORY"]) / "lab" / "given" / "new"
     given = {
         path.name: path.read_text("utf-8-sig").split() for path in [*new.glob("*.crt"), *(new / node.name).iterdir()]

@@ -1,5 +1,5 @@
 ---
-# Certificates that the operator brings: CA bundles in the directory `bundles`, those of a host in `leaves`.
+# User-provided certificates. `bundles` is the directory of the CA bundles, and `leaves` that of the host certificates.
 etcd_cluster_certificates: given
 given: "{{ lookup('ansible.builtin.env', 'MOLECULE_EPHEMERAL_DIRECTORY') }}/lab/given"
 given_host: "{{ given }}/{{ leaves }}/{{ inventory_hostname }}"

@@ -1,17 +1,17 @@
 ---
-# A mount point is all that etcd sees of a disk: it can be neither removed nor renamed.
-- name: Mount a disk for the data and one for the log
+# Bind mounts simulate disks: etcd sees a mount point that it can neither remove nor rename.
+- name: Mount the data and WAL disks
   hosts: etcd
   gather_facts: false
   tasks:
-    - name: Make the disks
+    - name: Create the backing directories
       ansible.builtin.file:
         path: "{{ item }}"
         state: directory
         mode: "0755"
       loop: [/disks/data/lost+found, /disks/log/lost+found]
 
-    - name: Describe the mounts
+    - name: Install the mount units
       ansible.builtin.copy:
         dest: /etc/systemd/system/srv-{{ item }}.mount
         content: |
@@ -23,7 +23,7 @@
         mode: "0644"
       loop: [data, log]
 
-    - name: Mount them
+    - name: Start the mount units
       ansible.builtin.systemd_service:
         name: srv-{{ item }}.mount
         state: started

@@ -1,13 +1,13 @@
 ---
-- name: Start etcd as a boot does
+- name: Start etcd as at boot
   hosts: etcd1
   gather_facts: false
   tasks:
-    - name: Start etcd, for which systemd mounts the disk first
+    - name: Start etcd, which pulls in the mount unit
       ansible.builtin.systemd_service:
         name: etcd
         state: started
 
-    - name: Ask whether the disk is mounted
+    - name: Verify that the disk is mounted
       ansible.builtin.command: mountpoint /srv/log
       changed_when: false

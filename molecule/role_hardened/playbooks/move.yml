@@ -1,5 +1,5 @@
 ---
-- name: Move a log below its data directory by hand
+- name: Move a WAL into the data directory manually
   hosts: etcd2
   gather_facts: false
   tasks:
@@ -8,7 +8,7 @@
         name: etcd
         state: stopped
 
-    - name: Move the log
+    - name: Move the WAL
       ansible.builtin.command: mv /srv/log/wal /srv/data/member/wal
       args:
         removes: /srv/log/wal

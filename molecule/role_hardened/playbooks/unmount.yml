@@ -1,14 +1,14 @@
 ---
-- name: Take the disk of the log away from one host
+- name: Unmount the WAL disk of one host
   hosts: etcd1
   gather_facts: false
   tasks:
-    - name: Unmount it, which stops etcd first
+    - name: Stop the mount unit, which stops etcd first
       ansible.builtin.systemd_service:
         name: srv-log.mount
         state: stopped
 
-    - name: Ask whether etcd runs
+    - name: Verify that etcd is stopped
       ansible.builtin.command: pgrep -x etcd
       register: running
       changed_when: false

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""etcd runs in the whole sandbox of its unit, with data and log on disks of their own, and lost nothing on the way."""
+"""etcd runs fully sandboxed with separate data and WAL disks, and no write was lost."""
 
 from __future__ import annotations
 
@@ -13,21 +13,21 @@ from etcd_testbed.verification.writes import test_no_acknowledged_write_is_lost
 
 __all__ = ["test_no_acknowledged_write_is_lost"]
 
-MOST_EXPOSURE = 1.5
-"""Of systemd-analyze, from 0 (safe) to 10. Most of it is that a member talks to a network."""
+MAX_EXPOSURE = 1.5
+"""The systemd-analyze score, from 0 (safe) to 10. Network access accounts for most of it."""
 LOGS = {"etcd1": "/srv/log/wal", "etcd2": "/srv/data/member/wal", "etcd3": "/srv/other/wal"}
 
 
-def test_systemd_finds_the_unit_hardly_exposed(node, capsys):
-    told = node.host.check_output("systemd-analyze security --no-pager etcd.service")
-    exposure = float(re.search(r"Overall exposure level for etcd.service: ([0-9.]+)", told).group(1))
+def test_unit_exposure_is_low(node, capsys):
+    output = node.host.check_output("systemd-analyze security --no-pager etcd.service")
+    exposure = float(re.search(r"Overall exposure level for etcd.service: ([0-9.]+)", output).group(1))
     with capsys.disabled():
-        print(f"\n{told}\n[measured] systemd-analyze security etcd.service on {node.name}: {exposure}")
-    assert exposure <= MOST_EXPOSURE
+        print(f"\n{output}\n[measured] systemd-analyze security etcd.service on {node.name}: {exposure}")
+    assert exposure <= MAX_EXPOSURE
 
 
 def test_the_process_is_in_the_sandbox(node):
-    """systemd leaves out what it cannot do, so the unit file proves nothing."""
+    """systemd skips settings that it cannot apply, so checking the unit file is not enough."""
     status = node.host.check_output("cat /proc/$(pgrep -x etcd)/status")
     found = dict(re.findall(r"^(\w+):\s+(\S+)", status, re.MULTILINE))
     assert (found["Seccomp"], found["NoNewPrivs"], int(found["CapBnd"], 16)) == ("2", "1", 0)
@@ -39,9 +39,9 @@ def test_the_process_is_in_the_sandbox(node):
 
 
 def test_the_host_takes_backups_in_the_same_sandbox(node):
-    """The role has had one taken, and systemd waits for the time of the next."""
-    told = node.host.check_output("systemd-analyze security --no-pager etcd-backup.service")
-    assert float(re.search(r"exposure level for etcd-backup.service: ([0-9.]+)", told).group(1)) <= MOST_EXPOSURE
+    """The role triggered one backup, and the next is scheduled."""
+    output = node.host.check_output("systemd-analyze security --no-pager etcd-backup.service")
+    assert float(re.search(r"exposure level for etcd-backup.service: ([0-9.]+)", output).group(1)) <= MAX_EXPOSURE
     last = json.loads(node.host.file("/var/backups/etcd/last_run.json").content_string)
     assert last["error"] is None
     assert node.host.file(last["newest"]["path"]).size == last["newest"]["size"]
@@ -49,7 +49,7 @@ def test_the_host_takes_backups_in_the_same_sandbox(node):
 
 
 def test_the_timer_takes_a_backup(node):
-    """The one of the role, with another time."""
+    """Uses the role's timer with an overridden schedule."""
     folder = "/run/systemd/system/etcd-backup.timer.d"
     soon = r"[Timer]\nOnCalendar=*:*:*\nRandomizedDelaySec=0\nAccuracySec=1ms\n"
     before = len(node.host.file("/var/backups/etcd").listdir())
@@ -61,8 +61,9 @@ def test_the_timer_takes_a_backup(node):
 
 
 def test_the_timer_runs_as_long_as_etcd(node):
-    """After a crash both come back. With an etcd that ends by itself, as that of a removed member does, the timer ends,
-    too: that host has no business with the data of the cluster any more.
+    """Both restart after a crash, and both stop after a clean exit.
+
+    A removed member exits cleanly, and its host must no longer back up the cluster's data.
     """
 
     def wait_until(etcd: str, timer: str) -> None:
@@ -80,8 +81,8 @@ def test_the_timer_runs_as_long_as_etcd(node):
     wait_until("active", "active")
 
 
-def test_the_log_is_where_it_was_moved_to(node):
-    """A rebuild leaves the log of the removed member behind, for the operator to delete."""
+def test_wal_is_in_the_configured_directory(node):
+    """A rebuild leaves the removed member's WAL for the operator to delete."""
     found = node.host.check_output("find /srv -name '*.wal' -printf '%h\\n' | sort -u").split()
     assert found == (["/srv/log/wal"] if node.name == "etcd3" else []) + [LOGS[node.name]]
 
@@ -91,19 +92,17 @@ def test_a_snapshot_is_saved(node):
     assert "total" not in node.etcdctl("endpoint", "health")
 
 
-def test_etcd_needs_its_disks(node):
+def test_unit_requires_its_mounts(node):
     required = node.host.check_output("systemctl show --property=Requires --value etcd").split()
     assert "srv-data.mount" in required
     assert ("srv-log.mount" in required) == (node.name == "etcd1")
 
 
-def test_settings_of_the_section_unit_arrive(node):
+def test_unit_section_settings_are_applied(node):
     after = node.host.check_output("systemctl show --property=After --value etcd").split()
     assert {"network-online.target", "chrony.service", "remote-fs.target"} <= set(after)
 
 
-def test_a_member_is_restarted_for_its_disk_and_for_nothing_else(node):
-    """Once when the cluster began, and once for the disk; never for a change of the section [Unit]. The test of the
-    timer has started it twice.
-    """
+def test_unit_section_change_causes_no_restart(node):
+    """One start at bootstrap, one for the disk, and two in the timer test."""
     assert starts(node) == 4

@@ -1,9 +1,9 @@
 ---
-- name: Let systemd read units again, and have it restart one member
+- name: Restore daemon-reload and crash one member
   hosts: etcd
   gather_facts: false
   tasks:
-    - name: Remove the program before systemctl
+    - name: Remove the systemctl wrapper
       ansible.builtin.file:
         path: /usr/local/bin/systemctl
         state: absent

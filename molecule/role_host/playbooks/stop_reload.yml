@@ -1,10 +1,10 @@
 ---
-# A run that is killed between writing the unit and `systemctl daemon-reload` is one that does not get through to it.
-- name: Keep systemd from reading units again
+# Simulates a run that is killed between writing the unit and `systemctl daemon-reload`.
+- name: Make daemon-reload fail
   hosts: etcd
   gather_facts: false
   tasks:
-    - name: Put a program before systemctl
+    - name: Install a systemctl wrapper
       ansible.builtin.copy:
         content: |
           #!/bin/sh

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Nobody who wrote lost anything, and no member was restarted because a run was killed."""
+"""The killed runs lost no write and caused no extra restart."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ def points(hop: tuple[str, str]) -> list[str]:
     return (Path(os.environ["MOLECULE_EPHEMERAL_DIRECTORY"]) / "kills" / "-".join(hop)).read_text().splitlines()
 
 
-def test_each_hop_was_killed_in_the_turn_of_each_member(nodes, capsys):
+def test_each_version_change_is_killed_at_every_member(nodes, capsys):
     for hop in zip(HOPS, HOPS[1:], strict=False):
         found = points(hop)
         with capsys.disabled():

@@ -1,5 +1,5 @@
 ---
-- name: Check that the writer without TLS noticed nothing
+- name: Verify that the plaintext writer was not disrupted
   hosts: localhost
   connection: local
   gather_facts: false
@@ -11,8 +11,8 @@
       register: stopped
       changed_when: true
 
-    # Long enough for some elections. What one election takes is the bound of the second writer, in the tests.
-    - name: Check that no write was lost, and none waited for long
+    # The limit allows for several elections. The tests report the second writer's gaps against one election timeout.
+    - name: Verify that no write was lost or stalled
       ansible.builtin.assert:
         that:
           - report.acknowledged > 0
@@ -23,7 +23,7 @@
       vars:
         report: "{{ stopped.stdout | from_json }}"
 
-    - name: Lose a certificate of another host
+    - name: Delete the client certificate of one host
       ansible.builtin.file:
         path: /etc/etcd/pki/client.crt
         state: absent

@@ -10,14 +10,14 @@
             name: quorum.etcd.etcd_cluster
             tasks_from: migrate_tls
 
-        - name: Record that nothing was said
+        - name: Record that no error occurred
           ansible.builtin.set_fact:
             told: nothing
       rescue:
-        - name: Record what was said
+        - name: Record the error message
           ansible.builtin.set_fact:
             told: "{{ ansible_failed_result.msg }}"
 
-    - name: Check that it was said
+    - name: Verify the error message
       ansible.builtin.assert:
         that: told is match('etcd_cluster_tls is false')

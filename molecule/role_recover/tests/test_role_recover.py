@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The new cluster has everything that was acknowledged before and after. A member of the old one does not matter."""
+"""The recovered cluster has every acknowledged write, and a member of the old cluster cannot affect it."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from etcd_testbed.verification.writes import test_no_acknowledged_write_is_lost
 __all__ = ["test_no_acknowledged_write_is_lost"]
 
 
-def test_the_lost_member_that_came_back_finds_no_cluster(inventory_nodes):
+def test_old_member_cannot_rejoin(inventory_nodes):
     (lost,) = inventory_nodes("ansible://etcd2")
     assert lost.is_running
     assert lost.fails("endpoint", "health", "--command-timeout=2s")

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""However often a recovery is killed, everything that was acknowledged before and after is in the new cluster."""
+"""A repeatedly killed recovery loses no acknowledged write."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from etcd_testbed.verification.writes import test_no_acknowledged_write_is_lost
 __all__ = ["test_no_acknowledged_write_is_lost"]
 
 
-def test_it_was_killed_while_the_new_data_took_the_place_of_the_old(capsys):
+def test_recovery_is_killed_while_activating_restored_data(capsys):
     points = (Path(os.environ["MOLECULE_EPHEMERAL_DIRECTORY"]) / "kills" / "recover").read_text().splitlines()
     with capsys.disabled():
         print(f"\n[measured] killed at {len(points)} points")

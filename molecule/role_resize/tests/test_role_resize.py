@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Nobody who wrote noticed that the cluster became five times as big, and small again."""
+"""The cluster grew to five members and shrank to one, and no write was lost."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from etcd_testbed.verification.writes import (
 __all__ = ["test_no_acknowledged_write_is_lost", "test_write_gaps_are_reported"]
 
 
-def test_who_was_removed_has_ended_and_stays_down(inventory_nodes):
+def test_removed_members_exit_and_stay_stopped(inventory_nodes):
     former = [node for node in inventory_nodes("ansible://five") if node.name != "etcd1"]
     assert len(former) == 4
     for node in former:

@@ -1,5 +1,5 @@
 ---
-- name: Restart two of them, and try other runs meanwhile
+- name: Restart two members, and attempt concurrent runs
   hosts: localhost
   connection: local
   gather_facts: false

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Every member was restarted as often as there was a reason to, and nobody who wrote noticed."""
+"""Members restarted only when necessary, and no write was lost."""
 
 from __future__ import annotations
 
@@ -12,11 +12,11 @@ from etcd_testbed.verification.writes import (
 
 __all__ = ["test_no_acknowledged_write_is_lost", "test_write_gaps_are_reported"]
 
-# The first start, new settings, and a restart that was asked for.
+# Bootstrap, new settings, and the requested restart.
 STARTS = {"etcd1": 3, "etcd2": 2, "etcd3": 3, "etcd4": 2}
 
 
-def test_a_member_was_restarted_only_for_a_reason_and_never_twice(node):
+def test_member_restarts_only_when_necessary(node):
     started = node.host.check_output("journalctl --no-pager --unit etcd | grep --count 'Started etcd.service'")
     assert int(started) == STARTS[node.name]
 

@@ -1,6 +1,6 @@
 ---
-# What is left are hosts as new as on their first day.
-- name: Lose all hosts
+# Resets the hosts to their state before the deployment.
+- name: Simulate the loss of all hosts
   hosts: etcd
   gather_facts: false
   tasks:
@@ -9,10 +9,10 @@
         name: etcd
         state: stopped
 
-    - name: Delete all that was ever written there
+    - name: Delete the data, the configuration and the unit
       ansible.builtin.command: rm --recursive /var/lib/etcd/data /etc/etcd /etc/systemd/system/etcd.service
       changed_when: true
 
-    - name: Make systemd forget the deleted unit
+    - name: Reload systemd
       ansible.builtin.systemd_service:
         daemon_reload: true

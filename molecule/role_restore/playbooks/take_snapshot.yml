@@ -1,12 +1,12 @@
 ---
-- name: Take a snapshot of all that was written
+- name: Take a snapshot after the last write
   hosts: localhost
   connection: local
   gather_facts: false
   vars:
     folder: "{{ lookup('ansible.builtin.env', 'MOLECULE_EPHEMERAL_DIRECTORY') }}"
   tasks:
-    - name: Stop the writer, which keeps its report
+    - name: Stop the writer and save its report
       ansible.builtin.command:
         argv: ["{{ ansible_playbook_python }}", molecule/shared/writer.py, stop]
         chdir: "{{ lookup('ansible.builtin.env', 'MOLECULE_PROJECT_DIRECTORY') }}"
@@ -21,6 +21,6 @@
       vars:
         ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
-    - name: Keep a part of it
+    - name: Create a truncated copy
       ansible.builtin.command: dd if={{ folder }}/whole.db of={{ folder }}/part.db bs=20000 count=1
       changed_when: true

@@ -1,5 +1,5 @@
 ---
-# Deploys in a process of its own, which is killed as soon as each of these tasks begins; the last run is let alone.
+# Runs deploy in a subprocess and kills it when each of these tasks starts. The last run completes.
 - name: Deploy, and kill the run
   hosts: localhost
   connection: local
@@ -12,7 +12,7 @@
       - Wait until
       - no task at all
   tasks:
-    - name: Deploy until the task
+    - name: Deploy until the given task starts
       ansible.builtin.command:
         argv:
           - "{{ ansible_playbook_python }}"

@@ -1,5 +1,5 @@
 ---
-- name: Check that unsafe runs are refused while both run, also with every consent
+- name: Verify the refusal while both clusters run, despite all confirmations
   hosts: localhost
   connection: local
   gather_facts: false
@@ -19,12 +19,12 @@
   hosts: other
   gather_facts: false
   tasks:
-    - name: Stop it
+    - name: Stop etcd
       ansible.builtin.systemd_service:
         name: etcd
         state: stopped
 
-- name: Check that it is refused without consent while one is stopped
+- name: Verify the refusal without confirmation while one cluster is stopped
   hosts: localhost
   connection: local
   gather_facts: false

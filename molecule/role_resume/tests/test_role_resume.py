@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What was killed was finished, and what was refused changed nothing."""
+"""The killed runs were resumed, and the refused runs changed nothing."""
 
 from __future__ import annotations
 
@@ -18,9 +18,9 @@ def test_the_other_cluster_still_has_its_data(inventory_nodes):
     assert other.host.file("/var/lib/etcd/data/member/wal").exists
 
 
-def test_one_cluster_came_of_the_beginning_that_was_killed(nodes):
+def test_interrupted_bootstrap_creates_one_cluster(nodes):
     assert len({node.status()["header"]["cluster_id"] for node in nodes}) == 1
 
 
-def test_nothing_is_left_of_what_they_began_with(host):
+def test_first_start_file_is_deleted(host):
     assert not host.file("/etc/etcd/first_start.env").exists

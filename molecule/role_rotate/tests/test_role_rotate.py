@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""All certificates are new and of the same CAs, nobody was restarted for it, and nobody who wrote noticed."""
+"""All certificates were renewed from the same CAs, without a restart or a lost write."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ __all__ = [
 
 
 @pytest.mark.parametrize("port", [2379, 2380])
-def test_the_ca_is_the_same_and_what_it_signed_before_is_served(node, port):
+def test_ca_is_unchanged_and_old_certificates_are_accepted(node, port):
     ca = CAS[port]
     assert node.host.file(f"{PKI}/{ca}").content == node.host.file(f"/root/first/{ca}").content
     assert seen(node, port, f"{PKI}/{ca}", f"/root/first/{PRESENTED[port]}") == fingerprint(
@@ -39,7 +39,7 @@ def test_the_ca_is_the_same_and_what_it_signed_before_is_served(node, port):
 
 
 def test_no_member_was_restarted(node):
-    """But for the first start, on hosts where nothing ran yet."""
+    """Fresh hosts have one start, at bootstrap."""
     assert starts(node) == (0 if ran_before(node) else 1)
 
 
@@ -52,13 +52,13 @@ def test_no_member_was_restarted(node):
         ("server.crt", "etcd", 0o644),
     ],
 )
-def test_new_files_belong_to_who_needs_them(host, name, owner, mode):
+def test_new_files_have_the_expected_owner_and_mode(host, name, owner, mode):
     file = host.file(f"{PKI}/{name}")
     assert (file.user, file.mode) == (owner, mode)
 
 
-def test_no_key_is_left_lying_about(host):
-    # Only on the host's own disk: this machine's folder of the scenario is mounted there, too.
+def test_no_stray_keys_remain(host):
+    # -xdev excludes the scenario directory, which is mounted from the controller.
     assert sorted(host.check_output("find /etc /var /tmp -xdev -name '*.key'").split()) == [
         f"{PKI}/{kind}.key" for kind in ("client", "peer", "server")
     ]

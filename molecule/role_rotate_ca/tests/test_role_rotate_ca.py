@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Everything is of the new CAs, nobody trusts the old ones, and nobody who wrote noticed."""
+"""All certificates are from the new CAs, the old CAs are no longer trusted, and no write was lost."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ __all__ = [
 ]
 
 
-def test_the_new_cas_have_taken_the_place_of_the_old_ones(node):
+def test_new_cas_replace_the_old_ones(node):
     directory = Path(os.environ["MOLECULE_EPHEMERAL_DIRECTORY"]) / "lab" / "ca"
     assert {str(path.relative_to(directory)) for path in directory.rglob("*")} == {
         ".gitignore",
@@ -51,7 +51,7 @@ def test_the_new_cas_have_taken_the_place_of_the_old_ones(node):
         )
 
 
-def test_the_keys_of_the_new_cas_are_encrypted_as_the_old_ones_were():
+def test_new_ca_keys_are_encrypted():
     directory = Path(os.environ["MOLECULE_EPHEMERAL_DIRECTORY"]) / "lab" / "ca"
     for name in ("ca.key", "peer-ca.key"):
         assert (directory / name).read_text().startswith("-----BEGIN ENCRYPTED PRIVATE KEY-----")
@@ -66,20 +66,20 @@ def test_the_keys_of_the_new_cas_are_encrypted_as_the_old_ones_were():
         ("server.crt", "etcd", 0o644),
     ],
 )
-def test_new_files_belong_to_who_needs_them(host, name, owner, mode):
+def test_new_files_have_the_expected_owner_and_mode(host, name, owner, mode):
     file = host.file(f"{PKI}/{name}")
     assert (file.user, file.mode) == (owner, mode)
 
 
-def test_no_key_is_left_lying_about(host):
-    # Only on the host's own disk: this machine's folder of the scenario is mounted there, too.
+def test_no_stray_keys_remain(host):
+    # -xdev excludes the scenario directory, which is mounted from the controller.
     assert sorted(host.check_output("find /etc /var /tmp -xdev -name '*.key'").split()) == [
         f"{PKI}/{kind}.key" for kind in ("client", "peer", "server")
     ]
 
 
-def test_backups_were_scheduled_and_are_no_longer(node):
-    """The first deploy had the members take one, with their own certificates."""
+def test_backup_schedule_is_removed(node):
+    """The first deploy triggered a backup on each member, with the member's certificate."""
     assert node.host.check_output("ls /etc/systemd/system /etc/etcd | grep --count backup || true") == "0"
     assert json.loads(node.host.file("/var/backups/etcd/last_run.json").content_string)["error"] is None
 

@@ -1,5 +1,5 @@
 ---
-- name: Let all certificates expire, and restart all members at once
+- name: Expire all certificates, and restart all members at once
   hosts: etcd
   gather_facts: false
   vars:
@@ -11,7 +11,7 @@
       loop: "{{ ca_of | dict2items }}"
       register: certificates
 
-    - name: Sign them as if they had expired yesterday
+    - name: Reissue the certificates with yesterday's expiry date
       ansible.builtin.command:
         argv:
           - "{{ ansible_playbook_python }}"
@@ -27,7 +27,7 @@
         ansible_connection: local
       changed_when: true
 
-    - name: Install them
+    - name: Install the expired certificates
       ansible.builtin.copy:
         content: "{{ item.stdout }}\n"
         dest: /etc/etcd/pki/{{ item.item.item.key }}.crt
@@ -36,7 +36,7 @@
       loop_control:
         label: "{{ item.item.item.key }}"
 
-    - name: Restart etcd, which does not get ready
+    - name: Restart etcd, which cannot become ready
       ansible.builtin.systemd_service:
         name: etcd
         state: restarted

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who may do what on a host, and over the network, once the role has been there."""
+"""File permissions and network access control after a deployment."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ def ca_dir() -> Path:
     return Path(os.environ["MOLECULE_EPHEMERAL_DIRECTORY"]) / "lab" / "ca"
 
 
-def test_etcd_runs_as_its_own_user_and_comes_back_at_boot(host):
+def test_etcd_runs_as_its_own_user_and_is_enabled(host):
     process = host.process.get(comm="etcd")
     assert process.user == "etcd"
     assert host.service("etcd").is_enabled
@@ -38,24 +38,24 @@ def test_etcd_runs_as_its_own_user_and_comes_back_at_boot(host):
         ("/etc/systemd/system/etcd.service", "root", 0o644),
     ],
 )
-def test_files_belong_to_who_needs_them(host, path, owner, mode):
+def test_files_have_the_expected_owner_and_mode(host, path, owner, mode):
     file = host.file(path)
     assert (file.user, file.mode) == (owner, mode)
 
 
-def test_what_it_began_with_is_used_up(host):
-    """With it left behind, a host that lost its disk would begin a cluster of its own."""
+def test_first_start_file_is_deleted(host):
+    """Otherwise a host that lost its disk would bootstrap a new cluster."""
     assert not host.file("/etc/etcd/first_start.env").exists
     assert 'ETCD_INITIAL_CLUSTER_STATE="existing"' in host.file("/etc/etcd/etcd.env").content_string
 
 
-def test_settings_of_the_preset_and_of_the_user_are_what_it_runs_with(host):
+def test_preset_and_user_settings_are_applied(host):
     settings = host.file("/etc/etcd/etcd.env").content_string
     assert 'ETCD_SNAPSHOT_COUNT="10000"' in settings
     assert 'ETCD_QUOTA_BACKEND_BYTES="4294967296"' in settings
 
 
-def test_the_keys_of_the_cas_are_in_one_place_only(host, ca_dir):
+def test_ca_keys_exist_only_on_the_controller(host, ca_dir):
     names = host.check_output("find / -xdev -name '*ca.key' -not -path '/proc/*'")
     assert names == ""
     assert {path.name for path in ca_dir.glob("*.key")} == {"ca.key", "peer-ca.key"}
@@ -65,16 +65,17 @@ def test_the_keys_of_the_cas_are_in_one_place_only(host, ca_dir):
 
 
 def served(node, port, certificates=""):
-    """Whether a client with these certificates gets an answer at the host's address: `no TLS`, `none`, or of a `kind`
-    that the role has made.
+    """Returns whether a client gets a response at the host's address.
+
+    `certificates` is `no TLS`, `none`, or the name of a certificate that the role issued.
     """
     result = node.host.run(f"python3 -c '{PROBE}' {node.variables['etcd_address']} {port} {certificates}")
     assert result.succeeded, result.stderr
     return result.stdout.strip() == "served"
 
 
-def test_metrics_are_served_to_everybody_and_keys_are_not(node):
-    """At the port of etcd_cluster_metrics_urls."""
+def test_metrics_port_is_public_and_serves_no_keys(node):
+    """The port is set in etcd_cluster_metrics_urls."""
     address = f"http://{node.variables['etcd_address']}:2381"
     read = "import sys, urllib.request; print(urllib.request.urlopen(sys.argv[1]).read().decode())"
     assert "\netcd_server_has_leader 1\n" in node.host.check_output(f"python3 -c '{read}' {address}/metrics")
@@ -106,29 +107,29 @@ except OSError:
         (2379, "client", True),
         (2380, "no TLS", False),
         (2380, "none", False),
-        # Who may read keys may not take part in raft: peers have a CA of their own.
+        # Peers have a separate CA, so that a client cannot take part in Raft.
         (2380, "client", False),
         (2380, "peer", True),
     ],
 )
-def test_only_who_has_the_right_certificate_is_served(node, port, certificates, is_served):
+def test_port_requires_the_matching_certificate(node, port, certificates, is_served):
     assert served(node, port, certificates) is is_served
 
 
-def test_a_user_is_demanded(node):
+def test_authentication_is_required(node):
     anonymous = f"ETCDCTL_API=3 etcdctl --endpoints https://127.0.0.1:2379 {CERTIFICATES} get key"
     assert "permission denied" in node.host.run(anonymous).stderr
     node.etcdctl("put", "key", "value")
     assert node.data("key") == {"key": "value"}
 
 
-def test_what_was_written_before_the_certificates_expired_is_there(node):
+def test_data_survives_certificate_expiry(node):
     assert node.data("before") == {"before": "the-certificates-expired"}
 
 
-def test_the_password_is_nowhere_on_the_host(host):
-    # Before 3.5 etcd itself keeps the password of a new user in its log as it is (3.5.0 server/etcdserver/v3_server.go
-    # UserAdd was the first to hash it before).
-    log_of_etcd = "--exclude=*.wal" if "etcd Version: 3.4." in host.check_output("etcd --version") else ""
-    assert host.run(f"grep -rl {log_of_etcd} Sesame /etc /var/lib/etcd /var/log /run /root 2>/dev/null").stdout == ""
+def test_password_is_not_stored_on_the_host(host):
+    # Before 3.5, etcd writes a new user's password to the WAL in plaintext. Since 3.5.0, UserAdd in
+    # server/etcdserver/v3_server.go hashes it first.
+    exclude_wal = "--exclude=*.wal" if "etcd Version: 3.4." in host.check_output("etcd --version") else ""
+    assert host.run(f"grep -rl {exclude_wal} Sesame /etc /var/lib/etcd /var/log /run /root 2>/dev/null").stdout == ""
     assert "Sesame" not in host.check_output("journalctl --no-pager")

@@ -1,9 +1,9 @@
 ---
-# etcd 3.4 writes each look to its log, where 3.6 would find it.
-- name: Look at the health of each member
+# etcd 3.4 writes each health check to its WAL, where 3.6 would replay it.
+- name: Check the health of each member
   hosts: etcd
   gather_facts: false
   tasks:
-    - name: Look at its health
+    - name: Request /health
       ansible.builtin.uri:
         url: "http://{{ etcd_address }}:2379/health"

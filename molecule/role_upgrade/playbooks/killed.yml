@@ -1,6 +1,6 @@
 ---
-# Upgrades in a process of its own, first in check mode, then killed as soon as each of these tasks begins; the last run
-# is let alone.
+# Runs upgrade in a subprocess: first in check mode, then killed when each of these tasks starts. The last run
+# completes.
 - name: Upgrade, and kill the run
   hosts: localhost
   connection: local
@@ -13,7 +13,7 @@
       - [Verify that all members run]
       - [no task at all]
   tasks:
-    - name: Upgrade until the task
+    - name: Upgrade until the given task starts
       ansible.builtin.command:
         argv: >-
           {{ [ansible_playbook_python,

@@ -9,17 +9,17 @@
       vars:
         refused_playbook: quorum.etcd.upgrade
 
-- name: Check that everything is as it was
+- name: Verify that nothing changed
   hosts: etcd
   gather_facts: false
   tasks:
-    - name: Read the release of the program
+    - name: Verify the version of the binary
       ansible.builtin.command: /opt/etcd/bin/etcd --version
       register: program
       changed_when: false
       failed_when: "'etcd Version: ' ~ refused_among not in program.stdout_lines"
 
-    - name: Find what is beside the programs
+    - name: Verify that no staged files remain
       ansible.builtin.command: ls --almost-all /opt/etcd/bin
       register: beside
       changed_when: false

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Kills its own run of ansible-playbook at the next point of a chain of kills (kill_chain.py has the rule)."""
+"""Callback that kills ansible-playbook at the next kill point. See kill_chain.py."""
 
 from __future__ import annotations
 
@@ -20,10 +20,10 @@ LEASE_STEPS = ("lease.take", "lease.join", "hosts.inspect")
 
 
 class CallbackModule(CallbackBase):  # type: ignore[misc]
-    """`QUORUM_ETCD_KILL_POINTS` is a file with the points that the chain has visited, one per line.
+    """Records kill points and kills the run at the selected one.
 
-    `QUORUM_ETCD_KILL_AT` is the number of the new point at which this run is killed. Only points that match
-    `QUORUM_ETCD_KILL_AFTER` count, if it is set.
+    `QUORUM_ETCD_KILL_POINTS` is a file with the visited points, one per line. `QUORUM_ETCD_KILL_AT` is the number of
+    the new point at which this run is killed. If `QUORUM_ETCD_KILL_AFTER` is set, only matching points count.
     """
 
     CALLBACK_VERSION = 2.0
@@ -34,7 +34,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
     def __init__(self, *arguments: Any, **options: Any) -> None:
         super().__init__(*arguments, **options)
         self._file = Path(os.environ["QUORUM_ETCD_KILL_POINTS"])
-        self._been_at = set(self._file.read_text().splitlines()) if self._file.exists() else set()
+        self._visited = set(self._file.read_text().splitlines()) if self._file.exists() else set()
         self._left = int(os.environ["QUORUM_ETCD_KILL_AT"])
         self._point = self._interrupted_at = ""
         self._takes_lease = self._has_changed = False
@@ -51,7 +51,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
             if step.changed and not all(name.endswith("_info") for name in modules):
                 self._calls += 1
                 point = f"{place_of(step.task, 'within')} before {'+'.join(modules)} #{self._calls}"
-                if self._left == 1 and point not in self._been_at:
+                if self._left == 1 and point not in self._visited:
                     raise End({"interrupted_at": point})
             return run_module(step, call)
 
@@ -59,9 +59,9 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
 
     def v2_playbook_on_task_start(self, task: Any, is_conditional: bool) -> None:  # noqa: ARG002
         if self._interrupted_at:
-            self._come_to(self._interrupted_at)
+            self._visit(self._interrupted_at)
         if self._has_changed and re.search(os.environ.get("QUORUM_ETCD_KILL_AFTER", ""), self._point):
-            self._come_to(self._point)
+            self._visit(self._point)
         self._point, self._has_changed = f"{place_of(task, 'after')} ({task.name})", False
         self._takes_lease = task.args.get("name") in LEASE_STEPS
 
@@ -72,35 +72,35 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
 
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
         if not ignore_errors:
-            self._note_failure(result)
+            self._record_failure(result)
 
     def v2_runner_on_unreachable(self, result: Any) -> None:
-        self._note_failure(result)
+        self._record_failure(result)
 
-    def _note_failure(self, result: Any) -> None:
-        """A run that fails comes to points as well, in what it does at the end, so its failure has to outlast it."""
-        words = result._result.get("msg", "")
-        with failures_beside(self._file).open("a") as file:
-            print(f"{result._task.name} on {result._host.get_name()}: {words}", file=file)
+    def _record_failure(self, result: Any) -> None:
+        """Saves the failure to a file, because a failed run can still be killed during its cleanup."""
+        text = result._result.get("msg", "")
+        with failures_file(self._file).open("a") as file:
+            print(f"{result._task.name} on {result._host.get_name()}: {text}", file=file)
 
-    def _come_to(self, point: str) -> None:
-        if point in self._been_at:
+    def _visit(self, point: str) -> None:
+        if point in self._visited:
             return
-        self._been_at.add(point)
+        self._visited.add(point)
         with self._file.open("a") as file:
             print(point, file=file)
         self._left -= 1
         if not self._left:
-            # No worker runs between two tasks, so all that the run has started is in its group.
+            # No worker runs between tasks, so the process group contains all of the run's processes.
             os.killpg(0, signal.SIGKILL)
 
 
-def failures_beside(points: Path) -> Path:
+def failures_file(points: Path) -> Path:
     return points.with_name(points.name + ".failed")
 
 
 def place_of(task: Any, position: str) -> str:
-    """The task by its place and, within the moves of a plan, by the move that it is part of."""
+    """Identifies a task by its file, its line and, within a plan, the current move."""
     file, _, line = task.get_path().rpartition(":")
     move = task.get_vars().get("etcd_cluster__move")
     turn = f"{move['action']} {move['name'] or 'cluster'}: " if move else ""

@@ -4,18 +4,17 @@ etcd_cluster_address: "{{ etcd_address }}"
 etcd_cluster_tls: false
 etcd_cluster_allow_plaintext: true
 etcd_cluster_settings:
-  # All members share one disk here, on which they would wait for each other, and a member that is killed loses nothing
-  # by it.
+  # The members share one disk, where fsync would cause contention. Killing a process does not lose unsynced writes.
   unsafe-no-fsync: true
-  # etcd 3.5 has another name for it.
+  # Renamed in etcd 3.5.
   experimental-backend-bbolt-freelist-type: array
-  # So that no member takes a snapshot by itself: with the writer it would some day.
+  # Prevents the automatic snapshots that the writer would eventually trigger.
   snapshot-count: 100000
-# From archives that are made of the releases of the test bed; no network is needed. Runs that need another release
-# than this one say so.
+# The archives are built from the test bed's binaries, so no network is needed. Runs override `archived` to install
+# another version.
 etcd_cluster_install_from: archive
 etcd_cluster_archive: "{{ lookup('ansible.builtin.env', 'MOLECULE_EPHEMERAL_DIRECTORY') }}/etcd-{{ archived }}.tar.gz"
 etcd_cluster_archive_checksum: "{{ lookup('ansible.builtin.file', etcd_cluster_archive ~ '.checksum') }}"
 archived: 3.5.34
-# It does not exist at first.
+# The role has to create this directory.
 etcd_cluster_program_dir: /opt/etcd/bin

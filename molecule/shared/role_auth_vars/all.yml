@@ -8,8 +8,7 @@ etcd_cluster_preset: small
 etcd_cluster_metrics_urls: ["http://0.0.0.0:2381"]
 etcd_cluster_settings:
   quota-backend-bytes: 4294967296
-  # All members share one disk here, on which they would wait for each other, and a member that is killed loses nothing
-  # by it.
+  # The members share one disk, where fsync would cause contention. Killing a process does not lose unsynced writes.
   unsafe-no-fsync: true
 etcdctl_environment:
   ETCDCTL_ENDPOINTS: https://127.0.0.1:2379

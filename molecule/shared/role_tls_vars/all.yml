@@ -3,8 +3,7 @@ ansible_become: false
 etcd_cluster_address: "{{ etcd_address }}"
 etcd_cluster_install_from: present
 etcd_cluster_ca_dir: "{{ lookup('ansible.builtin.env', 'MOLECULE_EPHEMERAL_DIRECTORY') }}/lab/ca"
-# All members share one disk here, on which they would wait for each other, and a member that is killed loses nothing by
-# it.
+# The members share one disk, where fsync would cause contention. Killing a process does not lose unsynced writes.
 etcd_cluster_settings:
   unsafe-no-fsync: true
 etcdctl_environment:

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A cluster with certificates and users has grown to three; without them nothing is to be had."""
+"""A cluster with TLS and authentication grew to three members, and rejects clients without credentials."""
 
 from __future__ import annotations
 
@@ -16,8 +16,8 @@ def test_all_traffic_is_encrypted(node: Node) -> None:
         assert all(url.startswith("https://") for url in member["peerURLs"] + member["clientURLs"])
 
 
-def test_nobody_gets_in_without_a_certificate(node: Node) -> None:
-    answer = node.host.run(
+def test_client_without_certificate_is_rejected(node: Node) -> None:
+    response = node.host.run(
         f"etcdctl --endpoints={node.client_url} --insecure-skip-tls-verify --command-timeout=2s get x"
     )
-    assert answer.failed
+    assert response.failed
