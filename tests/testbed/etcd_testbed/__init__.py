@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Real etcd clusters for tests and for the terminal, in any state, within a fraction of a second.
+"""Real etcd clusters for tests and the command line, in any state, in a fraction of a second.
 
     with Cluster(size=3, dead=1, version="3.5") as cluster:
         spare = cluster.spare()
@@ -9,22 +9,22 @@
         spare.start()
         cluster.leader.kill()
 
-In pytest: the mark ``etcd(size=3, dead=1)`` and the fixture ``etcd_cluster``. At the terminal: ``etcd-testbed``.
+In pytest, use the mark ``etcd(size=3, dead=1)`` and the fixture ``etcd_cluster``. The command is ``etcd-testbed``.
 
-cluster, member     what a test says: states, faults, questions, waiting
-building, state     how a state comes about, and which states there are
-backend             what runs the hosts: processes here, containers in ``docker``
-supervisor, session who starts the processes, and cleans up however the run ends
-gateway             the test bed's own eyes on etcd, nothing shared with the collection
-writer, revisions   what users of the cluster notice meanwhile, and whether anything was lost
-filling             databases that are full, of history or of keys
-recording_proxy     what a module asked etcd, and broken connections at a chosen request
-releases            the etcd binaries of this machine, and how to get more
-cache               where what was fetched lies, for all clones of this user
-images              the container images, and how they are made
-programs            how parts of it are started in processes of their own
+    cluster, member     the test API: states, faults, queries, waiting
+    building, state     initial cluster states, and how they are built
+    backend             runs the hosts: local processes, or containers in ``docker``
+    supervisor, session start the processes, and clean up however the run ends
+    gateway             an etcd client that is independent of the collection
+    writer, revisions   measure availability and detect lost writes
+    filling             fills databases with history or keys
+    recording_proxy     records requests to etcd, and injects faults at a chosen request
+    releases            finds the installed etcd binaries
+    cache               the per-user download cache, shared by all clones
+    images              builds the container images
+    programs            runs test bed modules as subprocesses
 
-It stands alone: it imports nothing of the project around it, and looks for no file there.
+The package is self-contained: it uses no modules or files of the surrounding project.
 """
 
 from __future__ import annotations

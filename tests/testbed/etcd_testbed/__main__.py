@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""``etcd-testbed``: real etcd clusters at the terminal."""
+"""The ``etcd-testbed`` command."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from .member import MemberExited
 from .ports import NoPortLeft
 from .state import ImpossibleState
 
-TROUBLE = (
+USER_ERRORS = (
     BackendUnavailable, ImpossibleState, MemberExited, NoPortLeft, NoSuchMember, PermissionError, control.Refused,
     keeping.FolderInUse, keeping.PortTaken, releases.ReleaseMissing, registry.NameTaken, registry.NoSuchCluster,
     waiting.NotInTime,
@@ -31,41 +31,41 @@ STATE_OPTIONS = (
     "size", "dead", "leader_dead", "unstarted", "learners", "unstarted_learners", "tls", "auth", "partitioned",
     "strict", "timing", "user",
 )  # fmt: skip
-WHICH_MEMBER = "etcd1, ..., or leader, follower, learner"
+MEMBER_HELP = "etcd1, ..., or leader, follower, learner"
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
     given = list(sys.argv[1:] if arguments is None else arguments)
-    asked = _parser().parse_args(given)
-    asked.given = given
+    args = _parser().parse_args(given)
+    args.given = given
     try:
-        return int(asked.run(asked) or 0)
+        return int(args.run(args) or 0)
     except (KeyboardInterrupt, BrokenPipeError):
-        # Who has seen enough ends it so. What is still to be written is not to fail again at the end.
+        # Both are normal ways to quit. Redirect stdout so that the flush at exit does not fail again.
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
         return 0
-    except TROUBLE as trouble:
-        print(f"{programs.TROUBLE_PREFIX}{str(trouble).splitlines()[0]}", file=sys.stderr)
+    except USER_ERRORS as error:
+        print(f"{programs.ERROR_PREFIX}{str(error).splitlines()[0]}", file=sys.stderr)
         return 2
 
 
-def _up(asked: argparse.Namespace) -> None:
-    if asked.detach:
-        record = holding.hold_in_background([*asked.given, "--foreground"])
-        _show(record, asked.json, is_held_here=False)
+def _up(args: argparse.Namespace) -> None:
+    if args.detach:
+        record = holding.hold_in_background([*args.given, "--foreground"])
+        _show(record, args.json, is_held_here=False)
         return
-    with registry.claimed(asked.name) as name:
-        cluster = holding.cluster_of(_state(asked), asked.version, asked.backend, asked.keep, asked.port)
-        holding.hold(cluster, name, asked.backend, lambda record: _show(record, asked.json, is_held_here=True))
-        if not asked.json:
+    with registry.claimed(args.name) as name:
+        cluster = holding.cluster_of(_state(args), args.version, args.backend, args.keep, args.port)
+        holding.hold(cluster, name, args.backend, lambda record: _show(record, args.json, is_held_here=True))
+        if not args.json:
             print(f"\n{name} is gone")
 
 
-def _state(asked: argparse.Namespace) -> dict[str, Any]:
-    """What was said of the state. Its members can always be cut off."""
-    said = {option: value for option, value in vars(asked).items() if option in STATE_OPTIONS}
-    implied = {"auth": True} if "user" in said else {}
-    return {"timing": "default", "partitionable": True, **implied, **said}
+def _state(args: argparse.Namespace) -> dict[str, Any]:
+    """Returns the state options from the command line. The cluster is always partitionable."""
+    options = {option: value for option, value in vars(args).items() if option in STATE_OPTIONS}
+    implied = {"auth": True} if "user" in options else {}
+    return {"timing": "default", "partitionable": True, **implied, **options}
 
 
 def _user(text: str) -> list[str]:
@@ -82,18 +82,18 @@ def _show(record: registry.Record, as_json: bool, is_held_here: bool) -> None:
         print(f"{pictures.picture(record)}\n\n{pictures.how_to_use(record, is_held_here)}", flush=True)
 
 
-def _down(asked: argparse.Namespace) -> None:
-    for record in registry.all_records() if asked.all else [registry.find(asked.name)]:
+def _down(args: argparse.Namespace) -> None:
+    for record in registry.all_records() if args.all else [registry.find(args.name)]:
         registry.take_down(record)
         print(f"{record.name} is gone")
 
 
-def _list(asked: argparse.Namespace) -> None:
-    if asked.name:
-        _show(registry.find(asked.name), asked.json, is_held_here=False)
+def _list(args: argparse.Namespace) -> None:
+    if args.name:
+        _show(registry.find(args.name), args.json, is_held_here=False)
         return
     records = registry.all_records()
-    if asked.json:
+    if args.json:
         print(json.dumps([pictures.described(record) for record in records]))
     elif not records:
         print(f"no cluster is running; start one with `{programs.COMMAND} up --size 3`")
@@ -102,45 +102,45 @@ def _list(asked: argparse.Namespace) -> None:
         print(pictures.table(rows, indent=""))
 
 
-def _act(asked: argparse.Namespace) -> None:
-    action = control.ACTIONS[asked.action]
-    options = {option: value for option, value in vars(asked).items() if option in action.options}
-    done = control.ask(registry.find(asked.cluster).socket, asked.action, asked.member, options)
+def _act(args: argparse.Namespace) -> None:
+    action = control.ACTIONS[args.action]
+    options = {option: value for option, value in vars(args).items() if option in action.options}
+    done = control.ask(registry.find(args.cluster).socket, args.action, args.member, options)
     print(f"{action.done} {', '.join(done)}")
 
 
-def _logs(asked: argparse.Namespace) -> None:
-    record = registry.find(asked.cluster)
-    paths = {member.name: Path(member.log) for member in pictures.members(record, asked.member)}
+def _logs(args: argparse.Namespace) -> None:
+    record = registry.find(args.cluster)
+    paths = {member.name: Path(member.log) for member in pictures.members(record, args.member)}
     followed = logs.Logs(lambda: paths)
-    for line in followed.last_lines(asked.lines):
+    for line in followed.last_lines(args.lines):
         print(line)
-    while asked.follow and record.is_held():
+    while args.follow and record.is_held():
         for line in followed.new_lines():
             print(line, flush=True)
-        time.sleep(logs.SECONDS_BETWEEN_LOOKS)
+        time.sleep(logs.POLL_INTERVAL)
 
 
-def _etcdctl(asked: argparse.Namespace) -> None:
-    record = registry.find(asked.cluster)
+def _etcdctl(args: argparse.Namespace) -> None:
+    record = registry.find(args.cluster)
     etcdctl = releases.find(record.version).etcdctl
-    os.execve(etcdctl, [str(etcdctl), *asked.arguments], {**os.environ, **record.environment})
+    os.execve(etcdctl, [str(etcdctl), *args.arguments], {**os.environ, **record.environment})
 
 
-def _lab(asked: argparse.Namespace) -> int:
-    with _packages_for_containers():
+def _lab(args: argparse.Namespace) -> int:
+    with _requiring_docker_packages():
         from .docker.terminal import main as lab
-    return lab(asked.arguments)
+    return lab(args.arguments)
 
 
-def _images(asked: argparse.Namespace) -> int:
-    with _packages_for_containers():
+def _images(args: argparse.Namespace) -> int:
+    with _requiring_docker_packages():
         from .images.__main__ import main as images
-    return images(asked.arguments)
+    return images(args.arguments)
 
 
 @contextlib.contextmanager
-def _packages_for_containers() -> Iterator[None]:
+def _requiring_docker_packages() -> Iterator[None]:
     try:
         yield
     except ModuleNotFoundError as missing:
@@ -149,27 +149,27 @@ def _packages_for_containers() -> Iterator[None]:
         ) from None
 
 
-def _releases(asked: argparse.Namespace) -> int:
-    if asked.fetch_maintained:
+def _releases(args: argparse.Namespace) -> int:
+    if args.fetch_maintained:
         if fetching.maintained() is None:
             print("Fetching a maintained etcd, once ...", flush=True)
             release = fetching.fetch_maintained()
             print(f"Fetched etcd {release.version} ({release.source}).")
         return 0
-    missing = dict.fromkeys(_missing(asked.fetch or ()), "--fetch gets them")
-    if asked.fetch is not None:
+    missing = dict.fromkeys(_missing(args.fetch or ()), "--fetch gets them")
+    if args.fetch is not None:
         missing = _fetch(list(missing))
     found = list(releases.available().values())
     if not found:
         print(f"no etcd on this machine; set {releases.OVERRIDE} to an etcd binary")
-    elif not asked.brief:
+    elif not args.brief:
         print(pictures.release_rows(found))
     for reason in dict.fromkeys(missing.values()):
         alike = [version for version, why in missing.items() if why == reason]
         versions = ", ".join(sorted(alike, key=releases.numbers))
-        consequence = "" if asked.fetch else ", whose tests are skipped (on CI they fail)"
+        consequence = "" if args.fetch else ", whose tests are skipped (on CI they fail)"
         print(f"missing: etcd {versions}{consequence}; {reason}", file=sys.stderr)
-    return 1 if not found or (missing and (asked.fetch or os.environ.get("CI"))) else 0
+    return 1 if not found or (missing and (args.fetch or os.environ.get("CI"))) else 0
 
 
 def _missing(wanted: Sequence[str]) -> list[str]:
@@ -180,25 +180,25 @@ def _missing(wanted: Sequence[str]) -> list[str]:
 
 
 def _fetch(versions: Sequence[str]) -> dict[str, str]:
-    """Fetches these, and returns those that could not be had, each with the reason."""
+    """Fetches the versions, and returns the error of each one that failed."""
     missing: dict[str, str] = {}
 
-    def tell(fetched: fetching.Fetched) -> None:
+    def report(fetched: fetching.Fetched) -> None:
         if fetched.source is None:
             missing[fetched.version] = fetched.problem
-        came = f"{fetched.source}, {fetched.seconds:.0f} s" if fetched.source else "download failed"
-        print(f"  {fetched.version:8}{came}", flush=True)
+        outcome = f"{fetched.source}, {fetched.seconds:.0f} s" if fetched.source else "download failed"
+        print(f"  {fetched.version:8}{outcome}", flush=True)
 
     if versions:
         print(f"fetching etcd {', '.join(versions)} into {releases.CACHE}, once ...", flush=True)
-        fetching.fetch(versions, tell)
+        fetching.fetch(versions, report)
     return missing
 
 
-def _bench(asked: argparse.Namespace) -> None:
+def _bench(args: argparse.Namespace) -> None:
     from .bench import measure
 
-    for line in measure(asked.rounds, asked.version):
+    for line in measure(args.rounds, args.version):
         print(line, flush=True)
 
 
@@ -208,7 +208,7 @@ def _parser() -> argparse.ArgumentParser:
     )
     parser.add_argument("--cluster", metavar="NAME", help="the cluster to use, if several are running")
     commands = parser.add_subparsers(title="commands", required=True, metavar="COMMAND")
-    _describe_up(commands.add_parser("up", help="start a cluster and run it until Ctrl-C"))
+    _add_up_arguments(commands.add_parser("up", help="start a cluster and run it until Ctrl-C"))
 
     down = commands.add_parser("down", help="stop a cluster and remove its temporary files")
     down.add_argument("name", nargs="?", help="cluster name; optional if only one is running")
@@ -223,20 +223,20 @@ def _parser() -> argparse.ArgumentParser:
     for name, action in control.ACTIONS.items():
         acting = commands.add_parser(name, help=action.meaning, description=action.meaning)
         if not action.is_for_newcomer:
-            acting.add_argument("member", nargs="*" if action.can_be_for_all else "+", help=WHICH_MEMBER)
+            acting.add_argument("member", nargs="*" if action.can_be_for_all else "+", help=MEMBER_HELP)
         for option, described in action.options.items():
             acting.add_argument(f"--{option}", default=argparse.SUPPRESS, **described)
         acting.set_defaults(run=_act, action=name, member=[])
 
     shown = commands.add_parser("logs", help="show member logs")
-    shown.add_argument("member", nargs="*", help=f"{WHICH_MEMBER} (all)")
+    shown.add_argument("member", nargs="*", help=f"{MEMBER_HELP} (all)")
     shown.add_argument("-f", "--follow", action="store_true", help="follow the logs")
     shown.add_argument("-n", "--lines", type=int, default=20, metavar="N", help="lines per member (default: 20)")
     shown.set_defaults(run=_logs)
 
-    _hand_on(commands, "etcdctl", "run the matching etcdctl version against the cluster", _etcdctl)
-    _hand_on(commands, "lab", "hosts in containers, with an inventory for Ansible: up, down", _lab)
-    _hand_on(commands, "images", "manage the images for --backend docker: build, list, remove", _images)
+    _add_passthrough(commands, "etcdctl", "run the matching etcdctl version against the cluster", _etcdctl)
+    _add_passthrough(commands, "lab", "hosts in containers, with an inventory for Ansible: up, down", _lab)
+    _add_passthrough(commands, "images", "manage the images for --backend docker: build, list, remove", _images)
 
     found = commands.add_parser("releases", help="list or download etcd versions")
     fetch = found.add_mutually_exclusive_group()
@@ -259,8 +259,8 @@ def _parser() -> argparse.ArgumentParser:
     return parser
 
 
-def _describe_up(up: argparse.ArgumentParser) -> None:
-    # Only what is said is there afterwards: a cluster that stands again from its folder is not to be described.
+def _add_up_arguments(up: argparse.ArgumentParser) -> None:
+    # Suppress the defaults, which would conflict with the state of a cluster that is resumed with --keep.
     state = up.add_argument_group("state", argument_default=argparse.SUPPRESS)
     state.add_argument("--size", type=int, metavar="N", help="voting members to start (default: 3)")
     state.add_argument("--dead", type=int, metavar="N", help="voting members to kill")
@@ -298,10 +298,10 @@ def _describe_up(up: argparse.ArgumentParser) -> None:
     up.set_defaults(run=_up)
 
 
-def _hand_on(commands: Any, name: str, meaning: str, run: Callable[[argparse.Namespace], int | None]) -> None:
-    """A command whose arguments are those of another program."""
-    # A parser that takes nothing for an option of its own.
-    parser = commands.add_parser(name, help=meaning, prefix_chars="\0", add_help=False)
+def _add_passthrough(commands: Any, name: str, help_text: str, run: Callable[[argparse.Namespace], int | None]) -> None:
+    """Adds a subcommand that passes its arguments to another program."""
+    # With this prefix character, the parser treats no argument as an option.
+    parser = commands.add_parser(name, help=help_text, prefix_chars="\0", add_help=False)
     parser.add_argument("arguments", nargs=argparse.REMAINDER)
     parser.set_defaults(run=run)
 

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Release archives as etcd publishes them, made of the releases of the test bed."""
+"""Builds release archives in the upstream format from the test bed's binaries."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from . import releases
 
 
 def pack(folder: Path, version: str) -> Path:
-    """Writes the archive of a release, and its checksum beside it. Raises ReleaseMissing."""
+    """Writes a release archive and its checksum file. Raises ReleaseMissing."""
     release = releases.find(version)
     archive = folder / f"etcd-{version}.tar.gz"
     with tarfile.open(archive, "w:gz", compresslevel=1) as packed:

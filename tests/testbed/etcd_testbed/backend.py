@@ -1,10 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the test bed asks of whatever runs its hosts: processes of this machine, or containers.
+"""The interface of the backends, which run hosts as local processes or containers.
 
-A backend knows hosts and says nothing of clusters: states, readiness, faults, fixtures and the terminal command are
-written once, in :mod:`.cluster`, on this interface.
+A backend manages only hosts. States, readiness, faults, fixtures and the CLI are implemented once on top of this
+interface; see :mod:`.cluster`.
 """
 
 from __future__ import annotations
@@ -18,17 +18,15 @@ from typing import ClassVar, Protocol
 
 
 class BackendUnavailable(Exception):
-    """Such hosts cannot be run, and one line of text says why and what to do.
+    """The backend cannot run hosts. The one-line message gives the cause and the fix.
 
-    Raised itself where something is there and does not work: an engine that hangs, a full disk, a wrong DOCKER_HOST.
-    That is a failure wherever it happens; :class:`BackendAbsent` is one on CI only.
+    Raised directly for a broken setup, such as a hung engine, a full disk or a wrong DOCKER_HOST. This always fails a
+    test, whereas :class:`BackendAbsent` fails it only in CI.
     """
 
 
 class BackendAbsent(BackendUnavailable):
-    """This machine lacks a piece, which can be got as the text says: an engine, the right to use it, an image, a
-    program.
-    """
+    """An engine, a permission, an image or a program is missing. The message says how to get it."""
 
 
 @dataclass(frozen=True)
@@ -46,24 +44,24 @@ class Address:
 Link = tuple[str, str]
 """One direction between two hosts, as (from, to) names; one of them may be :data:`CLIENTS`."""
 CLIENTS = "clients"
-"""Everybody who talks to a member at its client URL."""
+"""The link endpoint that represents all clients."""
 
 
 @dataclass(frozen=True)
 class Conditions:
-    """What a bad link does to what it carries, as TCP shows it to programs: late, never wrong, or broken off.
+    """Link faults as a TCP application sees them: delays and resets, but no corruption.
 
-    Its random numbers come from ``seed``: the n-th piece that a link carries meets the same fate each time.
+    With the same ``seed``, the n-th chunk of data on a link always gets the same fault.
     """
 
     delay: float = 0.0
-    """Seconds that everything takes."""
+    """Added latency in seconds."""
     jitter: float = 0.0
-    """Up to so many seconds more; what is behind waits, since TCP keeps the order."""
+    """Maximum additional random latency in seconds. Later data waits, because TCP preserves order."""
     loss: float = 0.0
-    """The share of pieces that are lost, and arrive when TCP sends them again: after 0.2 s, 0.6 s, 1.4 s, ..."""
+    """Fraction of chunks that are lost and retransmitted after 0.2 s, 0.6 s, 1.4 s, ..."""
     resets: float = 0.0
-    """The share of pieces at which the connection breaks."""
+    """Fraction of chunks that reset the connection."""
     seed: int = 0
 
     def __post_init__(self) -> None:
@@ -74,7 +72,7 @@ class Conditions:
 
     @property
     def is_cut(self) -> bool:
-        """Whether nothing arrives until the link is better."""
+        """Whether the link blocks all traffic."""
         return self.loss == 1
 
 
@@ -82,33 +80,33 @@ CUT = Conditions(loss=1)
 
 
 class Host(ABC):
-    """One machine of a cluster: it has addresses and a disk from the start, and may run one etcd."""
+    """A machine with addresses and a disk, which runs at most one etcd process."""
 
     name: str
     peer: Address
-    """Where the other members reach it; what goes into its peer URL."""
+    """The advertised peer address."""
     client: Address
-    """Where clients on this machine reach it."""
+    """The client address as seen from the local machine."""
     peer_listen: Address
-    """What etcd binds for its peers; differs from ``peer`` behind a proxy, or in a container (0.0.0.0)."""
+    """The peer listen address. Differs from ``peer`` behind a proxy or in a container (0.0.0.0)."""
     client_listen: Address
     data_dir: str
     """etcd's data directory as the host sees it."""
     log: Path
-    """What etcd printed, as a file of this machine; appended to at each start, readable while etcd runs."""
+    """Local file with etcd's output. Each start appends to it, and it is readable while etcd runs."""
 
     @property
     def peer_from_here(self) -> Address:
-        """Where this machine reaches what its peers reach at ``peer``."""
+        """The peer address as seen from the local machine."""
         return self.peer
 
     @property
     def advertised_client(self) -> Address:
-        """What goes into its client URL."""
+        """The advertised client address."""
         return self.client
 
     def thread_states(self) -> set[str]:
-        """The kernel's letters for what etcd's threads do."""
+        """Returns the state codes of etcd's threads, from /proc."""
         stats = Path(f"/proc/{self.pid}/task").glob("*/stat")
         return {stat.read_text().rpartition(")")[2].split()[0] for stat in stats}
 
@@ -122,60 +120,58 @@ class Host(ABC):
     @property
     @abstractmethod
     def pid(self) -> int | None:
-        """The process id on this machine of the etcd that runs (also a paused one), else ``None``."""
+        """The local PID of the running or paused etcd, or ``None``."""
 
     @property
     def is_running(self) -> bool:
-        """Whether etcd's process exists; a paused one does."""
+        """Whether the etcd process exists, even if it is paused."""
         return self.pid is not None
 
     @property
     @abstractmethod
     def exit_code(self) -> int | None:
-        """How the last etcd ended: its exit code, minus the number of the signal that ended it, ``None`` if it runs."""
+        """The last exit code, the negated signal number if etcd was killed, or ``None`` while it runs."""
 
     @abstractmethod
     def signal(self, number: Signals) -> None:
-        """Sends etcd a signal and returns at once; SIGKILL, SIGTERM, SIGSTOP and SIGCONT are used.
+        """Sends SIGKILL, SIGTERM, SIGSTOP or SIGCONT to etcd without waiting.
 
-        SIGKILL also ends a paused etcd. Does nothing where no etcd runs.
+        SIGKILL also terminates a paused etcd. Does nothing if etcd is not running.
         """
 
     @abstractmethod
     def wipe(self) -> None:
-        """Empties the disk: etcd's data directory is gone. etcd does not run when this is called."""
+        """Deletes the data directory. etcd must be stopped."""
 
     def install(self, version: str) -> None:
-        """From the next start its etcd is of that version; raises :class:`VersionFixed` where the backend cannot do
-        so.
-        """
+        """Selects the etcd version for the next start. Raises :class:`VersionFixed` if unsupported."""
         raise VersionFixed(f"the etcd version of {self.name} cannot be changed{NEEDS_PROCESSES}")
 
-    # Faults that only some backends can do; the others raise NotOnThisBackend.
+    # Optional faults. Backends that do not support them raise NotOnThisBackend.
 
     def copy_data(self, copy: Path) -> None:
-        """Copies etcd's data directory to a path that does not exist; nothing writes to it meanwhile."""
+        """Copies the data directory to a new path. etcd must be paused or stopped."""
         raise NotOnThisBackend(f"the data of {self.name} cannot be copied{NEEDS_PROCESSES}")
 
     def put_back(self, copy: Path) -> None:
-        """Such a copy takes the place of the data directory. etcd does not run."""
+        """Replaces the data directory with a copy. etcd must be stopped."""
         raise NotOnThisBackend(f"the data of {self.name} cannot be replaced{NEEDS_PROCESSES}")
 
     def fill_disk(self, is_full: bool) -> None:
-        """Whether every write of etcd fails, also after a restart."""
+        """Sets whether all of etcd's disk writes fail. Persists across restarts."""
         raise NotOnThisBackend(f"the disk of {self.name} cannot be filled{NEEDS_PROCESSES}")
 
     def exchange_addresses(self, other: Host) -> None:
-        """Each gets the addresses of the other. Neither runs etcd."""
+        """Swaps the addresses of two hosts. etcd must be stopped on both."""
         raise NotOnThisBackend(f"the address of {self.name} cannot be changed{NEEDS_PROCESSES}")
 
     def set_clock(self, ahead: int) -> bool:
-        """Sets etcd's clock, see :func:`.clock.set_clock`; it runs and stands still."""
+        """Shifts the clock of the paused etcd process. See :func:`.clock.set_clock`."""
         raise NotOnThisBackend(f"the clock of {self.name} cannot be set{NEEDS_PROCESSES}")
 
     @abstractmethod
     def sees(self, path: Path) -> str:
-        """The name, on this host, of a file that lies in the backend's ``directory``."""
+        """Translates a path in the backend's ``directory`` to the path on this host."""
 
 
 class Backend(ABC):
@@ -185,46 +181,45 @@ class Backend(ABC):
     version: str
     """The exact etcd version of its hosts, such as ``3.5.16``."""
     directory: Path
-    """A folder of this machine, private to the cluster and removed by ``close``; certificates are put there."""
+    """The cluster's private local directory, which holds the certificates. ``close`` removes it."""
     server_names: tuple[str, ...] = ("127.0.0.1", "::1", "localhost")
-    """Names and addresses that its hosts have, or may get later; what a certificate of all of them says."""
+    """Subject alternative names that cover all current and future hosts."""
 
     @abstractmethod
     def __init__(self, version: str | None, *, partitionable: bool) -> None:
-        """Prepares to run etcd of that version (exact, a minor, or ``None`` for the default).
+        """Prepares to run an etcd version: exact, minor, or ``None`` for the default.
 
-        Raises :class:`BackendUnavailable`, or ``releases.ReleaseMissing`` for a version that cannot be had.
+        Raises :class:`BackendUnavailable`, or ``releases.ReleaseMissing`` if the version is not installed.
         """
 
     @abstractmethod
     def host(self, name: str) -> Host:
-        """A new host: addresses that nobody else gets while this cluster lives, an empty disk, nothing started."""
+        """Creates an idle host with an empty disk. Its addresses are reserved for the cluster's lifetime."""
 
     @abstractmethod
     def disturb(self, links: Mapping[Link, Conditions]) -> None:
-        """From now on exactly these links are as bad as this, and all others are perfect.
+        """Applies the conditions to these links, and heals all others.
 
-        Raises :class:`NotPartitionable` on a backend that was not made ``partitionable``, or that cannot do this to
-        its links.
+        Raises :class:`NotPartitionable` if the backend is not ``partitionable`` or does not support the conditions.
         """
 
     @abstractmethod
     def etcdctl(self, arguments: Sequence[str], environment: Mapping[str, str]) -> str:
-        """Runs the etcdctl of this version and returns what it prints; on failure raises ``EtcdctlFailed``.
+        """Runs the matching etcdctl and returns its output. Raises ``EtcdctlFailed``.
 
-        ``environment`` holds ``ETCDCTL_*`` variables; paths in it are those of this machine.
+        ``environment`` holds ``ETCDCTL_*`` variables, with local paths.
         """
 
     @abstractmethod
     def close(self) -> None:
-        """Ends every etcd at once (SIGKILL, in parallel), removes all that this backend made. May be called twice."""
+        """Kills all etcd processes in parallel and removes the backend's resources. Idempotent."""
 
 
 NEEDS_PROCESSES = "; build the cluster with backend='processes'"
 
 
 class NotOnThisBackend(Exception):
-    """The hosts of this backend cannot suffer this fault."""
+    """The backend does not support this fault."""
 
 
 class VersionFixed(Exception):
@@ -232,14 +227,14 @@ class VersionFixed(Exception):
 
 
 class NotPartitionable(Exception):
-    """The cluster was built without a network that can be cut."""
+    """The cluster was built without support for this network fault."""
 
 
 class BackendMaker(Protocol):
-    """Makes the backend of one cluster; every backend's class does."""
+    """A backend factory, such as a backend class."""
 
     def __call__(self, version: str | None, *, partitionable: bool) -> Backend: ...
 
 
 class EtcdctlFailed(Exception):
-    """etcdctl ended with a failure; the text is what it wrote to its error output."""
+    """etcdctl failed. The message is its stderr."""

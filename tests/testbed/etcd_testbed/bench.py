@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How long each state takes to build, from nothing, and to remove."""
+"""Measures the setup and teardown time of each cluster state."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ STATES: dict[str, dict[str, Any]] = {
 
 
 def measure(rounds: int, version: str | None) -> Iterator[str]:
-    """A table, line by line; milliseconds."""
+    """Yields the lines of the result table, in milliseconds."""
     session.current()
     yield f"{'STATE':24}{'MEDIAN':>8}{'MIN':>8}{'MAX':>8}{'REMOVED IN':>14}   (ms, {rounds} rounds)"
     for name, state in STATES.items():
@@ -41,5 +41,5 @@ def measure(rounds: int, version: str | None) -> Iterator[str]:
 def _once(version: str | None, state: dict[str, Any]) -> tuple[float, float]:
     began = time.monotonic()
     with Cluster(version=version, **state):
-        stands = time.monotonic()
-    return (stands - began) * 1000, (time.monotonic() - stands) * 1000
+        ready = time.monotonic()
+    return (ready - began) * 1000, (time.monotonic() - ready) * 1000

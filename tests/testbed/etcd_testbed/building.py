@@ -1,12 +1,14 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Brings a cluster into its asked state, the quick way.
+"""Builds the requested cluster state quickly.
 
-Members that start all at once ask each other for their lists and hang for seconds: so the one whose peer URL sorts
-first starts alone, and the others together once it answers. Changes of membership are made with the strict check off,
-since it would refuse them for five seconds, and the one member at which they were asked is then restarted with it.
-A single voter has no connections that could be too young, so it is strict from the start.
+Members that start simultaneously request each other's member lists and hang for seconds. The member whose peer URL
+sorts first therefore starts alone, and the others follow once it responds.
+
+The strict reconfiguration check would reject membership changes for five seconds. They are sent to one member that has
+the check disabled, which is then restarted with it. A single voter has no peer connections, so it is strict from the
+start.
 """
 
 from __future__ import annotations
@@ -26,18 +28,18 @@ TOKEN = "testbed"
 
 
 def build(cluster: Cluster) -> None:
-    """From nothing to the state; every step waits until etcd itself shows it."""
+    """Builds the state. Each step waits until etcd reports its result."""
     voters = _start_voters(cluster)
     if cluster.state.auth:
         cluster.enable_auth()
     if cluster.state.changes_membership:
         _change_membership(cluster, voters[-1])
     _kill(cluster)
-    _part(cluster)
+    _partition(cluster)
 
 
 def _start_voters(cluster: Cluster) -> list[Member]:
-    """Starts the first members and returns them in the order of their peer URLs; the last is the lenient one."""
+    """Starts the initial members and returns them sorted by peer URL. The last may have the strict check off."""
     voters = sorted(cluster.spares(cluster.state.size), key=lambda member: member.peer_url)
     identity = {
         "ETCD_INITIAL_CLUSTER": ",".join(f"{member.name}={member.peer_url}" for member in voters),
@@ -66,32 +68,32 @@ def _unnamed(cluster: Cluster) -> str | None:
     return None
 
 
-def _change_membership(cluster: Cluster, asked: Member) -> None:
+def _change_membership(cluster: Cluster, via: Member) -> None:
     state = cluster.state
-    learners = [_register(cluster, asked, learner=True) for _ in range(state.learners)]
+    learners = [_register(cluster, via, learner=True) for _ in range(state.learners)]
     for _ in range(state.unstarted_learners):
-        _register(cluster, asked, learner=True)
+        _register(cluster, via, learner=True)
     if state.loses_quorum_when_registering:
-        # What a learner needs to start will be gone.
+        # Start the learners while there is still a quorum.
         _start(cluster, learners)
     for _ in range(state.unstarted):
-        _register(cluster, asked, learner=False)
+        _register(cluster, via, learner=False)
     for learner in learners:
         if not learner.was_started:
             learner.start(wait=False)
     if _is_built_leniently(cluster):
-        # A starting member asks its peers in the order of their URLs, and hangs on one that starts at the same moment:
-        # the one that is restarted is the last, so nobody asks it.
-        asked.restart(wait=False, strict_reconfig_check=True)
+        # A starting member queries its peers in URL order, and hangs on one that is also starting. The restarted member
+        # sorts last, so it is not queried.
+        via.restart(wait=False, strict_reconfig_check=True)
     if not state.loses_quorum_when_registering:
         for learner in learners:
             _wait_in_sync(cluster, learner)
     _wait_settled_leadership(cluster)
 
 
-def _register(cluster: Cluster, asked: Member, learner: bool) -> Member:
+def _register(cluster: Cluster, via: Member, learner: bool) -> Member:
     member = cluster.spare()
-    asked.gateway.member_add([member.peer_url], learner=learner)
+    via.gateway.member_add([member.peer_url], learner=learner)
     return member
 
 
@@ -105,14 +107,14 @@ def _wait_in_sync(cluster: Cluster, learner: Member) -> None:
     learner.wait_ready(SECONDS)
     goal = cluster.leader.status()["index"]
 
-    def look() -> str | None:
+    def check() -> str | None:
         try:
             index = learner.status()["index"]
         except (OSError, GatewayError) as problem:
             return str(problem)
         return None if index >= goal else f"raft index {index} of {goal}"
 
-    waiting.until(f"{learner.name} to catch up", look, SECONDS)
+    waiting.until(f"{learner.name} to catch up", check, SECONDS)
 
 
 def _kill(cluster: Cluster) -> None:
@@ -125,7 +127,7 @@ def _kill(cluster: Cluster) -> None:
         leader = cluster.leader
         victims = [leader, *(member for member in reversed(voters) if member is not leader)]
     else:
-        # Always the last ones, so that who starts from this state knows who is dead.
+        # Always kill the last members, so that tests know which are dead.
         victims = voters[::-1]
         if cluster.leader in victims[: state.killed]:
             _move_leadership(cluster, victims[-1])
@@ -134,24 +136,24 @@ def _kill(cluster: Cluster) -> None:
     _wait_settled_leadership(cluster)
 
 
-def _move_leadership(cluster: Cluster, heir: Member) -> None:
-    if heir.member_id is None:
-        raise LookupError(f"{heir.name} is not registered")
-    heirs_id = heir.member_id
+def _move_leadership(cluster: Cluster, transferee: Member) -> None:
+    if transferee.member_id is None:
+        raise LookupError(f"{transferee.name} is not registered")
+    transferee_id = transferee.member_id
 
-    def look() -> str | None:
+    def check() -> str | None:
         leader = cluster.leader
-        if leader is heir:
+        if leader is transferee:
             return None
-        # Raft gives a transfer up that takes as long as an election, and etcd does not answer then.
+        # Raft aborts a transfer after an election timeout, and etcd then does not respond.
         with suppress(OSError, GatewayError):
-            leader.gateway.move_leader(heirs_id, timeout=2)
+            leader.gateway.move_leader(transferee_id, timeout=2)
         return f"{leader.name} leads"
 
-    waiting.until(f"{heir.name} to lead", look, SECONDS)
+    waiting.until(f"{transferee.name} to lead", check, SECONDS)
 
 
-def _part(cluster: Cluster) -> None:
+def _partition(cluster: Cluster) -> None:
     if not cluster.state.partitioned:
         return
     cluster.partition(*[[cluster[name] for name in group] for group in cluster.state.partitioned])
@@ -159,9 +161,9 @@ def _part(cluster: Cluster) -> None:
 
 
 def _wait_settled_leadership(cluster: Cluster) -> None:
-    """Until each live member says what must come: a live leader where its side has a quorum, else none."""
+    """Waits until each live member reports a live leader, or none if its partition has no quorum."""
 
-    def look() -> str | None:
+    def check() -> str | None:
         leaders = {
             status["member_id"] for status in cluster.statuses().values() if status["leader"] == status["member_id"]
         }
@@ -173,7 +175,7 @@ def _wait_settled_leadership(cluster: Cluster) -> None:
                 return f"{member.name}: {problem}"
         return None
 
-    waiting.until("the members to agree on a leader", look, SECONDS)
+    waiting.until("the members to agree on a leader", check, SECONDS)
 
 
 def _undecided(cluster: Cluster, member: Member, leaders: set[int]) -> str | None:

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The cache folder of this user, shared by all clones: what one of them has fetched, the others find.
+"""The per-user cache directory, shared by all clones.
 
 It is ``QUORUM_ETCD_CACHE``, or ``quorum-etcd`` in ``XDG_CACHE_HOME`` (``~/.cache``).
 """
@@ -16,15 +16,15 @@ from collections.abc import Iterator
 from pathlib import Path
 
 OVERRIDE = "QUORUM_ETCD_CACHE"
-SECONDS_BETWEEN_LOOKS = 0.1
+POLL_INTERVAL = 0.1
 
 
 class CacheUnusable(Exception):
-    """Nothing can be put into the cache; the text says in one line why, and what to do."""
+    """The cache is not writable. The one-line message gives the cause and the fix."""
 
 
 def folder() -> Path:
-    """The cache folder, whether or not it exists yet."""
+    """Returns the cache directory, which may not exist yet."""
     chosen = os.environ.get(OVERRIDE)
     if chosen:
         return Path(chosen).expanduser().absolute()
@@ -33,10 +33,7 @@ def folder() -> Path:
 
 @contextlib.contextmanager
 def locked(name: str, seconds: float) -> Iterator[None]:
-    """Keeps every other thread, process and clone out of the same lines.
-
-    Raises CacheUnusable after that many seconds of waiting.
-    """
+    """Holds a named lock across threads, processes and clones. Raises CacheUnusable on timeout."""
     path = folder() / "locks" / name
     try:
         path.parent.mkdir(parents=True, exist_ok=True)
@@ -58,4 +55,4 @@ def _take(lock: int, path: Path, deadline: float) -> None:
         except BlockingIOError:
             if time.monotonic() > deadline:
                 raise CacheUnusable(f"another process has held {path} for too long; see `fuser {path}`") from None
-            time.sleep(SECONDS_BETWEEN_LOOKS)
+            time.sleep(POLL_INTERVAL)

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which etcd releases the tests need, and where each is to be had: ``releases.toml`` as data."""
+"""Reads ``releases.toml``: the etcd releases that the tests need, and their sources."""
 
 from __future__ import annotations
 
@@ -17,12 +17,12 @@ LATEST = "latest"
 
 
 def numbers(version: str) -> tuple[int, ...]:
-    """`3.5.30` as numbers, to be compared."""
+    """Parses a version such as `3.5.30` into a comparable tuple."""
     return tuple(int(part) for part in version.split("."))
 
 
 def minor(version: str) -> str:
-    """`3.5` of `3.5.30`."""
+    """Returns the minor version: `3.5` for `3.5.30`."""
     return ".".join(version.split(".")[:2])
 
 
@@ -38,19 +38,19 @@ def load(file: Path = FILE) -> dict[str, tuple[str, ...]]:
 
 
 def tested_minors() -> tuple[str, ...]:
-    """The minors that every test of a behaviour must pass on, oldest first."""
+    """Returns the minor versions on which every behavior test must pass, oldest first."""
     known = (minor(version) for version in load())
     return tuple(dict.fromkeys(each for each in known if numbers(each) >= OLDEST_TESTED_MINOR))
 
 
 def exact(wanted: str) -> str:
-    """The catalogue's newest version of a minor (``3.6``) or of all (``latest``); an exact version as it is.
+    """Resolves a minor version (``3.6``) or ``latest`` to the newest match in the catalogue.
 
-    Raises LookupError for a minor of which the catalogue has none.
+    Returns an exact version unchanged. Raises LookupError for an unknown minor version.
     """
     if wanted.count(".") > 1:
         return wanted
-    fitting = [version for version in load() if wanted in (minor(version), LATEST)]
-    if not fitting:
+    matching = [version for version in load() if wanted in (minor(version), LATEST)]
+    if not matching:
         raise LookupError(f"etcd {wanted} is not in {FILE.name}; specify a full version, such as {wanted}.1")
-    return max(fitting, key=numbers)
+    return max(matching, key=numbers)

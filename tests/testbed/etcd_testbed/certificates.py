@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Certificates of a TLS cluster: one CA a run, since a key takes longer to make than a cluster."""
+"""Certificates for TLS clusters. A run shares one CA, because generating a key is slower than starting a cluster."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ import trustme
 
 @dataclass(frozen=True)
 class Certificates:
-    """Files in PEM; the client's certificate has no common name, as the JSON gateway demands where RBAC is on."""
+    """PEM files. The client certificate has no common name, as the JSON gateway requires with RBAC."""
 
     ca: Path
     server: Path
@@ -24,7 +24,7 @@ class Certificates:
     client_key: Path
 
     def context(self) -> ssl.SSLContext:
-        """What a client of the cluster connects with."""
+        """Returns a client TLS context."""
         context = ssl.create_default_context(cafile=str(self.ca))
         context.load_cert_chain(self.client, self.client_key)
         return context
@@ -32,7 +32,7 @@ class Certificates:
 
 @functools.cache
 def ca_of_testbed() -> trustme.CA:
-    """The CA of this run; tests may let it issue certificates of their own."""
+    """Returns the CA of this run. Tests may use it to issue more certificates."""
     return trustme.CA()
 
 
@@ -47,7 +47,7 @@ def _client() -> trustme.LeafCert:
 
 
 def write(folder: Path, names: tuple[str, ...] = ("127.0.0.1", "::1", "localhost")) -> Certificates:
-    """Writes the CA's certificate, a server's for those names or addresses, and a client's."""
+    """Writes the CA certificate, a server certificate for ``names``, and a client certificate."""
     folder.mkdir(mode=0o700, exist_ok=True)
     files = Certificates(
         folder / "ca.pem",

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Real etcd clusters on demand, in the state that a test asks for."""
+"""Real etcd clusters in a requested state."""
 
 from __future__ import annotations
 
@@ -24,43 +24,45 @@ from .state import State, Timing, member_name
 
 T = TypeVar("T")
 Way = Literal["both", "to", "from"]
-"""Which traffic of a member is meant."""
+"""The direction of a member's traffic."""
 
 PASSWORD = "quorum-of-the-test-bed"
 HEALTH_INTERVAL = 5.0
 """etcd's ``HealthInterval`` (server/etcdserver/server.go, 3.3 to 3.7): younger peer connections count as unhealthy."""
 STREAMS_AFTER_READY = 0.4
-"""A ready member may still open its streams to the other followers for so long."""
+"""Seconds that a ready member may still need to open its streams to the other followers."""
 REQUEST_SECONDS = 3.0
 QUORUM_REQUEST_SECONDS = 15.0
 """Longer than etcd's own request timeout, so that etcd decides whether a read or write has failed."""
 LEADERLESS = ("proposal dropped", "no leader", "leader changed")
-"""What etcd says of a request that it did not carry out, since nobody led."""
+"""etcd's errors for a request that was not executed because there was no leader."""
 SECONDS_TO_ELECT = 15.0
 NEWCOMER = "*"
-"""Stands for every host that is made later: it finds the network as it is."""
+"""Wildcard for hosts created later, which inherit the current network faults."""
 ELECTION_SECONDS = 30.0
 """Several elections at etcd's default timing; split votes happen."""
 
 
 class NoSuchMember(LookupError):
-    """The cluster has no member of that name or role; the text names those that it has."""
+    """The cluster has no member with that name or role."""
 
 
 def no_such_member(name: str, names: Iterable[str]) -> NoSuchMember:
-    """What is said to whom names a member that is none of these."""
+    """Returns the error for an unknown member, which lists the valid names."""
     return NoSuchMember(f"unknown member {name}; use one of {', '.join(names)}, or the roles leader, follower, learner")
 
 
 class Cluster:
-    """A cluster, from ``with`` to its end; the arguments are those of :class:`State`, and:
+    """An etcd cluster, used as a context manager.
 
-    version: exact (``3.5.1``), a minor (``3.5``: its newest here), or ``None`` for the newest here.
-    backend: ``processes``, ``docker``, or what makes one.
-    flags: further etcd settings of every member, such as ``{"snapshot_count": 10}``.
-    user: name and password of who may do everything, where ``auth`` is on.
+    Takes the arguments of :class:`State`, and:
 
-    Each member of ``partitioned`` is a name (``etcd1``), ``leader`` or ``follower``, or a list of these.
+    version: exact (``3.5.1``), minor (``3.5``, the newest installed 3.5.x), or ``None`` for the newest installed.
+    backend: ``processes``, ``docker``, or a backend factory.
+    flags: additional etcd settings for every member, such as ``{"snapshot_count": 10}``.
+    user: name and password of the user with the root role, if ``auth`` is enabled.
+
+    Each item of ``partitioned`` is a name (``etcd1``), ``leader`` or ``follower``, or a list of these.
     """
 
     def __init__(
@@ -114,15 +116,15 @@ class Cluster:
         self._user: tuple[str, str] | None = None
         self.settings = dict(flags or {})
         self._links: dict[Link, Conditions] = {}
-        """The bad ones."""
+        """Only the links with faults."""
 
-    # -- life ----------------------------------------------------------------------------------------------------------
+    # -- lifecycle -----------------------------------------------------------------------------------------------------
 
     def __enter__(self) -> Cluster:
         try:
             self.start()
         except BaseException as problem:
-            self._note_logs(problem)
+            self._attach_logs(problem)
             self.close()
             raise
         return self
@@ -131,11 +133,11 @@ class Cluster:
         self, kind: type[BaseException] | None, problem: BaseException | None, trace: TracebackType | None
     ) -> None:
         if problem is not None:
-            self._note_logs(problem)
+            self._attach_logs(problem)
         self.close()
 
     def start(self) -> None:
-        """Brings the cluster into its state; returns when it is in it."""
+        """Starts the cluster and waits until it is in the requested state."""
         if self.state.tls:
             self.client_certificates = certificates.write(
                 self._backend.directory / "certificates", self._backend.server_names
@@ -149,21 +151,21 @@ class Cluster:
         build(self)
 
     def close(self) -> None:
-        """Kills every member and removes every trace; may be called twice."""
+        """Kills all members and removes their resources. Idempotent."""
         self._backend.close()
 
     def log_tails(self, lines: int = 40) -> dict[str, str]:
-        """The last lines of what each started member printed."""
+        """Returns the last log lines of each started member."""
         return {member.name: member.log_tail(lines) for member in self.members if member.was_started}
 
-    def _note_logs(self, problem: BaseException) -> None:
+    def _attach_logs(self, problem: BaseException) -> None:
         for name, tail in self.log_tails().items():
             problem.add_note(f"--- {name}, etcd {self.version}, last lines of its log ---\n{tail}")
 
     # -- members -------------------------------------------------------------------------------------------------------
 
     def __getitem__(self, name: str) -> Member:
-        """The member of that name, or one of that role: ``leader``, ``follower`` or ``learner``.
+        """Returns a member by name or by role: ``leader``, ``follower`` or ``learner``.
 
         Raises :class:`NoSuchMember`.
         """
@@ -179,15 +181,15 @@ class Cluster:
 
     @property
     def live(self) -> list[Member]:
-        """Members whose process runs and is not paused."""
+        """The members that are running and not paused."""
         return [member for member in self.members if member.is_running and not member.is_paused]
 
     @property
     def leader(self) -> Member:
-        """The leader, by the members' own word; an election is waited out. Raises where there is none."""
+        """The leader, as reported by the members. Waits for an election; raises ``NotInTime`` on timeout."""
         found: list[Member] = []
 
-        def look() -> str | None:
+        def check() -> str | None:
             statuses = self.statuses()
             leading = [
                 (status["term"], name)
@@ -199,24 +201,24 @@ class Cluster:
             found.append(self[max(leading)[1]])
             return None
 
-        waiting.until("a leader", look, ELECTION_SECONDS)
+        waiting.until("a leader", check, ELECTION_SECONDS)
         return found[0]
 
     @property
     def followers(self) -> list[Member]:
-        """Voters that run and do not lead."""
+        """The running voting members other than the leader."""
         leader = self.leader
-        return [member for member in self._answering_as(learner=False) if member is not leader]
+        return [member for member in self._responding_members(learner=False) if member is not leader]
 
     @property
     def learners(self) -> list[Member]:
-        return self._answering_as(learner=True)
+        return self._responding_members(learner=True)
 
-    def _answering_as(self, learner: bool) -> list[Member]:
+    def _responding_members(self, learner: bool) -> list[Member]:
         return [self[name] for name, status in self.statuses().items() if status["is_learner"] is learner]
 
     def statuses(self) -> dict[str, dict[str, Any]]:
-        """What each live member that answers says of itself, by name."""
+        """Returns the status of each responding member, by name."""
         answers = {}
         for member in self.live:
             try:
@@ -226,28 +228,28 @@ class Cluster:
         return answers
 
     def spare(self, name: str | None = None) -> Member:
-        """A new host with an empty disk: not registered, not started, its addresses reserved."""
+        """Creates a host with an empty disk and reserved addresses, without registering or starting it."""
         return self._new_members([name or member_name(len(self.members) + 1)])[0]
 
     def spares(self, count: int) -> list[Member]:
-        """Several new hosts, made at the same time."""
+        """Creates several spare hosts in parallel."""
         taken = len(self.members)
         return self._new_members([member_name(taken + number) for number in range(1, count + 1)])
 
     def _new_members(self, names: Sequence[str]) -> list[Member]:
-        # All hosts are asked for before any is looked at: containers are made in the background.
+        # Request all hosts before using any, because containers are created in the background.
         hosts = [self._backend.host(name) for name in names]
         members = [Member(self, host) for host in hosts]
         self.members.extend(members)
         if self._links:
-            self._disturb({**self._links, **_links_of_newcomers(names, self._links)})
+            self._set_link_faults({**self._links, **_links_with_new_hosts(names, self._links)})
         return members
 
-    # -- how to connect ------------------------------------------------------------------------------------------------
+    # -- connections ---------------------------------------------------------------------------------------------------
 
     @property
     def endpoints(self) -> list[str]:
-        """Client URLs of the members that were ever started, the dead ones included."""
+        """The client URLs of all members that were ever started, including dead ones."""
         return [member.client_url for member in self.members if member.was_started]
 
     @property
@@ -267,7 +269,7 @@ class Cluster:
 
     @property
     def ca(self) -> trustme.CA:
-        """Who issued the certificates."""
+        """The CA that issued the certificates."""
         return certificates.ca_of_testbed()
 
     @property
@@ -277,11 +279,11 @@ class Cluster:
         return self.ca
 
     def gateway_of(self, url: str, keeps_alive: bool = False) -> Gateway:
-        """The test bed's own client of one URL of this cluster, client's or peer's."""
+        """Returns a client for a client or peer URL of this cluster."""
         return Gateway(url, self.minor, lambda: self._tls_context, self._log_in, keeps_alive)
 
     def _log_in(self, _refused: str | None) -> str | None:
-        """A fresh token, from the first live member that gives one."""
+        """Returns a new token from the first live member that issues one."""
         if self._user is None:
             return None
         problem: Exception = ConnectionError("no member of the cluster responds")
@@ -299,7 +301,7 @@ class Cluster:
         return ".".join(self.version.split(".")[:2])
 
     def etcdctl(self, *arguments: str) -> str:
-        """What etcdctl of this version prints, asked at all live members."""
+        """Runs the matching etcdctl against all live members and returns its output."""
         options = {"ETCDCTL_API": "3", "ETCDCTL_ENDPOINTS": ",".join(self.live_endpoints)}
         if self.client_certificates:
             files = self.client_certificates
@@ -311,68 +313,67 @@ class Cluster:
         return self._backend.etcdctl(arguments, options)
 
     def enable_auth(self) -> None:
-        """RBAC on, with a user who may do everything."""
+        """Enables authentication, with a user that has the root role."""
         gateway = self.leader.gateway
         name, password = self._first_user
-        # etcd demands a user `root` before it switches authentication on.
+        # etcd requires a `root` user before authentication can be enabled.
         for each in dict.fromkeys(("root", name)):
             gateway.call("/auth/user/add", {"name": each, "password": password})
             gateway.call("/auth/user/grant", {"user": each, "role": "root"})
         gateway.call("/auth/enable")
         self._user = self._first_user
 
-    # -- asking --------------------------------------------------------------------------------------------------------
+    # -- requests ------------------------------------------------------------------------------------------------------
 
     def put(self, key: str, value: str) -> int:
-        """Writes, and returns the revision."""
-        return self._asked(lambda gateway: gateway.put(key, value, QUORUM_REQUEST_SECONDS))
+        """Writes a key and returns the revision."""
+        return self._request(lambda gateway: gateway.put(key, value, QUORUM_REQUEST_SECONDS))
 
     def get(self, key: str) -> str | None:
-        """A linearizable read; ``None`` where the key does not exist."""
-        _, found = self._asked(lambda gateway: gateway.range(key, timeout=QUORUM_REQUEST_SECONDS))
+        """Reads a key linearizably. Returns ``None`` if it does not exist."""
+        _, found = self._request(lambda gateway: gateway.range(key, timeout=QUORUM_REQUEST_SECONDS))
         return found[key][0] if key in found else None
 
     def revision(self) -> int:
-        """The store's revision, read linearizably: it moves with every write, and with nothing else."""
-        return self._asked(lambda gateway: gateway.range("\0", timeout=QUORUM_REQUEST_SECONDS))[0]
+        """Reads the store revision linearizably. Only writes increase it."""
+        return self._request(lambda gateway: gateway.range("\0", timeout=QUORUM_REQUEST_SECONDS))[0]
 
     def member_list(self) -> list[dict[str, Any]]:
-        """The linearizable list in etcd's own field names: ``ID`` (int), ``name``, ``peerURLs``, ``clientURLs``,
-        ``isLearner``.
+        """Reads the member list linearizably.
+
+        Uses etcd's field names: ``ID`` (int), ``name``, ``peerURLs``, ``clientURLs``, ``isLearner``.
         """
-        return self._asked(lambda gateway: gateway.member_list(timeout=QUORUM_REQUEST_SECONDS))
+        return self._request(lambda gateway: gateway.member_list(timeout=QUORUM_REQUEST_SECONDS))
 
     def registered(self, member: Member) -> dict[str, Any] | None:
-        """The member's record in the list of whoever answers, found by its peer URL."""
-        for asked in self.live:
+        """Looks up the member by peer URL in the member list of the first responding member."""
+        for queried in self.live:
             try:
-                records = asked.gateway.member_list(linearizable=False, timeout=REQUEST_SECONDS)
+                records = queried.gateway.member_list(linearizable=False, timeout=REQUEST_SECONDS)
             except (OSError, GatewayError):
                 continue
             return next((record for record in records if member.peer_url in record["peerURLs"]), None)
         return None
 
-    def _asked(self, question: Callable[[Gateway], T]) -> T:
-        """The first answer of a live voter, the leader before the others. Where nobody leads, an election is waited
-        out.
-        """
-        ends = time.monotonic() + SECONDS_TO_ELECT
+    def _request(self, request: Callable[[Gateway], T]) -> T:
+        """Tries a request on each live voter, leader first. Retries during an election."""
+        deadline = time.monotonic() + SECONDS_TO_ELECT
         while True:
             try:
-                return self._asked_once(question)
-            except GatewayError as refusal:
-                if not any(words in refusal.message for words in LEADERLESS) or time.monotonic() > ends:
+                return self._request_once(request)
+            except GatewayError as error:
+                if not any(text in error.message for text in LEADERLESS) or time.monotonic() > deadline:
                     raise
             time.sleep(0.05)
 
-    def _asked_once(self, question: Callable[[Gateway], T]) -> T:
+    def _request_once(self, request: Callable[[Gateway], T]) -> T:
         statuses = self.statuses()
         voters = [name for name, status in statuses.items() if not status["is_learner"]]
         voters.sort(key=lambda name: statuses[name]["leader"] != statuses[name]["member_id"])
         problem: Exception = ConnectionError("no voting member of the cluster responds")
         for name in voters:
             try:
-                return question(self[name].gateway)
+                return request(self[name].gateway)
             except (OSError, GatewayError) as failed:
                 problem = failed
         raise problem
@@ -380,33 +381,32 @@ class Cluster:
     # -- waiting -------------------------------------------------------------------------------------------------------
 
     def wait_healthy(self, timeout: float = waiting.DEADLINE_SECONDS) -> None:
-        """Until every live member is ready."""
+        """Waits until every live member is ready."""
         end = time.monotonic() + timeout
         for member in self.live:
             waiting.until(f"{member.name} to be ready", member.not_ready_because, max(0.0, end - time.monotonic()))
 
     def wait_settled(self) -> None:
-        """Until etcd's strict check takes every connection between the live members for a healthy one."""
+        """Waits until etcd's strict reconfiguration check considers all live peer connections healthy."""
         self.wait_healthy()
         youngest = max(member.ready_at or 0.0 for member in self.live)
-        # The age of a stream is nowhere to be asked for, and etcd's interval is a constant.
+        # etcd does not expose the age of a stream, and the interval is not configurable.
         time.sleep(max(0.0, youngest + STREAMS_AFTER_READY + HEALTH_INTERVAL - time.monotonic()))
 
     def has_quorum_around(self, member: Member) -> bool | None:
-        """Whether enough voters run and reach the member for a quorum; ``None`` where nobody tells who the voters
-        are.
-        """
+        """Returns whether a quorum of running voters can reach the member, or ``None`` if the voters are unknown."""
         reached = [other for other in self.live if not self._is_cut(other, member)]
-        records = self._list_of_those_who_know_best(reached)
+        records = self._best_member_list(reached)
         if not records:
             return None
         voters = [record["peerURLs"] for record in records if not record.get("isLearner")]
         urls = {other.peer_url for other in reached}
         return sum(any(url in urls for url in peer_urls) for peer_urls in voters) > len(voters) // 2
 
-    def _list_of_those_who_know_best(self, reached: Iterable[Member]) -> list[dict[str, Any]]:
-        """The list of a member that follows a leader; else the longest, since one that starts has not read all of it
-        yet.
+    def _best_member_list(self, reached: Iterable[Member]) -> list[dict[str, Any]]:
+        """Returns the member list of a member that has a leader, or else the longest list.
+
+        A starting member may not have loaded its full list yet.
         """
         lists: list[list[dict[str, Any]]] = []
         for member in reached:
@@ -419,37 +419,41 @@ class Cluster:
     # -- network -------------------------------------------------------------------------------------------------------
 
     def partition(self, *groups: Iterable[Member]) -> None:
-        """From now on members reach only those of their own group; who is in no group is in one more. Other faults of
-        the network end.
+        """Partitions the cluster into groups, replacing all other network faults.
+
+        Members that are in no group form an additional group.
         """
         group_of = {member.name: number for number, group in enumerate(groups, 1) for member in group}
-        self._disturb({(a, b): CUT for a, b in self._links_between() if group_of.get(a, 0) != group_of.get(b, 0)})
+        self._set_link_faults(
+            {(a, b): CUT for a, b in self._links_between() if group_of.get(a, 0) != group_of.get(b, 0)}
+        )
 
     def cut_off(self, member: Member, way: Way = "both") -> None:
-        """No peer traffic between this member and any other, or none ``to`` or ``from`` it; connections stay."""
-        self._disturb({**self._links, **dict.fromkeys(self._links_of(member, way), CUT)})
+        """Blocks the member's peer traffic, or only that ``to`` or ``from`` it. Connections stay open."""
+        self._set_link_faults({**self._links, **dict.fromkeys(self._links_of(member, way), CUT)})
 
     def cut_off_clients(self, member: Member) -> None:
-        """No client reaches this member any more; its peers do."""
-        self._disturb({**self._links, (CLIENTS, member.name): CUT, (member.name, CLIENTS): CUT})
+        """Blocks the member's client traffic. Peer traffic is unaffected."""
+        self._set_link_faults({**self._links, (CLIENTS, member.name): CUT, (member.name, CLIENTS): CUT})
 
     def degrade_links(self, conditions: Conditions, member: Member | None = None) -> None:
-        """Peer traffic, of one member or of all, is slow or gets lost: ``Conditions(delay=0.05, loss=0.01)``.
+        """Degrades the peer links of one member or of all: ``Conditions(delay=0.05, loss=0.01)``.
 
-        Links that are cut stay so.
+        Blocked links stay blocked.
         """
         links = self._links_between() if member is None else self._links_of(member, "both")
-        self._disturb({**self._links, **{link: conditions for link in links if self._links.get(link) != CUT}})
+        self._set_link_faults({**self._links, **{link: conditions for link in links if self._links.get(link) != CUT}})
 
     def heal(self, member: Member | None = None) -> None:
-        """Undoes all faults of the network: those of one member, or all."""
-        self._disturb(
-            {link: bad for link, bad in self._links.items() if member is not None and member.name not in link}
+        """Removes the network faults of one member, or of all."""
+        self._set_link_faults(
+            {link: fault for link, fault in self._links.items() if member is not None and member.name not in link}
         )
 
     def fault_of_links(self, member: Member) -> str:
-        """How this member differs from one with a perfect network: ``cut off`` from all others, ``degraded`` links to
-        all others, ``no clients``; empty where it does not.
+        """Returns the member's network fault: ``cut off``, ``degraded``, ``no clients``, or an empty string.
+
+        The first two apply only if the links to all other members are affected.
         """
         others = [other for other in self.members if other is not member]
         if others and all(self._is_cut(member, other) for other in others):
@@ -460,7 +464,7 @@ class Cluster:
         return "degraded" if is_degraded else ""
 
     def _links_between(self) -> list[Link]:
-        """All links of the members, also of those that come later."""
+        """Returns all peer links, including those of future hosts."""
         names = [*(member.name for member in self.members), NEWCOMER]
         return [(a, b) for a in names for b in names if a != b or a == NEWCOMER]
 
@@ -471,8 +475,8 @@ class Cluster:
     def _is_cut(self, one: Member, other: Member) -> bool:
         return CUT in (self._links.get((one.name, other.name)), self._links.get((other.name, one.name)))
 
-    def _disturb(self, links: dict[Link, Conditions]) -> None:
-        self._backend.disturb({link: bad for link, bad in links.items() if NEWCOMER not in link})
+    def _set_link_faults(self, links: dict[Link, Conditions]) -> None:
+        self._backend.disturb({link: fault for link, fault in links.items() if NEWCOMER not in link})
         for link in links.keys() | self._links.keys():
             if links.get(link) != self._links.get(link):
                 for member in self.members:
@@ -481,7 +485,7 @@ class Cluster:
         self._links = links
 
     def environment_of(self, member: Member | Host | None = None, host: Host | None = None) -> dict[str, str]:
-        """What a member starts with but for who it is: addresses, disk, timing, certificates."""
+        """Returns a host's etcd variables for addresses, disk, timing and TLS, without the member identity."""
         if member is not None and host is not None:
             warnings.warn(
                 "environment_of(member, host) is deprecated. Pass only the host.", FutureWarning, stacklevel=2
@@ -492,16 +496,16 @@ class Cluster:
         return startup.environment_of(self, given)
 
 
-def _links_of_newcomers(names: Iterable[str], links: Mapping[Link, Conditions]) -> dict[Link, Conditions]:
-    """What the faults of the network mean for hosts that were not there when they began."""
-    met = dict(links)
+def _links_with_new_hosts(names: Iterable[str], links: Mapping[Link, Conditions]) -> dict[Link, Conditions]:
+    """Extends the current network faults to new hosts."""
+    extended = dict(links)
     for name in names:
-        for (sender, receiver), bad in list(met.items()):
+        for (sender, receiver), fault in list(extended.items()):
             if sender == NEWCOMER:
-                met[name, receiver] = bad
+                extended[name, receiver] = fault
             if receiver == NEWCOMER:
-                met[sender, name] = bad
-    return met
+                extended[sender, name] = fault
+    return extended
 
 
 @functools.cache

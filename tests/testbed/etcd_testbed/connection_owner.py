@@ -1,10 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which process holds the far end of a TCP connection on this machine.
+"""Finds the process that owns the remote end of a local TCP connection.
 
-The kernel is asked for that one connection (netlink, sock_diag); its table in /proc/net/tcp has thousands of lines on a
-busy machine, and is read only where the kernel cannot be asked.
+Queries the single connection with netlink sock_diag. /proc/net/tcp is only a fallback, because it has thousands of
+lines on a busy machine.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ INODE_OFFSET = HEADER.size + 4 + 48 + 16
 
 
 def inode_of(near: Address, far: Address) -> int:
-    """The inode of the socket at ``far`` that is connected to ``near``; 0 where there is none any more."""
+    """Returns the inode of the socket at ``far`` that is connected to ``near``, or 0 if it is closed."""
     try:
         return _inode_from_kernel(near, far)
     except OSError:
@@ -40,7 +40,7 @@ def inode_of(near: Address, far: Address) -> int:
 
 
 def holder(inode: int, pids: Mapping[str, int]) -> str:
-    """The name whose process holds that socket; empty where none of them does."""
+    """Returns the name of the process that owns the socket, or an empty string."""
     return next((name for name, pid in pids.items() if _holds(pid, inode)), "") if inode else ""
 
 
@@ -55,10 +55,10 @@ def _inode_from_kernel(near: Address, far: Address) -> int:
     body = REQUEST.pack(socket.AF_INET, socket.IPPROTO_TCP, 0, 0, ANY_STATE) + sockid
     with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_SOCK_DIAG) as kernel:
         kernel.send(HEADER.pack(HEADER.size + len(body), SOCK_DIAG_BY_FAMILY, NLM_F_REQUEST, 1, 0) + body)
-        answer = kernel.recv(1 << 12)
-    if HEADER.unpack_from(answer)[1] != SOCK_DIAG_BY_FAMILY:
+        response = kernel.recv(1 << 12)
+    if HEADER.unpack_from(response)[1] != SOCK_DIAG_BY_FAMILY:
         return 0
-    return int(struct.unpack_from("=I", answer, INODE_OFFSET)[0])
+    return int(struct.unpack_from("=I", response, INODE_OFFSET)[0])
 
 
 def _padded(host: str) -> bytes:

@@ -1,8 +1,9 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a terminal asks of a cluster that another process holds: one JSON object a line, over a socket beside the
-cluster's record.
+"""The control protocol between the CLI and the process that manages a cluster.
+
+Uses JSON lines over a Unix socket next to the cluster's record:
 
     {"do": "kill", "members": ["leader"], "options": {}}    ->    {"answer": ["etcd2"]}, or {"problem": "why not"}
 """
@@ -34,24 +35,24 @@ SIGNAL_CHECK_SECONDS = 0.5
 
 
 class Refused(Exception):
-    """The cluster cannot be brought to do this; the text is of the process that holds it."""
+    """The action failed. The message comes from the process that manages the cluster."""
 
 
 @dataclass(frozen=True)
 class Action:
-    """One thing that can be done to a member."""
+    """A CLI action on a member."""
 
     do: Callable[..., object]
-    """Takes the member, and the options by name."""
+    """Takes the member, and the options as keyword arguments."""
     done: str
-    """As in ``killed etcd2``."""
+    """The verb of the result message, as in ``killed etcd2``."""
     meaning: str
     options: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
-    """What can be said of it, as :meth:`argparse.ArgumentParser.add_argument` takes it."""
+    """The keyword arguments of :meth:`argparse.ArgumentParser.add_argument` for each option."""
     can_be_for_all: bool = False
-    """Who names no member means every one."""
+    """Applies to all members if none is given."""
     is_for_newcomer: bool = False
-    """Nobody names the member: it is a host that is not registered."""
+    """Applies to an unregistered host, and takes no member argument."""
 
 
 def _cut_off(member: Member, way: Way = "both", clients: bool = False) -> None:
@@ -117,7 +118,7 @@ REFUSALS = (
 
 @contextmanager
 def listening(path: Path) -> Iterator[socket.socket]:
-    """A socket at which the cluster can be asked, by its own user only."""
+    """Opens the control socket, accessible only to its owner."""
     path.unlink(missing_ok=True)
     with socket.socket(socket.AF_UNIX) as listener:
         with _short_name(path) as name:
@@ -128,7 +129,7 @@ def listening(path: Path) -> Iterator[socket.socket]:
 
 
 def serve(listener: socket.socket, cluster: Cluster, changed: Callable[[], object]) -> NoReturn:
-    """Does what is asked, one request after the other, until a signal ends it; ``changed`` is called after each."""
+    """Serves requests sequentially until a signal arrives. Calls ``changed`` after each request."""
     # A signal that arrives in another thread, or just before accept(), does not interrupt it.
     listener.settimeout(SIGNAL_CHECK_SECONDS)
     while True:
@@ -136,7 +137,7 @@ def serve(listener: socket.socket, cluster: Cluster, changed: Callable[[], objec
             connection, _ = listener.accept()
         except TimeoutError:
             continue
-        # Who asks may be gone before the answer is there.
+        # The client may disconnect before the response.
         with connection, suppress(OSError):
             connection.settimeout(REQUEST_SECONDS)
             with connection.makefile("rw", encoding="utf-8") as lines:
@@ -147,9 +148,9 @@ def serve(listener: socket.socket, cluster: Cluster, changed: Callable[[], objec
 
 
 def ask(path: Path, do: str, members: Sequence[str], options: Mapping[str, Any]) -> list[str]:
-    """Has the holder do one of the ACTIONS to these members, by name or role; returns their names.
+    """Requests one of the ACTIONS for members given by name or role, and returns their names.
 
-    Without members all are meant. Raises :class:`Refused`.
+    An empty list selects all members. Raises :class:`Refused`.
     """
     with socket.socket(socket.AF_UNIX) as connection:
         connection.settimeout(ANSWER_SECONDS)
@@ -169,33 +170,33 @@ def ask(path: Path, do: str, members: Sequence[str], options: Mapping[str, Any])
 
 def _answer(cluster: Cluster, request: str) -> dict[str, object]:
     try:
-        asked = json.loads(request)
-        action, names, options = ACTIONS[asked["do"]], asked["members"], asked["options"]
+        parsed = json.loads(request)
+        action, names, options = ACTIONS[parsed["do"]], parsed["members"], parsed["options"]
     except (KeyError, TypeError, ValueError):
-        return {"problem": f"not understood: {request.strip()}"}
+        return {"problem": f"invalid request: {request.strip()}"}
     try:
-        # All are found first: after the first is dead, another one leads.
+        # Resolve all roles first, because the action can change the leader.
         members = (
-            [_newcomer(cluster)]
+            [_unregistered_host(cluster)]
             if action.is_for_newcomer
             else list(dict.fromkeys(cluster[name] for name in names)) or cluster.members
         )
         for member in members:
             action.do(member, **options)
-    except REFUSALS as refusal:
-        return {"problem": str(refusal).splitlines()[0]}
+    except REFUSALS as error:
+        return {"problem": str(error).splitlines()[0]}
     return {"answer": [member.name for member in members]}
 
 
-def _newcomer(cluster: Cluster) -> Member:
-    """A host that is not registered, such as one that could not join before."""
+def _unregistered_host(cluster: Cluster) -> Member:
+    """Returns an unregistered host, reusing one whose join failed."""
     idle = [member for member in cluster.members if not member.was_started and cluster.registered(member) is None]
     return idle[0] if idle else cluster.spare()
 
 
 @contextmanager
 def _short_name(path: Path) -> Iterator[str]:
-    """The kernel takes names of up to 107 bytes for sockets; folders for temporary files may be deeper."""
+    """Yields a short alias of the path. Socket paths are limited to 107 bytes, which TMPDIR may exceed."""
     folder = os.open(path.parent, os.O_PATH | os.O_DIRECTORY)
     try:
         yield f"/proc/self/fd/{folder}/{path.name}"

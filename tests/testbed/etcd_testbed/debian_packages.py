@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Fetches the etcd packages of a Debian suite into the user's cache, without installing them.
 
-The mirror is the one that the machine itself is configured with: apt is asked for it, so both forms of its source
-files are understood. apt works in a private state folder, and the machine's own lists and packages stay untouched.
+Queries apt for the configured mirror, so both source file formats work. apt uses a private state directory, which
+leaves the system's lists and packages unchanged.
 """
 
 from __future__ import annotations
@@ -19,17 +19,15 @@ from . import release_cache
 from .release_cache import FetchFailed, keep, working_folder
 
 SOURCE = "Debian "
-"""What the name of this source begins with; the suite follows."""
+"""Prefix of the source name, followed by the suite."""
 DEVELOPMENT_SUITES = ("forky",)
-"""Not yet released: a mirror that stands still for a week makes their Release file expire."""
+"""Unreleased suites. Their Release file expires if a mirror is not updated for a week."""
 KEYRING = Path("/usr/share/keyrings/debian-archive-keyring.gpg")
 SECONDS_FOR_APT = 300
 
 
 def fetch(suite: str, version: str) -> str:
-    """Fetches what that suite packages, if it is that version or not. Raises FetchFailed where it is not; holds no
-    lock.
-    """
+    """Caches the suite's etcd, then raises FetchFailed if it is another version. Takes no lock."""
     fetched = _fetch_suite(suite)
     if fetched != version:
         raise FetchFailed(f"the package now contains {fetched}")
@@ -54,14 +52,13 @@ def _fetch_from(mirror: str, suite: str) -> str:
 
 
 def _configured_mirrors() -> list[str]:
-    """The addresses of archives with a ``main`` component among the machine's own sources, in their order.
+    """Returns the URLs of the configured apt archives that have a ``main`` component, in order.
 
-    Whether one of them is Debian's own is decided by its signature, when it is used.
+    The signature check later determines whether an archive is Debian's.
     """
     if not shutil.which("apt-get") or not shutil.which("dpkg"):
         raise FetchFailed("apt-get and dpkg are needed, and this machine has none")
-    # What apt would download: that it tells of both forms of source files, before any list was downloaded, and to
-    # anyone.
+    # --print-uris supports both source file formats, and needs neither downloaded lists nor root.
     wanted = _run(["apt-get", "update", "--print-uris"])
     mirrors = re.findall(r"^'(\S+?)dists/[a-z]+/main/binary-", wanted, re.MULTILINE)
     if not mirrors:

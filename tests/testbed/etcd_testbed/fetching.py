@@ -1,10 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Gets etcd releases that this machine has not, each from the first of its sources that gives it.
+"""Fetches missing etcd releases, each from its first working source.
 
-Clones and processes that fetch at the same time wait for each other, release by release, and what one has fetched the
-next one finds. A release appears in the cache whole, by one rename.
+A lock per release serializes concurrent processes and clones, so each release is fetched once. It is added to the cache
+by an atomic rename.
 """
 
 from __future__ import annotations
@@ -19,18 +19,18 @@ from dataclasses import dataclass
 from . import cache, catalogue, debian_packages, go_modules, official_archive, releases
 from .release_cache import FetchFailed
 
-SECONDS_FOR_ANOTHER = 1800
-"""The longest that another process is waited for which fetches the same release."""
-BUILDS_SIDE_BY_SIDE = 2
-"""Each has phases with one process and phases with many."""
-OF_ANY_RELEASE = (go_modules.SOURCE, official_archive.SOURCE)
+LOCK_TIMEOUT = 1800
+"""Timeout for another process that is fetching the same release."""
+PARALLEL_BUILDS = 2
+"""Builds overlap well, because each has serial and parallel phases."""
+DEFAULT_SOURCES = (go_modules.SOURCE, official_archive.SOURCE)
 
-_builds = threading.Semaphore(BUILDS_SIDE_BY_SIDE)
+_builds = threading.Semaphore(PARALLEL_BUILDS)
 
 
 @dataclass(frozen=True)
 class Fetched:
-    """What became of one release: where it came from and what that took in seconds, or why it is not here."""
+    """The result of a fetch: its source and duration, or the error."""
 
     version: str
     source: str | None
@@ -39,9 +39,9 @@ class Fetched:
 
 
 def missing(wanted: Iterable[str] = ()) -> list[str]:
-    """Those of the versions that are not on this machine; of the whole catalogue, if none are named.
+    """Returns the wanted versions that are not installed. Defaults to the whole catalogue.
 
-    Raises LookupError for a minor that is not in the catalogue.
+    Raises LookupError for a minor version that is not in the catalogue.
     """
     here = releases.available()
     versions = [catalogue.exact(each) for each in wanted] or list(catalogue.load())
@@ -49,10 +49,10 @@ def missing(wanted: Iterable[str] = ()) -> list[str]:
 
 
 def fetch(versions: Sequence[str], tell: Callable[[Fetched], None]) -> None:
-    """Fetches these versions, all at once, and tells of each as it ends; never raises for one that fails."""
+    """Fetches the versions in parallel and passes each result to the callback. Failures are not raised."""
     known = catalogue.load()
     with ThreadPoolExecutor(max(1, len(versions))) as pool:
-        for _ in pool.map(lambda version: tell(_fetch_or_say_why(version, _sources(version, known))), versions):
+        for _ in pool.map(lambda version: tell(_try_fetch(version, _sources(version, known))), versions):
             pass
 
 
@@ -78,7 +78,7 @@ def fetch_maintained() -> releases.Release:
     ]
     problems = []
     for version, source in ((latest, official_archive.SOURCE), *packaged, (latest, go_modules.SOURCE)):
-        problems.append(_fetch_or_say_why(version, [source]).problem)
+        problems.append(_try_fetch(version, [source]).problem)
         # Debian may package a newer release than the catalogue lists.
         if release := maintained():
             return release
@@ -89,20 +89,20 @@ def fetch_maintained() -> releases.Release:
 
 
 def _sources(version: str, known: Mapping[str, Sequence[str]]) -> Iterable[str]:
-    return dict.fromkeys((*known.get(version, OF_ANY_RELEASE), official_archive.SOURCE))
+    return dict.fromkeys((*known.get(version, DEFAULT_SOURCES), official_archive.SOURCE))
 
 
-def _fetch_or_say_why(version: str, sources: Iterable[str]) -> Fetched:
+def _try_fetch(version: str, sources: Iterable[str]) -> Fetched:
     started = time.monotonic()
     try:
-        with cache.locked(f"etcd-{version}", SECONDS_FOR_ANOTHER):
-            source, problem = _from_the_first_of(sources, version)
+        with cache.locked(f"etcd-{version}", LOCK_TIMEOUT):
+            source, problem = _try_sources(sources, version)
     except cache.CacheUnusable as unusable:
         source, problem = None, str(unusable)
     return Fetched(version, source, problem, time.monotonic() - started)
 
 
-def _from_the_first_of(sources: Iterable[str], version: str) -> tuple[str | None, str]:
+def _try_sources(sources: Iterable[str], version: str) -> tuple[str | None, str]:
     if cached := releases.cached().get(version):
         return cached.source, ""
     problems = []

@@ -14,58 +14,56 @@ from .gateway import Gateway, GatewayError
 
 MIB = 1024 * 1024
 KEYS = 120
-MOST_MEBIBYTES = 40
-PASSING = ("leader changed", "timed out", "proposal dropped", "no leader")
-"""What etcd says, or our own patience that ends before etcd's, where members that write as much as they can lose their
-leader for a moment.
-"""
+MAX_MEBIBYTES = 40
+TRANSIENT_ERRORS = ("leader changed", "timed out", "proposal dropped", "no leader")
+"""Transient etcd errors and client timeouts, which occur when heavy writes cause an election."""
 SECONDS_TO_WRITE = 20.0
 
 
 def put_mebibyte(gateway: Gateway, prefix: str) -> int:
-    """Small values, many at a time, since the pages of large ones are half empty. Returns the revision."""
+    """Writes 1 MiB and returns the revision. Uses small values, because large ones leave pages half empty."""
     value = base64.b64encode(b"v" * (MIB // KEYS)).decode()
     keys = [base64.b64encode(f"{prefix}{number}".encode()).decode() for number in range(KEYS)]
     puts = [{"requestPut": {"key": key, "value": value}} for key in keys]
-    ends = time.monotonic() + SECONDS_TO_WRITE
+    deadline = time.monotonic() + SECONDS_TO_WRITE
     while True:
         try:
             return int(gateway.call("/kv/txn", {"success": puts})["header"]["revision"])
         except (OSError, GatewayError) as problem:
-            if not any(words in str(problem) for words in PASSING) or time.monotonic() > ends:
+            if not any(text in str(problem) for text in TRANSIENT_ERRORS) or time.monotonic() > deadline:
                 raise
         time.sleep(0.05)
 
 
 def fill(gateway: Gateway, overwrite: bool = True) -> None:
-    """Writes until etcd refuses, for which it needs a small quota: the same keys again and again, or always others."""
-    for number in range(MOST_MEBIBYTES):
+    """Writes the same keys, or new ones, until the quota is exceeded. Requires a small quota."""
+    for number in range(MAX_MEBIBYTES):
         try:
             put_mebibyte(gateway, "keys" if overwrite else f"keys{number}/")
-        except GatewayError as refusal:
-            if "database space exceeded" not in refusal.message:
+        except GatewayError as error:
+            if "database space exceeded" not in error.message:
                 raise
             return
-    raise ValueError(f"etcd accepted {MOST_MEBIBYTES} MiB without filling up; set a smaller quota")
+    raise ValueError(f"etcd accepted {MAX_MEBIBYTES} MiB without filling up; set a smaller quota")
 
 
 def fragment(cluster: Cluster, mebibytes: int = 4) -> None:
-    """Leaves each member a database that is mostly free: the same keys, written anew again and again, and compacted."""
+    """Fragments every member's database by overwriting keys and then compacting."""
     gateway = cluster.leader.gateway
     revision = [put_mebibyte(gateway, "keys") for _ in range(mebibytes)][-1]
     gateway.call("/kv/compaction", {"revision": str(revision), "physical": True})
 
     def not_yet() -> str | None:
-        # Each member compacts for itself, and its pages count as free with the next write only.
+        # Members compact independently, and pages count as free only after the next write.
         cluster.put("probe", "1")
-        shares = {member.name: _free_share(member.gateway) for member in cluster.members}
+        shares = {member.name: _free_percent(member.gateway) for member in cluster.members}
         return None if min(shares.values()) > 50 else str(shares)
 
     waiting.until("all members to compact", not_yet, 10)
 
 
-def _free_share(gateway: Gateway) -> int:
-    """In per cent."""
+def _free_percent(gateway: Gateway) -> int:
+    """Returns the free percentage of the database."""
     status = gateway.call("/maintenance/status")
     size = int(status["dbSize"])
     return 100 * (size - int(status["dbSizeInUse"])) // size

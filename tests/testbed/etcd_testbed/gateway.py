@@ -1,9 +1,9 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The test bed's own eyes on etcd: its JSON gateway over the standard library, nothing shared with the collection.
+"""A client for etcd's JSON gateway that uses only the standard library.
 
-A test that asks the collection what the collection did proves little; this is the second witness.
+It shares no code with the collection, so that tests can verify the collection's results independently.
 """
 
 from __future__ import annotations
@@ -19,15 +19,17 @@ from typing import Any
 from urllib.parse import urlsplit
 
 LOGIN_WANTED = (2, 3, 7, 16)
-"""Unknown ("auth: ..." of maintenance calls up to 3.5), invalid argument ("user name is empty"), denied, no valid
-token.
+"""gRPC codes that trigger a login.
+
+Unknown ("auth: ..." from maintenance calls up to 3.5), InvalidArgument ("user name is empty"), PermissionDenied and
+Unauthenticated.
 """
 SECONDS_TO_LEARN_A_TOKEN = 2.0
 SECONDS_TO_APPLY_A_TOKEN = 0.1
 
 
 class GatewayError(Exception):
-    """etcd answered, and refused; ``message`` is in its own words."""
+    """An error response from etcd. ``message`` is etcd's text."""
 
     def __init__(self, http_status: int, code: int, message: str) -> None:
         super().__init__(f"{message} (HTTP {http_status}, code {code})")
@@ -37,11 +39,11 @@ class GatewayError(Exception):
 
 
 class Gateway:
-    """One member's client URL. Network trouble is raised as ``OSError``, a refusal as :class:`GatewayError`.
+    """A client for one member. Raises ``OSError`` for network errors and :class:`GatewayError` for etcd errors.
 
-    ``login`` gets a token from the cluster, or ``None`` where it has no users, and is told which one was refused: a
-    learner serves with a token, and cannot give one. With ``keeps_alive`` it holds one connection, and serves one
-    thread.
+    ``login`` takes the rejected token and returns a new one, or ``None`` if authentication is disabled. It is a
+    callback because a learner accepts tokens but cannot issue them. With ``keeps_alive``, the client reuses one
+    connection and is not thread-safe.
     """
 
     def __init__(
@@ -59,79 +61,77 @@ class Gateway:
         self._login = login
         self._token: str | None = None
         self._keeps_alive = keeps_alive
-        self._kept: http.client.HTTPConnection | None = None
+        self._connection: http.client.HTTPConnection | None = None
         self._prefix = "/v3beta" if minor == "3.3" else "/v3"
-        self._tells_linearizable_lists = minor not in ("3.3", "3.4")
+        self._has_linearizable_lists = minor not in ("3.3", "3.4")
 
     def close(self) -> None:
-        """Closes the connection that is kept, if one is."""
-        if self._kept is not None:
-            self._kept.close()
-            self._kept = None
+        """Closes the persistent connection, if any."""
+        if self._connection is not None:
+            self._connection.close()
+            self._connection = None
 
     def get(self, path: str, timeout: float) -> tuple[int, str]:
-        """A plain GET, as of ``/health``, ``/version`` or ``/metrics``: HTTP status and text."""
+        """Gets a path such as ``/health``, ``/version`` or ``/metrics``. Returns the HTTP status and body."""
         return self._request("GET", path, None, {}, timeout)
 
     def call(self, path: str, body: dict[str, Any] | None = None, timeout: float = 5.0) -> dict[str, Any]:
-        """One gateway call, such as ``/cluster/member/list``; logs in where the cluster has a user and demands one."""
+        """Calls a gateway path such as ``/cluster/member/list``, and authenticates if required."""
         try:
             return self._call(path, body or {}, timeout)
-        except GatewayError as refusal:
-            # No user was named, or a restarted member of 3.5 has forgotten its tokens. Without quorum nobody can log
-            # in, while older releases tell their status to anyone: so first without.
-            if refusal.code not in LOGIN_WANTED or not self._renew_token():
+        except GatewayError as error:
+            # There is no token yet, or a restarted 3.5 member has lost it. Log in only on demand: a login needs a
+            # quorum, whereas older versions report their status without one.
+            if error.code not in LOGIN_WANTED or not self._renew_token():
                 raise
         return self._call_with_a_new_token(path, body or {}, timeout)
 
     def _call_with_a_new_token(self, path: str, body: dict[str, Any], timeout: float) -> dict[str, Any]:
-        """Another member may have given the token: this one knows it as soon as it has applied that."""
+        """Retries until this member has applied the token, which another member may have issued."""
         began = renewed = time.monotonic()
         while True:
             try:
                 return self._call(path, body, timeout)
-            except GatewayError as refusal:
+            except GatewayError as error:
                 now = time.monotonic()
-                if "invalid auth token" not in refusal.message or now >= began + SECONDS_TO_LEARN_A_TOKEN:
+                if "invalid auth token" not in error.message or now >= began + SECONDS_TO_LEARN_A_TOKEN:
                     raise
             if now >= renewed + SECONDS_TO_APPLY_A_TOKEN:
-                # It was shared, and the member was restarted after it was given.
+                # The token is shared, and the member restarted after it was issued.
                 renewed = now
                 self._renew_token()
             time.sleep(0.01)
 
     def authenticate(self, name: str, password: str, timeout: float = 5.0) -> str:
-        """A token for that user; only a voter gives one."""
+        """Returns a token for the user. Only voting members issue tokens."""
         self._token = None
         return str(self._call("/auth/authenticate", {"name": name, "password": password}, timeout)["token"])
 
     def status(self, timeout: float = 1.0) -> dict[str, Any]:
-        """The member's own view: numbers as ``int``, what etcd leaves out filled in."""
-        answer = self.call("/maintenance/status", timeout=timeout)
-        header = answer.get("header", {})
+        """Returns the member's status, with numbers as ``int`` and defaults for omitted fields."""
+        response = self.call("/maintenance/status", timeout=timeout)
+        header = response.get("header", {})
         return {
             "cluster_id": int(header.get("cluster_id", 0)),
             "member_id": int(header.get("member_id", 0)),
             "revision": int(header.get("revision", 0)),
-            "leader": int(answer.get("leader", 0)),
-            "term": int(answer.get("raftTerm", 0)),
-            "index": int(answer.get("raftIndex", 0)),
-            "applied": int(answer.get("raftAppliedIndex", 0)),
-            "version": answer.get("version", ""),
-            "is_learner": bool(answer.get("isLearner", False)),
-            "errors": answer.get("errors", []),
+            "leader": int(response.get("leader", 0)),
+            "term": int(response.get("raftTerm", 0)),
+            "index": int(response.get("raftIndex", 0)),
+            "applied": int(response.get("raftAppliedIndex", 0)),
+            "version": response.get("version", ""),
+            "is_learner": bool(response.get("isLearner", False)),
+            "errors": response.get("errors", []),
         }
 
     def member_list(self, linearizable: bool = True, timeout: float = 5.0) -> list[dict[str, Any]]:
-        """The members in etcd's own field names: ``ID`` (int), ``name``, ``peerURLs``, ``clientURLs``,
-        ``isLearner``.
-        """
-        if linearizable and not self._tells_linearizable_lists:
+        """Lists the members with etcd's fields: ``ID`` (int), ``name``, ``peerURLs``, ``clientURLs``, ``isLearner``."""
+        if linearizable and not self._has_linearizable_lists:
             self.call("/kv/range", {"key": encoded("\0"), "limit": 1, "keys_only": True}, timeout)
-        answer = self.call(
-            "/cluster/member/list", {"linearizable": linearizable} if self._tells_linearizable_lists else {}, timeout
+        response = self.call(
+            "/cluster/member/list", {"linearizable": linearizable} if self._has_linearizable_lists else {}, timeout
         )
-        return [_member(record) for record in answer.get("members", [])]
+        return [_member(record) for record in response.get("members", [])]
 
     def member_add(self, peer_urls: list[str], learner: bool = False, timeout: float = 5.0) -> int:
         """Registers a member and returns its id."""
@@ -149,36 +149,37 @@ class Gateway:
         self.call("/cluster/member/update", {"ID": str(member_id), "peerURLs": peer_urls}, timeout)
 
     def move_leader(self, member_id: int, timeout: float = 5.0) -> None:
-        """Only the leader accepts it."""
+        """Transfers leadership. Must be sent to the leader."""
         self.call("/maintenance/transfer-leadership", {"targetID": str(member_id)}, timeout)
 
     def put(self, key: str, value: str, timeout: float = 5.0) -> int:
-        """Writes, and returns the revision of the write."""
-        answer = self.call("/kv/put", {"key": encoded(key), "value": encoded(value)}, timeout)
-        return int(answer["header"]["revision"])
+        """Writes a key and returns the revision."""
+        response = self.call("/kv/put", {"key": encoded(key), "value": encoded(value)}, timeout)
+        return int(response["header"]["revision"])
 
     def range(
         self, key: str, prefix: bool = False, serializable: bool = False, timeout: float = 5.0
     ) -> tuple[int, dict[str, tuple[str, int]]]:
-        """The revision of the answer, and for each key found its value and modification revision."""
+        """Returns the store revision, and each matching key's value and modification revision."""
         body: dict[str, Any] = {"key": encoded(key), "serializable": serializable}
         if prefix:
             body["range_end"] = encoded(key[:-1] + chr(ord(key[-1]) + 1))
-        answer = self.call("/kv/range", body, timeout)
+        response = self.call("/kv/range", body, timeout)
         found = {
             decoded(item["key"]): (decoded(item.get("value", "")), int(item["mod_revision"]))
-            for item in answer.get("kvs", [])
+            for item in response.get("kvs", [])
         }
-        return int(answer["header"]["revision"]), found
+        return int(response["header"]["revision"]), found
 
     def _renew_token(self) -> bool:
         self._token = self._login(self._token)
         return self._token is not None
 
     def stream(self, path: str, body: dict[str, Any], timeout: float) -> Iterator[dict[str, Any]]:
-        """The messages of a call that has many, as ``/watch``, over a connection of its own.
+        """Yields the messages of a streaming call such as ``/watch``, over a separate connection.
 
-        Raises ``OSError`` where none comes for ``timeout`` seconds. It does not log in: what was called before did.
+        Raises ``OSError`` after ``timeout`` seconds without a message. Does not log in, but uses the token of an
+        earlier call.
         """
         connection = self._connect()
         connection.timeout = timeout
@@ -188,13 +189,13 @@ class Gateway:
                 for line in connection.getresponse():
                     message = json.loads(line)
                     if "result" not in message:
-                        raise _refusal(200, message)
+                        raise _parse_error(200, message)
                     yield message["result"]
             except (http.client.HTTPException, ValueError) as problem:
                 raise ConnectionError(f"{self._host}:{self._port}: {problem!r}") from problem
 
     def _headers(self) -> dict[str, str]:
-        # Without this header etcd takes its own certificate's common name for the user.
+        # Without this header, etcd uses the common name of its own certificate as the user.
         headers = {"Accept": "application/json", "Content-Type": "application/json"}
         if self._token is not None:
             headers["Authorization"] = self._token
@@ -203,18 +204,18 @@ class Gateway:
     def _call(self, path: str, body: dict[str, Any], timeout: float) -> dict[str, Any]:
         status, text = self._request("POST", self._prefix + path, json.dumps(body), self._headers(), timeout)
         try:
-            answer = json.loads(text)
+            response = json.loads(text)
         except ValueError:
             raise GatewayError(status, -1, text.strip()[:200] or "an empty response") from None
-        # Where a call may have many answers, the status was sent before anything went wrong.
-        if status != 200 or "error" in answer:
-            raise _refusal(status, answer)
-        return answer
+        # A streaming call sends its HTTP status before an error can occur.
+        if status != 200 or "error" in response:
+            raise _parse_error(status, response)
+        return response
 
     def _request(
         self, method: str, path: str, body: str | None, headers: dict[str, str], timeout: float
     ) -> tuple[int, str]:
-        connection = self._kept or self._connect()
+        connection = self._connection or self._connect()
         connection.timeout = timeout
         if connection.sock is not None:
             connection.sock.settimeout(timeout)
@@ -231,7 +232,7 @@ class Gateway:
         finally:
             if not self._keeps_alive:
                 connection.close()
-        self._kept = connection if self._keeps_alive else None
+        self._connection = connection if self._keeps_alive else None
         return answer
 
     def _connect(self) -> http.client.HTTPConnection:
@@ -241,11 +242,11 @@ class Gateway:
         return http.client.HTTPSConnection(self._host, self._port, context=tls)
 
 
-def _refusal(http_status: int, answer: dict[str, Any]) -> GatewayError:
-    """Of a call with many answers, the refusal is an object of its own."""
-    told = answer["error"] if isinstance(answer.get("error"), dict) else answer
-    code = told.get("code", told.get("grpc_code", -1))
-    return GatewayError(http_status, int(code), told.get("message") or told.get("error") or str(told)[:200])
+def _parse_error(http_status: int, response: dict[str, Any]) -> GatewayError:
+    """Parses an error response. Streaming calls nest the error in an object."""
+    details = response["error"] if isinstance(response.get("error"), dict) else response
+    code = details.get("code", details.get("grpc_code", -1))
+    return GatewayError(http_status, int(code), details.get("message") or details.get("error") or str(details)[:200])
 
 
 def _member(record: dict[str, Any]) -> dict[str, Any]:
@@ -259,10 +260,10 @@ def _member(record: dict[str, Any]) -> dict[str, Any]:
 
 
 def encoded(text: str) -> str:
-    """A key or value as the gateway takes it."""
+    """Encodes a key or value for the gateway."""
     return base64.b64encode(text.encode()).decode()
 
 
 def decoded(encoded_text: str) -> str:
-    """A key or value as the gateway sent it."""
+    """Decodes a key or value from the gateway."""
     return base64.b64decode(encoded_text).decode()

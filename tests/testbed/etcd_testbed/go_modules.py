@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Builds an etcd release from its Go modules, into the user's cache.
 
-``go install …@version`` is refused, since the modules have ``replace`` lines; so each release is a requirement of an
-empty module. What was downloaded and compiled is kept by Go itself, for the next release and all clones.
+``go install …@version`` rejects modules with ``replace`` directives, so the release is built as a dependency of an
+empty module. Go caches downloads and build results across releases and clones.
 """
 
 from __future__ import annotations
@@ -19,22 +19,22 @@ from .release_cache import PROGRAMS, FetchFailed, keep, run, working_folder
 
 SOURCE = "Go modules"
 OLDEST = (3, 5)
-"""Before, etcd was one module, and not a proper one."""
+"""Older versions are a single, invalid Go module."""
 SECONDS = 900
-"""The longest for one step, on a machine with much else to do; a minute is usual for all of them."""
+"""Timeout per step, sized for a busy machine. A whole build usually takes a minute."""
 MODULE = {"etcd": "server", "etcdctl": "etcdctl", "etcdutl": "etcdutl"}
 ENVIRONMENT = {"CGO_ENABLED": "0", "GOFLAGS": "-buildvcs=false", "GOWORK": "off"}
 TOOLCHAIN = "GOTOOLCHAIN"
-"""Unless it says otherwise, a Go that is older than a release of etcd wants fetches a newer one; Debian's would not."""
+"""Defaults to `auto` here, so that Go downloads a newer toolchain if etcd needs one. Debian's Go would not."""
 OLDEST_GO = (1, 21)
-"""The first that can do that."""
-WHERE_GO_PUTS_ITSELF = "/usr/local/go/bin"
+"""The first version that can download toolchains."""
+GO_INSTALL_DIR = "/usr/local/go/bin"
 LINKER = "-ldflags=-s -w"
-"""Without symbols for debuggers, which make the programs a third larger."""
+"""Strips debug symbols, which make the binaries a third larger."""
 
 
 def fetch(version: str) -> str:
-    """Builds that version. Raises FetchFailed; holds no lock."""
+    """Builds the version. Raises FetchFailed. Takes no lock."""
     if catalogue.numbers(version)[:2] < OLDEST:
         raise FetchFailed("only etcd 3.5 and newer can be built from their modules")
     go = find_go()
@@ -43,7 +43,7 @@ def fetch(version: str) -> str:
 
 
 def find_go() -> str:
-    go = shutil.which("go") or shutil.which("go", path=WHERE_GO_PUTS_ITSELF)
+    go = shutil.which("go") or shutil.which("go", path=GO_INSTALL_DIR)
     oldest = ".".join(map(str, OLDEST_GO))
     if go is None:
         raise FetchFailed(f"Go {oldest} or newer is needed, and this machine has none (apt-get install golang-go)")

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A cluster that stands for somebody at a terminal: held by a process, which does to it what it is asked."""
+"""The process that runs a cluster for the CLI and serves its control requests."""
 
 from __future__ import annotations
 
@@ -21,13 +21,13 @@ UP_SECONDS = 60.0
 
 
 class Stopped(Exception):
-    """Somebody asked the process to end."""
+    """The process received a termination signal."""
 
 
 def cluster_of(
     state: Mapping[str, Any], version: str | None, backend: str, folder: Path | None, first_port: int | None
 ) -> Cluster:
-    """A cluster as the terminal asks for it, not started yet; what is not said is as :class:`Cluster` has it."""
+    """Creates an unstarted cluster from the CLI options, with the defaults of :class:`Cluster`."""
     if backend != "processes" and (folder or first_port):
         raise ImpossibleState(f"--port and --keep require the processes backend; remove --backend {backend}")
     if folder is not None:
@@ -44,7 +44,7 @@ def cluster_of(
 
 
 def hold(cluster: Cluster, name: str, backend: str, show: Callable[[registry.Record], object]) -> None:
-    """Brings the cluster up, shows it, and holds it until Ctrl-C or a signal ends this process."""
+    """Starts the cluster, shows it, and runs it until Ctrl-C or a termination signal."""
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, _stop)
     registration = registry.Registration(cluster, name, backend)
@@ -61,7 +61,7 @@ def _stop(number: int, frame: object) -> NoReturn:
 
 
 def hold_in_background(arguments: Sequence[str]) -> registry.Record:
-    """Has a process of its own run that command, apart from this terminal, and returns when its cluster stands."""
+    """Runs the command in a detached process, and waits until its cluster is up."""
     with tempfile.TemporaryFile("w+") as errors:
         holder = subprocess.Popen(
             programs.command("", *arguments),
@@ -73,13 +73,13 @@ def hold_in_background(arguments: Sequence[str]) -> registry.Record:
         )
         found: list[registry.Record] = []
 
-        def look() -> str | None:
+        def check() -> str | None:
             if holder.poll() is not None:
                 errors.seek(0)
-                last_words = errors.read().strip().splitlines() or [f"it exited with code {holder.returncode}"]
-                raise ImpossibleState(last_words[-1].removeprefix(programs.TROUBLE_PREFIX))
+                last_lines = errors.read().strip().splitlines() or [f"it exited with code {holder.returncode}"]
+                raise ImpossibleState(last_lines[-1].removeprefix(programs.ERROR_PREFIX))
             found.extend(record for record in registry.all_records() if record.pid == holder.pid)
             return None if found else "it is not registered yet"
 
-        waiting.until("the cluster to start", look, UP_SECONDS)
+        waiting.until("the cluster to start", check, UP_SECONDS)
     return found[0]

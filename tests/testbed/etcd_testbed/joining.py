@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The end of a joiner between the receipt of a snapshot and its use, without a race."""
+"""Deterministically crashes a joining member between receiving and applying a snapshot."""
 
 from __future__ import annotations
 
@@ -17,16 +17,16 @@ if TYPE_CHECKING:
     from .member import Member
 
 ENTRIES_MEANWHILE = 5
-"""So many may the leader still apply before it makes the snapshot; etcd removes files of which there are more."""
+"""Entries that the leader may apply before it takes the snapshot. etcd purges snapshot files beyond this number."""
 
 
 def crash(joiner: Member, term: int, index: int, recorded: bool, timeout: float) -> None:
-    """Starts it and ends it there, where the leader has applied its log up to this entry."""
+    """Starts and crashes the member. ``term`` and ``index`` identify the leader's last applied entry."""
     folder = joiner.data_dir / "member" / "snap"
     folder.mkdir(parents=True)
     names = [folder / f"{term:016x}-{index + more:016x}.snap" for more in range(ENTRIES_MEANWHILE)]
-    # To record that it has a snapshot, etcd writes a file that is named after the last entry in it. Who opens a pipe
-    # that nobody reads waits for ever.
+    # etcd records a snapshot in a file named after its last entry. A FIFO with that name and no reader blocks the
+    # open().
     for name in names:
         os.mkfifo(name)
     joiner.start(wait=False)
@@ -39,7 +39,7 @@ def crash(joiner: Member, term: int, index: int, recorded: bool, timeout: float)
         name.unlink()
     if recorded:
         with _unusable(folder / "db", joiner.data_dir.with_name("db")):
-            # The kernel begins the opening anew, and finds no pipe.
+            # The kernel restarts the open(), and the FIFO is now gone.
             joiner.pause()
             joiner.resume()
             joiner.wait_end(timeout)
@@ -47,7 +47,7 @@ def crash(joiner: Member, term: int, index: int, recorded: bool, timeout: float)
 
 @contextmanager
 def _unusable(database: Path, in_use: Path) -> Iterator[None]:
-    """To use a snapshot, etcd gives it the name of its database, which fails where a folder has it."""
+    """Puts a directory at the database path, so that etcd fails to rename the snapshot to it."""
     database.rename(in_use)
     database.mkdir()
     yield

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Clusters on chosen ports, and clusters whose data stay: in a folder from which they stand again the next time."""
+"""Clusters with fixed ports, and persistent clusters that can be resumed from a directory."""
 
 from __future__ import annotations
 
@@ -20,21 +20,21 @@ SECONDS = 20.0
 
 
 class PortTaken(Exception):
-    """Something else listens on a port that a member is to have."""
+    """A port that a member needs is in use."""
 
 
 class FolderInUse(Exception):
-    """The folder holds something already, and what was asked for cannot be had from it."""
+    """The directory's contents conflict with the requested cluster."""
 
 
 class PlacedBackend(ProcessBackend):
-    """Processes that serve clients on chosen ports, the first member on the first of them, and so on."""
+    """A process backend that assigns consecutive client ports from ``first_port``."""
 
     def __init__(self, version: str | None, *, partitionable: bool, first_port: int | None) -> None:
         super().__init__(version, partitionable=partitionable)
         self._client_ports = itertools.count(first_port) if first_port else None
         self.ports: dict[str, list[int]] = {}
-        """Those of each member; one that is in here when its host is made gets them again."""
+        """Ports by member name. A new host reuses an existing entry."""
 
     def ports_of(self, name: str) -> list[int]:
         """Raises PortTaken."""
@@ -49,56 +49,56 @@ class PlacedBackend(ProcessBackend):
 
 
 class KeptCluster(Cluster):
-    """A cluster whose data stay in a folder.
+    """A cluster whose data persists in a directory.
 
-    Where the folder holds one already, that one stands again on its ports, and whoever was dead lives. Raises
-    FolderInUse where the folder holds a cluster and another state is asked for, or where it holds something else.
+    An existing cluster resumes on its previous ports, and its dead members are started too. Raises FolderInUse if the
+    directory contains a cluster with a different state, or unrelated files.
     """
 
     def __init__(self, folder: Path, version: str | None, first_port: int | None, state: Mapping[str, Any]) -> None:
         self._layout = folder / LAYOUT
         self._first_port = first_port
-        self._earlier: dict[str, Any] = {}
-        self._stands = False
+        self._saved: dict[str, Any] = {}
+        self._is_up = False
         if self._layout.is_file():
-            self._earlier = json.loads(self._layout.read_text())
-            if first_port or not state.items() <= self._earlier["state"].items():
+            self._saved = json.loads(self._layout.read_text())
+            if first_port or not state.items() <= self._saved["state"].items():
                 raise FolderInUse(
                     f"{folder} contains a cluster; omit the state options to resume it, or use another directory"
                 )
         elif folder.exists() and any(folder.iterdir()):
             raise FolderInUse(f"{folder} is not empty and contains no cluster; use a new or empty directory")
-        self._wanted = self._earlier.get("state", dict(state))
-        super().__init__(**self._wanted, version=version or self._earlier.get("version"), backend=self._make_backend)
+        self._wanted = self._saved.get("state", dict(state))
+        super().__init__(**self._wanted, version=version or self._saved.get("version"), backend=self._make_backend)
 
     def _make_backend(self, version: str | None, *, partitionable: bool) -> PlacedBackend:
         self._place = PlacedBackend(version, partitionable=partitionable, first_port=self._first_port)
-        self._place.ports.update(self._earlier.get("ports", {}))
+        self._place.ports.update(self._saved.get("ports", {}))
         self._place.directory = self._layout.parent
         self._place.directory.mkdir(parents=True, exist_ok=True, mode=0o700)
-        self._place.keeps_data = bool(self._earlier)
+        self._place.keeps_data = bool(self._saved)
         return self._place
 
     def _bring_up(self) -> None:
-        if self._earlier:
-            self._stand_again()
+        if self._saved:
+            self._resume()
         else:
             super()._bring_up()
         self._write_layout()
-        self._place.keeps_data = self._stands = True
+        self._place.keeps_data = self._is_up = True
 
     def close(self) -> None:
-        """See Cluster. Who joined meanwhile is there the next time."""
-        if self._stands:
+        """See Cluster. Saves the layout, including members that joined since the start."""
+        if self._is_up:
             self._write_layout()
         super().close()
 
-    def _stand_again(self) -> None:
+    def _resume(self) -> None:
         if self.state.auth:
             self._user = self._first_user
-        for member in self.spares(len(self._earlier["ports"])):
-            if member.name in self._earlier["environments"]:
-                member.spawn(self._earlier["environments"][member.name])
+        for member in self.spares(len(self._saved["ports"])):
+            if member.name in self._saved["environments"]:
+                member.spawn(self._saved["environments"][member.name])
         self.wait_healthy(SECONDS)
 
     def _write_layout(self) -> None:

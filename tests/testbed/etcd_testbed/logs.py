@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What members print, line by line while they run, with the name of each in front."""
+"""Follows member logs, and prefixes each line with the member name."""
 
 from __future__ import annotations
 
@@ -12,34 +12,34 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import IO
 
-SECONDS_BETWEEN_LOOKS = 0.05
+POLL_INTERVAL = 0.05
 
 
 class Logs:
-    """The logs of several members. What was printed before a cluster was removed can still be read after it."""
+    """The logs of several members. They remain readable after the cluster is removed."""
 
     def __init__(self, paths: Callable[[], Mapping[str, Path]]) -> None:
         self._paths = paths
-        """By name; asked again at each look, since members may be added."""
+        """Returns the paths by name. Called on each poll, because members may be added."""
         self._open: dict[str, IO[str]] = {}
-        self._begun: dict[str, str] = {}
+        self._partial_lines: dict[str, str] = {}
 
     def last_lines(self, count: int) -> Iterator[str]:
-        """The last lines of each, member after member."""
+        """Yields the last lines of each log in turn."""
         self._open_new()
         for name, log in self._open.items():
             yield from (_named(name, line) for line in deque(log, count))
 
     def new_lines(self) -> Iterator[str]:
-        """What came since the last look. A line that is not finished yet comes with its end."""
+        """Yields the lines written since the last call. Partial lines are buffered."""
         self._open_new()
         for name, log in self._open.items():
             for line in log:
-                text = self._begun.pop(name, "") + line
+                text = self._partial_lines.pop(name, "") + line
                 if text.endswith("\n"):
                     yield _named(name, text)
                 else:
-                    self._begun[name] = text
+                    self._partial_lines[name] = text
 
     def _open_new(self) -> None:
         for name, path in self._paths().items():
@@ -58,11 +58,11 @@ def _named(name: str, line: str) -> str:
 
 @contextmanager
 def shown_live(paths: Callable[[], Mapping[str, Path]], show: Callable[[str], object]) -> Iterator[None]:
-    """Shows each line as it comes, until the end of ``with``."""
+    """Passes each new line to ``show`` until the context exits."""
     logs, over = Logs(paths), threading.Event()
 
     def follow() -> None:
-        while not over.wait(SECONDS_BETWEEN_LOOKS):
+        while not over.wait(POLL_INTERVAL):
             for line in logs.new_lines():
                 show(line)
 

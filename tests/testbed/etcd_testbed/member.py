@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One member of a test cluster, or a host that may become one: what can be done to it, and what it says of itself."""
+"""A member or spare host of a test cluster: lifecycle, status and fault injection."""
 
 from __future__ import annotations
 
@@ -23,21 +23,21 @@ if TYPE_CHECKING:
 READY_SECONDS = waiting.DEADLINE_SECONDS
 STOP_SECONDS = waiting.DEADLINE_SECONDS
 STOPPED = {"T", "t"}
-"""The kernel's letters for a thread that stands still."""
+"""The /proc state codes of a stopped thread."""
 REQUEST_SECONDS = 2.0
 HEALTH_SECONDS = 0.3
-"""A linearizable read that was sent to a leader that died is never answered: better asked anew."""
+"""Short, because a linearizable read that was sent to a dead leader never completes and must be retried."""
 PEER_SECONDS = 0.5
 ALONE_SECONDS = 0.1
-"""So long a member must see too few voters; one that is reading its log learns of more every millisecond."""
+"""How long a quorum must be missing. A member that is replaying its WAL finds more voters within milliseconds."""
 
 
 class MemberExited(Exception):
-    """etcd ended where it was waited for; the text has its exit code and its last words."""
+    """etcd exited during a wait. The message includes the exit code and the last log lines."""
 
 
 class WrongFault(Exception):
-    """The asked fault makes no sense on this member as it is now."""
+    """The fault does not apply to the member's current state."""
 
 
 class Member:
@@ -50,14 +50,14 @@ class Member:
         self._member_id: int | None = None
         self._paused = False
         self.ready_at: float | None = None
-        """When (``time.monotonic``) it was first found ready after its last disturbance."""
+        """When (``time.monotonic``) the member was first seen ready after its last start or fault."""
         self.name = host.name
         self.data_dir = Path(host.data_dir)
         self.log = host.log
         self._copies: list[Path] = []
-        self._note_addresses()
+        self._update_addresses()
 
-    def _note_addresses(self) -> None:
+    def _update_addresses(self) -> None:
         self.peer_url = self._host.peer.url(self._cluster.scheme)
         self.client_url = self._host.client.url(self._cluster.scheme)
         self.gateway: Gateway = self._cluster.gateway_of(self.client_url)
@@ -72,7 +72,7 @@ class Member:
 
     @property
     def is_running(self) -> bool:
-        """Its process exists; a paused one does."""
+        """Whether the etcd process exists, even if it is paused."""
         return self._host.is_running
 
     @property
@@ -85,7 +85,7 @@ class Member:
 
     @property
     def environment(self) -> dict[str, str]:
-        """The variables that it was last started with; none where it never was."""
+        """The environment of the last start. Empty if the member was never started."""
         return self._environment
 
     @property
@@ -103,7 +103,7 @@ class Member:
 
     @property
     def member_id(self) -> int | None:
-        """What etcd calls it: its own word if it answers, else the cluster's, else what was last known of it."""
+        """The member ID from its status, or else from the member list, or else the last known ID."""
         if self.is_running and not self._paused:
             try:
                 self._member_id = self.gateway.status(timeout=REQUEST_SECONDS)["member_id"] or self._member_id
@@ -116,11 +116,11 @@ class Member:
         return self._member_id
 
     def status(self) -> dict[str, Any]:
-        """Its own view, see :meth:`Gateway.status`; raises ``OSError`` where it does not answer."""
+        """See :meth:`Gateway.status`. Raises ``OSError`` if the member does not respond."""
         return self.gateway.status(timeout=REQUEST_SECONDS)
 
     def follows_a_leader(self) -> bool:
-        """Whether it answers, and names a leader (or leads)."""
+        """Returns whether the member responds and reports a leader, which may be itself."""
         try:
             return bool(self.gateway.status(timeout=HEALTH_SECONDS)["leader"])
         except (OSError, GatewayError):
@@ -152,11 +152,11 @@ class Member:
         timeout: float = READY_SECONDS,
         **flags: object,
     ) -> None:
-        """Starts etcd on a host whose member is registered.
+        """Starts etcd for a registered member.
 
-        ``environment`` holds the ``ETCD_*`` variables that say which member of which cluster it is, as ``etcd_member``
-        returns them; without it they are made from the live member list. Where it listens, where its data lies,
-        timings and TLS are the test bed's own. ``flags`` are further settings: ``snapshot_count=10``.
+        ``environment`` holds the ``ETCD_*`` variables that identify the member and its cluster, as ``etcd_member``
+        returns them. By default they are derived from the member list. The test bed sets the listen addresses, data
+        directory, timing and TLS. ``flags`` are additional settings, such as ``snapshot_count=10``.
         """
         identity = startup.identity_of(self._cluster, self) if environment is None else environment
         self.spawn({**self._cluster.environment_of(self._host), **startup.variables(flags), **identity})
@@ -164,10 +164,9 @@ class Member:
             self.wait_ready(timeout)
 
     def restart(self, wait: bool = True, timeout: float = READY_SECONDS, **flags: object) -> None:
-        """Starts it again on the data it has, as it was started before and with ``flags``; one that runs is killed
-        first.
+        """Restarts etcd with its existing data and settings, plus ``flags``. Kills it first if it is running.
 
-        Waits until it is ready, or, where too few voters run for a quorum, until it talks to its peers.
+        Waits until the member is ready or, without a quorum, until it responds to its peers.
         """
         if not self.was_started:
             raise WrongFault(f"{self.name} was never started; start it")
@@ -178,33 +177,31 @@ class Member:
             self.wait_ready(timeout)
 
     def join(self, learner: bool = False) -> None:
-        """Registers this host and starts it; returns when it is ready.
+        """Adds this host as a member, starts it, and waits until it is ready.
 
-        A cluster that was changed less than five seconds ago is given the time that etcd asks for.
+        First waits out the five seconds that etcd requires after the previous cluster change.
         """
         self._cluster.wait_settled()
         self._cluster.leader.gateway.member_add([self.peer_url], learner=learner)
         self.start()
 
     def install(self, version: str) -> None:
-        """From its next start it runs etcd of that version: ``member.stop(); member.install("3.5");
-        member.restart()``.
-        """
+        """Selects the version for the next start: ``member.stop(); member.install("3.5"); member.restart()``."""
         self._host.install(version)
 
     def wait_peer(self, timeout: float = READY_SECONDS) -> None:
-        """Waits until it answers its peers; that needs no quorum."""
+        """Waits until the peer port responds. Does not require a quorum."""
 
-        def look() -> str | None:
+        def check() -> str | None:
             self._check_alive()
             return None if self.own_list() else "no list of members"
 
-        waiting.until(f"{self.name} to respond to its peers", look, timeout)
+        waiting.until(f"{self.name} to respond to its peers", check, timeout)
 
     def own_list(self) -> list[dict[str, Any]]:
-        """The members as its peer port tells them to other members, without quorum too; empty if it does not answer.
+        """Returns the member list from the peer port, or an empty list if it does not respond.
 
-        A member that has just started may not have read all of its log yet, and tell too few.
+        Does not require a quorum. The list may be incomplete while a starting member replays its WAL.
         """
         try:
             status, text = self._peer.get("/members", PEER_SECONDS)
@@ -213,10 +210,10 @@ class Member:
         return list(json.loads(text) or []) if status == 200 else []
 
     def wait_ready(self, timeout: float = READY_SECONDS) -> None:
-        """Waits until it serves clients, if as many voters run as that needs; else until it answers its peers."""
+        """Waits until the member serves clients or, without a quorum, until it responds to its peers."""
         alone_since: float | None = None
 
-        def look() -> str | None:
+        def check() -> str | None:
             nonlocal alone_since
             self._check_alive()
             if self._cluster.has_quorum_around(self) is not False:
@@ -225,11 +222,11 @@ class Member:
             alone_since = alone_since or time.monotonic()
             return None if time.monotonic() - alone_since > ALONE_SECONDS else "too few voters for a quorum"
 
-        waiting.until(f"{self.name} to be ready", look, timeout)
+        waiting.until(f"{self.name} to be ready", check, timeout)
         self.ready_at = self.ready_at or time.monotonic()
 
     def not_ready_because(self) -> str | None:
-        """``None`` if it serves clients as a voter or follows a leader as a learner; else what it says instead."""
+        """Returns why the member is not ready, or ``None``. A voter must serve clients; a learner needs a leader."""
         self._check_alive()
         try:
             status = self.gateway.status(timeout=HEALTH_SECONDS)
@@ -239,8 +236,8 @@ class Member:
                 code, text = self.gateway.get("/health", HEALTH_SECONDS)
                 if code != 200:
                     return f"/health: HTTP {code} {text[:80]}"
-                # Until the first leader has decided it, a member that joins ends with "incompatible with current
-                # running cluster".
+                # Until the first leader sets the cluster version, a joining member exits with "incompatible with
+                # current running cluster".
                 _code, text = self.gateway.get("/version", HEALTH_SECONDS)
                 if "not_decided" in text:
                     return f"/version: {text[:80]}"
@@ -259,134 +256,130 @@ class Member:
     # -- faults --------------------------------------------------------------------------------------------------------
 
     def kill(self) -> None:
-        """SIGKILL; returns when the process is gone. Does nothing where none runs."""
-        self._end_with(signal.SIGKILL)
+        """Sends SIGKILL and waits for the process to exit. Does nothing if it is not running."""
+        self._terminate(signal.SIGKILL)
 
     def stop(self, timeout: float = STOP_SECONDS) -> None:
-        """SIGTERM, as an operator stops it: a leader hands over first. Returns when the process is gone.
+        """Sends SIGTERM and waits for the process to exit. A leader transfers leadership first.
 
-        Raises ``NotInTime`` where it is not: a leader may ask a follower that hangs for its version, and wait for that.
+        Raises ``NotInTime`` on timeout: a leader can block on a version request to a hung follower.
         """
         self.resume()
-        self._end_with(signal.SIGTERM, timeout)
+        self._terminate(signal.SIGTERM, timeout)
 
     def pause(self) -> None:
-        """SIGSTOP: its connections stay open and nothing answers."""
+        """Sends SIGSTOP. Connections stay open, but the member does not respond."""
         if not self.is_running:
             raise WrongFault(f"{self.name} is not running and cannot be paused")
         self._host.signal(signal.SIGSTOP)
-        # Each thread stops when its processor has a moment for the signal; until then it may go on answering.
-        waiting.until(f"{self.name} to pause", self._moving_threads, STOP_SECONDS)
+        # Threads stop asynchronously, and may respond to requests until then.
+        waiting.until(f"{self.name} to pause", self._running_threads, STOP_SECONDS)
         self._paused = True
 
-    def _moving_threads(self) -> str | None:
+    def _running_threads(self) -> str | None:
         states = self._host.thread_states()
         return None if states and states <= STOPPED else f"threads in the states {' '.join(sorted(states))}"
 
     def resume(self) -> None:
-        """SIGCONT; does nothing where it is not paused."""
+        """Sends SIGCONT. Does nothing if the member is not paused."""
         if self._paused:
             self._host.signal(signal.SIGCONT)
             self._paused = False
             self.ready_at = None
 
     def crash_while_joining(self, recorded: bool = False, timeout: float = READY_SECONDS) -> None:
-        """Starts a registered host that is so far behind that it gets a snapshot, and ends it before it uses that.
+        """Starts a registered member that needs a snapshot, and crashes it before it applies the snapshot.
 
-        Once it has received all of it, by SIGKILL; or, ``recorded``, once its log says so too, by an error of its disk.
-        Nobody may write meanwhile. Undone by :meth:`restart`.
+        By default, SIGKILL follows the complete transfer. With ``recorded``, a disk error follows once the snapshot is
+        recorded in the WAL. There must be no concurrent writes. Undo with :meth:`restart`.
         """
         leader = self._cluster.leader.status()
         joining.crash(self, leader["term"], leader["applied"], recorded, timeout)
 
     def wipe(self) -> None:
-        """The disk is empty from now on, as after its replacement. Only while etcd does not run."""
-        self._check_ended("its disk is wiped")
+        """Deletes the data, as if the disk had been replaced. etcd must be stopped."""
+        self._require_stopped("its disk is wiped")
         self._host.wipe()
 
     def copy_data(self) -> Path:
-        """A copy of its data as a snapshot of its disk would have it, for :meth:`roll_back`; etcd may run."""
+        """Takes a crash-consistent copy of the data for :meth:`roll_back`. etcd may be running."""
         copy = self.data_dir.with_name(f"copy-{len(self._copies) + 1}")
-        with self._standing_still():
+        with self._temporarily_paused():
             self._host.copy_data(copy)
         self._copies.append(copy)
         return copy
 
     def roll_back(self, copy: Path | None = None) -> None:
-        """Its data are again what they were when the copy was made, as after the restore of a machine.
+        """Restores a copy of the data, as if the machine had been restored from a backup.
 
-        Without ``copy`` it is the last one. Only while etcd does not run; undone by rolling back to an earlier copy.
+        Defaults to the latest copy. etcd must be stopped. Undo by restoring a copy taken before the rollback.
         """
-        self._check_ended("its data is rolled back")
+        self._require_stopped("its data is rolled back")
         if not (copy or self._copies):
             raise WrongFault(f"no copy was made of the data of {self.name}")
         self._host.put_back(copy or self._copies[-1])
 
     def fill_disk(self) -> None:
-        """Every write fails from now on, which ends etcd, and any that is started, until :meth:`free_disk`."""
+        """Makes all disk writes fail until :meth:`free_disk`. etcd exits, even after a restart."""
         self._host.fill_disk(True)
 
     def free_disk(self) -> None:
-        """There is room again; etcd does not start by itself."""
+        """Frees the disk space. Does not restart etcd."""
         self._host.fill_disk(False)
 
     def set_clock(self, ahead: int) -> None:
-        """Its time of day is so many seconds later than it is, or earlier (less than 0), until it starts again."""
+        """Shifts the member's wall clock by ``ahead`` seconds, which may be negative, until its next start."""
         if not self.is_running:
             raise WrongFault(f"{self.name} is not running, so its clock cannot be set")
 
-        def look() -> str | None:
-            with self._standing_still():
+        def check() -> str | None:
+            with self._temporarily_paused():
                 return None if self._host.set_clock(ahead) else "it was reading the clock"
 
-        waiting.until(f"the clock of {self.name} to be set", look, STOP_SECONDS)
+        waiting.until(f"the clock of {self.name} to be set", check, STOP_SECONDS)
 
     @contextmanager
-    def _standing_still(self) -> Iterator[None]:
-        moves = self.is_running and not self._paused
-        if moves:
+    def _temporarily_paused(self) -> Iterator[None]:
+        needs_pause = self.is_running and not self._paused
+        if needs_pause:
             self.pause()
         yield
-        if moves:
+        if needs_pause:
             self.resume()
 
     def exchange_addresses(self, other: Member) -> None:
-        """Each gets the addresses of the other, of which nobody tells etcd. Only while neither runs; undone by doing it
-        again.
-        """
+        """Swaps the addresses of two stopped members without updating the member list. Repeat to undo."""
         for member in (self, other):
-            member._check_ended("its address is reassigned")
+            member._require_stopped("its address is reassigned")
         self._host.exchange_addresses(other._host)
         for member in (self, other):
-            member._note_addresses()
+            member._update_addresses()
 
-    def _check_ended(self, deed: str) -> None:
+    def _require_stopped(self, action: str) -> None:
         if self.is_running:
-            raise WrongFault(f"{self.name} is running; kill or stop it before {deed}")
+            raise WrongFault(f"{self.name} is running; kill or stop it before {action}")
 
     def cut_off(self, way: Way = "both") -> None:
-        """No peer traffic to and from it any more, or in one direction only; connections stay, clients still reach
-        it.
-        """
+        """Blocks peer traffic in one or both directions. Connections stay open, and clients are unaffected."""
         self._cluster.cut_off(self, way)
 
     def cut_off_clients(self) -> None:
-        """Clients get no answer of it any more; its peers do."""
+        """Blocks client traffic. Peer traffic is unaffected."""
         self._cluster.cut_off_clients(self)
 
     def degrade_links(self, conditions: Conditions) -> None:
-        """Its peer traffic is slow or gets lost, see :meth:`Cluster.degrade_links`."""
+        """Adds latency or loss to the member's peer links. See :meth:`Cluster.degrade_links`."""
         self._cluster.degrade_links(conditions, self)
 
     def heal(self) -> None:
-        """Undoes all faults of its links."""
+        """Removes the member's network faults."""
         self._cluster.heal(self)
 
-    def _end_with(self, number: signal.Signals, timeout: float = STOP_SECONDS) -> None:
+    def _terminate(self, number: signal.Signals, timeout: float = STOP_SECONDS) -> None:
         self._host.signal(number)
         self.wait_end(timeout)
         self._paused = False
 
     def wait_end(self, timeout: float = STOP_SECONDS) -> None:
-        """Waits until its process is gone, whatever ends it."""
-        waiting.until(f"{self.name} to end", lambda: f"process {self.pid}" if self.is_running else None, timeout)
+        """Waits until the process exits, for any reason."""
+        waiting.until(f"{self.name} to exit", lambda: f"process {self.pid}" if self.is_running else None, timeout)

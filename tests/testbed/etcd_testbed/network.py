@@ -1,12 +1,11 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A network between processes of one machine that can be cut, slow and lossy, without any privilege, with TLS too.
+"""A TCP proxy that injects partitions, latency and loss between local processes, without privileges.
 
-Every member advertises ports of this network, which passes the bytes on to the ports where the member listens. Nothing
-is parsed. Whose connection it is tells the kernel: source port, inode, the process that holds it. So a link is a pair
-(from, to), and each direction has its own faults. What is sent over a cut link is held, as lost packets are by TCP, and
-delivered when the link heals.
+Members advertise the proxy's ports, and it forwards the bytes unparsed to their listen ports, so TLS works too. The
+sender is identified from the source port, through the socket inode and its process. Each link is a (from, to) pair with
+its own faults. Data on a blocked link is buffered and delivered when the link heals, as with TCP retransmission.
 """
 
 from __future__ import annotations
@@ -27,31 +26,29 @@ T = TypeVar("T")
 
 SECONDS = 10.0
 WINDOW = 4 << 20
-"""So many bytes are under way in one direction before the sender has to wait; Linux allows about as many."""
+"""Maximum bytes in flight per direction before the sender blocks, similar to the Linux limit."""
 RETRANSMISSION_SECONDS = 0.2
-"""After so long TCP sends again what was lost, at the least (Linux, TCP_RTO_MIN); each further time takes twice as
-long.
-"""
+"""The minimum retransmission timeout (TCP_RTO_MIN on Linux). It doubles with each retry."""
 
 
 @dataclass(frozen=True)
 class Port:
-    """Who connects to the advertised address of a member reaches it where it listens."""
+    """Maps a member's advertised address to its listen address."""
 
     advertised: Address
     listening: Address
     caller: str = ""
-    """Whose connections these are; without it, those of the member whose process calls."""
+    """The source name of all connections. By default, the member whose process connects."""
 
 
 class Network:
-    """Carries the traffic of one cluster, in a thread of its own."""
+    """Proxies the traffic of one cluster in a background thread."""
 
     def __init__(self) -> None:
         self.pids: dict[str, int] = {}
-        """Who is connected to it. The peer traffic of other processes is never disturbed."""
+        """PIDs by member name. Faults do not apply to peer traffic from other processes."""
         self.is_perfect = True
-        self._links: dict[Link, _BadLink] = {}
+        self._links: dict[Link, _FaultyLink] = {}
         self._ends: set[_End] = set()
         self._servers: dict[str, list[asyncio.Server]] = {}
         self.loop = asyncio.new_event_loop()
@@ -59,7 +56,7 @@ class Network:
         self._thread.start()
 
     def connect(self, name: str, pid: int, ports: Iterable[Port]) -> None:
-        """Takes connections for a member whose process was just started."""
+        """Starts accepting connections for a member that was just started."""
 
         async def listen() -> None:
             self.pids[name] = pid
@@ -68,7 +65,7 @@ class Network:
         self._run(listen())
 
     def disconnect(self, name: str) -> None:
-        """The member's process has ended: its ports refuse connections from now on. May be called twice."""
+        """Closes the ports of a member that has exited. Idempotent."""
 
         async def refuse() -> None:
             self.pids.pop(name, None)
@@ -78,13 +75,13 @@ class Network:
         self._run(refuse())
 
     def disturb(self, links: Mapping[Link, Conditions]) -> None:
-        """From now on exactly these links are as bad as this, and all others are perfect."""
+        """Applies the conditions to these links, and heals all others."""
 
         async def change() -> None:
             known = self._links
-            # A link whose conditions stay goes on in its row of random numbers.
+            # An unchanged link continues its random sequence.
             self._links = {
-                link: known[link] if link in known and known[link].conditions == wanted else _BadLink(link, wanted)
+                link: known[link] if link in known and known[link].conditions == wanted else _FaultyLink(link, wanted)
                 for link, wanted in links.items()
             }
             self.is_perfect = not self._links
@@ -94,7 +91,7 @@ class Network:
         self._run(change())
 
     def close(self) -> None:
-        """Ends every connection and the thread; may be called twice."""
+        """Closes all connections and stops the thread. Idempotent."""
         if self.loop.is_closed():
             return
         self._run(self._hang_up())
@@ -106,7 +103,7 @@ class Network:
         return link in self._links and self._links[link].conditions.is_cut
 
     def travel_seconds(self, link: Link) -> float:
-        """How long the next piece takes on that link. Raises :class:`ConnectionResetError` where it breaks instead."""
+        """Returns the delay of the link's next chunk. Raises :class:`ConnectionResetError` for a reset."""
         return self._links[link].travel_seconds() if link in self._links else 0.0
 
     def opened(self, end: _End) -> None:
@@ -133,8 +130,8 @@ class Network:
         await asyncio.gather(*others, return_exceptions=True)
 
 
-class _BadLink:
-    """What a link does to the pieces it carries: the n-th meets the same fate whenever the seed is the same."""
+class _FaultyLink:
+    """Generates a link's faults, in a sequence that the seed determines."""
 
     def __init__(self, link: Link, conditions: Conditions) -> None:
         self.conditions = conditions
@@ -155,7 +152,7 @@ class _BadLink:
 
 
 class _Caller:
-    """Who opened a connection: a name, or the inode of a socket until a name is known."""
+    """The source of a connection: a name, or a socket inode until the name is resolved."""
 
     def __init__(self, name: str) -> None:
         self.name = name
@@ -163,7 +160,7 @@ class _Caller:
 
 
 class _End(asyncio.Protocol):
-    """One end of a carried connection: what arrives here leaves at the other end, in its order."""
+    """One end of a proxied connection. Forwards received data to the other end in order."""
 
     transport: asyncio.Transport
 
@@ -172,10 +169,10 @@ class _End(asyncio.Protocol):
         self._caller = caller
         self._called = called
         self._listening = listening
-        """Only at the end where the caller is."""
+        """Set only on the caller's end."""
         self._other: _End | None = None
-        self._under_way: deque[tuple[float, int, Callable[[], None]]] = deque()
-        """When it arrives, its size, and what then happens."""
+        self._in_flight: deque[tuple[float, int, Callable[[], None]]] = deque()
+        """Tuples of delivery time, size and callback."""
         self._bytes = 0
         self._timer: asyncio.TimerHandle | None = None
         self._calling: asyncio.Task[None] | None = None
@@ -185,12 +182,11 @@ class _End(asyncio.Protocol):
     @property
     def _link(self) -> Link:
         caller = self._caller
-        # A member that was just started may call before its process id is known here: who calls is asked when it
-        # matters.
+        # Resolve the caller lazily, because a new member may connect before its PID is registered.
         caller.name = caller.name or holder(caller.inode, self._network.pids)
         return (caller.name, self._called) if self._listening else (self._called, caller.name)
 
-    # -- what the event loop calls -------------------------------------------------------------------------------------
+    # -- asyncio callbacks ---------------------------------------------------------------------------------------------
 
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
         self.transport = transport  # type: ignore[assignment]
@@ -207,8 +203,8 @@ class _End(asyncio.Protocol):
     def connection_lost(self, exc: Exception | None) -> None:
         self._is_lost = True
         if self._other is None and self._calling is None:
-            # Nobody waits any more for a connection that was not made yet.
-            self._under_way.clear()
+            # The caller closed before the upstream connection was opened.
+            self._in_flight.clear()
         else:
             self._send(0, self._hang_up)
         self._forget_if_done()
@@ -221,39 +217,39 @@ class _End(asyncio.Protocol):
         if self._other is not None:
             self._other.wait_for_other(False)
 
-    # -- the way to the other end --------------------------------------------------------------------------------------
+    # -- forwarding ----------------------------------------------------------------------------------------------------
 
     def wait_for_other(self, is_full: bool) -> None:
-        """The other end can take no more, or can again."""
+        """Applies or releases backpressure from the other end."""
         self._other_is_full = is_full
         self._read_or_wait()
 
     def abort(self) -> None:
-        """Ends the connection at both ends; what is under way is lost."""
-        self._under_way.clear()
+        """Aborts both ends and discards the data in flight."""
+        self._in_flight.clear()
         self._bytes = 0
         self.transport.abort()
         if self._other is not None and not self._other.transport.is_closing():
             self._other.abort()
 
     def deliver(self) -> None:
-        """Lets arrive what has been under way for long enough, if the link is not cut."""
+        """Delivers the data that is due, unless the link is blocked."""
         if self._timer is not None:
             self._timer.cancel()
             self._timer = None
-        while self._under_way and not self._calling and not self._network.is_cut(self._link):
-            due, size, arrive = self._under_way[0]
+        while self._in_flight and not self._calling and not self._network.is_cut(self._link):
+            due, size, arrive = self._in_flight[0]
             if due > self._network.loop.time():
                 self._timer = self._network.loop.call_at(due, self.deliver)
                 break
-            self._under_way.popleft()
+            self._in_flight.popleft()
             self._bytes -= size
             arrive()
         self._read_or_wait()
         self._forget_if_done()
 
     def _send(self, size: int, arrive: Callable[[], None]) -> None:
-        if self._network.is_perfect and not self._under_way and not self._calling:
+        if self._network.is_perfect and not self._in_flight and not self._calling:
             arrive()
             return
         try:
@@ -261,15 +257,14 @@ class _End(asyncio.Protocol):
         except ConnectionResetError:
             self.abort()
             return
-        self._under_way.append((due, size, arrive))
+        self._in_flight.append((due, size, arrive))
         self._bytes += size
-        if len(self._under_way) == 1:
+        if len(self._in_flight) == 1:
             self.deliver()
         else:
             self._read_or_wait()
 
     def _write(self, data: bytes) -> None:
-        # What comes for somebody who has hung up is lost.
         if self._other is not None and not self._other.transport.is_closing():
             self._other.transport.write(data)
 
@@ -278,7 +273,7 @@ class _End(asyncio.Protocol):
             self._other.transport.close()
 
     def _forget_if_done(self) -> None:
-        if self._is_lost and not self._under_way:
+        if self._is_lost and not self._in_flight:
             self._network.closed(self)
 
     def _read_or_wait(self) -> None:
@@ -300,7 +295,7 @@ class _End(asyncio.Protocol):
             await self._network.loop.create_connection(lambda: far, self._listening.host, self._listening.port)
             self._other = far
         except OSError:
-            # Nobody listens there yet, or any more.
+            # The member is not listening.
             self.abort()
         self._calling = None
         self.deliver()

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Fetches the archive of a release that etcd's project publishes, into the user's cache, its checksum verified."""
+"""Downloads an official etcd release archive, verifies its checksum, and caches its binaries."""
 
 from __future__ import annotations
 
@@ -19,11 +19,11 @@ SOURCE = "official archive"
 SITE = "https://github.com/etcd-io/etcd/releases/download"
 ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64", "ppc64le": "ppc64le", "s390x": "s390x"}
 SECONDS = 30
-"""The longest that the site may say nothing."""
+"""The socket timeout."""
 
 
 def fetch(version: str) -> str:
-    """Fetches that version. Raises FetchFailed; holds no lock."""
+    """Fetches the version. Raises FetchFailed. Takes no lock."""
     architecture = ARCHITECTURES.get(platform.machine())
     if platform.system() != "Linux" or architecture is None:
         raise FetchFailed(f"there is no archive for {platform.system()} on {platform.machine()}")
@@ -40,8 +40,8 @@ def fetch(version: str) -> str:
 
 
 def _download(url: str, target: Path) -> None:
-    with urllib.request.urlopen(url, timeout=SECONDS) as answer, target.open("wb") as file:
-        shutil.copyfileobj(answer, file)
+    with urllib.request.urlopen(url, timeout=SECONDS) as response, target.open("wb") as file:
+        shutil.copyfileobj(response, file)
 
 
 def _reason(problem: Exception) -> str:

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the terminal command shows, in 80 columns."""
+"""Formats CLI output for 80 columns."""
 
 from __future__ import annotations
 
@@ -20,8 +20,8 @@ from .programs import COMMAND
 from .registry import MemberRecord, Record
 from .releases import Release
 
-STATUS_SECONDS, SECONDS_OF_A_FAULTY_ONE = 5.0, 0.4
-"""How long a member may take to answer. Of one that is paused or cut off nothing is expected."""
+STATUS_SECONDS, FAULTY_STATUS_SECONDS = 5.0, 0.4
+"""Status timeouts. A paused or partitioned member is not expected to respond."""
 
 
 def table(rows: Sequence[Sequence[str]], indent: str = "  ") -> str:
@@ -34,7 +34,7 @@ def table(rows: Sequence[Sequence[str]], indent: str = "  ") -> str:
 
 
 def picture(record: Record) -> str:
-    """A registered cluster as it is now: asked of each of its members."""
+    """Queries each member and formats the cluster's current status."""
     statuses = {member.name: _status(record, member) for member in record.members}
     rows = [("MEMBER", "ROLE", "CLIENT URL", "PEER URL")]
     rows += [
@@ -45,13 +45,13 @@ def picture(record: Record) -> str:
 
 
 def described(record: Record) -> dict[str, Any]:
-    """The same for programs, with the role of each member."""
+    """Returns the cluster's status for JSON output, with each member's role."""
     members = [{**asdict(member), "role": _role(member, _status(record, member))} for member in record.members]
     return {**asdict(record), "members": members, "environment": record.environment}
 
 
 def members(record: Record, wanted: Sequence[str]) -> list[MemberRecord]:
-    """The members of these names or roles, all of them where none is named; for a role, the first that has it.
+    """Selects members by name or role, or all by default. A role selects its first member.
 
     Raises :class:`~.cluster.NoSuchMember`.
     """
@@ -108,7 +108,7 @@ def _status(record: Record, member: MemberRecord) -> dict[str, Any] | None:
 
 
 def _seconds(member: MemberRecord) -> float:
-    return SECONDS_OF_A_FAULTY_ONE if member.links or member.condition != "running" else STATUS_SECONDS
+    return FAULTY_STATUS_SECONDS if member.links or member.condition != "running" else STATUS_SECONDS
 
 
 def _token(record: Record) -> str | None:
@@ -131,7 +131,7 @@ def _gateway(record: Record, member: MemberRecord) -> Gateway:
 
 
 def _condition(member: MemberRecord, status: dict[str, Any] | None) -> str:
-    """Its role, and what is wrong with its links, which also says why it does not answer."""
+    """Returns the member's role and network fault. The fault alone explains a missing response."""
     if not member.links or member.condition != "running":
         return _role(member, status)
     return f"{_role(member, status)}, {member.links}" if status else member.links
@@ -157,9 +157,9 @@ def _quorum(record: Record, statuses: dict[str, dict[str, Any] | None]) -> str:
     return f"{counted}, quorum {size}, {outlook}" if voters else outlook
 
 
-def _voters_peer_urls(record: Record, asked: Sequence[MemberRecord]) -> list[list[str]]:
-    """Those of each voter, as the first member tells them that answers."""
-    for member in asked:
+def _voters_peer_urls(record: Record, candidates: Sequence[MemberRecord]) -> list[list[str]]:
+    """Returns each voter's peer URLs, from the first responding member."""
+    for member in candidates:
         with suppress(OSError, GatewayError):
             listed = _gateway(record, member).member_list(False, _seconds(member))
             return [each["peerURLs"] for each in listed if not each.get("isLearner")]

@@ -1,11 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""TCP ports that no other run, worker or cluster of this machine gets at the same time.
+"""Allocates TCP ports that are unique across the runs, workers and clusters on this machine.
 
-A process claims blocks of ports by binding names of abstract sockets: the kernel gives a name to one process only,
-frees it however the process ends, and keeps names as it keeps ports, one set for each network namespace. All ports lie
-below the range from which the kernel takes those of outgoing connections.
+A process claims a block of ports by binding an abstract socket. Its name is exclusive, is released however the process
+exits, and is scoped to the network namespace, like the ports. All ports are below the ephemeral range.
 """
 
 from __future__ import annotations
@@ -26,17 +25,17 @@ class NoPortLeft(Exception):
 
 
 class Ports:
-    """The ports of this process; those given back longest ago are given out first."""
+    """This process's port pool. Released ports are reused in FIFO order."""
 
     def __init__(self) -> None:
         self._free: deque[int] = deque()
         self._claimed: set[int] = set()
         self._claims: list[socket.socket] = []
-        self._turn = threading.Lock()
+        self._lock = threading.Lock()
 
     def take(self) -> int:
-        """A port on which nothing of 127.0.0.1 listens."""
-        with self._turn:
+        """Returns a free port on 127.0.0.1."""
+        with self._lock:
             while True:
                 for _ in range(len(self._free)):
                     port = self._free.popleft()
@@ -46,8 +45,8 @@ class Ports:
                 self._claim_another_block()
 
     def give_back(self, ports: list[int]) -> None:
-        """Ports that were chosen, and not taken here, are left to others."""
-        with self._turn:
+        """Releases ports. Ignores user-specified ports that are not from this pool."""
+        with self._lock:
             self._free.extend(port for port in ports if port in self._claimed)
 
     def _claim_another_block(self) -> None:
@@ -73,7 +72,7 @@ def _highest() -> int:
 
 
 def is_free(port: int) -> bool:
-    """Whether nothing of 127.0.0.1 listens there."""
+    """Returns whether the port is free on 127.0.0.1."""
     with socket.socket() as probe:
         # As Go does, so that connections in TIME_WAIT do not count.
         probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)

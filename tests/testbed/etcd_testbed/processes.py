@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The backend whose hosts are processes of this machine, on 127.0.0.1."""
+"""The backend that runs members as local processes on 127.0.0.1."""
 
 from __future__ import annotations
 
@@ -21,14 +21,14 @@ from .network import Network, Port
 from .ports import PORTS
 
 LOOPBACK = "127.0.0.1"
-SPARING = {"GOMAXPROCS": "1", "GOGC": "400"}
-"""For Go's runtime: many etcds share the processors here, and each does little; so they take a third less of them."""
+GO_RUNTIME_SETTINGS = {"GOMAXPROCS": "1", "GOGC": "400"}
+"""Go runtime settings that cut the CPU use of many mostly idle etcd processes by a third."""
 ETCDCTL_SECONDS = 60
 FULL = "full: etcd cannot write data or log messages"
 
 
 class ProcessHost(Host):
-    """A folder and two ports, and at most one etcd process."""
+    """A directory, two ports, and at most one etcd process."""
 
     def __init__(
         self,
@@ -52,18 +52,18 @@ class ProcessHost(Host):
         self._run = run
         self._network = network
         self._pid: int | None = None
-        # Kept here, since the number may come round again: then it is another host's process.
+        # Cached, because the PID may be reused by another host's process.
         self._exit_code: int | None = None
-        # Who writes beside a test asks too whether etcd runs. Without turns, the end of the last one, learned late,
-        # would pass for the end of the next.
-        self._turn = threading.RLock()
+        # Writer threads also check whether etcd is running. Without the lock, the exit of the previous process could be
+        # attributed to the next.
+        self._lock = threading.RLock()
         self._is_full = False
         directory.mkdir(exist_ok=True)
         self.log.touch()
 
     def spawn(self, environment: Mapping[str, str]) -> None:
-        with self._turn:
-            self._pid = self._run.spawn([str(self._release.etcd)], {**SPARING, **environment}, self.log)
+        with self._lock:
+            self._pid = self._run.spawn([str(self._release.etcd)], {**GO_RUNTIME_SETTINGS, **environment}, self.log)
             self._exit_code = None
             if self._network is not None:
                 ports = Port(self.peer, self.peer_listen), Port(self.client, self.client_listen, CLIENTS)
@@ -73,12 +73,12 @@ class ProcessHost(Host):
 
     @property
     def pid(self) -> int | None:
-        with self._turn:
+        with self._lock:
             return self._pid if self.exit_code is None else None
 
     @property
     def exit_code(self) -> int | None:
-        with self._turn:
+        with self._lock:
             if self._pid is not None and self._exit_code is None:
                 self._exit_code = self._run.exit_code(self._pid)
                 if self._exit_code is not None and self._network is not None:
@@ -110,7 +110,7 @@ class ProcessHost(Host):
             print(f"(test bed) the disk is {FULL if is_full else 'no longer full'}", file=log)
 
     def _limit_files(self) -> None:
-        """A file that may not grow fails like one on a full disk: EFBIG for ENOSPC, which etcd takes alike."""
+        """Simulates a full disk with a file size limit. etcd handles EFBIG like ENOSPC."""
         pid = self.pid
         if pid is not None:
             limit = 0 if self._is_full else resource.RLIM_INFINITY
@@ -135,16 +135,16 @@ class ProcessHost(Host):
 
 
 def _copy(source: Path | str, target: Path | str) -> None:
-    """Without the empty rest of files that etcd makes larger than it needs."""
+    """Makes a sparse copy, because etcd preallocates its files."""
     subprocess.run(["cp", "-a", "--sparse=always", source, target], check=True)
 
 
 class ProcessBackend(Backend):
-    """Needs nothing but an etcd binary."""
+    """Requires only an etcd binary."""
 
     name = "processes"
     keeps_data = False
-    """Its folder stays when it is closed."""
+    """Whether ``close`` keeps the directory."""
 
     def __init__(self, version: str | None, *, partitionable: bool) -> None:
         self._release = releases.find(version)
@@ -162,7 +162,7 @@ class ProcessBackend(Backend):
         return host
 
     def ports_of(self, name: str) -> list[int]:
-        """Of its peers, of its clients, and the two behind the network that can be disturbed, if there is one."""
+        """Allocates the peer and client ports, and two listen ports behind the proxy if there is one."""
         return [PORTS.take() for _ in range(4 if self._network else 2)]
 
     def disturb(self, links: Mapping[Link, Conditions]) -> None:

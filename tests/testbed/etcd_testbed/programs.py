@@ -1,9 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How a program of the test bed is started in a process of its own: it imports from where this process does, whatever
-folder it works in.
-"""
+"""Runs test bed modules as subprocesses with this process's import path, in any working directory."""
 
 from __future__ import annotations
 
@@ -13,17 +11,15 @@ import sys
 PACKAGE = __name__.rpartition(".")[0]
 """The name under which the test bed was imported."""
 COMMAND = "etcd-testbed" if PACKAGE == "etcd_testbed" else f"python -m {PACKAGE}"
-"""What one types at a terminal: a copy under another name has no program of its own."""
-TROUBLE_PREFIX = f"{COMMAND.split()[-1]}: "
-"""What an error of the command begins with."""
+"""The command to show in messages. A copy under another package name has no console script."""
+ERROR_PREFIX = f"{COMMAND.split()[-1]}: "
+"""The prefix of CLI error messages."""
 EXTRA_FOR_DOCKER = "pip install etcd-testbed[docker]"
 
 
 def command(module: str, *arguments: str) -> list[str]:
-    """The command that runs a module of the test bed; `module` is its name within the package, empty for the package
-    itself.
-    """
-    # Without -P a folder named like us in the working directory would come first.
+    """Returns the command that runs `module`, which is relative to the package, or empty for the package itself."""
+    # Without -P, a directory of the same name in the working directory would shadow the package.
     return [sys.executable, "-P", "-m", ".".join(filter(None, (PACKAGE, module))), *arguments]
 
 

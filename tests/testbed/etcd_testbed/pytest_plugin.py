@@ -35,7 +35,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 def pytest_configure(config: pytest.Config) -> None:
     config.addinivalue_line("markers", MARK)
     if config.getoption("--etcd-logs") == "live":
-        # While tests run, pytest keeps what is written to the error output itself.
+        # Duplicate stderr, which pytest captures during tests.
         config.stash[_TERMINAL] = os.fdopen(os.dup(2), "w", buffering=1)
 
 
@@ -46,7 +46,7 @@ def pytest_unconfigure(config: pytest.Config) -> None:
 
 @pytest.fixture
 def etcd_cluster(request: pytest.FixtureRequest) -> Iterator[Cluster]:
-    """A real cluster of its own for the test, in the state that the mark ``etcd`` asks for."""
+    """A dedicated etcd cluster, in the state that the ``etcd`` mark specifies."""
     state: dict[str, object] = {}
     for mark in request.node.iter_markers("etcd"):
         if mark.args:
@@ -63,7 +63,7 @@ def _logs_shown(cluster: Cluster, terminal: IO[str] | None) -> Iterator[None]:
     if terminal is None:
         yield
         return
-    # pytest has begun a line with the name of the test.
+    # End the line on which pytest printed the test name.
     print(file=terminal)
     with shown_live(
         lambda: {member.name: member.log for member in cluster.members}, lambda line: print(line, file=terminal)
@@ -72,10 +72,8 @@ def _logs_shown(cluster: Cluster, terminal: IO[str] | None) -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def _pieces_of_the_machine() -> Iterator[None]:
-    """A release or an engine that this machine lacks is a failure on CI; elsewhere it leaves the test out, and the
-    reason names it.
-    """
+def _skip_if_unavailable() -> Iterator[None]:
+    """Skips the test, or fails it in CI, if an etcd release or the Docker engine is missing."""
     try:
         yield
     except (ReleaseMissing, BackendAbsent) as missing:
@@ -88,13 +86,13 @@ def _pieces_of_the_machine() -> Iterator[None]:
 
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_setup(item: pytest.Item) -> Generator[None, None, None]:
-    with _pieces_of_the_machine():
+    with _skip_if_unavailable():
         yield
 
 
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_call(item: pytest.Item) -> Generator[None, None, None]:
-    with _pieces_of_the_machine():
+    with _skip_if_unavailable():
         yield
 
 

@@ -1,15 +1,14 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An HTTP proxy in front of one client endpoint: it proves what a module asked etcd, and breaks what the test wants
-broken.
+"""An HTTP proxy for one client endpoint that records requests and injects faults.
 
     with RecordingProxy(member.client_url) as proxy:
-        proxy.cut_off(1, "/cluster/member/add", forwarded=True)   # etcd adds the member, and the answer never arrives
+        proxy.cut_off(1, "/cluster/member/add", forwarded=True)   # etcd adds the member, but the response is lost
         ...
-        assert not proxy.mutating
+    assert not proxy.mutating
 
-Plain HTTP only: the JSON gateway and etcd's other paths, no gRPC.
+Supports only plain HTTP: the JSON gateway and etcd's other paths, but not gRPC.
 """
 
 from __future__ import annotations
@@ -34,7 +33,7 @@ READING = frozenset({
     "/kv/range", "/cluster/member/list", "/auth/authenticate", "/auth/status",
     "/maintenance/status", "/maintenance/hash", "/maintenance/hashkv", "/maintenance/snapshot",
 })  # fmt: skip
-"""What changes nothing; any other path counts as a change."""
+"""Read-only paths. All others count as mutating."""
 BAD_GATEWAY = (
     b"<html><head><title>502 Bad Gateway</title></head><body><center><h1>502 Bad Gateway</h1></center></body></html>\n"
 )
@@ -43,7 +42,7 @@ _PREFIXES = ("/v3beta", "/v3alpha", "/v3")
 
 @dataclass
 class Recorded:
-    """One request, and how it ended."""
+    """A request and its outcome."""
 
     method: str
     path: str
@@ -51,9 +50,9 @@ class Recorded:
     body: dict[str, Any]
     headers: dict[str, str]
     status: int | None = None
-    """The HTTP status that etcd answered; ``None`` if the request never reached it, or it has not answered."""
+    """etcd's HTTP status, or ``None`` if the request was not forwarded or has no response."""
     answered: bool = False
-    """Whether the client was sent that answer."""
+    """Whether the response was sent to the client."""
 
     @property
     def is_mutating(self) -> bool:
@@ -64,7 +63,7 @@ class Recorded:
 
 @dataclass
 class _Rule:
-    """What happens to one request: the n-th that has this path."""
+    """An action for the n-th request to a path."""
 
     number: int
     path: str
@@ -81,9 +80,9 @@ class _Rule:
 
 
 class RecordingProxy:
-    """Passes every request on to ``target`` and keeps a record of it.
+    """Records requests and forwards them to ``target``.
 
-    Faults are set by number, counted from 1 among the requests of one ``path`` (of any, if empty) from the call on.
+    A fault applies to the n-th request to ``path`` (any path if empty), counted from 1 after the fault is added.
     """
 
     def __init__(self, target: str) -> None:
@@ -91,7 +90,7 @@ class RecordingProxy:
         if self._target.scheme != "http":
             raise ValueError(f"{target}: the recording proxy reads plain HTTP only")
         self._port = PORTS.take()
-        self._turn = threading.Lock()
+        self._lock = threading.Lock()
         self._rules: list[_Rule] = []
         self._requests: list[Recorded] = []
         self._closing = threading.Event()
@@ -121,59 +120,59 @@ class RecordingProxy:
     @property
     def requests(self) -> list[Recorded]:
         """All requests so far, in the order in which they arrived."""
-        with self._turn:
+        with self._lock:
             return list(self._requests)
 
     @property
     def mutating(self) -> list[Recorded]:
-        """Those that would change something, whether or not they reached etcd."""
+        """The mutating requests, whether or not they reached etcd."""
         return [request for request in self.requests if request.is_mutating]
 
     def forget(self) -> None:
-        """Forgets all requests and faults."""
-        with self._turn:
+        """Clears the recorded requests and the faults."""
+        with self._lock:
             self._requests.clear()
             self._rules.clear()
 
     # -- faults --------------------------------------------------------------------------------------------------------
 
     def cut_off(self, number: int = 1, path: str = "", forwarded: bool = False) -> None:
-        """The connection of that request ends without an answer; ``forwarded``: after etcd has carried it out."""
+        """Closes the request's connection without a response. With ``forwarded``, etcd executes it first."""
         self._add(_Rule(number, path, forwarded, _Exchange.hang_up))
 
     def hang(self, number: int = 1, path: str = "", forwarded: bool = False) -> None:
-        """That request and all later ones are taken and never answered."""
+        """Accepts this request and all later ones, but never responds."""
         self._add(_Rule(number, path, forwarded, _Exchange.never_answer, every=True))
 
     def answer_html(self, number: int = 1, path: str = "", status: int = 502) -> None:
-        """That request and all later ones get what a web server without its backend says."""
+        """Responds to this request and all later ones with a reverse proxy's HTML error page."""
         self._add(
             _Rule(number, path, False, lambda exchange: exchange.answer(status, BAD_GATEWAY, "text/html"), every=True)
         )
 
     def call(self, number: int, action: Callable[[Recorded], None], path: str = "", forwarded: bool = False) -> None:
-        """Runs ``action`` at that request, before etcd sees it or (``forwarded``) before the client sees the answer.
+        """Runs ``action`` before the request is forwarded or, with ``forwarded``, before the response is sent.
 
-        To kill the asking process at this very point, or to change the cluster behind its back.
+        Use it to kill the client at an exact point, or to change the cluster concurrently.
         """
         self._add(_Rule(number, path, forwarded, lambda exchange: action(exchange.recorded)))
 
     def _add(self, rule: _Rule) -> None:
-        with self._turn:
+        with self._lock:
             self._rules.append(rule)
 
-    # -- used by the exchanges -----------------------------------------------------------------------------------------
+    # -- used by the request handlers ----------------------------------------------------------------------------------
 
     def record(self, recorded: Recorded) -> None:
-        with self._turn:
+        with self._lock:
             self._requests.append(recorded)
 
     def rules_for(self, recorded: Recorded, forwarded: bool) -> list[_Rule]:
-        with self._turn:
+        with self._lock:
             return [rule for rule in self._rules if rule.fits(recorded, forwarded)]
 
     def forward(self, method: str, path: str, body: bytes, headers: dict[str, str]) -> tuple[int, bytes, str]:
-        """etcd's answer: status, body, content type."""
+        """Returns the status, body and content type of etcd's response."""
         connection = http.client.HTTPConnection(
             self._target.hostname or "", self._target.port or 0, timeout=UPSTREAM_SECONDS
         )
@@ -195,11 +194,11 @@ class _Server(ThreadingHTTPServer):
     proxy: RecordingProxy
 
     def handle_error(self, request: object, client_address: object) -> None:
-        """A client that goes away in the middle is what tests do here."""
+        """Ignores errors, because tests disconnect clients on purpose."""
 
 
 class _Exchange(BaseHTTPRequestHandler):
-    """One request after the other of one connection."""
+    """Handles the requests of one connection."""
 
     protocol_version = "HTTP/1.1"
     disable_nagle_algorithm = True
@@ -208,7 +207,7 @@ class _Exchange(BaseHTTPRequestHandler):
     _is_over = False
 
     def log_message(self, *args: Any, **named: Any) -> None:
-        """Nothing is printed; the record is the log."""
+        """Disables logging, because requests are recorded."""
 
     def do_GET(self) -> None:
         self._exchange("GET")
@@ -231,22 +230,22 @@ class _Exchange(BaseHTTPRequestHandler):
         if self._is_over:
             return
         try:
-            self.recorded.status, answer, kind = proxy.forward(method, self.path, body, headers)
+            self.recorded.status, response, kind = proxy.forward(method, self.path, body, headers)
         except (OSError, http.client.HTTPException):
             self.hang_up()
             return
         self._apply(proxy.rules_for(self.recorded, forwarded=True))
         if not self._is_over:
-            # First: whoever gets the answer may look here at once.
+            # Set this first, because a test may check it as soon as the response arrives.
             self.recorded.answered = True
-            self.answer(self.recorded.status, answer, kind)
+            self.answer(self.recorded.status, response, kind)
 
     def _apply(self, rules: list[_Rule]) -> None:
         for rule in rules:
             if not self._is_over:
                 rule.action(self)
 
-    # -- what a rule can do --------------------------------------------------------------------------------------------
+    # -- rule actions --------------------------------------------------------------------------------------------------
 
     def answer(self, status: int, body: bytes, kind: str) -> None:
         self._is_over = True

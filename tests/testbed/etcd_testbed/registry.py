@@ -1,10 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Clusters that run for somebody at a terminal: their records, which outlive the command that shows them.
+"""The on-disk registry of clusters started from the CLI.
 
-Each is held by a process of its own, the ``up`` that made it. That process keeps its record locked, so a record that
-can be locked tells that its holder is gone, and is swept away.
+Each cluster is managed by the ``up`` process that created it, which holds a lock on its record. An unlocked record is
+stale and is removed.
 """
 
 from __future__ import annotations
@@ -31,17 +31,17 @@ from .cluster import Cluster
 from .programs import COMMAND
 
 DOWN_SECONDS = 20.0
-FIRST_TO_SPEAK_V3 = (3, 4)
-"""etcdctl before speaks version 2 of the API unless it is told; from 3.6 on it warns if it is."""
+V3_DEFAULT_SINCE = (3, 4)
+"""Older etcdctl versions default to the v2 API. Since 3.6, etcdctl warns if ETCDCTL_API is set."""
 CERTIFICATES = {"ca_cert": "ETCDCTL_CACERT", "client_cert": "ETCDCTL_CERT", "client_key": "ETCDCTL_KEY"}
 
 
 class NoSuchCluster(Exception):
-    """No cluster of that name stands."""
+    """No cluster with that name is running."""
 
 
 class NameTaken(Exception):
-    """Another cluster of that name stands."""
+    """A cluster with that name is already running."""
 
 
 @dataclass(frozen=True)
@@ -50,9 +50,9 @@ class MemberRecord:
     client_url: str
     peer_url: str
     condition: str
-    """``not started``, ``dead``, ``paused`` or ``running``, when its holder last looked."""
+    """``not started``, ``dead``, ``paused`` or ``running``, as of the last update."""
     links: str
-    """What is wrong with them: ``cut off``, ``degraded``, ``no clients``, or nothing."""
+    """The network fault: ``cut off``, ``degraded``, ``no clients``, or empty."""
     pid: int | None
     log: str
     data_dir: str
@@ -64,11 +64,11 @@ class MemberRecord:
 
 @dataclass(frozen=True)
 class Record:
-    """What is known of a registered cluster without asking it."""
+    """The stored details of a registered cluster."""
 
     name: str
     pid: int
-    """The process that holds it."""
+    """The process that manages the cluster."""
     version: str
     backend: str
     since: float
@@ -80,20 +80,20 @@ class Record:
         return _folder() / f"{self.name}.env"
 
     def is_held(self) -> bool:
-        """Whether the cluster still stands."""
+        """Returns whether the cluster is still running."""
         return any((other.name, other.pid) == (self.name, self.pid) for other in all_records())
 
     @property
     def socket(self) -> Path:
-        """Where its holder can be asked; see :mod:`.control`."""
+        """The control socket. See :mod:`.control`."""
         return socket_of(self.name)
 
     @property
     def environment(self) -> dict[str, str]:
-        """What etcdctl needs to reach it."""
+        """The etcdctl variables for this cluster."""
         options = self.connection
         variables = {"ETCDCTL_ENDPOINTS": ",".join(options["endpoints"])}
-        if releases.numbers(self.version) < FIRST_TO_SPEAK_V3:
+        if releases.numbers(self.version) < V3_DEFAULT_SINCE:
             variables["ETCDCTL_API"] = "3"
         variables |= {variable: options[option] for option, variable in CERTIFICATES.items() if option in options}
         if "username" in options:
@@ -110,20 +110,18 @@ def _path(name: str) -> Path:
 
 
 def socket_of(name: str) -> Path:
-    """The socket of the holder of that cluster, in a folder that exists from now on."""
+    """Returns the path of the cluster's control socket, and creates its directory."""
     _folder().mkdir(mode=0o700, exist_ok=True)
     return _folder() / f"{name}.socket"
 
 
 @contextmanager
 def claimed(name: str | None) -> Iterator[str]:
-    """A name that is this process's alone until the end of ``with``: that one, or else a free one. Raises
-    :class:`NameTaken`.
-    """
+    """Reserves the given name, or a free one, until the context exits. Raises :class:`NameTaken`."""
     for candidate in [name] if name else (f"cluster-{number}" for number in itertools.count(1)):
         with socket.socket(socket.AF_UNIX) as claim:
             try:
-                # No file, and so nothing that a killed process leaves behind.
+                # An abstract socket leaves no file behind if the process is killed.
                 claim.bind("\0" + hashlib.sha256(bytes(_path(candidate))).hexdigest())
             except OSError as problem:
                 if problem.errno != errno.EADDRINUSE:
@@ -135,7 +133,7 @@ def claimed(name: str | None) -> Iterator[str]:
 
 
 class Registration:
-    """The cluster stands under that name until the end of ``with``."""
+    """Registers a cluster under a name until the context exits."""
 
     def __init__(self, cluster: Cluster, name: str, backend: str) -> None:
         self._cluster = cluster
@@ -156,7 +154,7 @@ class Registration:
 
     @property
     def record(self) -> Record:
-        """The cluster as it is now."""
+        """The current state of the cluster."""
         return Record(
             self._name,
             os.getpid(),
@@ -168,9 +166,9 @@ class Registration:
         )
 
     def renew(self) -> None:
-        """Writes the record anew."""
+        """Rewrites the record."""
         unfinished = _path(self._name).with_suffix(".new")
-        # The earlier ones stay locked: who is just reading one would take the cluster for gone.
+        # Keep earlier files locked, or a concurrent reader would consider the record stale.
         held = open(unfinished, "w", encoding="utf-8", opener=_private)  # noqa: SIM115 - until the end
         self._locked.append(held)
         fcntl.flock(held, fcntl.LOCK_EX)
@@ -181,7 +179,7 @@ class Registration:
 
 
 def all_records() -> list[Record]:
-    """All that run now; records whose holder is gone are removed."""
+    """Returns the records of running clusters, and removes stale ones."""
     records = []
     for path in sorted(_folder().glob("*.json")):
         with open(path, encoding="utf-8") as found:
@@ -199,9 +197,9 @@ def all_records() -> list[Record]:
 def find(name: str | None) -> Record:
     """The registered cluster of that name, or the only one."""
     records = all_records()
-    fitting = [record for record in records if name in (None, record.name)]
-    if len(fitting) == 1:
-        return fitting[0]
+    matching = [record for record in records if name in (None, record.name)]
+    if len(matching) == 1:
+        return matching[0]
     if not records:
         raise NoSuchCluster(f"no cluster named {name} is running, nor any other" if name else "no cluster is running")
     names = ", ".join(record.name for record in records)
@@ -213,19 +211,19 @@ def find(name: str | None) -> Record:
 
 
 def take_down(record: Record) -> None:
-    """Ends the holder, which removes its cluster; returns when both are gone."""
+    """Terminates the managing process, and waits until it has removed its cluster and exited."""
     with suppress(ProcessLookupError), _process(record.pid) as holder:
         signal.pidfd_send_signal(holder, signal.SIGTERM)
         waiting.until(
             f"{record.name} to stop",
-            lambda: None if _has_ended(holder) else f"process {record.pid} still holds it",
+            lambda: None if _has_ended(holder) else f"process {record.pid} is still running",
             DOWN_SECONDS,
         )
 
 
 @contextmanager
 def _process(pid: int) -> Iterator[int]:
-    """A descriptor of the process, which no later process of that number is mistaken for."""
+    """Opens a pidfd, which is safe against PID reuse."""
     descriptor = os.pidfd_open(pid)
     try:
         yield descriptor
@@ -234,7 +232,7 @@ def _process(pid: int) -> Iterator[int]:
 
 
 def _has_ended(process: int) -> bool:
-    """Also where nobody has asked for its exit code yet."""
+    """Returns whether the process has exited, even if it has not been reaped."""
     return bool(select.select([process], [], [], 0)[0])
 
 
@@ -258,7 +256,7 @@ def _forget(name: str) -> None:
     for path in (_path(name), _folder() / f"{name}.env", _folder() / f"{name}.socket"):
         path.unlink(missing_ok=True)
     with suppress(OSError):
-        # The last one out; others still have records in it.
+        # Succeeds only if no other records remain.
         _folder().rmdir()
 
 
@@ -267,7 +265,7 @@ def _private(path: str, flags: int) -> int:
 
 
 def _write_environment(record: Record) -> None:
-    """What a shell reads with ``.`` to use etcdctl, and the collection's modules, on the cluster."""
+    """Writes a shell file with the connection variables for etcdctl and the collection's modules."""
     lines = [f"export {name}={shlex.quote(value)}" for name, value in record.environment.items()]
     release = releases.available().get(record.version)
     if release is not None:

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How a release comes into the user's cache: prepared in a folder beside it, and there at once, by one rename."""
+"""Adds releases to the user's cache by an atomic rename from a staging directory."""
 
 from __future__ import annotations
 
@@ -21,31 +21,31 @@ PROGRAMS = ("etcd", "etcdctl", "etcdutl")
 
 
 class FetchFailed(Exception):
-    """A release could not be had from one source; the text says why, in one line."""
+    """Fetching a release from one source failed. The message is one line."""
 
 
 @contextmanager
 def working_folder(name: str) -> Iterator[Path]:
-    """A folder in the cache for what is prepared under this name; what a killed process left of it goes first.
+    """Creates a staging directory in the cache, after removing those left by killed processes.
 
-    Whoever uses it holds the lock of that name.
+    The caller must hold the lock for this name.
     """
     releases.CACHE.mkdir(parents=True, exist_ok=True)
-    for left_by_a_killed_process in releases.CACHE.glob(f".{name}-*"):
-        shutil.rmtree(left_by_a_killed_process, ignore_errors=True)
+    for leftover in releases.CACHE.glob(f".{name}-*"):
+        shutil.rmtree(leftover, ignore_errors=True)
     with tempfile.TemporaryDirectory(prefix=f".{name}-", dir=releases.CACHE) as folder:
         yield Path(folder)
 
 
 def keep(programs: Path, source: str) -> str:
-    """Takes etcd's programs out of a folder into the cache, and returns their version.
+    """Moves the etcd binaries into the cache, and returns their version.
 
-    A release that is there already is moved out of the way: an etcd that runs from it goes on running.
+    An existing release is renamed first, so running processes are unaffected.
     """
-    answer = run("etcd --version", [str(programs / "etcd"), "--version"], SECONDS_FOR_VERSION)
-    found = re.search(r"etcd Version: (\d+\.\d+\.\d+)", answer)
+    response = run("etcd --version", [str(programs / "etcd"), "--version"], SECONDS_FOR_VERSION)
+    found = re.search(r"etcd Version: (\d+\.\d+\.\d+)", response)
     if found is None:
-        raise FetchFailed(f"the etcd binary from {source} does not report its version: {answer.strip()[:80]}")
+        raise FetchFailed(f"the etcd binary from {source} does not report its version: {response.strip()[:80]}")
     prepared = programs.parent / "prepared"
     prepared.mkdir()
     for program in PROGRAMS:
@@ -66,7 +66,7 @@ def run(
     cwd: Path | None = None,
     environment: Mapping[str, str] | None = None,
 ) -> str:
-    """What a command prints. Raises FetchFailed, with the name of the step, where it fails or does not end in time."""
+    """Runs a command and returns its output. Raises FetchFailed with the step name on failure or timeout."""
     try:
         done = subprocess.run(
             command,

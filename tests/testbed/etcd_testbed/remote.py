@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A cluster that the test bed did not start, seen through its client URLs only: enough for a writer to write to it."""
+"""An external cluster, accessed only through its client URLs, for use with a writer."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from .gateway import Gateway, GatewayError
 
 SECONDS = 5.0
 SECONDS_TO_LOG_IN = 2.0
-"""Without a quorum no member answers; and all writers wait for the one that logs in."""
+"""Short, because a login hangs without a quorum, and all writers wait for it."""
 
 
 @dataclass(frozen=True)
@@ -29,7 +29,7 @@ class RemoteMember:
     gateway: Gateway
 
     def not_ready_because(self) -> str | None:
-        """``None`` if it serves linearizable reads; else what it says instead."""
+        """Returns ``None`` if the member serves linearizable reads, or else the error."""
         try:
             self.gateway.range("\0", timeout=SECONDS)
         except (OSError, GatewayError) as problem:
@@ -42,7 +42,7 @@ class RemoteCluster:
 
     def __init__(self, connection: Mapping[str, Any]) -> None:
         self.endpoints: list[str] = list(connection["endpoints"])
-        # As the modules name them; the last two come together.
+        # client_cert and client_key must be given together.
         self._files = tuple(
             str(connection[name]) for name in ("ca_cert", "client_cert", "client_key") if name in connection
         )
@@ -60,7 +60,7 @@ class RemoteCluster:
         for url in self.endpoints:
             gateway = self.gateway_of(url)
             try:
-                # A read that needs a quorum first: before 3.5 the list itself cannot be asked for one.
+                # Do a quorum read first, because the member list is not linearizable before 3.5.
                 gateway.range("\0", timeout=SECONDS)
                 return gateway.member_list(timeout=SECONDS)
             except (OSError, GatewayError) as failed:
@@ -69,7 +69,7 @@ class RemoteCluster:
 
     @property
     def live(self) -> list[RemoteMember]:
-        """The started voters that answer."""
+        """The started voting members that respond."""
         records = [record for record in self.member_list() if record["name"] and not record["isLearner"]]
         members = [
             RemoteMember(record["name"], record["clientURLs"][0], self.gateway_of(record["clientURLs"][0]))
@@ -87,7 +87,7 @@ class RemoteCluster:
         raise problem
 
     def _tls(self) -> ssl.SSLContext | None:
-        """As the files are now, which may have been renewed since the last connection."""
+        """Returns a context for the current certificate files, which may have been renewed."""
         return _tls_context(self._files, tuple(os.stat(file).st_mtime_ns for file in self._files))
 
 
@@ -103,7 +103,7 @@ def _tls_context(files: tuple[str, ...], _written: tuple[int, ...]) -> ssl.SSLCo
 
 
 class Login:
-    """One token for all writers of a cluster: to check a password costs etcd a tenth of a second of its processor."""
+    """Shares one token among all writers, because a password check costs etcd 0.1 s of CPU time."""
 
     def __init__(self, authenticate: Callable[[], str]) -> None:
         self._authenticate = authenticate
@@ -111,7 +111,7 @@ class Login:
         self._lock = threading.Lock()
 
     def token(self, refused: str | None) -> str:
-        """The token; a new one where the one that was refused is still the last."""
+        """Returns the token, and renews it first if it is the rejected one."""
         with self._lock:
             if self._token is None or self._token == refused:
                 self._token = self._authenticate()

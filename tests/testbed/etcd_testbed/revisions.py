@@ -1,11 +1,11 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Consistency judged by revisions, in one pass and without a search.
+"""Checks consistency by revisions, in one pass and without a search.
 
-Each answer of etcd carries the store's revision, and each key is written once: so what is in the store at the end is
-the truth, and an answer that contradicts it, or an earlier answer, convicts. Outcomes that nobody knows need no
-branching: they are in the store at the end, or not.
+Every etcd response carries the store revision, and each key is written once. A response that contradicts the final
+store or an earlier response is therefore a violation. Unknown outcomes need no branching, because the final store
+resolves them.
 """
 
 from __future__ import annotations
@@ -19,23 +19,23 @@ from typing import Literal
 
 @dataclass(frozen=True)
 class Observation:
-    """One answered operation; times are ``time.monotonic``."""
+    """A completed operation. Times are from ``time.monotonic``."""
 
     key: str
     revision: int | None
-    """The key's modification revision: of a write its own, of a read what it found, ``None`` if it found no key."""
+    """The modification revision that was written or read, or ``None`` if a read found no key."""
     called: float
     answered: float
     header_revision: int
-    """The store's revision that the answer carried."""
+    """The store revision in the response header."""
     kind: Literal["write", "read"] = "write"
     attempts: int = 1
-    """How often the write was sent; an earlier attempt may be carried out after the acknowledged one."""
+    """Number of attempts. An earlier attempt may be applied after the acknowledged one."""
 
 
 @dataclass(frozen=True)
 class Violation:
-    """One answer that a linearizable store cannot give."""
+    """A response that violates linearizability."""
 
     rule: Literal["lost", "phantom", "stale", "missed", "same revision twice"]
     key: str
@@ -43,23 +43,21 @@ class Violation:
 
 
 class ToldRevisions:
-    """The newest revision that anybody had been told at a moment: what is asked later must not be answered by an older
-    store.
-    """
+    """The highest revision observed by any client over time. A later request must not see an older one."""
 
     def __init__(self, answers: Iterable[tuple[float, int]]) -> None:
-        """``answers``: when each came, and the revision it carried."""
+        """``answers`` holds the time and revision of each response."""
         ordered = sorted(answers)
         self._times = [answered for answered, _ in ordered]
         self._newest = list(accumulate((revision for _, revision in ordered), max))
 
     def before(self, moment: float) -> int:
-        """0 before the first answer."""
+        """Returns the highest revision observed before ``moment``, or 0."""
         count = bisect_left(self._times, moment)
         return self._newest[count - 1] if count else 0
 
     def first_told(self, revision: int) -> float | None:
-        """When anybody was first told this revision or a newer one; ``None``: never."""
+        """Returns when this revision or a newer one was first observed, or ``None``."""
         position = bisect_left(self._newest, revision)
         return self._times[position] if position < len(self._times) else None
 
@@ -67,15 +65,15 @@ class ToldRevisions:
 def violations(
     observed: Iterable[Observation], store: Mapping[str, int], asked: Iterable[str] | None = None
 ) -> list[Violation]:
-    """What is wrong, given the answered operations and the store at the end (key to modification revision).
+    """Checks the completed operations against the final store, which maps keys to modification revisions.
 
-    ``asked``: all keys that anybody tried to write; without it, keys that nobody wrote are not looked for.
+    ``asked`` lists the keys of all attempted writes. Without it, phantom keys are not detected.
     """
     answers = sorted(observed, key=lambda one: one.answered)
     writes = [one for one in answers if one.kind == "write"]
     return [
         *_lost(writes, store),
-        *_doubled(writes),
+        *_duplicate_revisions(writes),
         *_stale(answers),
         *_missed(answers, store),
         *_phantoms(store, asked),
@@ -92,7 +90,7 @@ def _lost(writes: Sequence[Observation], store: Mapping[str, int]) -> Iterable[V
             )
 
 
-def _doubled(writes: Sequence[Observation]) -> Iterable[Violation]:
+def _duplicate_revisions(writes: Sequence[Observation]) -> Iterable[Violation]:
     owner: dict[int | None, str] = {}
     for write in writes:
         if owner.setdefault(write.revision, write.key) != write.key:
@@ -102,9 +100,9 @@ def _doubled(writes: Sequence[Observation]) -> Iterable[Violation]:
 
 
 def _stale(answers: Sequence[Observation]) -> Iterable[Violation]:
-    told = ToldRevisions((one.answered, one.header_revision) for one in answers)
+    output = ToldRevisions((one.answered, one.header_revision) for one in answers)
     for one in answers:
-        known = told.before(one.called)
+        known = output.before(one.called)
         needed = known + (one.kind == "write")
         if one.header_revision < needed:
             yield Violation(
@@ -126,4 +124,4 @@ def _missed(answers: Sequence[Observation], store: Mapping[str, int]) -> Iterabl
 def _phantoms(store: Mapping[str, int], asked: Iterable[str] | None) -> Iterable[Violation]:
     if asked is not None:
         for key in sorted(set(store) - set(asked)):
-            yield Violation("phantom", key, "nobody wrote it")
+            yield Violation("phantom", key, "no client wrote it")

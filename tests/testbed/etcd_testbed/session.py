@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""This process's own supervisor: started at the first need, asked from any thread, gone with the process."""
+"""A thread-safe client of the supervisor, which starts on first use and exits with this process."""
 
 from __future__ import annotations
 
@@ -22,11 +22,11 @@ from . import supervisor
 
 
 class SupervisorGone(Exception):
-    """The supervisor ended before the run did: somebody killed it, and with it every etcd of the run."""
+    """The supervisor was killed during the run, and with it all of the run's etcd processes."""
 
 
 def root() -> Path:
-    """The folder of this user's runs, which exists as long as one of them does."""
+    """Returns the parent directory of this user's runs. It exists while any run does."""
     return Path(tempfile.gettempdir()) / f"quorum-etcd-testbed-{os.getuid()}"
 
 
@@ -37,9 +37,9 @@ class Session:
         ours, theirs = socket.socketpair()
         self._connection = ours
         self._lines = ours.makefile("rb")
-        self._turn = threading.Lock()
+        self._lock = threading.Lock()
         with theirs:
-            # A session of its own: Ctrl-C in the terminal reaches the run, never the supervisor or etcd.
+            # Use a new session, so that Ctrl-C does not reach the supervisor or etcd.
             self._process = subprocess.Popen(
                 [sys.executable, "-I", "-S", supervisor.__file__, str(theirs.fileno()), str(root())],
                 pass_fds=[theirs.fileno()],
@@ -57,8 +57,8 @@ class Session:
         return self._process.pid
 
     def new_directory(self) -> Path:
-        """A fresh folder for one cluster, removed with the run if not before."""
-        with self._turn:
+        """Creates a directory for a cluster. It is removed at the latest when the run ends."""
+        with self._lock:
             self._count += 1
             number = self._count
         folder = self.directory / f"cluster-{number}"
@@ -67,36 +67,36 @@ class Session:
 
     def spawn(self, command: Sequence[str], environment: Mapping[str, str], log: Path) -> int:
         """Starts a program whose output is appended to ``log``; returns its process id."""
-        return self._ask(do="spawn", command=list(command), environment=dict(environment), log=str(log))
+        return self._request(do="spawn", command=list(command), environment=dict(environment), log=str(log))
 
     def signal(self, pid: int, number: int) -> None:
-        """Sends a signal to a program that this session started; nothing happens where it has ended."""
-        self._ask(do="signal", pid=pid, number=int(number))
+        """Sends a signal to a process that this session started, unless it has exited."""
+        self._request(do="signal", pid=pid, number=int(number))
 
     def exit_code(self, pid: int) -> int | None:
-        """How the program ended (minus the signal's number for a signal), ``None`` while it runs."""
-        return self._ask(do="exit_code", pid=pid)
+        """Returns the exit code, the negated signal number, or ``None`` while the process runs."""
+        return self._request(do="exit_code", pid=pid)
 
     def end(self, pids: Sequence[int]) -> None:
-        """Kills the programs all at once and returns when they are gone."""
-        self._ask(do="end", pids=list(pids))
+        """Kills the processes and waits for them to exit."""
+        self._request(do="end", pids=list(pids))
 
     def at_end(self, name: str, command: Sequence[str] | None) -> None:
-        """What the supervisor shall run when this process is gone, whatever ended it; ``None`` takes it back.
+        """Registers a cleanup command that runs however this process exits. ``None`` unregisters it.
 
-        For what is no child process, such as containers: ``("docker", "rm", "--force", ...)``.
+        Use it for resources other than child processes, such as containers: ``("docker", "rm", "--force", ...)``.
         """
-        self._ask(do="at_end", name=name, command=None if command is None else list(command))
+        self._request(do="at_end", name=name, command=None if command is None else list(command))
 
     def close(self) -> None:
-        """Ends the supervisor and returns when it has removed everything."""
+        """Stops the supervisor and waits for its cleanup."""
         self._connection.shutdown(socket.SHUT_WR)
         self._process.wait(timeout=30)
         self._lines.close()
         self._connection.close()
 
-    def _ask(self, **request: Any) -> Any:
-        with self._turn:
+    def _request(self, **request: Any) -> Any:
+        with self._lock:
             try:
                 self._connection.sendall(json.dumps(request).encode() + b"\n")
                 reply = self._receive()
@@ -123,7 +123,7 @@ def _session_of(pid: int) -> Session:
 
 
 def _close(session: Session, pid: int) -> None:
-    # A forked child inherits the registration; the supervisor is not its own.
+    # A forked child inherits the atexit handler, but does not own the supervisor.
     if os.getpid() == pid:
         session.close()
 

@@ -15,15 +15,14 @@ if TYPE_CHECKING:
     from .member import Member
 
 FAST_TIMING = {"ETCD_HEARTBEAT_INTERVAL": "50", "ETCD_ELECTION_TIMEOUT": "300"}
-"""Milliseconds. At a tenth of etcd's own timing three idle members take a fifth of a processor, and busy machines
-depose leaders.
-"""
+"""In milliseconds. At a tenth of etcd's defaults, three idle members use 20% of a CPU, and load causes elections."""
 CHEAPEST_BCRYPT = "4"
 
 
 def variables(settings: Mapping[str, object]) -> dict[str, str]:
-    """As etcd reads them: ``strict_reconfig_check=False`` is ``ETCD_STRICT_RECONFIG_CHECK=false``. The names of
-    flags, such as ``strict-reconfig-check``, mean the same.
+    """Converts settings to variables: ``strict_reconfig_check=False`` to ``ETCD_STRICT_RECONFIG_CHECK=false``.
+
+    Also accepts flag names, such as ``strict-reconfig-check``.
     """
     return {
         f"ETCD_{name.upper().replace('-', '_')}": str(value).lower() if isinstance(value, bool) else str(value)
@@ -32,7 +31,7 @@ def variables(settings: Mapping[str, object]) -> dict[str, str]:
 
 
 def environment_of(cluster: Cluster, host: Host) -> dict[str, str]:
-    """All but who it is: addresses, disk, timing, certificates, and the cluster's further settings."""
+    """Returns all variables except the member identity: addresses, disk, timing, TLS and additional settings."""
     environment = {
         "ETCD_DATA_DIR": host.data_dir,
         **addresses_of(host, cluster.scheme),
@@ -48,12 +47,12 @@ def environment_of(cluster: Cluster, host: Host) -> dict[str, str]:
     if cluster.state.auth:
         environment["ETCD_BCRYPT_COST"] = CHEAPEST_BCRYPT
     if cluster.client_certificates:
-        environment.update(_of_tls(cluster.client_certificates, host))
+        environment.update(_tls_variables(cluster.client_certificates, host))
     return {**environment, **variables(cluster.settings)}
 
 
 def addresses_of(host: Host, scheme: str) -> dict[str, str]:
-    """Where it listens, and what it tells others of that."""
+    """Returns the listen and advertise URLs."""
     return {
         "ETCD_LISTEN_PEER_URLS": host.peer_listen.url(scheme),
         "ETCD_LISTEN_CLIENT_URLS": host.client_listen.url(scheme),
@@ -63,7 +62,7 @@ def addresses_of(host: Host, scheme: str) -> dict[str, str]:
 
 
 def identity_of(cluster: Cluster, member: Member) -> dict[str, str]:
-    """Who a registered, not yet started member is, from the live list."""
+    """Derives the name and initial cluster of a registered, unstarted member from the member list."""
     ours = {known.peer_url: known.name for known in cluster.members}
     entries = [
         f"{record['name'] or ours.get(url, hex(record['ID']))}={url}"
@@ -77,7 +76,7 @@ def identity_of(cluster: Cluster, member: Member) -> dict[str, str]:
     }
 
 
-def _of_tls(files: Certificates, host: Host) -> dict[str, str]:
+def _tls_variables(files: Certificates, host: Host) -> dict[str, str]:
     settings = {
         "CERT_FILE": host.sees(files.server),
         "KEY_FILE": host.sees(files.server_key),

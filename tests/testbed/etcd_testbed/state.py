@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The state of a cluster as a test asks for it, and which states no etcd can be brought into."""
+"""The requested state of a cluster, and its validation."""
 
 from __future__ import annotations
 
@@ -9,9 +9,9 @@ from dataclasses import dataclass
 from typing import Literal
 
 Timing = Literal["fast", "default"]
-MOST_MEMBERS = 9
+MAX_MEMBERS = 9
 ROLES = ("leader", "follower")
-"""What a partition can be asked for without a member's name."""
+"""Roles that ``partitioned`` accepts in place of member names."""
 
 
 def member_name(number: int) -> str:
@@ -20,24 +20,22 @@ def member_name(number: int) -> str:
 
 
 class ImpossibleState(ValueError):
-    """The asked state contradicts itself, or the asked release cannot have it; the text says which and why."""
+    """The requested state is contradictory, or the etcd version does not support it."""
 
 
 @dataclass(frozen=True)
 class State:
-    """What a cluster is to look like when it is handed over.
+    """The initial state of a cluster.
 
-    ``size`` counts the voters that are started at first, those that are then killed included; learners and members that
-    are registered and never started come on top.
+    ``size`` is the number of voting members to start, including those that are then killed. It excludes learners and
+    unstarted members.
     """
 
     size: int = 3
     dead: int = 0
-    """Voters that are killed once the rest stands: the last ones, and none of them leads before, unless
-    ``leader_dead``.
-    """
+    """Voters to kill after startup. These are the last members, and exclude the leader unless ``leader_dead``."""
     leader_dead: bool = False
-    """The leader is among the dead (and alone, if ``dead`` is not given)."""
+    """Includes the leader in the killed members. Without ``dead``, kills only the leader."""
     unstarted: int = 0
     """Voters that are registered and never started."""
     learners: int = 0
@@ -45,13 +43,13 @@ class State:
     unstarted_learners: int = 0
     """Learners that are registered and never started."""
     tls: bool = False
-    """Client and peer traffic over TLS, with client certificates demanded on both."""
+    """Enables mutual TLS for client and peer traffic."""
     auth: bool = False
-    """RBAC on, with the user ``root``."""
+    """Enables authentication with the user ``root``."""
     partitioned: tuple[tuple[str, ...], ...] = ()
-    """Groups of members that reach only each other; those named in no group are one more group."""
+    """Groups of members that reach only each other. Unlisted members form an additional group."""
     partitionable: bool = False
-    """Members can be cut off later."""
+    """Allows injecting network faults later."""
     strict: bool = True
     """etcd's strict reconfiguration check (its default), once the state is built."""
     timing: Timing = "fast"
@@ -71,7 +69,7 @@ class State:
 
     @property
     def loses_quorum_when_registering(self) -> bool:
-        """The unstarted voters alone outnumber what the started ones can make up for."""
+        """Whether registering the unstarted voters leaves the started ones without a quorum."""
         return self.size <= self.voters // 2
 
     @property
@@ -79,7 +77,7 @@ class State:
         return self.partitionable or bool(self.partitioned)
 
     def check(self, version: str) -> None:
-        """Raises :class:`ImpossibleState` where no etcd of that version can be brought into the state."""
+        """Raises :class:`ImpossibleState` if the state cannot be built with that etcd version."""
         self._check_counts()
         self._check_learners(version)
         self._check_unstarted()
@@ -88,8 +86,8 @@ class State:
         self._check_partitions()
 
     def _check_counts(self) -> None:
-        if not 1 <= self.size <= MOST_MEMBERS:
-            raise ImpossibleState(f"size={self.size}: a cluster must have 1 to {MOST_MEMBERS} voters")
+        if not 1 <= self.size <= MAX_MEMBERS:
+            raise ImpossibleState(f"size={self.size}: a cluster must have 1 to {MAX_MEMBERS} voters")
         for name in ("dead", "unstarted", "learners", "unstarted_learners"):
             if getattr(self, name) < 0:
                 raise ImpossibleState(f"{name}={getattr(self, name)} is negative")

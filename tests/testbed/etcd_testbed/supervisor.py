@@ -1,15 +1,14 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The process that starts every etcd of one test run, and cleans up after the run however that ends.
+"""The process that starts every etcd of a test run, and cleans up however the run ends.
 
-It runs beside pytest (or the terminal command) and is asked over a socket pair, one JSON object a line. It starts etcd
-from its only thread, since the kernel's PR_SET_PDEATHSIG speaks of the creating *thread*; so the etcds die with it even
-if it is killed itself. When the run that started it is gone, be it by SIGKILL, it kills the etcds, carries out what it
-was told to do at the end and removes the run's folder. A folder that outlived its supervisor is removed by the next
-one.
+It runs alongside pytest or the CLI, and receives JSON lines over a socket pair. It is single-threaded, because
+PR_SET_PDEATHSIG is tied to the parent *thread*; etcd therefore dies even if the supervisor is killed. When the run
+exits, even by SIGKILL, the supervisor kills etcd, runs the cleanup commands and removes the run's directory. The next
+supervisor removes abandoned directories.
 
-Run as ``python -I -S supervisor.py <socket> <root>``; it needs nothing but the standard library, and starts in 20 ms.
+Run as ``python -I -S supervisor.py <socket> <root>``. It uses only the standard library, and starts in 20 ms.
 """
 
 from __future__ import annotations
@@ -32,12 +31,12 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
 PR_SET_PDEATHSIG = 1
-SECONDS_BETWEEN_LOOKS = 0.25
+POLL_INTERVAL = 0.25
 LOCK = "supervisor.lock"
 
 
 class Supervisor:
-    """Holds the children of one run and the folder in which they write."""
+    """Owns the child processes and the directory of one run."""
 
     def __init__(self, connection: socket.socket, root: str) -> None:
         self._connection = connection
@@ -58,12 +57,12 @@ class Supervisor:
         }
 
     def serve(self) -> None:
-        """Answers until the run is gone; never raises for a request that fails."""
+        """Serves requests until the run exits. A failed request does not raise."""
         self._send({"directory": self._directory})
         remove_abandoned(self._root, except_for=self._directory)
         pending = b""
         while os.getppid() == self._parent:
-            readable, _, _ = select.select([self._connection], [], [], SECONDS_BETWEEN_LOOKS)
+            readable, _, _ = select.select([self._connection], [], [], POLL_INTERVAL)
             if not readable:
                 continue
             received = self._connection.recv(1 << 16)
@@ -74,7 +73,7 @@ class Supervisor:
                 self._send(self._answer(json.loads(request)))
 
     def clean_up(self) -> None:
-        """Leaves nothing of the run behind."""
+        """Kills the children, runs the cleanup commands and removes the run's directory."""
         self._end(list(self._running))
         for command in self._at_end.values():
             subprocess.run(
@@ -87,7 +86,7 @@ class Supervisor:
             )
         shutil.rmtree(self._directory, ignore_errors=True)
         with contextlib.suppress(OSError):
-            # The last one out; others still have folders in it.
+            # Succeeds only if no other runs remain.
             os.rmdir(self._root)
 
     def _answer(self, request: dict) -> dict:
@@ -101,7 +100,7 @@ class Supervisor:
         self._connection.sendall(json.dumps(message).encode() + b"\n")
 
     def _take_lock(self) -> int:
-        # Locked before it gets its name: whoever finds a lock file that is free knows that its supervisor is gone.
+        # Lock before renaming, so that an unlocked file always means a dead supervisor.
         unnamed = os.path.join(self._directory, LOCK + ".new")
         lock = os.open(unnamed, os.O_CREAT | os.O_RDWR | os.O_CLOEXEC, 0o600)
         fcntl.flock(lock, fcntl.LOCK_EX)
@@ -125,13 +124,13 @@ class Supervisor:
             finally:
                 os._exit(127)
         os.close(output)
-        # Numbers come round again on a busy machine; what an earlier process of this number left is not this one's end.
+        # Discard the exit code of an earlier process with the same PID.
         self._exit_codes.pop(pid, None)
         self._running.add(pid)
         return pid
 
     def _signal(self, pid: int, number: int) -> None:
-        # Its own children only, and only as long as they are not waited for: no other process can have the number.
+        # Signal only unreaped children, whose PIDs cannot have been reused.
         if self._exit_code(pid) is None and pid in self._running:
             os.kill(pid, number)
 
@@ -139,10 +138,10 @@ class Supervisor:
         if pid in self._running:
             ended, status = os.waitpid(pid, os.WNOHANG)
             if ended:
-                self._note_end(pid, status)
+                self._record_exit(pid, status)
         return self._exit_codes.get(pid)
 
-    def _note_end(self, pid: int, status: int) -> None:
+    def _record_exit(self, pid: int, status: int) -> None:
         self._running.discard(pid)
         self._exit_codes[pid] = os.waitstatus_to_exitcode(status)
 
@@ -151,7 +150,7 @@ class Supervisor:
             self._signal(pid, signal.SIGKILL)
         for pid in pids:
             if pid in self._running:
-                self._note_end(pid, os.waitpid(pid, 0)[1])
+                self._record_exit(pid, os.waitpid(pid, 0)[1])
 
     def _do_at_end(self, name: str, command: list[str] | None) -> None:
         if command is None:
@@ -161,7 +160,7 @@ class Supervisor:
 
 
 def _new_directory(root: str) -> str:
-    """A folder of the run's own; only its user can look into it, since data and keys of certificates lie there."""
+    """Creates the run's directory. It is private, because it holds data and private keys."""
     while True:
         with contextlib.suppress(FileExistsError):
             os.mkdir(root, 0o700)
@@ -170,12 +169,12 @@ def _new_directory(root: str) -> str:
                 raise PermissionError(f"{root} belongs to another user; remove it, or set TMPDIR")
             return tempfile.mkdtemp(prefix="run-", dir=root)
         except FileNotFoundError:
-            # Another run was just the last one out.
+            # Another run just removed the empty root.
             continue
 
 
 def remove_abandoned(root: str, except_for: str = "") -> list[str]:
-    """Removes the folders of runs whose supervisor is gone too, and returns them."""
+    """Removes the directories of runs whose supervisor is dead, and returns them."""
     removed = []
     for entry in os.scandir(root):
         lock = os.path.join(entry.path, LOCK)
@@ -193,7 +192,7 @@ def remove_abandoned(root: str, except_for: str = "") -> list[str]:
 
 def main() -> None:
     number, root = sys.argv[1:]
-    # Ctrl-C and a closed terminal are the run's affair; it tells the supervisor by ending.
+    # The run handles Ctrl-C and hangups. The supervisor reacts to its exit.
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     signal.signal(signal.SIGHUP, signal.SIG_IGN)
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))

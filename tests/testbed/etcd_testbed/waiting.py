@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Waiting for a state, with a bound and with what was last seen."""
+"""Polls for a condition, and reports the last observation on timeout."""
 
 from __future__ import annotations
 
@@ -17,16 +17,16 @@ DEADLINE_SECONDS = 60.0
 """Limit for a state that is expected to come. It detects a hang and does not measure speed."""
 POLL_SECONDS = 0.003
 LONGEST_POLL_SECONDS = 0.05
-"""What has not come soon is looked for less and less often: each look costs the one that is looked at, too."""
+"""Upper limit of the backoff. Polling also puts load on the polled process."""
 GROWTH = 1.2
 
 
 class NotInTime(Exception):
-    """A state did not come in its time; the text says what was waited for and what was last seen."""
+    """A wait timed out. The message gives the condition and the last observation."""
 
 
 def until(what: str, look: Callable[[], str | None], timeout: float = DEADLINE_SECONDS) -> None:
-    """Looks again and again until ``look`` returns ``None``; otherwise it returns what it saw instead."""
+    """Polls until ``look`` returns ``None``. Any other result describes the current state."""
     end = time.monotonic() + timeout
     pause = POLL_SECONDS
     while (seen := look()) is not None:
@@ -37,15 +37,15 @@ def until(what: str, look: Callable[[], str | None], timeout: float = DEADLINE_S
 
 
 def for_answer(what: str, ask: Callable[[], T], timeout: float = DEADLINE_SECONDS) -> T:
-    """Asks again and again until neither the network nor etcd refuses, as in an election."""
+    """Retries a request on network and etcd errors, such as those during an election."""
     answers: list[T] = []
 
-    def look() -> str | None:
+    def check() -> str | None:
         try:
             answers.append(ask())
         except (OSError, GatewayError) as problem:
             return f"{type(problem).__name__}: {problem}"
         return None
 
-    until(what, look, timeout)
+    until(what, check, timeout)
     return answers[0]

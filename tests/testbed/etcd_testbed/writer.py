@@ -1,11 +1,11 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A steady writer: what a cluster's users notice of a change of membership.
+"""A constant-rate writer that measures how a membership change affects clients.
 
-Open loop: each put has its scheduled time, and a cluster that stands still does not slow the schedule down, so waiting
-counts. Unique keys, each put once; an attempt that fails goes on at another endpoint until its deadline. The revision
-of each acknowledgement tells at the end, without a search, whether every acknowledged write is there, and in its order.
+The load is open-loop: a stalled cluster does not slow the schedule, so queueing counts as latency. Each key is written
+once, and a failed attempt is retried on another endpoint until its deadline. At the end, the acknowledged revisions
+show without a search whether all writes are present and in order.
 """
 
 from __future__ import annotations
@@ -35,22 +35,24 @@ ATTEMPT_SECONDS = 0.5
 DEADLINE_SECONDS = 5.0
 READ_SECONDS = 10.0
 READABLE_SECONDS = 20.0
-"""The longest that elections and catching up take on a busy machine."""
+"""Time allowed for elections and catching up on a busy machine."""
 LIST_SECONDS = 1.0
 PAUSE_AFTER_REFUSAL = 0.005
-PART_TO_PAUSE = 0.05
-"""Dead endpoints refuse at once, and would cost a core: so a put pauses for this part of its time so far, or for that
-many seconds if they are more. The end of a gap is seen that much later at the most.
+BACKOFF_FRACTION = 0.05
+"""Retry delay as a fraction of the put's elapsed time, with PAUSE_AFTER_REFUSAL seconds as the minimum.
+
+Dead endpoints refuse immediately, so retries would otherwise use a full core. A gap is overestimated by at most this
+delay.
 """
 WORKERS = 24
-GAP_WORTH_TELLING = 0.05
+MIN_REPORTED_GAP = 0.05
 
 _runs = itertools.count(1)
 
 
 @dataclass(frozen=True)
 class Gap:
-    """A time without any acknowledgement: when it began, in seconds since the start, and how long it was."""
+    """An interval without acknowledgements: its offset from the start and its duration, in seconds."""
 
     at: float
     seconds: float
@@ -58,11 +60,11 @@ class Gap:
 
 @dataclass(frozen=True)
 class Report:
-    """What the writer saw. Times are seconds; latencies count from the scheduled time of each put."""
+    """The writer's results, with times in seconds. Latencies count from each put's scheduled time."""
 
     acknowledged: int
     failed: int
-    """Puts with no acknowledgement by their deadline; they may have happened all the same."""
+    """Puts that were not acknowledged by their deadline. They may still have been applied."""
     lost: int
     """Acknowledged writes that some voter does not have."""
     longest_gap: float
@@ -73,9 +75,9 @@ class Report:
     duration: float
     rate: float
     refusals: dict[str, int]
-    """How often an attempt failed, by what was said; the put itself may have gone through at another endpoint."""
+    """Failed attempts by error message. The put may have succeeded on another endpoint."""
     violations: tuple[Violation, ...]
-    """Where an answer contradicts a linearizable store, the lost writes included."""
+    """Linearizability violations, including lost writes."""
     failed_at: tuple[float, ...]
     """When the failed puts were due, in seconds since the start."""
 
@@ -88,8 +90,8 @@ class Report:
 
 
 @dataclass
-class _Seen:
-    """What one worker saw."""
+class _WorkerResults:
+    """The results of one worker."""
 
     answers: list[Observation] = field(default_factory=list)
     latencies: list[float] = field(default_factory=list)
@@ -98,10 +100,10 @@ class _Seen:
 
 
 class Writer:
-    """Puts ``rate`` keys a second, from ``with`` until :meth:`stop` or the end of ``with``.
+    """A context manager that writes ``rate`` keys per second until :meth:`stop` or its exit.
 
-    ``endpoints``: where it writes; by default the cluster's endpoints as they are now, since clients do not learn of
-    new members by themselves. ``deadline``: seconds after which a put is no longer retried and counts as failed.
+    ``endpoints`` defaults to the cluster's current endpoints, because clients do not discover new members. ``deadline``
+    is the number of seconds after which a put is no longer retried and counts as failed.
     """
 
     def __init__(
@@ -118,12 +120,12 @@ class Writer:
         self._endpoints = list(endpoints or cluster.endpoints)
         self._prefix = f"writer-{next(_runs)}/"
         self._due: queue.SimpleQueue[tuple[str, float] | None] = queue.SimpleQueue()
-        self._seen = [_Seen() for _ in range(workers)]
+        self._seen = [_WorkerResults() for _ in range(workers)]
         self._workers = [
             threading.Thread(target=self._work, args=(number,), name=f"writer {number}", daemon=True)
             for number in range(workers)
         ]
-        self._clock = threading.Thread(target=self._keep_time, name="the writer's clock", daemon=True)
+        self._clock = threading.Thread(target=self._schedule, name="the writer's clock", daemon=True)
         self._connected = threading.Barrier(workers + 1)
         self._stopping = threading.Event()
         self._began = 0.0
@@ -150,7 +152,7 @@ class Writer:
 
     @property
     def revision(self) -> int:
-        """The newest revision that an acknowledgement told."""
+        """The highest acknowledged revision."""
         return max((one.revision or 0 for seen in self._seen for one in seen.answers), default=0)
 
     def wait_acknowledged(self, count: int = 1, timeout: float = 60.0) -> None:
@@ -163,13 +165,12 @@ class Writer:
         )
 
     def stop(self) -> Report:
-        """Ends the writing, reads everything back through every voter that runs, and reports; asked again, the same
-        report.
+        """Stops writing, reads all keys back from every running voter, and returns the report. Idempotent.
 
-        Raises ``NotInTime`` where such a voter does not become healthy: heal or kill it before.
+        Raises ``NotInTime`` if a running voter does not become healthy, so heal or kill it first.
         """
         if self._report is None:
-            self._report = self._judge(self._end())
+            self._report = self._build_report(self._end())
         return self._report
 
     def _end(self) -> float:
@@ -182,7 +183,7 @@ class Writer:
             worker.join()
         return ended
 
-    def _keep_time(self) -> None:
+    def _schedule(self) -> None:
         for number in itertools.count():
             due = self._began + number / self._rate
             if self._stopping.wait(max(0.0, due - time.monotonic())):
@@ -194,7 +195,7 @@ class Writer:
         gateways = [self._cluster.gateway_of(url, keeps_alive=True) for url in self._endpoints]
         preferred = number
         with suppress(OSError, GatewayError):
-            # Connections and logins of its own are not what it is to measure.
+            # Warm up, to exclude connection setup and login from the measurement.
             gateways[number % len(gateways)].range(self._prefix, serializable=True, timeout=ATTEMPT_SECONDS)
         self._connected.wait()
         while (task := self._due.get()) is not None:
@@ -202,8 +203,8 @@ class Writer:
         for gateway in gateways:
             gateway.close()
 
-    def _put(self, key: str, due: float, gateways: Sequence[Gateway], preferred: int, seen: _Seen) -> int:
-        """Tries until the deadline; returns at which endpoint to begin next time."""
+    def _put(self, key: str, due: float, gateways: Sequence[Gateway], preferred: int, seen: _WorkerResults) -> int:
+        """Retries until the deadline. Returns the index of the endpoint to try first next time."""
         called = time.monotonic()
         for attempt in itertools.count(preferred):
             left = due + self._deadline - time.monotonic()
@@ -214,7 +215,7 @@ class Writer:
                 revision = gateways[attempt % len(gateways)].put(key, "1", min(ATTEMPT_SECONDS, left))
             except (OSError, GatewayError) as problem:
                 seen.refusals[problem.message if isinstance(problem, GatewayError) else type(problem).__name__] += 1
-                time.sleep(max(PAUSE_AFTER_REFUSAL, PART_TO_PAUSE * (time.monotonic() - called)))
+                time.sleep(max(PAUSE_AFTER_REFUSAL, BACKOFF_FRACTION * (time.monotonic() - called)))
                 continue
             answered = time.monotonic()
             seen.answers.append(
@@ -224,11 +225,11 @@ class Writer:
             return attempt
         return preferred
 
-    def _judge(self, ended: float) -> Report:
+    def _build_report(self, ended: float) -> Report:
         answers = sorted((one for seen in self._seen for one in seen.answers), key=lambda one: one.answered)
         latencies = sorted(latency for seen in self._seen for latency in seen.latencies)
         failed_at = sorted(at for seen in self._seen for at in seen.failed_at)
-        # A put that was due before the end may be acknowledged after it; then the end is its acknowledgement.
+        # A put may be acknowledged after the stop, which extends the measured interval.
         times = [self._began, *(one.answered for one in answers)]
         times.append(max(ended, times[-1]))
         gaps = [Gap(earlier - self._began, later - earlier) for earlier, later in itertools.pairwise(times)]
@@ -238,7 +239,7 @@ class Writer:
             failed=len(failed_at),
             lost=len({violation.key for violation in found if violation.rule == "lost"}),
             longest_gap=max(gap.seconds for gap in gaps),
-            gaps=tuple(gap for gap in gaps if gap.seconds > GAP_WORTH_TELLING),
+            gaps=tuple(gap for gap in gaps if gap.seconds > MIN_REPORTED_GAP),
             p50=_quantile(latencies, 0.5),
             p99=_quantile(latencies, 0.99),
             duration=ended - self._began,
@@ -258,23 +259,23 @@ class Writer:
 
 
 def readable_voters(cluster: Cluster | RemoteCluster, seconds: float = READABLE_SECONDS) -> list[Member | RemoteMember]:
-    """The voters that run, once all of them can be read; raises ``NotInTime`` where that takes longer."""
-    ends = time.monotonic() + seconds
+    """Waits until all running voters serve reads, and returns them. Raises ``NotInTime`` on timeout."""
+    deadline = time.monotonic() + seconds
     turns = itertools.count()
 
-    def told() -> list[dict[str, Any]]:
-        """By one member after the other, so that one that hangs costs its own turn only."""
+    def list_members() -> list[dict[str, Any]]:
+        """Queries the members round-robin, so that a hung member delays only one attempt."""
         live = cluster.live
         if not live:
             raise ConnectionError("no member is running")
         return live[next(turns) % len(live)].gateway.member_list(timeout=LIST_SECONDS)
 
-    records = waiting.for_answer("a quorum to return the member list", told, seconds)
+    records = waiting.for_answer("a quorum to return the member list", list_members, seconds)
     # Peer URLs may be changed while a member runs.
     urls = {url for record in records if not record["isLearner"] for url in record["clientURLs"]}
     voters = [member for member in cluster.live if member.client_url in urls]
     for voter in voters:
-        left = max(0.0, ends - time.monotonic())
+        left = max(0.0, deadline - time.monotonic())
         waiting.until(f"{voter.name} to be ready to be read", voter.not_ready_because, left)
     return voters
 

@@ -1,10 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A steady writer that outlives the process that starts it: scenarios start it before they change a cluster.
+"""A detached background writer, which scenarios start before they change a cluster.
 
-Its folder holds `connection.json` (the cluster, in the words of the modules' options), `writer.log` and at the end
-`report.json`. A writer that is never stopped ends by itself.
+Its directory holds `connection.json` (the modules' connection options), `writer.log` and finally `report.json`. A
+writer that is never stopped exits after a time limit.
 """
 
 from __future__ import annotations
@@ -30,11 +30,11 @@ READY = "writer.pid"
 REPORT = "report.json"
 LOG = "writer.log"
 
-# Enough to see a gap that matters to a scenario, and little enough to leave the machine to it.
+# High enough to detect relevant gaps, and low enough not to slow the scenario.
 KEYS_A_SECOND = 25.0
 LONGEST_SECONDS = 1800.0
 READY_SECONDS = waiting.DEADLINE_SECONDS
-JUDGE_SECONDS = 3 * waiting.DEADLINE_SECONDS
+REPORT_SECONDS = 3 * waiting.DEADLINE_SECONDS
 
 
 def start(folder: Path, connection: Mapping[str, Any]) -> None:
@@ -49,27 +49,27 @@ def start(folder: Path, connection: Mapping[str, Any]) -> None:
             env=programs.environment(), stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True,
         )  # fmt: skip
 
-    def look() -> str | None:
+    def check() -> str | None:
         if writer.poll() is not None:
-            return "the writer exited: " + _last_words(folder)
+            return "the writer exited: " + _log_tail(folder)
         return None if (folder / READY).exists() else "no write was acknowledged yet"
 
-    waiting.until("the writer to write", look, READY_SECONDS)
+    waiting.until("the writer to write", check, READY_SECONDS)
 
 
 def stop(folder: Path) -> dict[str, Any]:
-    """Stops the writer, has it read everything back, and returns its report; asked again, the same report."""
+    """Stops the writer, waits for it to read all keys back, and returns its report. Idempotent."""
     if not (folder / REPORT).exists():
         os.kill(int((folder / READY).read_text()), signal.SIGTERM)
         waiting.until(
-            "the writer's report", lambda: None if (folder / REPORT).exists() else _last_words(folder), JUDGE_SECONDS
+            "the writer's report", lambda: None if (folder / REPORT).exists() else _log_tail(folder), REPORT_SECONDS
         )
     report: dict[str, Any] = json.loads((folder / REPORT).read_text())
     return report
 
 
 def end(folder: Path) -> None:
-    """Ends a writer that nobody wants to hear of any more, if there is one."""
+    """Kills the writer, if there is one, without a report."""
     if not (folder / READY).exists() or (folder / REPORT).exists():
         return
     pid = int((folder / READY).read_text())
@@ -78,23 +78,23 @@ def end(folder: Path) -> None:
             os.kill(pid, signal.SIGKILL)
 
 
-def _last_words(folder: Path) -> str:
+def _log_tail(folder: Path) -> str:
     return (folder / LOG).read_text()[-500:] or "it is still reading back"
 
 
 def run(folder: Path) -> None:
-    """Writes until it is told to end."""
-    # What starts it may give way to others; what measures must not. Only root may take priority back.
+    """Writes until SIGTERM or the time limit."""
+    # Reset an inherited nice value, which would distort the measurement. This requires root.
     with suppress(PermissionError):
         os.setpriority(os.PRIO_PROCESS, 0, 0)
     stopping: list[int] = []
     signal.signal(signal.SIGTERM, lambda number, _frame: stopping.append(number))
-    ends = time.monotonic() + LONGEST_SECONDS
+    deadline = time.monotonic() + LONGEST_SECONDS
     cluster = RemoteCluster(json.loads((folder / CONNECTION).read_text()))
     with Writer(cluster, rate=KEYS_A_SECOND, deadline=waiting.DEADLINE_SECONDS) as writer:
         writer.wait_acknowledged()
         (folder / READY).write_text(str(os.getpid()))
-        while not stopping and time.monotonic() < ends:
+        while not stopping and time.monotonic() < deadline:
             signal.sigtimedwait([], 0.1)
         report = writer.stop()
     (folder / (REPORT + ".part")).write_text(json.dumps(dataclasses.asdict(report)))

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 
 
 def backend_class() -> type[DockerBackend]:
-    """The backend's class, loaded at the first need: nobody else has to have the Docker SDK."""
+    """Imports the backend lazily, so that the Docker SDK is optional."""
     try:
         from .backend import DockerBackend
     except ModuleNotFoundError as missing:

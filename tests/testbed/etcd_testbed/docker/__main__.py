@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`python -m etcd_testbed.docker preflight|create|destroy|clean`: what Molecule's playbooks and the Makefile call."""
+"""`python -m etcd_testbed.docker preflight|create|destroy|clean`, used by Molecule and the Makefile."""
 
 from __future__ import annotations
 
@@ -27,8 +27,8 @@ COMMANDS = {
 def main() -> int:
     parser = argparse.ArgumentParser(prog=f"python -m {__package__}")
     commands = parser.add_subparsers(dest="command", required=True)
-    for name, meaning in COMMANDS.items():
-        commands.add_parser(name, help=meaning, description=meaning)
+    for name, help_text in COMMANDS.items():
+        commands.add_parser(name, help=help_text, description=help_text)
     command = parser.parse_args().command
     try:
         backend_class()
@@ -54,7 +54,7 @@ def run(command: str) -> None:
     else:
         client = engine_for_labs([]).client
         removed = [*ownership.remove_leftovers(client), *ownership.remove_labs_of_this_project(client)]
-        print("\n".join(f"removed {name}" for name in removed) or "nothing was left")
+        print("\n".join(f"removed {name}" for name in removed) or "nothing to remove")
 
 
 if __name__ == "__main__":

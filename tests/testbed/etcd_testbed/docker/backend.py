@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The backend whose hosts are containers, each with an address of its own in a network of the cluster's own."""
+"""The Docker backend: one network per cluster, and one container with its own address per host."""
 
 from __future__ import annotations
 
@@ -30,8 +30,8 @@ from .preflight import engine_for_clusters
 
 ETCDCTL_SECONDS = 60
 WORKERS = 8
-MOST_ADDRESSES = 32
-"""The engine gives a network's addresses in order; no test has more hosts than this."""
+MAX_ADDRESSES = 32
+"""Docker assigns addresses in order, and no test has more hosts than this."""
 NAME = "quorum-etcd"
 PROGRAMS = "/usr/bin"
 
@@ -40,10 +40,10 @@ _clusters = itertools.count(1)
 
 @dataclass(frozen=True)
 class Place:
-    """Where the containers of one cluster live, and for how long."""
+    """The location and lifetime of a cluster's containers."""
 
     prefix: str
-    """What their names begin with; also the name of their network."""
+    """The container name prefix, and the network name."""
     directory: Path
     labels: Mapping[str, str]
     kind: str = "node"
@@ -60,9 +60,7 @@ class Place:
 
 
 class DockerBackend(Backend):
-    """Needs an engine and the images of `etcd-testbed images build`, or the one that ETCD_TEST_IMAGE
-    names.
-    """
+    """Requires a Docker engine, and the images from `etcd-testbed images build` or ETCD_TEST_IMAGE."""
 
     name = "docker"
 
@@ -84,7 +82,7 @@ class DockerBackend(Backend):
                 "Id"
             ]
             subnet = self._client.api.inspect_network(self._network)["IPAM"]["Config"][0]["Subnet"]
-        addresses = itertools.islice(ipaddress.ip_network(subnet).hosts(), MOST_ADDRESSES)
+        addresses = itertools.islice(ipaddress.ip_network(subnet).hosts(), MAX_ADDRESSES)
         self.server_names = (*Backend.server_names, *map(str, addresses))
         self._setting = Setting(
             engine,
@@ -102,12 +100,12 @@ class DockerBackend(Backend):
 
     @property
     def publishes_ports(self) -> bool:
-        """Whether the hosts are reached through ports of this machine, because their own addresses are not."""
+        """Whether the hosts are reached through published ports, because their addresses are unreachable."""
         return self._setting.engine.publishes_ports
 
     @property
     def other_machine(self) -> str | None:
-        """Where the hosts are, if not on this machine: ``ssh://user@machine``."""
+        """The remote Docker host, if any: ``ssh://user@machine``."""
         tunnel = self._setting.engine.tunnel
         return tunnel.destination if tunnel else None
 
@@ -117,9 +115,7 @@ class DockerBackend(Backend):
         return host
 
     def disturb(self, links: Mapping[Link, Conditions]) -> None:
-        """See Backend. The packets are dropped at the receiver, so a one-way cut starves the connections of both ways,
-        as it does on a network.
-        """
+        """See Backend. The receiver drops the packets, so a one-way block stalls TCP in both directions."""
         if not self._setting.partitionable:
             raise NotPartitionable("build the cluster with partitionable=True to cut members off")
         if any(not conditions.is_cut or CLIENTS in link for link, conditions in links.items()):
@@ -134,12 +130,12 @@ class DockerBackend(Backend):
 
     def etcdctl(self, arguments: Sequence[str], environment: Mapping[str, str]) -> str:
         command = ["timeout", str(ETCDCTL_SECONDS), "etcdctl", *arguments]
-        answer = next(iter(self.hosts.values())).run(command, self._as_seen_inside(environment))
-        if answer.exit_code:
+        response = next(iter(self.hosts.values())).run(command, self._as_seen_inside(environment))
+        if response.exit_code:
             raise EtcdctlFailed(
-                answer.errors or answer.output.strip() or f"etcdctl timed out after {ETCDCTL_SECONDS} s"
+                response.errors or response.output.strip() or f"etcdctl timed out after {ETCDCTL_SECONDS} s"
             )
-        return answer.output
+        return response.output
 
     def close(self) -> None:
         if self._closed.is_set():
@@ -160,7 +156,7 @@ class DockerBackend(Backend):
                 )
 
     def _as_seen_inside(self, environment: Mapping[str, str]) -> dict[str, str]:
-        """Ports that the engine publishes on this machine are not there for a container."""
+        """Replaces published ports, which containers cannot reach, with container addresses."""
         seen = dict(environment)
         for host in self.hosts.values():
             outside, inside = f"{host.client.host}:{host.client.port}", f"{host.address}:{CLIENT_PORT}"
@@ -169,14 +165,14 @@ class DockerBackend(Backend):
 
 
 def place_of_this_run(client: docker.DockerClient) -> Place:
-    """For one more cluster of this process, gone with it."""
+    """Returns a Place for a new cluster that is removed when this process exits."""
     clean_up_after_this_run(os.getpid())
     remove_leftovers_once(os.getpid(), client)
     return Place(f"{NAME}-{run_id()}-{next(_clusters)}", session.current().new_directory(), labels())
 
 
 def programs_on_hosts(release: releases.Release) -> dict[str, str]:
-    """Where the programs of a release are mounted: their path here, by their path there, which is that of a package."""
+    """Maps each binary's container path, the same as in a package, to its local path."""
     return {f"{PROGRAMS}/{program.name}": str(program) for program in release.programs}
 
 
@@ -187,7 +183,7 @@ def remove_leftovers_once(_process: int, client: docker.DockerClient) -> None:
 
 @functools.cache
 def clean_up_after_this_run(_process: int) -> None:
-    """Has the supervisor remove what is left of this run when its process is gone, whatever ended it."""
+    """Makes the supervisor remove this run's resources, however the process exits."""
     program = (
         f"import sys; sys.path[:] = {programs.import_path()!r}\n"
         f"from {__package__}.engine import connect\n"

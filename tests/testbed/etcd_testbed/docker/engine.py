@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The connection to the Docker engine, with every failure told in one line."""
+"""The connection to the Docker engine, with one-line error messages."""
 
 from __future__ import annotations
 
@@ -17,10 +17,10 @@ from ..backend import BackendAbsent, BackendUnavailable
 from .tunnel import tunnel_of_this_process
 
 ANSWER_SECONDS = 5.0
-"""An engine that lives tells its version within this time, where nothing else runs."""
-MOST_TIMES = 10
+"""Timeout of the version request on an idle machine."""
+MAX_LOAD_FACTOR = 10
 CALL_SECONDS = 60
-"""The longest that one call may take, on a machine with much else to do."""
+"""Timeout of an API call, sized for a busy machine."""
 OLDEST_API = (1, 41)
 OLDEST_ENGINE = "20.10"
 CONNECTIONS = 64
@@ -31,24 +31,20 @@ NOT_ANSWERING = (
 
 
 class EngineFailed(BackendUnavailable):
-    """The engine refused a call, or stopped answering; the text says in one line what was asked of it and what it
-    said.
-    """
+    """An engine call failed or timed out. The one-line message gives the operation and the error."""
 
 
 def patience(seconds: float) -> float:
-    """How long to wait for an answer that an idle machine gives within these seconds: the longer, the more programs
-    wait for each processor.
-    """
+    """Scales a timeout for an idle machine by the load average per CPU."""
     waiting = os.getloadavg()[0] / (os.cpu_count() or 1)
-    return seconds * min(max(1.0, waiting), MOST_TIMES)
+    return seconds * min(max(1.0, waiting), MAX_LOAD_FACTOR)
 
 
 def connect() -> docker.DockerClient:
-    """A client of the engine that DOCKER_HOST or the docker command's context names; the local one by default.
+    """Connects to the engine from DOCKER_HOST or the Docker context, or to the local one.
 
-    Raises BackendUnavailable where no engine can be used, within five seconds on an idle machine; BackendAbsent where
-    this machine or user has none.
+    Raises BackendUnavailable if the engine is unusable, within five seconds on an idle machine. Raises BackendAbsent if
+    there is no engine or the user has no access.
     """
     address = engine_address()
     tunnel = tunnel_of_this_process()
@@ -76,9 +72,9 @@ def engine_address() -> str:
 
 
 def is_absent(error: BaseException) -> bool:
-    """Whether this machine has no engine, or this user no right to it.
+    """Returns whether there is no engine, or the user has no access to it.
 
-    Who names an engine that is not there has named the wrong one.
+    A DOCKER_HOST that points to a missing engine counts as a misconfiguration instead.
     """
     causes = list(chain_of(error))
     if any(isinstance(cause, PermissionError) for cause in causes):
@@ -87,7 +83,7 @@ def is_absent(error: BaseException) -> bool:
 
 
 def why_unreachable(error: BaseException, address: str) -> str:
-    """What an operator has to do about a connection that failed, in one line."""
+    """Returns a one-line explanation and fix for a connection error."""
     causes = list(chain_of(error))
     if any(isinstance(cause, (requests.exceptions.Timeout, TimeoutError)) for cause in causes):
         return NOT_ANSWERING.format(address=address)
@@ -102,7 +98,7 @@ def why_unreachable(error: BaseException, address: str) -> str:
 
 
 def chain_of(error: BaseException) -> Iterator[BaseException]:
-    """The error, what it was raised from, and the errors that libraries carry as arguments."""
+    """Yields the error, its causes, and the errors nested in their arguments."""
     seen: list[BaseException] = []
     waiting: list[BaseException] = [error]
     while waiting:
@@ -117,7 +113,7 @@ def chain_of(error: BaseException) -> Iterator[BaseException]:
 
 @contextlib.contextmanager
 def asking(what: str) -> Iterator[None]:
-    """Turns a failure of the calls inside into an EngineFailed that says what was being done."""
+    """Converts Docker errors to an EngineFailed that names the operation."""
     try:
         yield
     except docker.errors.APIError as error:

@@ -1,10 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One container as a host of a cluster: it idles, and etcd runs in it as an exec of the engine.
+"""A host in an idle container, in which etcd runs as a Docker exec.
 
-So the host's address answers, and refuses connections, whether or not etcd runs: an address without a host would cost
-etcd's first election a time-out. The exec gives what a child process would: output, process id and exit code.
+The address therefore refuses connections while etcd is down. An unassigned address would delay the first election by a
+timeout. Like a child process, an exec provides output, a PID and an exit code.
 """
 
 from __future__ import annotations
@@ -32,15 +32,15 @@ from .preflight import Engine
 CLIENT_PORT = 2379
 PEER_PORT = 2380
 PORTS = (CLIENT_PORT, PEER_PORT)
-ANY_ADDRESS = "0.0.0.0"  # noqa: S104 - of a network of its own
+ANY_ADDRESS = "0.0.0.0"  # noqa: S104 - in a private network
 PYTHON = "/usr/bin/python3"
 DATA_DIR = "/var/lib/etcd/test"
 HOST_ENVIRONMENT = "/etc/default/etcd-test"
 START_SECONDS = 30
-LAST_WORDS_SECONDS = 2
+LOG_FLUSH_SECONDS = 2
 BOOT_SECONDS = 120
 EMPTY_AT_BOOT = {"/run": "", "/run/lock": "", "/var/tmp": "noexec"}
-SECONDS_BETWEEN_LOOKS = 0.1
+BOOT_POLL_SECONDS = 0.1
 POLL_SECONDS = 0.005
 UNIT = """\
 [Unit]
@@ -53,7 +53,7 @@ TimeoutStartSec=infinity
 [Install]
 WantedBy=multi-user.target
 """
-"""It says that it is ready when there is a quorum, however long that takes."""
+"""The start has no timeout, because etcd signals readiness only once there is a quorum."""
 AS_UNIT = f"""\
 env | grep ^ETCD_ > /etc/default/etcd
 cat > /etc/systemd/system/etcd.service << END
@@ -61,14 +61,14 @@ cat > /etc/systemd/system/etcd.service << END
 systemctl daemon-reload
 exec systemctl start --wait etcd
 """
-"""Ends when etcd ends, as if it were etcd itself."""
+"""Runs etcd as a unit, and exits when etcd exits."""
 SIGNAL_EXIT = 128
-"""What a shell, and the engine, add to the number of the signal that ended a program."""
+"""Shells and Docker report death by a signal as this value plus the signal number."""
 
 
 @dataclass(frozen=True)
 class Answer:
-    """What a command in a container came to."""
+    """The result of a command in a container."""
 
     exit_code: int
     output: str
@@ -77,7 +77,7 @@ class Answer:
 
 @dataclass(frozen=True)
 class Setting:
-    """What the hosts of one cluster have in common."""
+    """Settings shared by the hosts of a cluster."""
 
     engine: Engine
     image: str
@@ -85,20 +85,20 @@ class Setting:
     directory: Path
     labels: Mapping[str, str]
     programs: Mapping[str, str]
-    """Programs of this machine, mounted into the containers: their path here, by their path there."""
+    """Binaries to mount: maps container paths to local paths."""
     partitionable: bool
     kind: str = "node"
     """``node``, or ``systemd``: a host that boots an init system."""
     capabilities: tuple[str, ...] = ()
-    """What the hosts may do beyond what a container may, such as SYS_ADMIN."""
+    """Additional Linux capabilities, such as SYS_ADMIN."""
     outlives_run: bool = False
-    """The log goes to the engine instead of a file, since nobody stays to write it."""
+    """If set, etcd logs to Docker, because no process remains to write a log file."""
     runs_containers: bool = False
     """The hosts run a container runtime, so they have their own cgroup namespace."""
 
 
 class ContainerHost(Host):
-    """Made in the background; whatever needs the container waits for it."""
+    """A host whose container is created in the background. Methods that need it wait for it."""
 
     peer_listen = Address(ANY_ADDRESS, PEER_PORT)
     client_listen = Address(ANY_ADDRESS, CLIENT_PORT)
@@ -136,7 +136,7 @@ class ContainerHost(Host):
 
     @property
     def advertised_client(self) -> Address:
-        """See Host. Ports that lead to another machine end with this process, and a lab does not."""
+        """See Host. A remote lab outlives this process's forwarded ports, so it cannot advertise them."""
         is_lab_elsewhere = self._setting.engine.tunnel and self._setting.outlives_run
         return Address(self.address, CLIENT_PORT) if is_lab_elsewhere else self.client
 
@@ -154,9 +154,9 @@ class ContainerHost(Host):
         return Address(published["HostIp"], int(published["HostPort"]))
 
     def thread_states(self) -> set[str]:
-        """See Host; asked there, since the engine may be on another machine."""
-        answer = self.run(["sh", "-c", "cat /proc/$(pgrep -x etcd)/task/*/stat"])
-        return {stat.rpartition(")")[2].split()[0] for stat in answer.output.splitlines()}
+        """See Host. Runs in the container, because the engine may be remote."""
+        result = self.run(["sh", "-c", "cat /proc/$(pgrep -x etcd)/task/*/stat"])
+        return {stat.rpartition(")")[2].split()[0] for stat in result.output.splitlines()}
 
     def spawn(self, environment: Mapping[str, str]) -> None:
         detached = self._setting.outlives_run
@@ -192,10 +192,10 @@ class ContainerHost(Host):
         return code if code is None or code <= SIGNAL_EXIT else SIGNAL_EXIT - code
 
     def signal(self, number: Signals) -> None:
-        # pkill answers 1 where no etcd runs.
+        # pkill exits with 1 if etcd is not running.
         self.run(["pkill", f"-{int(number)}", "-x", "etcd"])
         if number == SIGKILL:
-            self._wait_for_end()
+            self._wait_for_exit()
 
     def wipe(self) -> None:
         self.run(["rm", "-rf", self.data_dir])
@@ -204,42 +204,40 @@ class ContainerHost(Host):
         return str(path)
 
     def note_environment(self, environment: Mapping[str, str]) -> None:
-        """Notes on the host what every etcd of it starts with; the image's ``etcd-start`` adds what a member starts
-        with.
-        """
-        answer = self.run(["sh", "-c", f"export -p | grep '^export ETCD_' > {HOST_ENVIRONMENT}"], environment)
-        if answer.exit_code:
-            raise EngineFailed(f"cannot save the environment of {self.name}: {answer.errors}")
+        """Saves the host's etcd variables. The image's ``etcd-start`` adds the member's variables."""
+        result = self.run(["sh", "-c", f"export -p | grep '^export ETCD_' > {HOST_ENVIRONMENT}"], environment)
+        if result.exit_code:
+            raise EngineFailed(f"cannot save the environment of {self.name}: {result.errors}")
 
     def wait_up(self) -> None:
-        """Waits until the host takes commands; one with an init system, until that has started what it starts."""
+        """Waits until the host accepts commands and, with systemd, has finished booting."""
         if self._setting.kind != "systemd":
             self._running.result()
             return
         deadline = time.monotonic() + BOOT_SECONDS
         while True:
-            # "degraded" is up, too: a unit that the test is not about has failed.
-            answer = self.run(["systemctl", "is-system-running"])
-            said = answer.output.strip() or answer.errors
-            if said in ("running", "degraded"):
+            # "degraded" only means that an unrelated unit has failed.
+            result = self.run(["systemctl", "is-system-running"])
+            state = result.output.strip() or result.errors
+            if state in ("running", "degraded"):
                 return
             if time.monotonic() > deadline:
-                raise EngineFailed(f"{self.name} has not booted within {BOOT_SECONDS} s; systemd reports: {said}")
-            time.sleep(SECONDS_BETWEEN_LOOKS)
+                raise EngineFailed(f"{self.name} has not booted within {BOOT_SECONDS} s; systemd reports: {state}")
+            time.sleep(BOOT_POLL_SECONDS)
 
     def drop_peer_traffic_from(self, addresses: Collection[str]) -> None:
-        """From now on drops what exactly these hosts send to or from a peer port. Client traffic passes."""
+        """Replaces the firewall rules to drop peer traffic from these addresses. Client traffic passes."""
         rules = [
             f"iptables -w -A INPUT -p tcp -s {address} --{side} {PEER_PORT} -j DROP"
             for address in addresses
             for side in ("dport", "sport")
         ]
-        answer = self.run(["sh", "-ec", "\n".join(["iptables -w -F INPUT", *rules])])
-        if answer.exit_code:
-            raise EngineFailed(f"cannot change the packet filter of {self.name}: {answer.errors}")
+        result = self.run(["sh", "-ec", "\n".join(["iptables -w -F INPUT", *rules])])
+        if result.exit_code:
+            raise EngineFailed(f"cannot change the packet filter of {self.name}: {result.errors}")
 
     def run(self, command: Sequence[str], environment: Mapping[str, str] | None = None) -> Answer:
-        """Runs a command in the container and waits for its end."""
+        """Runs a command in the container and waits for it to exit."""
         with asking(f"run {command[0]} on {self.name}"):
             made = self._api.exec_create(self.container, list(command), environment=dict(environment or {}))["Id"]
             output, errors = self._api.exec_start(made, demux=True)
@@ -249,7 +247,7 @@ class ContainerHost(Host):
         )
 
     def remove(self) -> None:
-        """Removes the container, also one that is just being made."""
+        """Removes the container, even if it is still being created."""
         if self._running.cancel():
             return
         concurrent.futures.wait([self._running])
@@ -271,17 +269,17 @@ class ContainerHost(Host):
                 ports=list(PORTS),
             )["Id"]
             if setting.engine.tunnel:
-                self._bring_files(container)
+                self._copy_files(container)
             self._api.start(container)
             return self._api.inspect_container(container)
 
-    def _bring_files(self, container: str) -> None:
-        """What is mounted where the engine is on this machine: the programs, and the folder of the cluster."""
+    def _copy_files(self, container: str) -> None:
+        """Copies the binaries and the cluster directory, which a remote engine cannot mount."""
         with tempfile.TemporaryFile() as file:
             with tarfile.open(fileobj=file, mode="w") as archive:
                 for there, here in self._setting.programs.items():
                     archive.add(os.path.realpath(here), there)
-                archive.add(self._setting.directory, filter=_of_root)
+                archive.add(self._setting.directory, filter=_owned_by_root)
             file.seek(0)
             self._api.put_archive(container, "/", file)
 
@@ -291,11 +289,11 @@ class ContainerHost(Host):
         with asking(f"see whether etcd runs on {self.name}"):
             state = self._api.exec_inspect(self._etcd)
         if state.get("ExitCode") is not None and self._log_writer:
-            # Who sees that it has ended looks for why in its last words, which are still on their way.
-            self._log_writer.join(LAST_WORDS_SECONDS)
+            # Wait for the last log lines, which callers read to find out why etcd exited.
+            self._log_writer.join(LOG_FLUSH_SECONDS)
         return state
 
-    def _wait_for_end(self) -> None:
+    def _wait_for_exit(self) -> None:
         deadline = time.monotonic() + START_SECONDS
         while self.pid is not None:
             if time.monotonic() > deadline:
@@ -308,19 +306,19 @@ class ContainerHost(Host):
             for chunk in output:  # type: ignore[attr-defined]
                 os.write(descriptor, chunk)
         except (OSError, ValueError):
-            # The stream breaks off when the container is removed under it.
+            # Removing the container closes the stream.
             return
         finally:
             os.close(descriptor)
 
 
-def _of_root(entry: tarfile.TarInfo) -> tarfile.TarInfo:
+def _owned_by_root(entry: tarfile.TarInfo) -> tarfile.TarInfo:
     entry.uid = entry.gid = 0
     return entry
 
 
 def host_settings(setting: Setting) -> dict[str, Any]:
-    """The engine's settings of a container: what it mounts, publishes, and may do. Never privileged."""
+    """Returns a container's mounts, published ports and capabilities. It is never privileged."""
     mounted = {here: there for there, here in setting.programs.items()}
     mounted[str(setting.directory)] = str(setting.directory)
     binds = [
@@ -334,12 +332,12 @@ def host_settings(setting: Setting) -> dict[str, Any]:
     if setting.kind != "systemd":
         return {**settings, "binds": binds, "init": True}
     if "SYS_ADMIN" in setting.capabilities:
-        # AppArmor's profile of a container forbids to mount, whatever the capabilities allow.
+        # Docker's AppArmor profile denies mounts regardless of capabilities.
         settings["security_opt"] = ["apparmor=unconfined"]
     if setting.runs_containers:
         return {**settings, "binds": binds, "tmpfs": EMPTY_AT_BOOT, "cgroupns": "private"}
-    # systemd needs to write a control group hierarchy, and its runtime folders to be empty at boot. As on a
-    # hardened host, no program can be run in the folder for temporary files.
+    # systemd needs a writable cgroup hierarchy and empty runtime directories. /var/tmp is noexec, as on a hardened
+    # host.
     groups = "/sys/fs/cgroup/systemd" if setting.engine.cgroup_version == 1 else "/sys/fs/cgroup"
     namespace = {} if setting.engine.cgroup_version == 1 else {"cgroupns": "host"}
     return {**settings, **namespace, "binds": [*binds, f"{groups}:{groups}:rw"], "tmpfs": EMPTY_AT_BOOT}

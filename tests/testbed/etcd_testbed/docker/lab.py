@@ -1,26 +1,23 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The hosts of a Molecule scenario: made in the cluster state that it starts from, kept until it destroys them.
+"""Creates the hosts of a Molecule scenario in their initial state, and keeps them until its destroy step.
 
-A scenario names its hosts as platforms (`etcd1`, `etcd2`, ...) and says in `driver.options.cluster` what they are to
-be at first, in the words of :class:`etcd_testbed.Cluster`:
+A scenario lists its hosts as platforms (`etcd1`, `etcd2`, ...). `driver.options.cluster` sets the initial state, with
+the arguments of :class:`etcd_testbed.Cluster`:
 
     driver:
       options:
-        cluster: {size: 3, dead: 1, tls: true}     # the platforms beyond these members are idle hosts, nothing
-          registered
-        kind: systemd                              # hosts with an init system, reached over SSH; then no cluster is
-          made
-        capabilities: [SYS_ADMIN]                  # what the hosts may do beyond what a container may
-        version: "3.4"                             # of etcd; ETCD_LAB_VERSION otherwise, or the newest here
-        releases: [3.4.23, 3.5.16]                 # of etcd, that the scenario itself brings to its hosts
-        since: 3.5.8                               # the oldest etcd that it is about; left out with an older one
-        has_etcd: false                            # hosts without any etcd, on which the scenario installs it
-        writer: true                               # 25 keys a second, from before converge until verify asks for the
-          report
+        cluster: {size: 3, dead: 1, tls: true}  # additional platforms are idle, unregistered hosts
+        kind: systemd                           # hosts with systemd and SSH; no cluster is created
+        capabilities: [SYS_ADMIN]               # additional Linux capabilities
+        version: "3.4"                          # etcd version; default: ETCD_LAB_VERSION, or the newest installed
+        releases: [3.4.23, 3.5.16]              # etcd versions that the scenario installs
+        since: 3.5.8                            # skip the scenario on older etcd versions
+        has_etcd: false                         # hosts without etcd; the scenario installs it
+        writer: true                            # write 25 keys per second from before converge until verify
 
-What the playbooks need to know is written into the scenario's inventory, as `lab.yml`.
+Variables for the playbooks are written to `lab.yml` in the scenario's inventory.
 """
 
 from __future__ import annotations
@@ -55,16 +52,16 @@ DATA_KEYS = 10
 
 
 class WrongScenario(BackendUnavailable):
-    """A scenario asks for what cannot be; the text says in one line what, and what is possible."""
+    """The scenario's configuration is invalid. The one-line message gives the valid options."""
 
 
 @dataclass(frozen=True)
 class Scenario:
-    """What Molecule tells of the scenario that it runs."""
+    """The configuration of a Molecule scenario."""
 
     name: str
     directory: Path
-    """Molecule's folder of this scenario and user, where it keeps inventory and state."""
+    """Molecule's ephemeral directory, which holds the inventory and state."""
     hosts: tuple[str, ...]
     cluster: Mapping[str, Any]
     kind: str
@@ -73,7 +70,7 @@ class Scenario:
     capabilities: tuple[str, ...] = ()
     has_etcd: bool = True
     project: str = dataclasses.field(default_factory=project_folder)
-    """Two projects, or two users' Molecule folders, are two labs."""
+    """The project and the ephemeral directory together identify a lab."""
     runtime_image: str | None = None
     """See :class:`Place`."""
     suite: str = recipe.SUITE
@@ -123,7 +120,7 @@ class Scenario:
 
     @property
     def lab(self) -> str:
-        """What its containers are found by."""
+        """The label value that identifies the scenario's containers."""
         return _lab_of(self.directory, self.project)
 
     @property
@@ -149,10 +146,7 @@ def _inventory_in(directory: Path) -> Path:
 
 
 def create(scenario: Scenario) -> None:
-    """Makes the hosts and the cluster, and writes the inventory.
-
-    Whatever an earlier run of the scenario left goes first.
-    """
+    """Removes leftovers of an earlier run, creates the hosts and the cluster, and writes the inventory."""
     engine = engine_for_labs([recipe.image_name(scenario.kind, scenario.suite)])
     if engine.tunnel and scenario.has_writer:
         raise WrongScenario(
@@ -206,12 +200,12 @@ def create(scenario: Scenario) -> None:
 
 
 def destroy(scenario: Scenario) -> None:
-    """Removes what the scenario made, found by label; other scenarios and checkouts keep theirs."""
+    """Removes the scenario's resources by label, without affecting other scenarios or checkouts."""
     remove(scenario.directory, scenario.project)
 
 
 def remove(directory: Path, project: str | None = None) -> None:
-    """Removes what was made for the scenario, or the scenarios, that have this folder of Molecule's."""
+    """Removes the resources of the scenarios that use this ephemeral directory."""
     writing.end(_files_in(directory))
     ssh.close(_files_in(directory))
     remove_labelled(engine_for_labs([]).client, LAB, _lab_of(directory, project or project_folder()))
@@ -220,7 +214,7 @@ def remove(directory: Path, project: str | None = None) -> None:
 
 
 def finish(scenario: Scenario, cluster: Cluster, backend: DockerBackend) -> dict[str, Any]:
-    """Adds the idle hosts, notes on each host what its etcd starts with, and describes the lab."""
+    """Adds the idle hosts, saves each host's etcd variables, and returns the inventory."""
     idle = len(scenario.hosts) - len(cluster.members)
     if idle < 0:
         raise WrongScenario(
@@ -255,9 +249,7 @@ def finish(scenario: Scenario, cluster: Cluster, backend: DockerBackend) -> dict
 
 
 def write_data(cluster: Cluster) -> dict[str, str]:
-    """Keys that are there before the scenario begins, and must be there when it ends; none where nothing can be
-    written.
-    """
+    """Writes keys that must survive the scenario. Writes none if there is no quorum."""
     state = cluster.state
     if state.size - state.killed <= state.voters // 2:
         return {}
@@ -268,7 +260,7 @@ def write_data(cluster: Cluster) -> dict[str, str]:
 
 
 def etcdctl_environment(connection: Mapping[str, Any]) -> dict[str, str]:
-    """What etcdctl needs on any of the hosts, to reach the members that were there when the scenario began."""
+    """Returns the etcdctl variables for reaching the initial members from any host."""
     variables = {"ETCDCTL_ENDPOINTS": ",".join(connection["endpoints"])}
     for option, variable in {"ca_cert": "CACERT", "client_cert": "CERT", "client_key": "KEY"}.items():
         if option in connection:
@@ -279,7 +271,7 @@ def etcdctl_environment(connection: Mapping[str, Any]) -> dict[str, str]:
 
 
 def make_plain_hosts(scenario: Scenario, backend: DockerBackend) -> dict[str, Any]:
-    """Hosts on which the scenario itself makes the cluster."""
+    """Creates hosts without a cluster."""
     hosts = [backend.host(name) for name in scenario.hosts]
     with concurrent.futures.ThreadPoolExecutor(len(hosts)) as pool:
         list(pool.map(ContainerHost.wait_up, hosts))
@@ -287,10 +279,10 @@ def make_plain_hosts(scenario: Scenario, backend: DockerBackend) -> dict[str, An
 
 
 def reach_over_ssh(scenario: Scenario, backend: DockerBackend, described: Mapping[str, Any]) -> None:
-    """Says so in the inventory, where these hosts can be reached that way."""
+    """Switches the inventory to SSH, if the hosts are reachable that way."""
     if not ssh.is_here() or backend.publishes_ports:
         return
-    # Of each host, since Molecule says of each host how it would reach it.
+    # Use host variables, to override those that Molecule sets.
     over_ssh = ssh.open_to(backend.hosts.values(), scenario.files, backend.other_machine)
     for name, host in backend.hosts.items():
         described["all"]["hosts"][name] |= {**over_ssh, "ansible_host": host.address}
@@ -306,7 +298,7 @@ def inventory(
             "ansible_connection": "community.docker.docker",
             "ansible_host": host.container_name,
             "ansible_python_interpreter": PYTHON,
-            # The default without its `~`, which Ansible would ask the host for before each file that it brings there.
+            # The default with `~` expanded, which saves a round trip for each file transfer.
             "ansible_remote_tmp": "/root/.ansible/tmp",
         }
         hosts[name] = {**connection, "etcd_address": host.address, **details[name]}

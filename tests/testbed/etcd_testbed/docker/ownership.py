@@ -1,10 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whose a container or network is: labels, and the removal of what a run that is gone has left.
+"""Labels containers and networks with their owner, and removes the leftovers of dead runs.
 
-Only what carries the project's label is ever looked at, and only what this run made, or a run whose process is gone,
-is removed. A run of another machine or process namespace that uses the same engine counts as living.
+Only resources with the project's label are considered, and only those of this run or of a dead run are removed. A run
+on another machine or in another PID namespace is assumed to be alive.
 """
 
 from __future__ import annotations
@@ -28,9 +28,9 @@ PROJECT = "quorum.etcd.project"
 RUN = "quorum.etcd.run"
 OWNER = "quorum.etcd.owner"
 FOLDER = "quorum.etcd.folder"
-"""Which project: that of a run, or of a lab."""
+"""The project directory of a run or lab."""
 LAB = "quorum.etcd.lab"
-"""Which lab; see :mod:`etcd_testbed.docker.lab`."""
+"""The lab ID. See :mod:`etcd_testbed.docker.lab`."""
 REMOVERS = 16
 ATTEMPTS = 3
 SECONDS_BETWEEN_ATTEMPTS = 0.5
@@ -38,9 +38,7 @@ SECONDS_BETWEEN_ATTEMPTS = 0.5
 
 @dataclass(frozen=True)
 class Owner:
-    """A process, told apart from any other: also from a later one with the same number, and from those of other
-    machines.
-    """
+    """A process identity that is unique across machines and PID reuse."""
 
     machine: str
     boot: str
@@ -85,7 +83,7 @@ def _first_line(path: str) -> str:
 
 
 def _start_time(pid: int) -> str:
-    """When a process started, in clock ticks since boot; empty if there is none (a zombie has ended, too)."""
+    """Returns the start time in clock ticks since boot, or an empty string for a missing or zombie process."""
     with contextlib.suppress(OSError):
         state, *fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
         return "" if state in "ZX" else fields[18]
@@ -98,29 +96,27 @@ def _run_of(_pid: int) -> str:
 
 
 def run_id() -> str:
-    """The name of this run; a forked child is a run of its own."""
+    """Returns the ID of this run. A forked child gets its own."""
     return _run_of(os.getpid())
 
 
 def project_folder() -> str:
-    """What tells two clones on one engine apart: the folder in which Molecule was called, else the one that this
-    process works in.
-    """
+    """Returns Molecule's project directory or the working directory, to distinguish clones that share an engine."""
     return os.path.realpath(os.environ.get("MOLECULE_PROJECT_DIRECTORY") or os.getcwd())
 
 
 def labels() -> dict[str, str]:
-    """What everything made by this run carries."""
+    """Returns the labels for this run's resources."""
     return {PROJECT: "test", RUN: run_id(), OWNER: str(Owner.this_process()), FOLDER: project_folder()}
 
 
 def lab_labels(lab: str, project: str | None = None) -> dict[str, str]:
-    """What everything of a lab carries: it stays when the process that made it ends, until it is destroyed by name."""
+    """Returns the labels for a lab's resources, which outlive the process and must be destroyed by name."""
     return {PROJECT: "lab", LAB: lab, FOLDER: project or project_folder()}
 
 
 def remove_leftovers(client: docker.DockerClient) -> list[str]:
-    """Removes what runs that are gone have left, and returns the names."""
+    """Removes the resources of dead runs, and returns their names."""
     with asking("look for leftovers of earlier runs"):
         containers, networks = _found(client, PROJECT)
 
@@ -134,14 +130,14 @@ def remove_leftovers(client: docker.DockerClient) -> list[str]:
 
 
 def remove_labelled(client: docker.DockerClient, label: str, value: str) -> list[str]:
-    """Removes everything of this project on which the label has that value, and returns the names."""
+    """Removes this project's resources with the given label value, and returns their names."""
     with asking("look for containers and networks"):
         containers, networks = _found(client, f"{label}={value}")
     return _remove(client, containers, networks)
 
 
 def remove_labs_of_this_project(client: docker.DockerClient) -> list[str]:
-    """Removes the hosts of every Molecule scenario of this project, those of a running one too."""
+    """Removes the hosts of all Molecule scenarios of this project, including running ones."""
     folder = project_folder()
     with asking("look for the hosts of Molecule scenarios"):
         containers, networks = _found(client, LAB)
@@ -162,14 +158,14 @@ def _remove(client: docker.DockerClient, containers: list[dict], networks: list[
         return []
     with asking("remove containers and networks"), concurrent.futures.ThreadPoolExecutor(REMOVERS) as pool:
         list(pool.map(functools.partial(remove_container, client), [each["Id"] for each in containers]))
-        went = list(pool.map(functools.partial(remove_network, client), [each["Id"] for each in networks]))
+        removed = list(pool.map(functools.partial(remove_network, client), [each["Id"] for each in networks]))
     return [each["Names"][0].lstrip("/") for each in containers] + [
-        each["Name"] for each, gone in zip(networks, went, strict=True) if gone
+        each["Name"] for each, gone in zip(networks, removed, strict=True) if gone
     ]
 
 
 def remove_container(client: docker.DockerClient, container: str) -> None:
-    """Removes a container, running or not, also one that somebody else is just removing."""
+    """Force-removes a container. Tolerates a concurrent removal."""
     for attempt in range(1, ATTEMPTS + 1):
         try:
             client.api.remove_container(container, force=True, v=True)
@@ -177,17 +173,17 @@ def remove_container(client: docker.DockerClient, container: str) -> None:
         except docker.errors.APIError as error:
             if _is_being_removed(error):
                 return
-            # An engine under load reports that a container it just killed has not ended; it has when asked again.
+            # Under load, Docker may report that a container it just killed is still running. A retry succeeds.
             if attempt == ATTEMPTS or not error.is_server_error():
                 raise
         time.sleep(SECONDS_BETWEEN_ATTEMPTS)
 
 
 def remove_network(client: docker.DockerClient, network: str) -> bool:
-    """Removes a network whose containers are gone, and says whether it could.
+    """Removes an unused network, and returns whether that succeeded.
 
-    An engine may count an endpoint that no longer exists (moby 20.10, under load, when containers come and go at once)
-    and then keeps the network until it is restarted. That hurts nobody, so it is no failure.
+    Under load, moby 20.10 may count a stale endpoint after concurrent container changes, and then keeps the network
+    until it restarts. This is harmless, so it is not an error.
     """
     try:
         client.api.remove_network(network)

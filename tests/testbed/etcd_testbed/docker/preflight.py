@@ -1,9 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether this machine can run the tests' containers: asked once, answered in one line, within 15 seconds where
-nothing else runs.
-"""
+"""Checks once whether the test containers can run. Fails with one line, within 15 seconds on an idle machine."""
 
 from __future__ import annotations
 
@@ -27,47 +25,45 @@ from .engine import CALL_SECONDS, connect, engine_address, patience, why_unreach
 from .tunnel import Tunnel, tunnel_of_this_process
 
 BUDGET_SECONDS = 15.0
-"""For all answers together, where nothing else runs."""
+"""Total timeout of all requests on an idle machine."""
 FREE_BYTES = 500 * 1000 * 1000
-"""What a few clusters write at most, with room for the engine's own needs."""
+"""Enough for a few clusters and Docker's overhead."""
 
 
 @dataclass(frozen=True)
 class Engine:
-    """An engine that passed the preflight, and what the tests have to know of it."""
+    """An engine that passed the preflight check, and its properties."""
 
     client: docker.DockerClient
     cgroup_version: int
     publishes_ports: bool
-    """Its containers' addresses are not reachable from here (rootless, or in a virtual machine); ports of 127.0.0.1
-    are.
-    """
+    """Ports are published on 127.0.0.1, because container addresses are unreachable (rootless, or in a VM)."""
     tunnel: Tunnel | None = None
-    """To the other machine on which the engine is; files of this one cannot be mounted there."""
+    """The tunnel to a remote engine, which cannot mount local files."""
 
 
 def engine_for_clusters(image: str) -> Engine:
-    """The engine, able to run containers of this image. Raises BackendUnavailable."""
-    return _examined(os.getpid(), os.environ.get("DOCKER_HOST", ""), (image,))
+    """Returns an engine that can run the image. Raises BackendUnavailable."""
+    return _checked_engine(os.getpid(), os.environ.get("DOCKER_HOST", ""), (image,))
 
 
 def engine_for_labs(images: Sequence[str]) -> Engine:
-    """The same for Molecule, which also needs Ansible's connection to containers."""
+    """Like engine_for_clusters, but also requires the Ansible connection plugin that Molecule uses."""
     require_connection_plugin()
-    return _examined(os.getpid(), os.environ.get("DOCKER_HOST", ""), tuple(images))
+    return _checked_engine(os.getpid(), os.environ.get("DOCKER_HOST", ""), tuple(images))
 
 
 @functools.cache
-def _examined(_process: int, _docker_host: str, images: tuple[str, ...]) -> Engine:
+def _checked_engine(_process: int, _docker_host: str, images: tuple[str, ...]) -> Engine:
     require_local_engine()
     deadline = time.monotonic() + patience(BUDGET_SECONDS)
     client = connect()
     try:
-        # The budget is for all the answers together: an engine may stop answering after the first.
-        _allow(client, deadline)
+        # All requests share one deadline, because the engine may hang after the first.
+        _set_timeout(client, deadline)
         info = client.info()
         for image in images:
-            _allow(client, deadline)
+            _set_timeout(client, deadline)
             require_image(client, image)
     except (docker.errors.DockerException, requests.exceptions.RequestException) as error:
         raise BackendUnavailable(why_unreachable(error, engine_address())) from error
@@ -78,7 +74,7 @@ def _examined(_process: int, _docker_host: str, images: tuple[str, ...]) -> Engi
     return Engine(client, int(info.get("CgroupVersion") or 1), _hides_containers(info), tunnel)
 
 
-def _allow(client: docker.DockerClient, deadline: float) -> None:
+def _set_timeout(client: docker.DockerClient, deadline: float) -> None:
     client.api.timeout = max(0.1, deadline - time.monotonic())  # type: ignore[assignment]
 
 
@@ -96,7 +92,7 @@ def _how_to_get(image: str) -> str:
 
 
 def require_local_engine() -> None:
-    """Clients of the tests talk to the containers themselves, which only works beside them, or over SSH."""
+    """Requires a local or SSH engine, because tests connect directly to the containers."""
     address = os.environ.get("DOCKER_HOST", "")
     host = address.partition("://")[2].rpartition("@")[2].partition(":")[0]
     if address.startswith(("tcp://", "http")) and host not in ("127.0.0.1", "localhost"):
@@ -111,7 +107,7 @@ def free_bytes(folder: Path) -> int:
 
 
 def require_disk(root: Path, free_below: Callable[[Path], int]) -> None:
-    """Where the engine's folder can be seen from here, it has to have room."""
+    """Requires free space in Docker's root directory, if it is accessible."""
     try:
         free = free_below(root)
     except OSError:

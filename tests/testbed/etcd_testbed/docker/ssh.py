@@ -1,9 +1,9 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How Ansible reaches hosts with an init system: over SSH, as it reaches an operator's.
+"""SSH access to systemd hosts, as in production.
 
-It is also much quicker: one command through a connection that stays open takes 13 ms, an exec of the engine 85 ms.
+It is also faster: a command takes 13 ms over a persistent connection, and 85 ms with docker exec.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ from .host import ContainerHost
 KEY = "ssh_key"
 SOCKETS = "ssh_sockets"
 SECONDS = 10
-# A host is as new as its key, and its address is that of another in the next scenario.
+# Hosts are short-lived and their addresses are reused, so host keys are not checked.
 OPTIONS = {
     "StrictHostKeyChecking": "no",
     "UserKnownHostsFile": "/dev/null",
@@ -33,16 +33,14 @@ OPTIONS = {
 
 
 def is_here() -> bool:
-    """Whether this machine has the programs for it."""
+    """Returns whether the SSH client is installed."""
     return all(map(shutil.which, ("ssh", "ssh-keygen")))
 
 
 def open_to(hosts: Iterable[ContainerHost], folder: Path, machine: str | None = None) -> dict[str, Any]:
-    """Has these hosts take a new key, kept in this folder, and returns what the inventory says of each.
+    """Creates a key in ``folder``, authorizes it on the hosts, and returns the connection variables.
 
-    ``machine`` is the one that reaches them, where this one does not: ``ssh://user@machine``.
-
-    Raises EngineFailed.
+    ``machine`` is an optional jump host: ``ssh://user@machine``. Raises EngineFailed.
     """
     key = folder / KEY
     made = subprocess.run(
@@ -56,13 +54,13 @@ def open_to(hosts: Iterable[ContainerHost], folder: Path, machine: str | None = 
         raise EngineFailed(f"ssh-keygen cannot create the key {key}: {made.stderr.strip()}")
     public = key.with_suffix(".pub").read_text().strip()
     for host in hosts:
-        answer = host.run(["sh", "-ec", f"mkdir -p -m 0700 /root/.ssh; echo '{public}' > /root/.ssh/authorized_keys"])
-        if answer.exit_code:
-            raise EngineFailed(f"cannot install the SSH key on {host.name}: {answer.errors}")
-    # Paths of sockets may not be long, and this folder's may be.
+        result = host.run(["sh", "-ec", f"mkdir -p -m 0700 /root/.ssh; echo '{public}' > /root/.ssh/authorized_keys"])
+        if result.exit_code:
+            raise EngineFailed(f"cannot install the SSH key on {host.name}: {result.errors}")
+    # This directory may exceed the length limit of socket paths.
     sockets = folder / SOCKETS
     sockets.symlink_to(tempfile.mkdtemp(prefix="etcd-ssh-"))
-    # Named in full for testinfra, which knows of no folder for them, and no connection by a full name.
+    # testinfra supports neither a control path directory nor a fully qualified connection name.
     options = {**OPTIONS, "ControlMaster": "auto", "ControlPersist": "60s", "ControlPath": f"{sockets.resolve()}/%C"}
     if machine:
         options["ProxyCommand"] = f"ssh -W %h:%p {machine}"
@@ -75,7 +73,7 @@ def open_to(hosts: Iterable[ContainerHost], folder: Path, machine: str | None = 
 
 
 def disconnect(folder: Path) -> None:
-    """Ends the connections that are still open. The next command opens a new one."""
+    """Closes the persistent connections. The next command opens a new one."""
     for socket in (folder / SOCKETS).resolve().glob("*"):
         with contextlib.suppress(OSError, subprocess.TimeoutExpired):
             subprocess.run(
@@ -87,7 +85,7 @@ def disconnect(folder: Path) -> None:
 
 
 def close(folder: Path) -> None:
-    """Ends the connections that are still open, and forgets them."""
+    """Closes the persistent connections and removes their socket directory."""
     disconnect(folder)
     if (folder / SOCKETS).is_symlink():
         shutil.rmtree((folder / SOCKETS).resolve(), ignore_errors=True)

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""``etcd-testbed lab up|down``: hosts in containers for somebody at a terminal, and the inventory that names them."""
+"""``etcd-testbed lab up|down``: container hosts and their inventory, for interactive use."""
 
 from __future__ import annotations
 
@@ -25,61 +25,61 @@ from ..waiting import NotInTime
 from . import lab
 
 PROJECT = "terminal"
-"""Of these labs, wherever the command is called."""
+"""The project label of these labs, independent of the working directory."""
 MEMBERS, IDLE = "etcd", "idle"
 """Groups of the inventory."""
 
 
 def main(arguments: Sequence[str]) -> int:
-    asked = _parser().parse_args(arguments)
+    args = _parser().parse_args(arguments)
     try:
-        asked.run(asked)
+        args.run(args)
     except (BackendUnavailable, ImpossibleState, MemberExited, NotInTime, OSError, ReleaseMissing) as problem:
         print(f"{COMMAND} lab: {str(problem).splitlines()[0]}", file=sys.stderr)
         return 2
     return 0
 
 
-def _up(asked: argparse.Namespace) -> None:
-    members = asked.members + asked.learners
-    hosts = tuple(member_name(number) for number in range(1, max(asked.hosts or 0, members) + 1))
+def _up(args: argparse.Namespace) -> None:
+    members = args.members + args.learners
+    hosts = tuple(member_name(number) for number in range(1, max(args.hosts or 0, members) + 1))
     if not hosts:
         raise ImpossibleState("no hosts were requested; specify a number, such as --hosts 3")
-    if _folder(asked.name).exists():
+    if _folder(args.name).exists():
         raise ImpossibleState(
-            f"a lab named {asked.name} already exists; run `{COMMAND} lab down {asked.name}`, or use another --name"
+            f"a lab named {args.name} already exists; run `{COMMAND} lab down {args.name}`, or use another --name"
         )
-    cluster = {"size": asked.members, "dead": asked.dead, "learners": asked.learners, "tls": asked.tls}
+    cluster = {"size": args.members, "dead": args.dead, "learners": args.learners, "tls": args.tls}
     scenario = lab.Scenario(
-        asked.name,
-        _folder(asked.name),
+        args.name,
+        _folder(args.name),
         hosts,
         cluster=cluster if members else {},
-        kind="systemd" if asked.systemd else "node",
-        version=asked.version,
+        kind="systemd" if args.systemd else "node",
+        version=args.version,
         project=PROJECT,
     )
-    print(f"making {len(hosts)} hosts ...", file=sys.stderr, flush=True)
+    print(f"creating {len(hosts)} hosts ...", file=sys.stderr, flush=True)
     try:
         lab.create(scenario)
     except BaseException:
         shutil.rmtree(scenario.directory, ignore_errors=True)
         raise
     described = in_groups(yaml.safe_load(scenario.inventory.read_text()), members)
-    inventory = asked.inventory or scenario.inventory
+    inventory = args.inventory or scenario.inventory
     inventory.write_text(yaml.safe_dump(described, sort_keys=False))
-    print(_picture(described, inventory, asked.name))
+    print(_format_lab(described, inventory, args.name))
 
 
 def in_groups(described: dict[str, Any], members: int) -> dict[str, Any]:
-    """The inventory of a lab, whose first hosts are members of its cluster."""
+    """Adds groups to a lab's inventory. The first hosts are the cluster members."""
     names = list(described["all"]["hosts"])
     groups = {MEMBERS: names[:members], IDLE: names[members:]}
     children = {group: {"hosts": dict.fromkeys(hosts)} for group, hosts in groups.items()}
     return {"all": {**described["all"], "children": children}}
 
 
-def _picture(described: dict[str, Any], inventory: Path, name: str) -> str:
+def _format_lab(described: dict[str, Any], inventory: Path, name: str) -> str:
     groups = described["all"]["children"]
     rows = [("HOST", "GROUP", "ADDRESS")]
     rows += [
@@ -90,11 +90,11 @@ def _picture(described: dict[str, Any], inventory: Path, name: str) -> str:
     return f"{table(rows)}\n\n{table(uses)}"
 
 
-def _down(asked: argparse.Namespace) -> None:
-    standing = sorted(folder.name for folder in _folder("").glob("*"))
-    names = [asked.name] if asked.name else standing
-    if len(names) != 1 or names[0] not in standing:
-        raise ImpossibleState(f"specify one of these labs: {', '.join(standing)}" if standing else "no lab is running")
+def _down(args: argparse.Namespace) -> None:
+    existing = sorted(folder.name for folder in _folder("").glob("*"))
+    names = [args.name] if args.name else existing
+    if len(names) != 1 or names[0] not in existing:
+        raise ImpossibleState(f"specify one of these labs: {', '.join(existing)}" if existing else "no lab is running")
     lab.remove(_folder(names[0]), PROJECT)
     shutil.rmtree(_folder(names[0]))
     print(f"{names[0]} is gone")

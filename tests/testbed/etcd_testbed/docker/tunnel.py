@@ -1,8 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A Docker engine on another machine, reached over SSH: its socket is brought here, and so is each port of a container
-that somebody here talks to. Nothing has to be published there, and nothing installed but the engine.
+"""An SSH tunnel to a remote Docker engine.
+
+Forwards the engine's socket and container ports on demand. The remote machine needs only Docker, and publishes no
+ports.
 """
 
 from __future__ import annotations
@@ -27,7 +29,7 @@ class Tunnel:
     """One SSH connection, which ends with this process."""
 
     def __init__(self, address: str) -> None:
-        """Raises BackendUnavailable where the machine of ``ssh://user@host:port`` cannot be reached."""
+        """Connects to ``ssh://user@host:port``. Raises BackendUnavailable on failure."""
         ssh = shutil.which("ssh")
         if ssh is None:
             raise BackendUnavailable(f"DOCKER_HOST={address} requires ssh; install openssh-client")
@@ -37,7 +39,7 @@ class Tunnel:
         self._control = folder / "control"
         self.destination = f"ssh://{there.netloc}"
         log = folder / "log"
-        # No question can be answered here, such as for a password.
+        # There is no terminal for prompts.
         options = ("BatchMode=yes", "ExitOnForwardFailure=yes", f"ConnectTimeout={SECONDS}")
         connection = session.current().spawn(
             [
@@ -48,16 +50,16 @@ class Tunnel:
             log,
         )  # fmt: skip
 
-        def look() -> str | None:
+        def check() -> str | None:
             if session.current().exit_code(connection) is not None:
-                said = log.read_text(errors="replace").strip().splitlines() or ["no output"]
-                raise BackendUnavailable(f"ssh cannot reach the Docker engine at {address}: {said[-1]}")
+                output = log.read_text(errors="replace").strip().splitlines() or ["no output"]
+                raise BackendUnavailable(f"ssh cannot reach the Docker engine at {address}: {output[-1]}")
             return None if self.socket.exists() and self._control.exists() else "no connection yet"
 
-        waiting.until(f"SSH to {there.netloc}", look, SECONDS)
+        waiting.until(f"SSH to {there.netloc}", check, SECONDS)
 
     def port_of(self, address: str, port: int) -> int:
-        """The port of 127.0.0.1 from which that address of the other machine's network is reached from now on."""
+        """Forwards a port on 127.0.0.1 to the remote address, and returns the local port."""
         here = PORTS.take()
         forward = ["-O", "forward", "-L", f"127.0.0.1:{here}:{address}:{port}"]
         done = subprocess.run(
@@ -73,7 +75,7 @@ class Tunnel:
 
 
 def tunnel_of_this_process() -> Tunnel | None:
-    """To the engine that DOCKER_HOST names, where that is one behind SSH."""
+    """Returns the tunnel to DOCKER_HOST, if that is an SSH URL."""
     address = os.environ.get("DOCKER_HOST", "")
     return _tunnel(os.getpid(), address) if address.startswith("ssh://") else None
 

@@ -22,8 +22,8 @@ from ..programs import COMMAND
 from . import build as builder
 from .recipe import KINDS, OVERRIDE, Image
 
-# A pull or a build may say nothing for this long, in seconds.
-SILENCE = 120
+# Read timeout of a pull or build, in seconds.
+READ_TIMEOUT = 120
 
 
 def parsed(arguments: Sequence[str] | None) -> argparse.Namespace:
@@ -67,7 +67,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
     wanted = parsed(arguments)
     try:
         client = connect()
-        client.api.timeout = SILENCE
+        client.api.timeout = READ_TIMEOUT
         if wanted.command == "build":
             build(client, wanted)
         elif wanted.command == "list":

@@ -1,8 +1,9 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A Debian base image without a container registry: mmdebstrap from the mirror that this machine's apt is configured
-with, or from Debian's own where that is another distribution's.
+"""Builds a Debian base image with mmdebstrap, without a container registry.
+
+Uses the mirror from the apt configuration, or deb.debian.org on other distributions.
 """
 
 from __future__ import annotations
@@ -31,10 +32,10 @@ UNREACHABLE = (
     "Network is unreachable",
     "Connection timed out",
 )
-"""What apt says of a mirror that it does not reach, as opposed to one that it does not like."""
+"""apt errors that indicate an unreachable mirror, as opposed to an invalid one."""
 
 KEYRING = Path("/usr/share/keyrings/debian-archive-keyring.gpg")
-"""What Debian's mirrors are trusted by. Other distributions have it in a package of that name."""
+"""Debian's archive keys. Other distributions ship them in a package of the same name."""
 MIRRORS = (
     ("http://deb.debian.org/debian", ""),
     ("http://deb.debian.org/debian", "-updates"),
@@ -43,12 +44,12 @@ MIRRORS = (
 
 
 def bootstrap(client: docker.DockerClient, image: Image, tell: Callable[[str], None]) -> str:
-    """Make the base of `image` in the engine behind `client` and return its name. Raises ImageError with what to do."""
+    """Builds and imports the base of `image`, and returns its name. Raises ImageError."""
     with cache.locked("mmdebstrap", 2 * INSTALL_TIMEOUT):
         require_mmdebstrap(tell)
     sources = debian_sources(image.suite)
     with tempfile.TemporaryDirectory(prefix="quorum-etcd-image-") as folder:
-        # A pipe into the engine would turn a bootstrap that failed half-way into an image.
+        # With a pipe, Docker would import the partial output of a failed bootstrap.
         tar = Path(folder, "base.tar")
         run_mmdebstrap(image.suite, sources, tar)
         repository, tag = image.bootstrapped_base.split(":")
@@ -60,7 +61,7 @@ def bootstrap(client: docker.DockerClient, image: Image, tell: Callable[[str], N
 
 
 def require_mmdebstrap(tell: Callable[[str], None]) -> None:
-    """Install mmdebstrap where that can be done, and say so; elsewhere say what to do."""
+    """Installs mmdebstrap if it is missing, or raises PieceMissing with instructions."""
     if shutil.which("mmdebstrap"):
         return
     if os.geteuid() != 0 or not shutil.which("apt-get"):
@@ -86,9 +87,7 @@ def require_mmdebstrap(tell: Callable[[str], None]) -> None:
 
 
 def debian_sources(suite: str) -> list[str]:
-    """The apt sources for `suite`: this machine's own Debian mirrors, with its release's name replaced by the
-    suite's. A machine of another distribution has none, and takes Debian's.
-    """
+    """Returns the apt sources for `suite`, from the configured Debian mirrors or else from deb.debian.org."""
     targets = {tuple(line.split()) for line in apt_targets().splitlines()}
     own = sorted(target[1:] for target in targets if len(target) == 4 and target[0] == "Debian" and target[3] == "main")
     # "bookworm" of "bookworm", "bookworm-security" and "bookworm-updates"
@@ -107,7 +106,7 @@ def debian_sources(suite: str) -> list[str]:
 
 
 def apt_targets() -> str:
-    """What apt itself makes of the machine's sources, one line each; nothing where there is no apt."""
+    """Returns apt's index targets, one per line, or an empty string if apt is missing."""
     if not shutil.which("apt-get"):
         return ""
     command = [
@@ -122,7 +121,7 @@ def apt_targets() -> str:
 
 def run_mmdebstrap(suite: str, sources: list[str], tar: Path) -> None:
     include = ["--include=ca-certificates"] if any(" https:" in source for source in sources) else []
-    # minbase is what the official slim images hold; less has no useradd, which the role and the packages of etcd need.
+    # minbase matches the official slim images. Smaller variants lack useradd, which the role and etcd's packages need.
     command = ["mmdebstrap", "--variant=minbase", "--format=tar", *include, suite, str(tar), "-"]
     try:
         done = subprocess.run(
@@ -146,7 +145,7 @@ def run_mmdebstrap(suite: str, sources: list[str], tar: Path) -> None:
 
 
 def last_line(text: str) -> str:
-    """The line that tells the cause, of a command's error output."""
+    """Returns the line of stderr that gives the cause."""
     lines = [line.strip() for line in text.splitlines() if line.strip()]
     errors = [line for line in lines if line.startswith("E:")]
     return (errors or lines or ["no message"])[-1]

@@ -1,9 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Make the images: from the official Debian image where a registry answers, else from a bootstrapped base; then the
-same Dockerfile.
-"""
+"""Builds the images on the official Debian image, or on a bootstrapped base if no registry is reachable."""
 
 from __future__ import annotations
 
@@ -32,9 +30,9 @@ def build(
     refresh: bool = False,
     suite: str = SUITE,
 ) -> None:
-    """Make the images of these kinds that are missing (all of them if `refresh`), telling one line for each step.
+    """Builds the missing images of these kinds, or all with `refresh`, and reports each step.
 
-    A clone that wants the same ones at the same time waits, and finds them.
+    A concurrent build in another clone waits, and then reuses the images.
     """
     images = [Image(kind, suite) for kind in kinds]
     are_there = not refresh and all(image_id(client, image.name) for image in images)
@@ -63,7 +61,7 @@ def make_missing(
 
 
 def image_id(client: docker.DockerClient, name: str) -> str | None:
-    """The id of an image that the engine has, else None."""
+    """Returns the image ID, or None if the image is missing."""
     try:
         return client.images.get(name).id
     except docker.errors.ImageNotFound:
@@ -86,10 +84,7 @@ def base_image(client: docker.DockerClient, image: Image, tell: t.Callable[[str]
 
 
 def pull(client: docker.DockerClient, name: str) -> str | None:
-    """Pull an image; why it could not be had, in one line, or None.
-
-    A registry that answers nothing costs PULL_TIMEOUT at most.
-    """
+    """Pulls an image within PULL_TIMEOUT. Returns a one-line error, or None on success."""
     repository, tag = name.split(":")
     deadline = time.monotonic() + PULL_TIMEOUT
     try:
@@ -104,9 +99,9 @@ def pull(client: docker.DockerClient, name: str) -> str | None:
 
 
 def run_build(client: docker.DockerClient, image: Image, base: str) -> None:
-    said: collections.deque[str] = collections.deque(maxlen=20)
+    output: collections.deque[str] = collections.deque(maxlen=20)
     deadline = time.monotonic() + BUILD_TIMEOUT
-    # The engine's own builder behind the plain API: the same with and without buildx.
+    # The API uses the engine's classic builder, which does not depend on buildx.
     for event in client.api.build(
         path=str(CONTEXT),
         tag=image.name,
@@ -117,24 +112,22 @@ def run_build(client: docker.DockerClient, image: Image, base: str) -> None:
         forcerm=True,
         decode=True,
     ):
-        said.extend(event.get("stream", "").splitlines())
+        output.extend(event.get("stream", "").splitlines())
         if "error" in event:
-            cause = next((line for line in reversed(said) if line.startswith("E:")), "")
+            cause = next((line for line in reversed(output) if line.startswith("E:")), "")
             raise ImageError(
                 f"{image.name}: {event['error']} {cause}",
                 "run the build again, or check that apt works on this machine",
             )
         if time.monotonic() > deadline:
             raise ImageError(
-                f"{image.name}: not built after {BUILD_TIMEOUT} s; last output: {said[-1] if said else 'none'}",
+                f"{image.name}: not built after {BUILD_TIMEOUT} s; last output: {output[-1] if output else 'none'}",
                 "check the Debian mirror",
             )
 
 
 def remove(client: docker.DockerClient, tell: t.Callable[[str], None]) -> None:
-    """Remove every image of this project from the engine, of any checkout, that no container uses, and what their hosts
-    have compiled.
-    """
+    """Removes the project's unused images from all checkouts, and the bytecode cache volume."""
     for found in client.images.list(filters={"label": LABEL}):
         ours = [tag for tag in found.tags if tag.split(":")[0] == REPOSITORY]
         for name in ours or ([] if found.tags else [str(found.id)]):

@@ -1,10 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which images there are, and what each is called.
+"""The test images and their names.
 
-An image's tag ends in a hash of the files it is made from, so a changed recipe is a new image, an unchanged one is
-found in the engine, and two checkouts with different recipes do not take each other's images away.
+A tag ends in a hash of the build context. An image is therefore rebuilt only when its files change, and checkouts with
+different files do not overwrite each other's images.
 """
 
 from __future__ import annotations
@@ -20,10 +20,10 @@ CONTEXT_FILES = ("Dockerfile", "python/archive_cache.pth", "python/archive_cache
 REPOSITORY = "quorum-etcd-test"
 LABEL = "quorum.etcd.image"
 ARCHIVES = f"{REPOSITORY}-python-archives"
-"""The volume of the engine in which the hosts keep what their Python has compiled (archive_cache.py)."""
+"""The Docker volume for the hosts' bytecode cache (archive_cache.py)."""
 
 SUITE = "trixie"
-"""The Debian release underneath; its name, not a number, since mirrors know it by that."""
+"""The base Debian release, by the codename that mirrors use."""
 
 KINDS = ("node", "systemd")
 """`node`: an idle host on which the tests start etcd. `systemd`: a host with an init system, for the role."""
@@ -33,9 +33,9 @@ OVERRIDE = "ETCD_TEST_IMAGE"
 
 @dataclass(frozen=True)
 class Image:
-    """One image: `kind` is a stage of the Dockerfile, `suite` the Debian release underneath.
+    """An image: `kind` is a Dockerfile stage, and `suite` the base Debian release.
 
-    It holds no etcd: that is mounted into each host.
+    It does not contain etcd, which is mounted into each host.
     """
 
     kind: str

@@ -24,7 +24,7 @@ def node(host: Host) -> Node:
 
 @pytest.fixture(scope="session")
 def inventory_nodes(request: pytest.FixtureRequest) -> Callable[..., list[Node]]:
-    """The hosts that testinfra's specs mean, such as `ansible://former`, in the inventory of this run."""
+    """Resolves testinfra host specs, such as `ansible://former`, in this run's inventory."""
 
     def find(*specs: str) -> list[Node]:
         inventory = request.config.getoption("--ansible-inventory")
@@ -35,11 +35,11 @@ def inventory_nodes(request: pytest.FixtureRequest) -> Callable[..., list[Node]]
 
 @pytest.fixture(scope="session")
 def nodes(request: pytest.FixtureRequest, inventory_nodes: Callable[..., list[Node]]) -> list[Node]:
-    """All hosts that should be the members: those of --hosts."""
+    """The expected members, from --hosts."""
     return inventory_nodes(*request.config.getoption("--hosts").split(","))
 
 
 @pytest.fixture(scope="session")
 def writer() -> dict[str, Any]:
-    """What the scenario's writer saw from before the change until now."""
+    """Stops the scenario's writer and returns its report."""
     return writing.stop(Path(os.environ["MOLECULE_EPHEMERAL_DIRECTORY"]) / "lab")

@@ -16,7 +16,7 @@ DEFAULT_CLIENT_URL = "http://127.0.0.1:2379"
 
 
 class Node:
-    """A host and the etcd on it. What its inventory does not say is taken from the ETCDCTL_* variables of its login."""
+    """A host and its etcd. Settings missing from the inventory come from the login's ETCDCTL_* variables."""
 
     def __init__(self, host: Host) -> None:
         self.host = host
@@ -24,7 +24,7 @@ class Node:
 
     @property
     def name(self) -> str | None:
-        """Its name in the inventory; None where there is no inventory."""
+        """The inventory hostname, or None without an inventory."""
         return self.variables.get("inventory_hostname")
 
     @property
@@ -36,9 +36,7 @@ class Node:
         return self.host.run("pgrep -x etcd").succeeded
 
     def ends(self, timeout: float = 30) -> bool:
-        """Whether its etcd has ended, or does so in these seconds: one that was removed ends by itself, after a
-        second.
-        """
+        """Returns whether etcd exits within the timeout. A removed member exits after a second."""
         deadline = time.monotonic() + timeout
         while self.is_running:
             if time.monotonic() > deadline:
@@ -47,43 +45,42 @@ class Node:
         return True
 
     def etcdctl(self, *arguments: str, own: bool = True) -> str:
-        """What etcdctl prints on this host, asked of its own etcd or of the whole cluster.
+        """Runs etcdctl on this host against its own member or the whole cluster, and returns the output.
 
-        Raises AssertionError where it fails.
+        Raises AssertionError on failure.
         """
         return str(self.host.check_output(self._command(arguments, own)))
 
     def fails(self, *arguments: str) -> str:
-        """The words with which etcdctl fails when it asks this host's own etcd."""
+        """Asserts that etcdctl fails against this member, and returns its stderr."""
         result = self.host.run(self._command(arguments, own=True))
         assert result.failed, f"etcdctl {' '.join(arguments)} succeeded: {result.stdout}"
         return str(result.stderr)
 
     def members(self) -> list[dict[str, Any]]:
-        """The member list as this host's own etcd has it, perhaps stale."""
-        listed: list[dict[str, Any]] = self._told("member", "list", "--command-timeout=5s")["members"]
+        """Returns this member's member list, which may be stale."""
+        listed: list[dict[str, Any]] = self._read_json("member", "list", "--command-timeout=5s")["members"]
         return listed
 
     def status(self) -> dict[str, Any]:
-        """This host's own etcd about itself; ids as numbers."""
-        answer: dict[str, Any] = self._told("endpoint", "status")[0]["Status"]
-        return answer
+        """Returns this member's endpoint status, with numeric IDs."""
+        response: dict[str, Any] = self._read_json("endpoint", "status")[0]["Status"]
+        return response
 
     def hash_of_data(self, revision: int) -> int:
-        """What this host's own etcd makes of all its keys up to a revision; up to the newest for 0."""
-        return int(self._told("endpoint", "hashkv", "--rev", str(revision))[0]["HashKV"]["hash"])
+        """Returns this member's KV hash up to a revision. 0 means the latest."""
+        return int(self._read_json("endpoint", "hashkv", "--rev", str(revision))[0]["HashKV"]["hash"])
 
     def data(self, prefix: str) -> dict[str, str]:
         """All keys under a prefix and their values, read linearizably through this host's own etcd."""
         lines = self._read("get", "--prefix", prefix).splitlines()
         return dict(zip(lines[::2], lines[1::2], strict=True))
 
-    def _told(self, *arguments: str) -> Any:
-        """What etcdctl tells as JSON."""
+    def _read_json(self, *arguments: str) -> Any:
         return json.loads(self._read(*arguments, "-w", "json"))
 
     def _read(self, *arguments: str) -> str:
-        """What etcdctl prints. Docker may lose what a command printed (moby issue 27289): then once more."""
+        """Runs etcdctl. Retries once on empty output, which Docker can lose (moby issue 27289)."""
         return self.etcdctl(*arguments) or self.etcdctl(*arguments)
 
     def _command(self, arguments: tuple[str, ...], own: bool) -> str:

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A scenario was verified on all hosts that are to be members: the platforms of its molecule.yml in the group etcd."""
+"""Checks that verification covers every platform in the etcd group of molecule.yml."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What etcd serves to whom. Imported by the tests of scenarios that change certificates."""
+"""TLS checks for scenarios that change certificates."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from .node import Node
 
 PKI = "/etc/etcd/pki"
 BEFORE = "/root/first"
-"""Where a scenario has kept what was in PKI (molecule/shared/keep_certificates.yml)."""
+"""The copy of PKI saved by molecule/shared/keep_certificates.yml."""
 CAS = {2379: "ca.crt", 2380: "peer-ca.crt"}
 SERVED = {2379: "server.crt", 2380: "peer.crt"}
 PRESENTED = {2379: "client", 2380: "peer"}
@@ -35,14 +35,15 @@ except OSError:
 
 
 def seen(node: Node, port: int, trusted: str, shown: str) -> str:
-    """What a client sees that trusts these CAs and shows this certificate (without .crt): the fingerprint of
-    what is served, or why it is not.
+    """Connects over TLS, and returns the server certificate's fingerprint or the reason for the failure.
+
+    ``trusted`` is the CA bundle, and ``shown`` the client certificate's path without .crt.
     """
     return node.host.check_output(f"python3 -c '{PROBE}' {node.variables['etcd_address']} {port} {trusted} {shown}")
 
 
 def fingerprint(host: Host, path: str) -> str:
-    """Of the certificate in a file of that host."""
+    """Returns the fingerprint of a certificate file on the host."""
     script = (
         "import hashlib, ssl, sys; "
         "print(hashlib.sha256(ssl.PEM_cert_to_DER_cert(open(sys.argv[1]).read())).hexdigest())"

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How often etcd was started on a host with systemd. Imported by the tests of scenarios that restart members."""
+"""Counts etcd starts on systemd hosts, for scenarios that restart members."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from .node import Node
 
 
 def starts(node: Node) -> int:
-    """Since the scenario began, on hosts of its own or on those of an earlier one (molecule/shared/note_starts.yml)."""
+    """Returns the starts since the scenario began, even on reused hosts (molecule/shared/note_starts.yml)."""
     counted = node.host.check_output("journalctl --no-pager --unit etcd | grep --count 'Started etcd.service'")
     return int(counted) - int(_before(node)[0])
 
@@ -24,5 +24,5 @@ def _before(node: Node) -> list[str]:
 
 
 def test_members_were_restarted_for_their_trust_only_and_never_twice(node: Node) -> None:
-    """Once to trust both CAs, once to trust the new one alone; and a first start, on hosts where nothing ran yet."""
+    """One restart to trust both CAs, one to trust only the new CA, and the bootstrap on fresh hosts."""
     assert starts(node) == (2 if ran_before(node) else 3)

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-# etcd's default --election-timeout. A move of leadership that the heir does not answer is given up after as long.
+# etcd's default --election-timeout. An unanswered leadership transfer is aborted after the same time.
 ELECTION_TIMEOUT = 1.0
 
 
@@ -29,7 +29,7 @@ def test_write_gaps_are_reported(writer: dict[str, Any], capsys: pytest.CaptureF
 
 
 def test_no_write_failed(writer: dict[str, Any]) -> None:
-    """For scenarios in which an attempt at another endpoint always gets through."""
+    """For scenarios in which a retry on another endpoint always succeeds."""
     assert writer["acknowledged"] > 0
     seen = {name: writer[name] for name in ("failed", "lost", "violations", "gaps", "refusals")}
     assert (writer["failed"], writer["lost"], writer["violations"]) == (0, 0, []), seen
