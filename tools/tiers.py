@@ -13,7 +13,7 @@ from dataclasses import dataclass
 class Step:
     """A named part of a tier, and the arguments of `make` that run it.
 
-    An `optional` step needs Docker or root. Without them it reports that it was skipped, or fails if `CI` is set.
+    An `optional` step needs Docker. Without it, it reports that it was skipped, or fails if `CI` is set.
     """
 
     name: str

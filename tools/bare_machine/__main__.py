@@ -11,47 +11,41 @@ download fails.
 
 from __future__ import annotations
 
-import json
+import io
 import os
 import re
-import shutil
 import subprocess
 import sys
+import tempfile
 import time
 from collections.abc import Callable, Iterator
-from dataclasses import asdict
+from contextlib import contextmanager
 from pathlib import Path
 
-from etcd_testbed import cache
-from tools.environment import ROOT
+from docker import DockerClient
+from docker.models.containers import Container
 
-from .first_process import CommandResult, Job
-from .root_folder import NAMESPACES, BootstrapFailed, PrerequisiteMissing, cached_tar
+from etcd_testbed.backend import BackendUnavailable
+from etcd_testbed.docker.preflight import engine_for_labs
+from etcd_testbed.images.build import base_image
+from etcd_testbed.images.recipe import REPOSITORY, Image
 
-USER, UID = "tester", 1000
+from . import checkout, package_sources
+
+USER = "tester"
+HOME = f"/home/{USER}"
+DOCKERFILE = f"""
+ARG BASE
+FROM $BASE
+RUN apt-get update && apt-get install --yes --no-install-recommends git make python3-venv ca-certificates \\
+ && rm -rf /var/lib/apt/lists/* && useradd --create-home {USER} && su {USER} -c "mkdir -p ~/.cache/pip ~/.config"
+"""
 COMMANDS = ("make demo", "make quick", "make molecule", "make images")
-MACHINE_INDEPENDENT_TESTS = (
-    "tests/unit/plugins",
-    "tests/unit/test_*.py",
-)
-ONLINE = 1
-SECONDS = 900.0
+PYTEST_ADDOPTS = "--ignore-glob=tests/unit/plugins --ignore-glob=tests/unit/test_*.py"
+COMMAND_TIMEOUT = 900
+EXIT_TIMEOUT = 30
 COLUMNS = 80
 LAST_LINES = 60
-LOGS = ROOT / "tests" / "output" / "bare"
-MOUNT_POINT = LOGS / "machine"
-COLOUR = re.compile(r"\x1b\[[0-9;]*m")
-CLONE = "git clone"
-
-
-def find_problems(result: CommandResult, output: str) -> list[str]:
-    problems = [f"leftover process: {process}" for process in result.left_running]
-    problems += [f"file owned by another user: {path}" for path in result.foreign_files]
-    if result.exit_code:
-        problems.append(f"exit code {result.exit_code}")
-    else:
-        problems += EXPECTED.get(result.command, lambda _: [])(COLOUR.sub("", output).splitlines())
-    return problems
 
 
 def _demo_problems(lines: list[str]) -> list[str]:
@@ -81,87 +75,67 @@ EXPECTED: dict[str, Callable[[list[str]], list[str]]] = {
 }
 
 
-def require_namespaces() -> None:
-    if os.geteuid() != 0:
-        raise PrerequisiteMissing("creating a bare machine requires root; run: sudo make bare")
-    tried = subprocess.run(
-        [*NAMESPACES, "--net", "true"], stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
+@contextmanager
+def bare_machine(client: DockerClient) -> Iterator[Container]:
+    """A container with a clone of the working tree. If this process is killed, it expires."""
+    base = base_image(client, Image("node"), print, refresh=False)
+    image, _log = client.images.build(
+        fileobj=io.BytesIO(DOCKERFILE.encode()), buildargs={"BASE": base}, tag=f"{REPOSITORY}:bare", forcerm=True
     )
-    if tried.returncode:
-        raise PrerequisiteMissing(
-            f"cannot create namespaces ({tried.stderr.strip()}); run it in a virtual machine or a privileged container"
-        )
-
-
-def run_all(tar: Path) -> Iterator[CommandResult]:
-    """Runs all commands on a new bare machine and yields each result."""
-    pip_cache = cache.folder() / "bare" / "pip" / USER
-    pip_cache.mkdir(parents=True, exist_ok=True)
-    ignored = [f"--ignore-glob={path}" for path in MACHINE_INDEPENDENT_TESTS]
-    job = Job(
-        USER, UID, str(tar), str(MOUNT_POINT), str(pip_cache), str(LOGS), COMMANDS, ONLINE, SECONDS, " ".join(ignored)
+    container = client.containers.run(
+        image,
+        ["sleep", str((len(COMMANDS) + 1) * COMMAND_TIMEOUT)],
+        detach=True,
+        auto_remove=True,
+        init=True,
+        user=USER,
+        environment={**package_sources.variables(), "USER": USER, "PYTEST_ADDOPTS": PYTEST_ADDOPTS},
+        volumes=[*package_sources.mounts(HOME), f"{REPOSITORY}-bare-pip:{HOME}/.cache/pip"],
+        shm_size="1g",
     )
-    command = [*NAMESPACES, sys.executable, "-m", "tools.bare_machine.first_process"]
-    with subprocess.Popen(command, cwd=ROOT, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
-        assert process.stdin
-        assert process.stdout
-        process.stdin.write(json.dumps(asdict(job)) + "\n")
-        process.stdin.flush()
-        for line in process.stdout:
-            yield CommandResult(**json.loads(line))
+    try:
+        with tempfile.TemporaryDirectory() as origin:
+            checkout.store(Path(origin))
+            bundle = subprocess.check_output(["git", "-C", origin, "bundle", "create", "--quiet", "-", "HEAD", "main"])
+        clone = "cd && cat >origin.bundle && git clone --quiet origin.bundle checkout"
+        subprocess.run(["docker", "exec", "-i", str(container.id), "sh", "-c", clone], input=bundle, check=True)
+        yield container
+    finally:
+        container.kill()
 
 
-class Report:
-    """Prints and counts the result of each command."""
-
-    def __init__(self) -> None:
-        self.passed = self.failed = 0
-
-    def run(self, tar: Path) -> None:
-        missing = [CLONE, *COMMANDS]
-        for result in run_all(tar):
-            missing.pop(0)
-            self._print_result(result)
-        for command in missing:
-            self._print_status(command, False, "was not run")
-
-    def _print_result(self, result: CommandResult) -> None:
-        output = Path(result.log).read_text(errors="replace")
-        problems = find_problems(result, output)
-        self._print_status(result.command.partition(" --")[0], not problems, f"{result.seconds:6.1f} s")
-        if problems:
-            print("\n".join([*(f"  {fault}" for fault in problems), *output.splitlines()[-LAST_LINES:]]))
-            print(f"full log: {Path(result.log).relative_to(ROOT)}", flush=True)
-
-    def _print_status(self, command: str, passed: bool, remark: str) -> None:
-        if command != CLONE or not passed:
-            self.passed, self.failed = self.passed + passed, self.failed + (not passed)
-        print(f"{'ok' if passed else 'FAILED':6} {command:24} {remark}", flush=True)
+def _processes(container: Container) -> set[str]:
+    return {" ".join(row) for row in container.top(ps_args="-o pid,args")["Processes"]}
 
 
-def progress(line: str) -> None:
-    print(f"bare: {line}", flush=True)
+def run(container: Container, command: str) -> bool:
+    """Prints the result of a command, and returns whether it passed."""
+    before, started = _processes(container), time.monotonic()
+    exit_code, output = container.exec_run(f"timeout {COMMAND_TIMEOUT} {command}", workdir=f"{HOME}/checkout")
+    assert isinstance(output, bytes)
+    lines, ended = output.decode(errors="replace").splitlines(), time.monotonic()
+    problems = [f"exit code {exit_code}"] if exit_code else EXPECTED.get(command, lambda _: [])(lines)
+    while (left := _processes(container) - before) and time.monotonic() < ended + EXIT_TIMEOUT:
+        time.sleep(1)
+    problems += [f"leftover process: {process}" for process in left]
+    print(f"{'FAILED' if problems else 'ok':6} {command:24} {ended - started:6.1f} s", flush=True)
+    if problems:
+        print("\n".join(f"  | {line}" for line in (*lines[-LAST_LINES:], *problems)), flush=True)
+    return not problems
 
 
 def main() -> int:
-    started = time.monotonic()
     try:
-        require_namespaces()
-        tar = cached_tar(progress)
-    except PrerequisiteMissing as absent:
-        print(f"bare: {absent}", file=sys.stderr)
+        client = engine_for_labs([]).client
+    except BackendUnavailable as missing:
+        print(f"bare: {missing}", file=sys.stderr)
         return 1 if os.environ.get("CI") else 0
-    except BootstrapFailed as broken:
-        print(f"bare: {broken}", file=sys.stderr)
-        return 1
-    shutil.rmtree(LOGS, ignore_errors=True)
-    MOUNT_POINT.mkdir(parents=True)
-    progress(f"Debian with git, make and Python; the user {USER}")
-    report = Report()
-    report.run(tar)
-    progress(f"{time.monotonic() - started:.0f} s")
-    print(f"{report.passed} passed, {report.failed} failed")
-    return 1 if report.failed else 0
+    with bare_machine(client) as container:
+        results = [run(container, COMMANDS[0])]
+        client.networks.get("bridge").disconnect(container)
+        results += [run(container, command) for command in COMMANDS[1:]]
+    print(f"{results.count(True)} passed, {results.count(False)} failed")
+    return 0 if all(results) else 1
 
 
 if __name__ == "__main__":

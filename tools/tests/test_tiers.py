@@ -1,14 +1,17 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`make test-all` and its workflow omit no test."""
+"""`make test-all` and its workflow omit no test, and hide no failure."""
 
 from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
 import yaml
 
+from tools import run_all
+from tools.benchmarks import suite
 from tools.scenarios.catalogue import ON_REQUEST
 from tools.tiers import TIERS
 
@@ -33,3 +36,10 @@ def test_the_scheduled_workflow_runs_every_part():
     workflow = yaml.safe_load((ROOT / ".github" / "workflows" / "test-all.yml").read_text())
     assert "schedule" in workflow["on"]
     assert set(workflow["jobs"]["parts"]["strategy"]["matrix"]["part"]) == {step.name for step in TIERS["test-all"]}
+
+
+@pytest.mark.parametrize(("exit_code", "passed", "expected"), [(0, 1, 0), (2, 1, 1), (0, 0, 1)])
+def test_a_step_that_fails_or_runs_no_test_fails_the_run(monkeypatch, tmp_path, exit_code, passed, expected):
+    monkeypatch.setattr(run_all, "run_step", lambda step: run_all.Outcome(step, exit_code, run_all.Tally(passed), 1.0))
+    monkeypatch.setattr(suite, "RECORD", tmp_path / "suite.json")
+    assert run_all.main("test", "unit") == expected

@@ -23,7 +23,7 @@ import yaml
 from etcd_testbed import cache
 from etcd_testbed.images import build as images
 from etcd_testbed.images.recipe import LABEL, REPOSITORY, Image
-from tools.bare_machine import furnishing
+from tools.bare_machine import package_sources
 from tools.lint import package
 
 DEFINITION = Path(__file__).parents[3] / "extensions" / "awx" / "execution-environment.yml"
@@ -69,7 +69,7 @@ def definition(folder: Path) -> dict[str, Any]:
         {"src": crypto.name, "dest": "collections"},
         *({"src": str(file), "dest": "settings"} for file in files),
     ]
-    variables = {name: value for name, value in furnishing.settings().items() if not value.startswith("/")}
+    variables = {name: value for name, value in package_sources.variables().items() if not value.startswith("/")}
     if CERTIFICATES in (SETTINGS[str(file)] for file in files):
         variables["PIP_CERT"] = CERTIFICATES
     described["additional_build_steps"]["prepend_base"][:0] = [
