@@ -32,8 +32,7 @@ def _title(bug: Bug | NotReplayed) -> str:
 
 
 def _reproduction(bug: Bug) -> str:
-    name = f"`{bug.name}`" + (" (race)" if bug.is_race else "")
-    return "; ".join((name, *(f"{runs} runs on {version}" for version, runs in bug.measured.items())))
+    return f"`{bug.name}`" + (" (race)" if bug.is_race else "")
 
 
 def _spans(affected: tuple[str, ...]) -> str:

@@ -22,7 +22,7 @@ from .role_rows import ROWS
 
 PLOT = Path(__file__).resolve().parents[2] / "docs" / "images" / "availability.svg"
 BENCHMARKS = ("tasks", "imports", "testbed", "availability", "snapshot", "role", "clients", "suite")
-RELEASES = ("3.4.23", "3.5.30")
+RELEASES = ("3.7.3",)
 ROW_NAMES = tuple(row.name for row in ROWS)
 
 

@@ -27,7 +27,7 @@ def draw(samples: Sequence[Sample], file: Path) -> None:
     figure, axes = plt.subplots(
         1,
         len(releases),
-        figsize=(4.6 * len(releases), 3.6),
+        figsize=(3.5 + 4 * len(releases), 3.6),
         sharex=True,
         sharey=True,
         squeeze=False,

@@ -15,7 +15,7 @@ from rich.console import Console
 from rich.text import Text
 
 COLUMNS = 80
-FIRST, LAST = "fails", "The leader,"
+FIRST, LAST = "fails", "is removed"
 """The excerpt starts at the first heading and stops before the second."""
 ERASED = "\r\x1b[K"
 """The escape sequence that erases a progress line."""

@@ -10,7 +10,7 @@ import re
 from pathlib import Path
 
 README = Path(__file__).resolve().parents[3] / "README.md"
-MEMBERS_GUIDE = README.parent / "docs/guides/members.md"
+MEMBERS_GUIDE = README.parent / "docs/guides/etcd-member.md"
 INLINE_COMMAND = re.compile(r"`((?:make|ansible-[a-z]+|molecule|python3?) [^`]+)`")
 DEPLOY = "ansible-playbook -i hosts.yml quorum.etcd.deploy"
 ELSEWHERE = {

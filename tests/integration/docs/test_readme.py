@@ -205,10 +205,7 @@ def test_readme_task(site):
 
 
 def test_members_guide(site):
-    # The Molecule scenarios cover the collection's own playbooks.
-    join, remove, remove_dead, join_replacement = (
-        command for command in commands(MEMBERS_GUIDE) if " quorum.etcd." not in command
-    )
+    join, remove, remove_dead, join_replacement = commands(MEMBERS_GUIDE)
     site.start_alone("n1")
     assert failures(site.play_command(join)) == []
     assert site.voters() == {"n1", "n2", "n3"}
