@@ -52,6 +52,7 @@ def fire(site, names=NAMES):
 
 
 def outcomes(statuses):
+    print(statuses)
     return {"failed" if one["error"] else one.get("skipped", "done").partition(":")[0] for one in statuses}
 
 

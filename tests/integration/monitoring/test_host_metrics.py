@@ -32,7 +32,8 @@ GIVEN = {
     "settings": {"unsafe-no-fsync": True, "quota-backend-bytes": 8 * 2**20},
 }
 EXPORTER = f"--collector.disable-defaults --collector.textfile --collector.textfile.directory={DIRECTORY}"
-FILL = "while head -c 1000000 /dev/zero | etcdctl.sh put big; do :; done"
+# Small values fill the quota so far that the maintenance cannot disarm the alarm.
+FILL = "while head -c 200000 /dev/zero | etcdctl.sh put big; do :; done"
 # Each fault adds its alerts to those before it.
 FAULTS = (
     ("true", ""),

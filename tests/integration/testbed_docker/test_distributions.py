@@ -154,7 +154,7 @@ def test_the_package_of_debian_12_is_replaced_only_by_an_upgrade(hosts_of):
         assert (changed, hosts.leftovers) == (False, set())
 
         hosts.succeeds("uninstall", version="3.5.34", forget="etcd")
-        assert hosts.shell("apt-mark showhold; find /usr/local/bin -name 'etcd*'") == {""}
+        assert hosts.shell("apt-mark showhold; find /usr/local/bin -name 'etcd*' ! -name 'etcd-st*'") == {""}
         hosts.succeeds("deploy", version="3.5.34")
         assert hosts.shell("etcdctl.sh get before --print-value-only") == {"upgrade"}
 

@@ -148,6 +148,7 @@ def file_removal(run: Run) -> Data:
     kept = [
         options["backup_host_dir"],
         f"{desired['unit_file']}.d",
+        f"{desired['unit_file']}.replaced",
         *uninstall_markers(run),
         *run.observed["set_aside"],
     ]

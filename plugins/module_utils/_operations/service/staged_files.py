@@ -217,6 +217,9 @@ def _keep_foreign_unit(path: str) -> None:
     previous = previous_path(path)
     if not (path.endswith(".service") and os.path.lexists(previous)) or is_role_file(previous):
         return
+    # The role masks a package's unit during the installation. A mask has no content to keep.
+    if os.path.realpath(previous) == os.devnull:
+        return
     # After an interrupted activation, both names are links to the same file.
     if not os.path.samestat(os.lstat(previous), os.lstat(path)):
         names = (f"{path}.replaced{f'.{number}' if number else ''}" for number in itertools.count())
