@@ -15,6 +15,9 @@ from tests.integration.site import hosts_with_systemd
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1800)]
 
 RELEASE = "aa3c181e"
+WITHOUT_COMMENTS = """
+find /etc/etcd /etc/systemd/system -path '*etcd*' -printf '%p %u:%g %m\\n' -type f -exec grep -Hv '^#' {} + | sort
+"""
 OPEN_FILES = "grep 'open files' /proc/$(pgrep -x etcd)/limits"
 
 
@@ -42,12 +45,13 @@ def site(tmp_path_factory, earlier):
         yield deployment
 
 
-def test_its_cluster_only_gets_the_etcdctl_script(site):
-    before = site.files, site.pids
+def test_its_cluster_only_gets_the_etcdctl_script_and_new_comments(site):
+    assert site.failures("restart") == []
+    before = site.shell(WITHOUT_COMMENTS), site.pids
     assert site.failures("deploy") == []
     site.shell("etcdctl.sh endpoint health")
     assert not any(task.changed for task in site.run("deploy"))
-    assert (site.files, site.pids) == before
+    assert (site.shell(WITHOUT_COMMENTS), site.pids) == before
 
 
 @pytest.mark.parametrize(
