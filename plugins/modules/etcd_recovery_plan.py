@@ -169,7 +169,7 @@ refusal:
     arithmetic:
       before: {voters: 3, size: 2, healthy: 1, fault_tolerance: 0}
       after: null
-    next_step: "Only if n2, n3 will never return, create a new cluster: survivor: n1"
+    next_step: "Only if n2, n3 will never return, create a new cluster with survivor: n1"
 error:
   description: Details of a connection or server error. See RV(quorum.etcd.etcd_member#module:error) for the structure.
   type: dict

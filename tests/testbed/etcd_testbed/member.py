@@ -343,9 +343,11 @@ class Member:
         needs_pause = self.is_running and not self._paused
         if needs_pause:
             self.pause()
-        yield
-        if needs_pause:
-            self.resume()
+        try:
+            yield
+        finally:
+            if needs_pause:
+                self.resume()
 
     def exchange_addresses(self, other: Member) -> None:
         """Swaps the addresses of two stopped members without updating the member list. Repeat to undo."""

@@ -67,11 +67,11 @@ def _system_roots() -> bytes:
     """The certificates that Python's ssl trusts by default: a file, or a directory of files named by hash."""
     paths = ssl.get_default_verify_paths()
     if paths.cafile:
-        return tls.read_file(paths.cafile, "trust store")
+        return tls.read_file(paths.cafile, "ca_cert")
     if not paths.capath:
         return b""
     hashed = sorted(name for name in os.listdir(paths.capath) if re.fullmatch(r"[0-9a-f]{8}\.\d+", name))
-    return b"\n".join(tls.read_file(os.path.join(paths.capath, name), "trust store") for name in hashed)
+    return b"\n".join(tls.read_file(os.path.join(paths.capath, name), "ca_cert") for name in hashed)
 
 
 def _presented_certificate(rpc: Rpc, address: Address, connection: Connection, deadline: float) -> tuple[bytes, str]:

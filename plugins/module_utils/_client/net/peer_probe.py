@@ -71,7 +71,17 @@ def members_at_peer_url(url: str, connection: Connection, cluster_id: int, timeo
             Member(one["id"], one.get("name", ""), tuple(one["peerURLs"]), tuple(one.get("clientURLs", ())))
             for one in records
         )
-    except (_Unreachable, _Unverified, InvalidEndpoint, NotHttp, OSError, ValueError, LookupError, TypeError):
+    except (
+        _Unreachable,
+        _Unverified,
+        InvalidEndpoint,
+        NotHttp,
+        OSError,
+        ValueError,
+        LookupError,
+        TypeError,
+        RecursionError,
+    ):
         return None
 
 

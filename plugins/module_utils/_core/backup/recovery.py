@@ -252,7 +252,7 @@ def _unconfirmed(found: Assessment) -> Refusal:
     return Refusal(
         codes.RECOVERY_UNCONFIRMED,
         f"there is no quorum without {lost}, whose data cannot be read; {found.best.name} has the newest data left",
-        f"Only if {lost} will never return, create a new cluster: " + terms.setting("survivor", found.best.name),
+        f"Only if {lost} will never return, create a new cluster with " + terms.setting("survivor", found.best.name),
         before=found.loss.quorum,
     )
 

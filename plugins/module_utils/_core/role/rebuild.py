@@ -48,8 +48,8 @@ def data_findings(run: Run) -> list[str]:
         is_member = find_named(run.status.get("members", ()), host["name"])
         if is_known and is_member and data["state"] in (ABSENT, EMPTY, INCOMPLETE):
             found.append(
-                f"{host['name']} has lost its data: {data['reason'] or data['path'] + ' is empty'}. Unless a disk is "
-                f"not mounted, rebuild the member ({wording(terms.rebuild(host['name']), PLAYBOOK)})."
+                f"{host['name']} has lost its data: {data['reason'] or data['path'] + ' is empty'}. Mount its disk, "
+                f"or rebuild the member ({wording(terms.rebuild(host['name']), PLAYBOOK)})."
             )
     return found
 
