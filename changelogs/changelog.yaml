@@ -15,16 +15,12 @@ releases:
       major_changes:
       - Backups - verified on-demand and scheduled backups, with retention, restore
         rehearsals and off-site copies.
-      - Clients - a certificate, the CA bundle and current endpoints for each client,
-        with ready settings for kube-apiserver and Patroni.
       - Configuration - test changes on all hosts, apply them one member at a time,
         and roll back a member that fails.
       - Connections - the HTTP gateway or gRPC with only Python on the host, and the
         environment variables of etcdctl.
-      - Deployment - deploy etcd 3.4 to 3.7 under systemd, from a verified release
-        that one variable selects, packages, an archive or existing binaries.
-      - Existing clusters - discover and operate the clusters of kubeadm, Kubespray,
-        autobase, Pigsty, Debian and k3s, and adopt those that run under systemd.
+      - Deployment - deploy etcd 3.4 to 3.7 under systemd, from packages, an archive
+        or existing binaries.
       - Integrations - an inventory plugin, an Event-Driven Ansible source, AWX workflows
         and an execution environment.
       - Maintenance - compaction, defragmentation, alarm handling and leadership transfer.
@@ -32,16 +28,13 @@ releases:
         checks, check mode and stable refusal codes.
       - Monitoring - status and health checks, Prometheus targets and alert rules,
         and a Grafana dashboard.
-      - Output - a summary of every change, also for ``set_stats``, short refusals,
-        and progress messages.
       - Recovery - restore a snapshot, or recover from quorum loss with a surviving
         member's database and WAL.
       - Security - private CAs or your own certificates, renewal without restarts,
-        CA rotation, migration to TLS, authentication, users and roles.
-      - Upgrades - rolling restarts, reboots, upgrades and downgrades, with checks
-        for known etcd bugs and translation of renamed flags.
-      release_summary: The first release. If you used an earlier checkout, read ``docs/reference/upgrade-notes.md``
-        before you install it.
+        CA rotation, migration to TLS, and authentication.
+      - Upgrades - rolling restarts, upgrades and downgrades, with checks for known
+        etcd bugs and translation of renamed flags.
+      release_summary: The first release.
     fragments:
     - 0.1.0.yml
     modules:
@@ -57,19 +50,21 @@ releases:
     - description: Extend the validity of a private CA with the same key
       name: etcd_ca_extend
       namespace: ''
-    - description: Retrieve information on the CAs of an etcd cluster
+    - description: 'Internal: Retrieve information on the CAs of an etcd cluster'
       name: etcd_ca_info
       namespace: ''
     - description: Check keys and certificates before etcd uses them
       name: etcd_certificate_check
       namespace: ''
-    - description: Plan a certificate renewal or CA rotation for an etcd cluster
+    - description: 'Internal: Plan a certificate renewal or CA rotation for an etcd
+        cluster'
       name: etcd_certificate_plan
       namespace: ''
     - description: Retrieve the members, health and quorum of an etcd cluster
       name: etcd_cluster_info
       namespace: ''
-    - description: Plan the deployment of an etcd cluster on a group of hosts
+    - description: 'Internal: Plan the deployment of an etcd cluster on a group of
+        hosts'
       name: etcd_cluster_plan
       namespace: ''
     - description: Inspect the data directory of a stopped etcd member
@@ -87,14 +82,16 @@ releases:
     - description: Wait until it is safe to continue a rolling change of an etcd cluster
       name: etcd_gate
       namespace: ''
-    - description: Manage the directories and files of an etcd host in a single task
+    - description: 'Internal: Manage the directories and files of an etcd host in
+        a single task'
       name: etcd_host_files
       namespace: ''
-    - description: Retrieve information on the etcd data directory, service and binary
-        of a host
+    - description: 'Internal: Inspect the etcd data directory, service and binary
+        of a host'
       name: etcd_host_info
       namespace: ''
-    - description: Prevent concurrent Ansible runs from changing an etcd cluster
+    - description: 'Internal: Prevent concurrent Ansible runs from changing an etcd
+        cluster'
       name: etcd_host_lease
       namespace: ''
     - description: Transfer the leadership of an etcd cluster
@@ -103,13 +100,13 @@ releases:
     - description: Add, promote, update and remove members of an etcd cluster
       name: etcd_member
       namespace: ''
-    - description: Plan the recovery of an etcd cluster that has lost quorum
+    - description: 'Internal: Plan the recovery of an etcd cluster that has lost quorum'
       name: etcd_recovery_plan
       namespace: ''
     - description: Restart an etcd member without losing quorum
       name: etcd_restart
       namespace: ''
-    - description: Verify that etcd members serve and accept a certificate
+    - description: 'Internal: Verify that etcd members serve and accept a certificate'
       name: etcd_served_certificate
       namespace: ''
     - description: Take or verify a snapshot of an etcd cluster
@@ -118,19 +115,20 @@ releases:
     - description: Restore the data directory of an etcd member from a snapshot
       name: etcd_snapshot_restore
       namespace: ''
-    - description: Evaluate and validate templated variables once
+    - description: 'Internal: Evaluate and validate templated variables once'
       name: evaluate
       namespace: ''
     - description: Check user\-provided certificates on the controller
       name: given_certificate_check
       namespace: ''
-    - description: Stage, activate and roll back the files of an etcd member
+    - description: 'Internal: Stage, activate and roll back the files of an etcd member'
       name: member_change
       namespace: ''
-    - description: Test a new etcd member configuration before activating it
+    - description: 'Internal: Test a new etcd member configuration before activating
+        it'
       name: member_preflight
       namespace: ''
-    - description: Print preformatted text
+    - description: 'Internal: Print preformatted text'
       name: show
       namespace: ''
     objects:
@@ -143,16 +141,17 @@ releases:
       - description: Classify the problems of an etcd cluster for monitoring
         name: cluster_findings
         namespace: null
-      - description: Extract the latest errors and warnings from an etcd log
+      - description: 'Internal: Extract the latest errors and warnings from an etcd
+          log'
         name: log_complaints
         namespace: null
-      - description: Validate variables of the etcd\_cluster role
+      - description: 'Internal: Validate variables of the etcd\_cluster role'
         name: option_problems
         namespace: null
       - description: Convert etcd members to Prometheus scrape targets
         name: prometheus_targets
         namespace: null
-      - description: Convert etcd settings to environment variables
+      - description: 'Internal: Convert etcd settings to environment variables'
         name: settings_as_environment
         namespace: null
       - description: Format the result of etcd\_cluster\_info as a table
@@ -163,14 +162,238 @@ releases:
         name: etcd_members
         namespace: null
       lookup:
-      - description: Build the standalone program for scheduled backups
+      - description: 'Internal: Build the standalone program for the role''s timers'
         name: backup_program
         namespace: null
-      - description: Read and normalize certificates, keys and CA bundles for etcd
+      - description: 'Internal: Read and normalize certificates, keys and CA bundles
+          for etcd'
         name: pem
         namespace: null
       test:
-      - description: Test whether a version string matches an etcd version
+      - description: 'Internal: Test whether a version string matches an etcd version'
         name: same_release
         namespace: null
     release_date: '2026-12-26'
+  0.2.0:
+    changes:
+      bugfixes:
+      - all modules and playbooks that change a cluster or store a backup - refuse
+        with ``split_brain`` if several processes run with one member ID, such as
+        hosts that were started with etcd's defaults, or a cloned host. ``status``,
+        ``check`` and ``etcd_cluster_info`` report it.
+      - etcd_certificate_check - reports a negative serial number, a duplicate extension
+        and a critical key identifier, which OpenSSL accepts and etcd rejects.
+      - etcd_cluster - ``check`` reports a managed client whose processes do not use
+        the delivered files.
+      - etcd_cluster - a CA rotation waits until the processes of a managed client
+        have started with the new CA, also when the run is repeated or the reload
+        command has no effect.
+      - etcd_cluster - refuse with ``would_lock_out_clients`` to close plaintext,
+        or any other last endpoint of a managed client, until its processes have started
+        with the delivered endpoints. A Patroni that was only reloaded after ``migrate_tls``
+        lost etcd and demoted its primary.
+      - etcd_cluster role - ``adopt`` keeps all unit directives, environment variables,
+        certificate lifetimes and the backup schedule, refuses what it would lose,
+        and keeps a copy of the unit.
+      - etcd_cluster role - ``check`` and ``status`` report a member that has no data,
+        or that runs on deleted or replaced files. ``restart`` refuses it with ``data_lost``.
+      - etcd_cluster role - a new member without ``etcd_cluster_address`` joins the
+        network of the existing members, or is refused with ``address_unusable``.
+        It used to listen on ``ansible_host``.
+      - etcd_cluster role - a package installation no longer leaves the link ``etcd.service.replaced``.
+      - etcd_cluster role - a replacement on the same host no longer asks you to update
+        the clients.
+      - etcd_cluster role - do not escalate privileges on the controller if ``ansible_become``
+        is set.
+      - etcd_cluster role - do not remove or replace another tool's ``etcd-backup.timer``.
+      - etcd_cluster role - if the hosts are listed in a subdirectory of the inventory,
+        store backups and monitoring files beside the inventory, and save adopted
+        variables where Ansible loads them.
+      - etcd_cluster role - pipelining applies only to the role's own tasks, and no
+        longer overrides ``ansible.cfg``.
+      - etcd_cluster role - refuse with ``not_understood`` instead of replacing a
+        unit whose settings cannot be read.
+      - etcd_cluster role - set ``ETCD_UNSUPPORTED_ARCH`` where etcd needs it.
+      - etcd_cluster role - spaces after commas in list settings such as ``cipher-suites``
+        no longer reach etcd.
+      - etcd_cluster role - start the units that depend on etcd again after it was
+        stopped.
+      - etcd_cluster role - store new CAs beside an inventory that is a directory.
+        Existing ones inside it stay in use.
+      - etcd_cluster role - the summary lists the data that ``remove`` deletes, the
+        backups that the retention deletes, and the data that remains on the hosts.
+      - etcd_cluster role - use the host's own address if ``ansible_host`` is a floating
+        IP, and refuse an ``etcd_cluster_address`` on which the host cannot listen
+        before anything is installed.
+      - etcd_cluster role - verify that a restarted member runs with its new settings,
+        and refuse a drop-in that overrides them with ``settings_overridden``.
+      - etcd_cluster_info - a split cluster is no longer ``healthy``.
+      - etcd_cluster_info, etcd_alarm - members are hashed one at a time, so that
+        damaged databases cannot crash several at once. The comparison also works
+        during a compaction and at the compacted revision.
+      - etcd_cluster_plan - remove a learner whose host has another address now, and
+        add the host again.
+      - etcd_member - a repeated removal by ``name`` and ``peer_urls`` succeeds if
+        the members share a name, and an addition under a shared name asks for a unique
+        one.
+      - etcd_member - refuse to add a host that runs on a copy of a member's data,
+        or to move that member's peer URLs to it. A change of peer URLs needs ``member_id``
+        if an endpoint on the member's former host does not respond.
+      - modules - if ``ETCDCTL_PASSWORD`` is set, the whole value of ``ETCDCTL_USER``
+        is the user name, as in etcdctl.
+      - modules - with ``transport=grpc``, an unreadable trust store is a ``tls_error``
+        instead of a traceback.
+      - modules, etcd_cluster role - lists that are given as text have one syntax.
+        Modules read ``[a,b]`` as two items, and role variables may have one item
+        per line.
+      deprecated_features:
+      - evaluate, role_check - the role no longer uses these modules. They will be
+        removed in 10.0.0.
+      - log_complaints filter, same_release test - the role no longer uses them. They
+        will be removed in 10.0.0.
+      major_changes:
+      - Clients - a certificate, the CA bundle and current endpoints for each client,
+        with ready settings for kube-apiserver and Patroni.
+      - Deployment - install a verified release that ``etcd_cluster_version`` selects.
+      - Existing clusters - discover and operate the clusters of kubeadm, Kubespray,
+        autobase, Pigsty, Debian and k3s, and adopt those that run under systemd.
+      - Output - a summary of every change, also for ``set_stats``, short refusals,
+        and progress messages.
+      - Reboots - the ``reboot`` playbook reboots one host at a time.
+      minor_changes:
+      - client_files - add the options ``processes`` and ``force_reload``, and the
+        return values ``endpoints`` and ``processes``.
+      - etcd_cluster role - ``--limit`` selects the members to change in ``deploy``,
+        ``plan``, ``restart``, ``reboot`` and ``upgrade``.
+      - etcd_cluster role - ``check`` compares the members' data unless ``etcd_cluster_check_hashes``
+        is false, and warns about etcd versions with a known fault.
+      - etcd_cluster role - ``etcd_cluster_maintain_schedule`` runs maintenance from
+        a timer on the hosts.
+      - etcd_cluster role - ``etcd_cluster_validate_certs`` allows the playbooks to
+        operate members with ``auto-tls``.
+      - etcd_cluster role - ``remove`` takes a member ID in ``etcd_cluster_member``,
+        for a member that has never started.
+      - etcd_cluster role - ``replace`` also rebuilds other members that have lost
+        their data, if ``data_lost`` is accepted.
+      - etcd_cluster role - ``replace`` rebuilds a member on its own host if another
+        tool manages its systemd unit, and leaves that tool's files unchanged.
+      - etcd_cluster role - ``restart`` does not test the configuration of a member
+        that is unchanged since its start.
+      - etcd_cluster role - a failed task's message is its cause, and ``backup`` and
+        ``maintain`` show differences only with ``--diff``.
+      - etcd_cluster role - add ``etcd_cluster_network``, the subnet or interface
+        on which new members get their address.
+      - etcd_cluster role - add ``etcd_cluster_sandbox``, and allow ``Install``, ``EnvironmentFile``
+        and ``ExecStartPost`` in ``etcd_cluster_unit_settings``.
+      - etcd_cluster role - add the value ``host`` of ``etcd_cluster_certificates``,
+        for files that something else maintains on the hosts. ``adopt`` uses it if
+        the role cannot issue certificates.
+      - etcd_cluster role - each task sends only the code that it needs to the hosts.
+      - etcd_cluster role - every member gets ``etcdctl.sh``, which runs etcdctl with
+        its endpoints and certificates.
+      - etcd_cluster role - next steps name role variables and playbook commands instead
+        of module options, and on another tool's cluster only playbooks that work
+        there. Modules name their own options.
+      - etcd_cluster role - operate members that systemd starts through a script,
+        a launcher or ``docker run``.
+      - etcd_cluster role - runs fewer tasks, and ``-v`` shows why each one ran or
+        was skipped. Some task names have changed.
+      - etcd_cluster role - the new playbook ``uninstall`` removes a cluster from
+        its hosts.
+      - etcd_cluster role - with ``etcd_cluster_textfile_dir``, the hosts export metrics
+        about certificates, backups, maintenance and alarms. The alert rules and the
+        dashboard use them.
+      - etcd_host_info - ``service.unchanged_since_start`` reports whether a restart
+        would start what is already running.
+      - etcd_host_info - return ``set_aside``, the directories in which restores have
+        kept the previous data.
+      - etcd_member - return a learner's progress in ``refusal.progress`` when its
+        promotion is refused.
+      - member_service - ``state=enabled`` enables a unit, and reloads systemd if
+        necessary.
+      - plugins - the short description of each building block of the role starts
+        with ``Internal:``.
+      - status_table filter - add the option ``findings``.
+      release_summary: Operates the clusters of other tools, manages clients, and
+        adds timers and alerts. If you used an earlier version, read ``docs/reference/upgrade-notes.md``
+        before you install it.
+    fragments:
+    - 0.2.0.yml
+    - client-verification.yml
+    - everyday-jobs.yml
+    - existing-hosts.yml
+    - internal-plugins.yml
+    - lost-data.yml
+    - member-identity.yml
+    - member-network.yml
+    - next-steps.yml
+    - role-steps.yml
+    modules:
+    - description: 'Internal: Install the files of an etcd client and reload it'
+      name: client_files
+      namespace: ''
+    - description: Manage an etcd role and its permissions
+      name: etcd_role
+      namespace: ''
+    - description: Manage an etcd user, its password and its roles
+      name: etcd_user
+      namespace: ''
+    - description: 'Internal: Copy a large file to a host, and show progress'
+      name: host_copy
+      namespace: ''
+    - description: 'Internal: Add variables to the files of an inventory'
+      name: inventory_variables
+      namespace: ''
+    - description: 'Internal: Unpack the binaries of an etcd release archive'
+      name: member_binaries
+      namespace: ''
+    - description: 'Internal: Issue keys and certificates from the private CAs'
+      name: member_certificates
+      namespace: ''
+    - description: 'Internal: Discover the etcd instances on a host'
+      name: member_discovery_info
+      namespace: ''
+    - description: 'Internal: Copy the etcd binary of a static pod to the host'
+      name: member_image_binary
+      namespace: ''
+    - description: 'Internal: Start, stop or enable a systemd unit or a static pod'
+      name: member_service
+      namespace: ''
+    - description: 'Internal: Download an etcd release archive to the controller'
+      name: release_archive
+      namespace: ''
+    - description: 'Internal: Run a check of the etcd\_cluster role'
+      name: role_check
+      namespace: ''
+    - description: 'Internal: Run several modules of the collection in one process'
+      name: role_host
+      namespace: ''
+    - description: 'Internal: Parse and validate the variables of the etcd\_cluster
+        role'
+      name: role_options
+      namespace: ''
+    - description: 'Internal: Run a step of the etcd\_cluster role'
+      name: role_step
+      namespace: ''
+    - description: 'Internal: Show the summary of a run of the etcd\_cluster role'
+      name: role_summary
+      namespace: ''
+    plugins:
+      connection:
+      - description: 'Internal: Run tasks on the controller as the user who runs Ansible'
+        name: controller
+        namespace: null
+      filter:
+      - description: 'Internal: Determine where the files that belong to an inventory
+          are stored'
+        name: inventory_paths
+        namespace: null
+      - description: 'Internal: Determine the cluster token for a restore'
+        name: restore_token
+        namespace: null
+      lookup:
+      - description: 'Internal: derive a value from the state of the etcd\_cluster
+          role'
+        name: role_value
+        namespace: null
+    release_date: '2026-12-27'

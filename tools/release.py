@@ -163,7 +163,7 @@ def main() -> int:
             run(["ansible-galaxy", "collection", "publish", artifact], environment=galaxy())
             print(f"release: {artifact.name} was published to Galaxy")
         else:
-            git("commit", "--all", "--message", f"Release {options.version}")
+            git("commit", "--all", "--allow-empty", "--message", f"Release {options.version}")
             needs_rollback = False
             git("tag", options.version)
             print(f"release: built and tested {artifact.relative_to(ROOT)}; tagged this commit as {options.version}")

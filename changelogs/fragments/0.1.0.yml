@@ -1,22 +1,15 @@
 ---
-release_summary: >-
-  The first release. If you used an earlier checkout, read ``docs/reference/upgrade-notes.md`` before you install it.
+release_summary: The first release.
 major_changes:
   - Membership - add, promote, update, remove and replace members, with quorum checks, check mode and stable
     refusal codes.
-  - Deployment - deploy etcd 3.4 to 3.7 under systemd, from a verified release that one variable selects, packages, an
-    archive or existing binaries.
-  - Output - a summary of every change, also for ``set_stats``, short refusals, and progress messages.
-  - Existing clusters - discover and operate the clusters of kubeadm, Kubespray, autobase, Pigsty, Debian and k3s,
-    and adopt those that run under systemd.
+  - Deployment - deploy etcd 3.4 to 3.7 under systemd, from packages, an archive or existing binaries.
   - Connections - the HTTP gateway or gRPC with only Python on the host, and the environment variables of etcdctl.
   - Configuration - test changes on all hosts, apply them one member at a time, and roll back a member that fails.
-  - Upgrades - rolling restarts, reboots, upgrades and downgrades, with checks for known etcd bugs and translation of
+  - Upgrades - rolling restarts, upgrades and downgrades, with checks for known etcd bugs and translation of
     renamed flags.
   - Security - private CAs or your own certificates, renewal without restarts, CA rotation, migration to TLS,
-    authentication, users and roles.
-  - Clients - a certificate, the CA bundle and current endpoints for each client, with ready settings for kube-apiserver
-    and Patroni.
+    and authentication.
   - Backups - verified on-demand and scheduled backups, with retention, restore rehearsals and off-site copies.
   - Recovery - restore a snapshot, or recover from quorum loss with a surviving member's database and WAL.
   - Maintenance - compaction, defragmentation, alarm handling and leadership transfer.

@@ -1,0 +1,31 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""galaxy.yml, `version_added` and the changelog agree."""
+
+from __future__ import annotations
+
+import re
+
+import yaml
+
+from tests.documentation import ROOT
+
+RELEASES = yaml.safe_load((ROOT / "changelogs/changelog.yaml").read_text())["releases"]
+
+
+def test_the_changelog_ends_with_the_version_of_the_collection():
+    newest = max(RELEASES, key=lambda version: tuple(map(int, version.split("."))))
+    assert yaml.safe_load((ROOT / "galaxy.yml").read_text())["version"] == newest
+
+
+def test_every_version_added_is_in_the_changelog():
+    files = [*ROOT.glob("plugins/*/*.py"), *ROOT.glob("roles/*/meta/argument_specs.yml")]
+    added = {version for file in files for version in re.findall(r"version_added: (\S+)", file.read_text())}
+    assert added
+    assert added <= RELEASES.keys()
+
+
+def test_the_changelog_lists_every_module():
+    listed = {module["name"] for release in RELEASES.values() for module in release.get("modules", ())}
+    assert {file.stem for file in ROOT.glob("plugins/modules/[!_]*.py")} <= listed
