@@ -58,9 +58,18 @@ def _deploy(run: Run) -> Notes:
     yield from _remaining_data(run, [name for name in run.host_of if name in added])
     if rebuilds_foreign(run):
         yield from _disabled_units(run, added)
-    elif any(action in ("promote", "remove") for action, _name in applied(run)):
+    elif any(action in ("promote", "remove") for action, _name in applied(run)) and not _only_rebuilds(run):
         yield _new_endpoints(run)
     yield from map(_next, version_difference(run))
+
+
+def _only_rebuilds(run: Run) -> bool:
+    """Whether the new members have the addresses of the removed ones."""
+    moves = run.plan["plan"]
+    removed = {url for move in moves if move["action"] == "remove" for url in move["member"]["client_urls"]}
+    added = {move["member"]["name"] for move in moves if move["action"] == "promote"}
+    urls = {url for one in run.everywhere if one.member_name in added for url in one.options["client_urls"]}
+    return bool(removed) and removed == urls
 
 
 def _disabled_units(run: Run, names: t.Container[str]) -> Notes:

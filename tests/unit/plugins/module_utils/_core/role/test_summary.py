@@ -50,6 +50,11 @@ def test_a_change_that_another_one_implies_is_omitted():
     assert len(data["next_steps"]) == 1
 
 
+@pytest.mark.parametrize(("removed", "next_steps"), [(3, 0), (9, 1)])
+def test_clients_need_an_update_only_if_a_replacement_has_another_address(removed, next_steps):
+    assert len(applied(Run(), move("remove", removed), move("promote", 3))["next_steps"]) == next_steps
+
+
 def test_the_moves_of_every_plan_are_reported_once():
     run = Run("upgrade", upgrade_to="3.7.3")
     applied(run, move("take_snapshot", 2), move("upgrade", 2), move("upgrade", 1))
