@@ -11,6 +11,7 @@ platforms:
 driver:
   name: docker
   options:
+    stock: true
     cluster:
       size: 3
       dead: 1

@@ -9,5 +9,6 @@ platforms:
 driver:
   name: docker
   options:
+    stock: true
     cluster:
       size: 1

@@ -12,6 +12,7 @@ platforms:
 driver:
   name: docker
   options:
+    stock: true
     kind: systemd
 provisioner:
   inventory:

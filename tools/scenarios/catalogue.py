@@ -45,6 +45,8 @@ class Scenario:
     """The etcd versions that it pins. If empty, it runs on the selected version."""
     since: str = ""
     """The minimum etcd version, if any."""
+    stock: bool = False
+    """Whether it runs on unpatched Ansible."""
 
     @property
     def seconds(self) -> float:
@@ -68,6 +70,7 @@ def _read(file: Path) -> Scenario:
         options.get("kind", "node"),
         tuple(dict.fromkeys([*options.get("releases", []), *([options["version"]] if "version" in options else [])])),
         str(options.get("since", "")),
+        bool(options.get("stock")),
     )
 
 

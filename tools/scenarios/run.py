@@ -97,7 +97,7 @@ class Runner:
             process = subprocess.Popen(
                 command,
                 cwd=ROOT,
-                env=self._environment(directory),
+                env=self._environment(scenario, directory),
                 stdin=subprocess.DEVNULL,
                 stdout=output,
                 stderr=output,
@@ -114,12 +114,15 @@ class Runner:
             with self._lock:
                 self._running.discard(directory)
 
-    def _environment(self, directory: Path) -> dict[str, str]:
-        return {
-            **os.environ,
+    def _environment(self, scenario: Scenario, directory: Path) -> dict[str, str]:
+        patches = {
             "PATH": f"{WRAPPERS}{os.pathsep}{os.environ['PATH']}",
             **ansible_startup.environment(),
             "QUORUM_ETCD_ANSIBLE_PLAYBOOK": self._ansible_playbook,
+        }
+        return {
+            **os.environ,
+            **({} if scenario.stock else patches),
             "MOLECULE_EPHEMERAL_DIRECTORY": str(directory),
             "MOLECULE_PROJECT_DIRECTORY": str(ROOT),
             "NO_COLOR": "1",

@@ -15,6 +15,7 @@ the arguments of :class:`etcd_testbed.Cluster`:
         releases: [3.4.23, 3.5.16]              # etcd versions that the scenario installs
         since: 3.5.8                            # skip the scenario on older etcd versions
         has_etcd: false                         # hosts without etcd; the scenario installs it
+        stock: true                             # hosts without the cache of compiled Ansible modules
         writer: true                            # write 25 keys per second from before converge until verify
 
 Variables for the playbooks are written to `lab.yml` in the scenario's inventory.
@@ -46,7 +47,7 @@ from .ownership import LAB, lab_labels, project_folder, remove_labelled
 from .preflight import engine_for_labs
 
 STATE_OPTIONS = frozenset(field.name for field in dataclasses.fields(State)) | {"flags"}
-OPTIONS = frozenset({"capabilities", "cluster", "has_etcd", "kind", "releases", "since", "version", "writer"})
+OPTIONS = frozenset({"capabilities", "cluster", "has_etcd", "kind", "releases", "since", "stock", "version", "writer"})
 DATA_PREFIX = "before/"
 DATA_KEYS = 10
 
@@ -74,6 +75,7 @@ class Scenario:
     runtime_image: str | None = None
     """See :class:`Place`."""
     suite: str = recipe.SUITE
+    stock: bool = False
 
     @classmethod
     def from_environment(cls, variables: Mapping[str, str]) -> Scenario:
@@ -95,6 +97,7 @@ class Scenario:
             version=options.get("version") or variables.get(releases.CHOICE_FOR_SCENARIOS) or None,
             has_writer=bool(options.get("writer")),
             capabilities=tuple(options.get("capabilities") or ()),
+            stock=bool(options.get("stock")),
             has_etcd=options.get("has_etcd", True),
         ).checked(options)
 
@@ -186,6 +189,8 @@ def create(scenario: Scenario) -> None:
         else:
             make_backend(scenario.version, partitionable=True)
             described = make_plain_hosts(scenario, backends[0])
+        if scenario.stock:
+            _remove_module_cache(backends[0])
         if scenario.kind == "systemd":
             reach_over_ssh(scenario, backends[0], described)
     except BaseException:
@@ -197,6 +202,14 @@ def create(scenario: Scenario) -> None:
     scenario.inventory.write_text(yaml.safe_dump(described, sort_keys=False))
     if scenario.has_writer:
         writing.start(scenario.files, described["all"]["vars"]["etcd_connection"])
+
+
+def _remove_module_cache(backend: DockerBackend) -> None:
+    probe = f"{PYTHON} -c 'import sys; sys.exit(\"archive_cache\" in sys.modules)'"
+    for host in backend.hosts.values():
+        result = host.run(["sh", "-ec", f"rm -f /usr/lib/python3/dist-packages/archive_cache.pth; {probe}"])
+        if result.exit_code:
+            raise WrongScenario(f"driver.options.stock is set, but the Python of {host.name} stays patched")
 
 
 def destroy(scenario: Scenario) -> None:
