@@ -36,6 +36,11 @@ demo: environment ## Grow, repair and shrink a local cluster under continuous wr
 	@$(ETCD_RELEASES) --fetch-maintained
 	@.venv/bin/python -m tools.demo
 
+.PHONY: tutorial
+tutorial: RELEASES := latest
+tutorial: environment releases images ## Start the hosts of docs/tutorial.md as containers, and open a shell
+	@.venv/bin/python -m tools.tutorial
+
 .PHONY: drill
 drill: environment releases images ## Practice repairing three cluster failures [ARGS=--fix or ARGS=full]
 	@.venv/bin/python -m tools.drill $(ARGS)

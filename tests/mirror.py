@@ -11,6 +11,7 @@ import http.server
 import platform
 import threading
 from contextlib import contextmanager
+from pathlib import Path
 
 from etcd_testbed import archives
 from etcd_testbed.official_archive import ARCHITECTURES
@@ -19,13 +20,13 @@ ARCHITECTURE = ARCHITECTURES[platform.machine()]
 
 
 class Mirror:
-    def __init__(self, directory):
+    def __init__(self, directory: Path) -> None:
         self.directory, self.url, self.requests = directory, "", []
         self.sends_archives = threading.Event()
         self.sends_archives.set()
         directory.mkdir()
 
-    def add(self, version, content=None, architecture=ARCHITECTURE):
+    def add(self, version: str, content: bytes | None = None, architecture: str = ARCHITECTURE) -> Path:
         """Publishes an archive with this content, or with the real binaries. Returns its path."""
         path = self.directory / f"v{version}" / f"etcd-v{version}-linux-{architecture}.tar.gz"
         path.parent.mkdir(exist_ok=True)
