@@ -138,7 +138,7 @@ def cluster_findings(
                 handshakes=tuple(one["error"]["message"] + "." for one in handshakes if "error" in one),
                 clients=tuple(clients),
                 is_foreign=bool(foreign),
-                silence="" if answered else cluster["msg"],
+                query_error="" if answered else cluster["msg"],
                 blocked=(cluster.get("refusal") or {}).get("message", "") if answered else "",
             )
         )

@@ -63,7 +63,7 @@ def restore_token(
     # Imported lazily, because an Ansible worker that uses one filter loads all filters in the collection.
     from ansible_collections.quorum.etcd.plugins.module_utils._core.options import converters
     from ansible_collections.quorum.etcd.plugins.module_utils._core.state import model, peer_urls
-    from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.first_files import restored_cluster
+    from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.bootstrap_files import restored_cluster
 
     try:
         members = {host["name"]: peer_urls.normalise(list(host["peer_urls"])) for host in hosts}

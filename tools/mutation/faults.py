@@ -264,8 +264,8 @@ APPLY_LOOP = (
     ),
     in_attempts(
         "an unsettled cluster is waited for without end",
-        "server_words), SETTLE_TIMEOUT_SECONDS)",
-        "server_words), 10_000.0)",
+        "server_message), SETTLE_TIMEOUT_SECONDS)",
+        "server_message), 10_000.0)",
     ),
     in_attempts("the next id is asked for too early", "NEW_ID_DELAY_SECONDS if is_id_taken", "0.0 if is_id_taken"),
     in_changes("no pause between attempts", "            self._clock.sleep(decision.pause)\n", ""),

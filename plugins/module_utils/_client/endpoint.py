@@ -73,7 +73,7 @@ class Endpoint(abc.ABC):
     """
 
     url: str
-    # A time.monotonic() deadline that limits every call, regardless of its own timeout (see `ask.ask_each`).
+    # A time.monotonic() deadline that limits every call, regardless of its own timeout (see `queries.query_each`).
     overall_deadline: float | None = None
 
     @abc.abstractmethod
@@ -158,10 +158,10 @@ class Endpoint(abc.ABC):
         """
 
     @abc.abstractmethod
-    def snapshot(self, silence: float) -> t.Iterator[Blob]:
+    def snapshot(self, idle_timeout: float) -> t.Iterator[Blob]:
         """Streams the member's database, followed by its SHA-256. Works without quorum.
 
-        `silence` is the idle timeout in seconds; there is no overall one. This method raises errors before the first
+        `idle_timeout` is in seconds; there is no overall timeout. This method raises errors before the first
         chunk, and the iterator raises later ones.
         """
 

@@ -89,7 +89,7 @@ class EtcdError(Exception):
     `code`: one of the constants above.
     `message`: the operation, the endpoint and the cause.
     `endpoint`: the URL of the endpoint.
-    `server_words`: etcd's error message; empty if etcd did not respond.
+    `server_message`: etcd's error message; empty if etcd did not respond.
     `sent`: the request may have reached the server, so a change may still be applied.
     `next_step`: how to fix the problem; empty if unknown.
     `lacks_token`: the request failed only because no token could be fetched, for example without quorum.
@@ -102,7 +102,7 @@ class EtcdError(Exception):
         code: str,
         message: str,
         endpoint: str = "",
-        server_words: str = "",
+        server_message: str = "",
         grpc_code: int | None = None,
         sent: bool = True,
         next_step: Text = "",
@@ -111,7 +111,7 @@ class EtcdError(Exception):
         self.code = code
         self.message = message
         self.endpoint = endpoint
-        self.server_words = server_words
+        self.server_message = server_message
         self.grpc_code = grpc_code
         self.sent = sent
         self.next_step = next_step

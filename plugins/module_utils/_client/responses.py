@@ -5,7 +5,7 @@
 # Do not use this from other collections or standalone plugins/modules!
 """Parses etcd API responses (dictionaries, see `transport.Transport`) into the collection's types.
 
-A server that returns JSON is not necessarily etcd. Every function except `understood` raises one of `PARSE_ERRORS` for
+A server that returns JSON is not necessarily etcd. Every function except `parse` raises one of `PARSE_ERRORS` for
 a response with an unexpected structure.
 """
 
@@ -32,7 +32,7 @@ _MAX_MEMBERS_AND_URLS = 500
 _MAX_STRING_LENGTH = 4096
 
 
-def understood(rpc: Rpc, url: str, response: Fields, parser: t.Callable[[Fields], Value]) -> Value:
+def parse(rpc: Rpc, url: str, response: Fields, parser: t.Callable[[Fields], Value]) -> Value:
     """Applies one of the parsers below. Raises EtcdError `not_etcd` if the structure is unexpected."""
     try:
         return parser(response)

@@ -102,7 +102,7 @@ def from_status(attempt: str, endpoint: str, grpc_code: int, message: str) -> er
         code,
         f"{attempt} {endpoint}: {message or f'etcd returned gRPC code {grpc_code} without a message'}",
         endpoint=endpoint,
-        server_words=message,
+        server_message=message,
         grpc_code=grpc_code,
         sent=code in _OUTCOME_UNKNOWN,
         next_step=_NEXT_STEPS.get(code, ""),

@@ -19,7 +19,7 @@ if t.TYPE_CHECKING:
 Fields = t.Dict[str, t.Any]
 
 # A list of ten thousand users takes a fifth of this many bytes. Parsing a larger response would take seconds.
-LARGEST_ANSWER = 1024 * 1024
+MAX_RESPONSE_BYTES = 1024 * 1024
 # The server's time limit is slightly shorter than the client's, so that its more specific error arrives first.
 SERVER_TIMEOUT_FRACTION = 0.95
 
@@ -43,14 +43,14 @@ class Transport(abc.ABC):
 
 
 def failure(
-    code: str, rpc: Rpc, url: str, reason: str, sent: bool = True, next_step: Text = "", server_words: str = ""
+    code: str, rpc: Rpc, url: str, reason: str, sent: bool = True, next_step: Text = "", server_message: str = ""
 ) -> errors.EtcdError:
     """The error for a call that failed without a response from etcd."""
     return errors.EtcdError(
         code,
         f"{rpc.attempt} {url}: {reason}",
         endpoint=url,
-        server_words=server_words,
+        server_message=server_message,
         sent=sent,
         next_step=next_step,
     )

@@ -101,7 +101,7 @@ def _neither_protocol(gateway: errors.EtcdError, grpc: errors.EtcdError, rpc: rp
         gateway.code,
         f"{gateway.message}; the fallback to gRPC failed: {cause}",
         gateway.endpoint,
-        gateway.server_words,
+        gateway.server_message,
         sent=gateway.sent or not rpc.is_read,
         next_step=_ALLOW_GRPC if gateway.code in _REJECTED else gateway.next_step,
     )

@@ -111,17 +111,17 @@ class TransportEndpoint(Endpoint):
     def defragment(self, timeout: float | None = None) -> None:
         self._call(rpcs.DEFRAGMENT, {}, self._deadline(timeout), _discard)
 
-    def snapshot(self, silence: float) -> t.Iterator[Blob]:
+    def snapshot(self, idle_timeout: float) -> t.Iterator[Blob]:
         # Imported lazily: only snapshots need it.
         from .snapshot_stream import open_stream  # pylint: disable=import-outside-toplevel
 
         address = parse_endpoint(self.url)
         if not self._connection.username:
-            return open_stream(address, self._connection, silence, None)
+            return open_stream(address, self._connection, idle_timeout, None)
         return self._tokens.attempt(
             rpcs.SNAPSHOT,
             self._deadline(None),
-            lambda token: open_stream(address, self._connection, silence, token),
+            lambda token: open_stream(address, self._connection, idle_timeout, token),
         )
 
     def hash_kv(self, revision: int = 0, timeout: float | None = None) -> KeyspaceHash:
@@ -148,7 +148,7 @@ class TransportEndpoint(Endpoint):
             if error.code not in (errors.AUTH_FAILED, errors.AUTH_NOT_ENABLED):
                 raise
             return PasswordCheck(
-                error.code == errors.AUTH_FAILED, is_passwordless=NO_PASSWORD_USER in error.server_words
+                error.code == errors.AUTH_FAILED, is_passwordless=NO_PASSWORD_USER in error.server_message
             )
         return PasswordCheck(is_enabled=True, matches=True)
 
@@ -207,7 +207,7 @@ class TransportEndpoint(Endpoint):
         return own if self.overall_deadline is None else min(own, self.overall_deadline)
 
     def _call(self, rpc: rpcs.Rpc, request: Fields, deadline: float, parser: t.Callable[[Fields], Value]) -> Value:
-        return responses.understood(rpc, self.url, self._answer(rpc, request, deadline), parser)
+        return responses.parse(rpc, self.url, self._answer(rpc, request, deadline), parser)
 
     def _answer(self, rpc: rpcs.Rpc, request: Fields, deadline: float) -> Fields:
         if not self._connection.username:

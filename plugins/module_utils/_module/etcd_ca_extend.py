@@ -14,7 +14,7 @@ import typing as t
 
 from .._core.tls.ca_directory import CaKey, protection_of
 from .._core.tls.renewal import SECONDS_PER_DAY
-from .._formats.pki.x509 import NoCertificate, read_certificate
+from .._formats.pki.x509 import InvalidCertificate, read_certificate
 from .._operations.host.file_facts import read_bytes
 from .._operations.tls.ca_extension import CannotExtend, extend
 from .arguments import VERBATIM
@@ -42,7 +42,7 @@ def extend_ca(module: AnsibleModule) -> None:
         module.exit_json(**_extend_if_due(module, path, time.time()))
     except OSError as error:
         module.fail_json(msg=f"{error.filename or path}: {error.strerror}. Check the path and its permissions.")
-    except NoCertificate as problem:
+    except InvalidCertificate as problem:
         module.fail_json(msg=f"{path} cannot be used: {problem}. Restore it from a backup.")
     except CannotExtend as problem:
         module.fail_json(msg=str(problem))

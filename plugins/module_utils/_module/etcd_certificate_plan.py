@@ -22,7 +22,7 @@ from .._core.tls.certificates import plan_certificates
 from .._core.tls.expiry import expiring_on
 from .._core.tls.trust import BUNDLE_OF, Chain
 from .._formats.pki.pem import certificate_texts
-from .._formats.pki.x509 import NoCertificate, read_certificates
+from .._formats.pki.x509 import InvalidCertificate, read_certificates
 from .._operations.cluster.exceptions import Refused
 from .._operations.host.file_facts import signed
 from .results import Result
@@ -121,6 +121,6 @@ def read_chain(name: str, file: str, text: str) -> Chain:
     """The certificates in the text of a host's file. Raises EtcdError."""
     try:
         return tuple(signed(one) for one in read_certificates(text.encode("utf-8")))
-    except NoCertificate as problem:
+    except InvalidCertificate as problem:
         message = f"{file} of {name}: {problem}"
         raise EtcdError(errors.TLS_ERROR, message, next_step="Provide a file of PEM certificates.") from problem

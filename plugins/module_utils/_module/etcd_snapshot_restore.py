@@ -14,7 +14,7 @@ from .._core.refusals import refusal as codes
 from .._core.refusals.refusal import Refusal
 from .._core.state.model import hex_id
 from .._core.state.versions import minor_of
-from .._formats.raft.first_files import BUMP, FirstMember, NewCluster, restored_cluster
+from .._formats.raft.bootstrap_files import BUMP, InitialMember, NewCluster, restored_cluster
 from .._operations.backup.snapshot_input import open_snapshot
 from .._operations.backup.snapshot_records import record_warnings
 from .._operations.backup.verification import path_error
@@ -94,5 +94,5 @@ def _members(cluster: NewCluster) -> list[Result]:
     return [_member(member) for member in sorted(cluster.members, key=lambda member: member.name)]
 
 
-def _member(member: FirstMember) -> Result:
+def _member(member: InitialMember) -> Result:
     return {"id": hex_id(member.member_id), "name": member.name, "peer_urls": list(member.peer_urls)}

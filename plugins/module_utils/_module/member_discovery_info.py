@@ -17,7 +17,7 @@ from .._core.discovery.launch import is_within
 from .._core.discovery.overrides import overrides_of
 from .._core.discovery.supervisors import SYSTEMD
 from .._formats.pki.pem import certificates_only
-from .._formats.pki.x509 import NoCertificate, read_certificate
+from .._formats.pki.x509 import InvalidCertificate, read_certificate
 from .._operations.discovery.host_files import HostFiles, read_text
 from .._operations.discovery.observation import observe_host
 from .._operations.discovery.open_data import detached_files
@@ -154,5 +154,5 @@ def _first_alt_name(path: str) -> str:
     try:
         with open(path, "rb") as file:
             return read_certificate(file.read()).first_alt_name
-    except (FileNotFoundError, NoCertificate):
+    except (FileNotFoundError, InvalidCertificate):
         return ""

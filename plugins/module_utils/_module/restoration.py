@@ -11,7 +11,7 @@ import typing as t
 
 from .._core.backup.restore_plan import Source, plan_restore
 from .._core.state.hosts import Host, Overrides
-from .._formats.raft.first_files import restored_cluster
+from .._formats.raft.bootstrap_files import restored_cluster
 from .._operations.admin.deployment import Planner
 
 

@@ -44,8 +44,8 @@ class Backup(Job):
         with job_connection(self.settings["connection"]) as connection, EndpointPool(connection) as pool:
             size = max((status.db_size for status in observe(pool).statuses), default=0)
             self._allow_time_for(size)
-            silence = self.settings["stall_timeout"] + size / SLOWEST_BYTES_PER_SECOND
-            taken = take_snapshot(pool, staging_path(directory), silence, check_mode=False)
+            idle_timeout = self.settings["stall_timeout"] + size / SLOWEST_BYTES_PER_SECOND
+            taken = take_snapshot(pool, staging_path(directory), idle_timeout, check_mode=False)
         self.warnings += taken.warnings
         self.result["damaged_members"] = list(taken.damaged)
         return store_snapshot(t.cast(Snapshot, taken.snapshot), directory)

@@ -17,7 +17,7 @@ from .._client.errors import EtcdError
 from .._core.output.textfile import HostState, textfile_text
 from .._core.service.jobs import BACKUP, MAINTAIN
 from .._core.state.quorum import alarms_of
-from .._formats.pki.x509 import NoCertificate, read_certificates
+from .._formats.pki.x509 import InvalidCertificate, read_certificates
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.exceptions import Refused
 from .._operations.cluster.observe import observe
@@ -79,6 +79,6 @@ def _successes(jobs: t.Mapping[str, Settings]) -> dict[str, float]:
 def _expiries(path: str) -> list[tuple[str, bool, float]]:
     try:
         found = [(path, one.is_ca, float(one.not_after)) for one in read_certificates(read_bytes(path))]
-    except (OSError, NoCertificate):
+    except (OSError, InvalidCertificate):
         found = []
     return found or [(path, False, 0)]

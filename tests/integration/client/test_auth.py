@@ -61,7 +61,7 @@ def test_root_may_do_everything(guarded, client, transport):
 def test_no_user(guarded, client, transport):
     endpoint = client(guarded.leader.client_url)
     error = failed(errors.AUTH_REQUIRED, endpoint.member_remove, 5)
-    assert error.server_words == "etcdserver: user name is empty"
+    assert error.server_message == "etcdserver: user name is empty"
     assert "username" in module_step(error)
     assert error.sent is False
     if has_hash_kv(transport, guarded.version):
@@ -74,7 +74,7 @@ def test_no_user(guarded, client, transport):
 )
 def test_a_wrong_password_or_user(guarded, client, options):
     error = failed(errors.AUTH_FAILED, client(guarded.leader.client_url, **options).member_list)
-    assert error.server_words == "etcdserver: authentication failed, invalid user ID or password"
+    assert error.server_message == "etcdserver: authentication failed, invalid user ID or password"
     assert "password" in module_step(error)
     assert "wrong" not in error.message
 
@@ -246,7 +246,7 @@ def test_a_user_by_common_name_works_over_grpc_only(guarded_by_certificates, cli
         failed(errors.MEMBER_NOT_FOUND, endpoint.member_remove, 5)
         return
     error = failed(errors.TRANSPORT_UNAVAILABLE, endpoint.member_list)
-    assert "CommonName" in error.server_words
+    assert "CommonName" in error.server_message
     assert "auto" in module_step(error)
     assert error.sent is False
 

@@ -44,8 +44,8 @@ def settled(cluster) -> None:
 def refused(code: str, call, *arguments: object, **options: object) -> EtcdError:
     """The error of a call that etcd turns down, with its own words kept."""
     error = failed(code, call, *arguments, **options)
-    assert error.server_words
-    assert error.server_words in error.message
+    assert error.server_message
+    assert error.server_message in error.message
     return error
 
 

@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
-from ansible_collections.quorum.etcd.plugins.module_utils._client.ask import ask_each
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
+from ansible_collections.quorum.etcd.plugins.module_utils._client.queries import query_each
 
 from etcd_testbed import waiting
 from tests.integration.timing import NEVER
@@ -98,7 +98,7 @@ def test_all_endpoints_are_asked_at_once(cluster, client):
     with servers.hanging_until_all_are_asked(3) as hanging:
         bad = [f"http://{servers.free_address()}", *hanging]
         endpoints = [client(url, request_timeout=NEVER) for url in (*bad, *cluster.endpoints)]
-        answers = ask_each(endpoints, lambda endpoint: (endpoint.status(), endpoint.member_list()), NEVER)
+        answers = query_each(endpoints, lambda endpoint: (endpoint.status(), endpoint.member_list()), NEVER)
     assert [answer.endpoint for answer in answers] == endpoints
     assert [answer.error and answer.error.code for answer in answers] == [errors.CONNECTION_REFUSED] * 4 + [None] * 3
     assert {answer.value[0].cluster_id for answer in answers if answer.value} == {cluster.leader.status()["cluster_id"]}
@@ -107,7 +107,7 @@ def test_all_endpoints_are_asked_at_once(cluster, client):
 def test_the_timeout_of_a_question_overrides_that_of_its_endpoints(client):
     with servers.server(servers.silent) as hanging, servers.server(servers.dripping) as dripping:
         endpoints = [client(f"http://{address}", request_timeout=NEVER) for address in (hanging, dripping)]
-        silent, slow = ask_each(endpoints, lambda endpoint: endpoint.status(), PATIENCE)
+        silent, slow = query_each(endpoints, lambda endpoint: endpoint.status(), PATIENCE)
     assert silent.error.code == errors.TIMEOUT
     assert slow.error.code in (errors.TIMEOUT, errors.NOT_ETCD)
 
@@ -169,4 +169,4 @@ def _nothing_to_read(url: str) -> str | None:
 def test_a_fault_of_the_question_is_raised(client):
     endpoints = [client(f"http://{servers.free_address()}") for _ in range(2)]
     with pytest.raises(ZeroDivisionError):
-        ask_each(endpoints, lambda _endpoint: 1 // 0, NEVER)
+        query_each(endpoints, lambda _endpoint: 1 // 0, NEVER)

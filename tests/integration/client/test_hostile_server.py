@@ -20,9 +20,12 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
 from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Connection, Endpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
-from ansible_collections.quorum.etcd.plugins.module_utils._client.gateway.open_pages import open_figures, open_health
+from ansible_collections.quorum.etcd.plugins.module_utils._client.gateway.http_endpoints import (
+    fetch_health,
+    fetch_metrics,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._client.grpc.hpack import encode as encode_headers
-from ansible_collections.quorum.etcd.plugins.module_utils._client.net.tls_handshake import look_at
+from ansible_collections.quorum.etcd.plugins.module_utils._client.net.tls_handshake import probe_tls
 from ansible_collections.quorum.etcd.plugins.module_utils._client.open_endpoint import open_endpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import encode
 from hypothesis import given
@@ -121,8 +124,8 @@ CALLS: dict[str, Callable[[Endpoint], object]] = {
     "member_add": lambda endpoint: endpoint.member_add(["http://127.0.0.1:1"], is_learner=True),
     # Whoever takes a snapshot ends it after the bytes that were announced.
     "snapshot": lambda endpoint: [*itertools.islice(endpoint.snapshot(PATIENCE), 100)],
-    "open_health": lambda endpoint: open_health(endpoint.url, Connection(), PATIENCE),
-    "open_figures": lambda endpoint: open_figures(endpoint.url, Connection(), PATIENCE),
+    "fetch_health": lambda endpoint: fetch_health(endpoint.url, Connection(), PATIENCE),
+    "fetch_metrics": lambda endpoint: fetch_metrics(endpoint.url, Connection(), PATIENCE),
 }
 
 
@@ -250,4 +253,4 @@ def test_a_slow_handshake_leaves_less_time_for_the_answer(clock):
             servers.silent(secured)
 
     with servers.server(answer) as address:
-        assert look_at(f"https://{address}", "", "", timeout=NEVER).problem == "it did not respond in time"
+        assert probe_tls(f"https://{address}", "", "", timeout=NEVER).problem == "it did not respond in time"

@@ -11,7 +11,7 @@ import subprocess
 import time
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._client.net.tls_handshake import look_at
+from ansible_collections.quorum.etcd.plugins.module_utils._client.net.tls_handshake import probe_tls
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.pki.tls_files import normalize
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.file_facts import is_usable
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.tls import served_certificate
@@ -167,7 +167,7 @@ def test_member_on_a_second_address_completes_its_self_handshake(pki):
     """The kernel connects to 127.0.0.2 from 127.0.0.1, which the certificate does not name."""
     with etcd(pki.create(names="IP:127.0.0.2"), "127.0.0.2") as (_client, peer):
         assert prove(pki, peer).ok
-        assert look_at(peer, pki.options["certificate"], pki.options["key"], 30).problem
+        assert probe_tls(peer, pki.options["certificate"], pki.options["key"], 30).problem
 
 
 def test_own_name_may_resolve_to_a_loopback_address_without_a_listener(pki):

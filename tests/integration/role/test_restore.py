@@ -20,7 +20,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database_pages import Database
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.first_files import LOG_NAME
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.bootstrap_files import WAL_NAME
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.offline import read_data_directory
@@ -130,7 +130,7 @@ def test_it_is_what_etcds_own_tool_makes(etcd_cluster, tmp_path):
     }  # fmt: skip
     flags = [f"--{name}={value}" for name, value in options.items()]
     subprocess.run([tool, "snapshot", "restore", snapshot, *flags], check=True, capture_output=True)
-    logs = [(place / "member/wal" / LOG_NAME).read_bytes() for place in (mine, theirs)]
+    logs = [(place / "member/wal" / WAL_NAME).read_bytes() for place in (mine, theirs)]
     assert logs[0] == logs[1]
     found, expected = keys_of(mine), keys_of(theirs)
     # Who votes: theirs is that of the old cluster, or none, until a member is added.

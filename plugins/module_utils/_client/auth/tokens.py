@@ -128,7 +128,7 @@ class Tokens:
 
     def _log_in(self, transport: Transport, deadline: float) -> str:
         request = {"name": self._connection.username, "password": self._connection.password or ""}
-        return responses.understood(
+        return responses.parse(
             rpcs.AUTHENTICATE, self._url, transport.unary(rpcs.AUTHENTICATE, request, deadline, None), responses.token
         )
 

@@ -63,7 +63,7 @@ def refused(rpc: Rpc, address: Address, fields: Fields) -> errors.EtcdError:
             f"authentication: {message}"
         )
         return failure(
-            errors.TRANSPORT_UNAVAILABLE, rpc, url, reason, sent=False, server_words=message, next_step=_USE_GRPC
+            errors.TRANSPORT_UNAVAILABLE, rpc, url, reason, sent=False, server_message=message, next_step=_USE_GRPC
         )
     return server_errors.from_status(rpc.attempt, url, code, message)
 
@@ -76,7 +76,7 @@ def not_json(rpc: Rpc, url: str, response: Response, content: bytes) -> errors.E
     if _COMMON_NAME in message:
         reason = f"etcd's gateway rejects client certificates with a common name: {message}"
         return failure(
-            errors.TRANSPORT_UNAVAILABLE, rpc, url, reason, sent=False, server_words=message, next_step=_USE_GRPC
+            errors.TRANSPORT_UNAVAILABLE, rpc, url, reason, sent=False, server_message=message, next_step=_USE_GRPC
         )
     if _PLAINTEXT_AT_TLS_PORT in message:
         return failure(
@@ -90,7 +90,7 @@ def not_json(rpc: Rpc, url: str, response: Response, content: bytes) -> errors.E
             url,
             message.splitlines()[0],
             sent=False,
-            server_words=message,
+            server_message=message,
             next_step=next_step,
         )
     summary = f"HTTP {response.status} {response.reason:.100}, {response.content_type:.100}, not etcd's JSON"
@@ -105,7 +105,7 @@ def gateway_disabled(rpc: Rpc, url: str) -> errors.EtcdError:
 
 def _unimplemented(rpc: Rpc, url: str, message: str) -> errors.EtcdError:
     reason = f"the gateway of this etcd version does not support this call ({message})"
-    return failure(errors.UNIMPLEMENTED, rpc, url, reason, sent=False, server_words=message, next_step=_USE_GRPC)
+    return failure(errors.UNIMPLEMENTED, rpc, url, reason, sent=False, server_message=message, next_step=_USE_GRPC)
 
 
 def _is_backend_connect_error(rpc: Rpc, code: int, message: str) -> bool:

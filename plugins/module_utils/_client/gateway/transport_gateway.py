@@ -16,7 +16,7 @@ from .. import errors
 from ..net.open_socket import closed_without_response, open_connection
 from ..net.tcp import TIMED_OUT
 from ..rpcs import Rpc
-from ..transport import LARGEST_ANSWER, SERVER_TIMEOUT_FRACTION, Fields, Transport
+from ..transport import MAX_RESPONSE_BYTES, SERVER_TIMEOUT_FRACTION, Fields, Transport
 from .gateway_errors import NOT_FOUND, gateway_disabled, not_json, refused, transport_error
 from .http1 import HttpConnection, NotHttp, Response
 
@@ -104,7 +104,7 @@ class GatewayTransport(Transport):
         return self._run_io(rpc, lambda: http.exchange(method, path, headers, body))
 
     def _read(self, rpc: Rpc, response: Response) -> bytes:
-        content = self._run_io(rpc, lambda: response.read(LARGEST_ANSWER))
+        content = self._run_io(rpc, lambda: response.read(MAX_RESPONSE_BYTES))
         if self._http is not None and not self._http.is_open:
             self.close()
         return content

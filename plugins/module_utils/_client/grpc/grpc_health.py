@@ -31,6 +31,10 @@ def grpc_health(url: str, connection: Connection, timeout: float) -> EndpointHea
     except errors.EtcdError as error:
         if error.grpc_code is None:
             raise
-        return EndpointHealth(url, trouble="" if error.code in _HAS_LEADER else error.server_words or error.code)
-    status = responses.understood(rpcs.STATUS, url, fields, responses.status)
-    return EndpointHealth(url, status.version, storage_version=status.storage_version, trouble="; ".join(status.errors))
+        return EndpointHealth(
+            url, unhealthy_reason="" if error.code in _HAS_LEADER else error.server_message or error.code
+        )
+    status = responses.parse(rpcs.STATUS, url, fields, responses.status)
+    return EndpointHealth(
+        url, status.version, storage_version=status.storage_version, unhealthy_reason="; ".join(status.errors)
+    )

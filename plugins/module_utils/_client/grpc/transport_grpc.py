@@ -19,7 +19,7 @@ from .. import errors, server_errors
 from ..net.open_socket import closed_without_response, not_connected, open_connection
 from ..net.tcp import ConnectTimeout, open_tcp
 from ..rpcs import Rpc
-from ..transport import LARGEST_ANSWER, Fields, Transport, failure
+from ..transport import MAX_RESPONSE_BYTES, Fields, Transport, failure
 
 if t.TYPE_CHECKING:
     from ..endpoint import Connection
@@ -32,7 +32,7 @@ _VARIABLES = {"PROTOCOL_BUFFERS_PYTHON_IMPLEMENTATION": "python", "GRPC_VERBOSIT
 _OPTIONS = (
     ("grpc.use_local_subchannel_pool", 1),
     ("grpc.enable_http_proxy", 0),
-    ("grpc.max_receive_message_length", LARGEST_ANSWER),
+    ("grpc.max_receive_message_length", MAX_RESPONSE_BYTES),
 )
 # Short, because it applies after a call has timed out. A reachable host accepts a connection within milliseconds.
 _PROBE_TIMEOUT = 0.2
@@ -127,7 +127,7 @@ class GrpcTransport(Transport):
                 return error
             except OSError:
                 pass
-        return failure(errors.TIMEOUT, rpc, self.url, "timed out waiting for a response", server_words=message)
+        return failure(errors.TIMEOUT, rpc, self.url, "timed out waiting for a response", server_message=message)
 
     def _transport_error(self, rpc: Rpc, message: str, deadline: float) -> errors.EtcdError:
         """Diagnoses a failure with a direct connection, because gRPC gives little detail.

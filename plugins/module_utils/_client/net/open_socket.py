@@ -13,7 +13,7 @@ from ..._core.refusals import terms
 from .. import errors
 from ..rpcs import Rpc
 from ..transport import failure
-from .tcp import TIMED_OUT, error_text, is_firewalled, open_tcp, remaining, unconnected_words
+from .tcp import TIMED_OUT, describe_connect_error, error_text, is_firewalled, open_tcp, remaining
 
 if t.TYPE_CHECKING:
     import socket
@@ -45,7 +45,7 @@ def not_connected(rpc: Rpc, address: Address, error: OSError) -> errors.EtcdErro
     """The error for a failed connection attempt."""
     code = errors.TIMEOUT if isinstance(error, TIMED_OUT) else errors.CONNECTION_REFUSED
     next_step = _OPEN_PORTS if is_firewalled(error) else ""
-    reason = unconnected_words(error, address.port)
+    reason = describe_connect_error(error, address.port)
     return failure(code, rpc, address.url, reason, sent=False, next_step=next_step)
 
 

@@ -17,7 +17,7 @@ import typing as t
 from ..._core.state.model import Member, Probe, hex_id
 from ..gateway.http1 import HttpConnection, NotHttp, Response
 from .addresses import Address, InvalidEndpoint, parse_endpoint
-from .tcp import TIMED_OUT, error_text, open_tcp, remaining, unconnected_words
+from .tcp import TIMED_OUT, describe_connect_error, error_text, open_tcp, remaining
 
 if t.TYPE_CHECKING:
     import socket
@@ -89,7 +89,7 @@ def _connect(address: Address, deadline: float) -> socket.socket:
     try:
         return open_tcp(address.host, address.port, deadline)
     except OSError as error:
-        raise _Unreachable(unconnected_words(error, address.port)) from error
+        raise _Unreachable(describe_connect_error(error, address.port)) from error
 
 
 def _wrap_tls(sock: socket.socket, address: Address, connection: Connection, deadline: float) -> socket.socket:

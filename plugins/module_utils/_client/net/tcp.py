@@ -21,7 +21,7 @@ class ConnectTimeout(socket.timeout):
     """The connection attempt was neither accepted nor refused in time."""
 
 
-def unconnected_words(error: OSError, port: int) -> str:
+def describe_connect_error(error: OSError, port: int) -> str:
     """Describes a failed connection attempt, with the likely cause of a timeout or an ICMP rejection.
 
     If only etcd is down, the host refuses with a TCP reset. A firewall drops the packets, or rejects them with ICMP

@@ -20,7 +20,7 @@ from ..._core.refusals import terms
 from ..._core.refusals.advice import FOREIGN, Advice, Text, advise, wording
 from ..._formats.pki import pem
 from ..._formats.pki.tls_files import BUNDLE, CERTIFICATE, KEY, contents
-from ..._formats.pki.x509 import Certificate, NoCertificate, read_certificates
+from ..._formats.pki.x509 import Certificate, InvalidCertificate, read_certificates
 from .tls_loading import load_cas, load_identity
 
 if t.TYPE_CHECKING:
@@ -176,7 +176,7 @@ def _defect(connection: Connection) -> str:
 def _certificates(path: str | None, option: str) -> list[Certificate]:
     try:
         return read_certificates(read_file(path, option)) if path else []
-    except (TlsSettingsError, NoCertificate):
+    except (TlsSettingsError, InvalidCertificate):
         return []
 
 

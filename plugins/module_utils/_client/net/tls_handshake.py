@@ -12,7 +12,7 @@ import time
 import typing as t
 from dataclasses import dataclass
 
-from ..._formats.pki.x509 import Certificate, NoCertificate, read_der
+from ..._formats.pki.x509 import Certificate, InvalidCertificate, read_der
 from ..endpoint import Connection
 from ..grpc.http2 import CLIENT_PREFACE, is_server_preface
 from . import tls
@@ -23,7 +23,7 @@ _REQUEST = b"GET /version HTTP/1.0\r\n\r\n"
 
 
 @dataclass(frozen=True)
-class Served:
+class HandshakeResult:
     """The result of a TLS handshake with a URL.
 
     `certificate` is the server's, or None if the handshake failed. `problem` is why the client certificate was not
@@ -36,7 +36,7 @@ class Served:
     untrusted: str = ""
 
 
-def look_at(
+def probe_tls(
     url: str,
     client_cert: str,
     client_key: str,
@@ -44,7 +44,7 @@ def look_at(
     ca_cert: str = "",
     *,
     own_listener: t.Callable[[str], str] | None = None,
-) -> Served:
+) -> HandshakeResult:
     """Connects to a client or peer URL with a client certificate and requests /version, within `timeout` seconds.
 
     The paths may be empty. Without `ca_cert` the server's certificate is not verified, because this host may not know
@@ -74,7 +74,7 @@ def _attempt(
     deadline: float,
     own_listener: t.Callable[[str], str] | None,
     http2: bool,
-) -> Served:
+) -> HandshakeResult:
     certificate = None
     try:
         context = tls.client_context(connection)
@@ -89,17 +89,19 @@ def _attempt(
                 tls_sock.sendall(CLIENT_PREFACE if http2 else _REQUEST)
                 start = tls_sock.recv(5)
                 has_responded = is_server_preface(start) if http2 else start == b"HTTP/"
-                return Served(url, certificate, "" if has_responded else "it closed the connection without a response")
+                return HandshakeResult(
+                    url, certificate, "" if has_responded else "it closed the connection without a response"
+                )
     except tls.TlsSettingsError as error:
-        return Served(url, certificate, str(error))
+        return HandshakeResult(url, certificate, str(error))
     except ssl.SSLCertVerificationError as error:
-        return Served(url, certificate, untrusted=tls.explain(error, connection)[0])
+        return HandshakeResult(url, certificate, untrusted=tls.explain(error, connection)[0])
     except TIMED_OUT:
-        return Served(url, certificate, "it did not respond in time")
-    except NoCertificate as error:
-        return Served(url, certificate, str(error))
+        return HandshakeResult(url, certificate, "it did not respond in time")
+    except InvalidCertificate as error:
+        return HandshakeResult(url, certificate, str(error))
     except OSError as error:
-        return Served(url, certificate, error_text(error))
+        return HandshakeResult(url, certificate, error_text(error))
 
 
 def _served(tls_sock: ssl.SSLSocket) -> Certificate:

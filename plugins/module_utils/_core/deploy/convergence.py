@@ -365,7 +365,7 @@ def _assume_started(cluster: Cluster, step: Step) -> Cluster:
             for member in cluster.members
         ),
         statuses=(*cluster.statuses, status),
-        status_errors=tuple(silence for silence in cluster.status_errors if silence.member_id != step.member_id),
+        status_errors=tuple(error for error in cluster.status_errors if error.member_id != step.member_id),
     )
     return running if cluster.has_quorum and cluster.leader_id else _assume_elected(running)
 

@@ -62,7 +62,7 @@ class HealthInputs:
     unreachable: the names of unreachable hosts.
     handshakes: TLS handshake errors.
     clients: problems of the cluster's clients.
-    silence: the error, if the cluster could not be queried.
+    query_error: the error, if the cluster could not be queried.
     blocked: the reason why the cluster cannot be made to match its inventory group.
     """
 
@@ -73,7 +73,7 @@ class HealthInputs:
     unreachable: tuple[str, ...] = ()
     handshakes: tuple[str, ...] = ()
     clients: tuple[str, ...] = ()
-    silence: str = ""
+    query_error: str = ""
     blocked: str = ""
     is_foreign: bool = False
 
@@ -86,10 +86,10 @@ class Findings:
 
 def findings_of(inputs: HealthInputs) -> Findings:
     """All distinct messages, most severe first."""
-    silence = [f"The cluster cannot be queried: {inputs.silence}"] if inputs.silence else []
+    query_error = [f"The cluster cannot be queried: {inputs.query_error}"] if inputs.query_error else []
     hosts = [f"The host {name} cannot be reached." for name in inputs.unreachable]
     member_failures = [
-        *silence,
+        *query_error,
         *(one.message for one in inputs.concerns if one.code not in _WARNINGS),
         *hosts,
         *(text for action, text in _differences(inputs) if action not in _ALLOWED),

@@ -91,11 +91,11 @@ def _names(gates: tuple[str, ...] | None) -> list[str] | None:
 def health_data(health: EndpointHealth) -> Data:
     return {
         "endpoint": health.url,
-        "answers": not health.silence,
+        "answers": not health.query_error,
         "version": health.version or None,
         "cluster_version": health.cluster_version or None,
         "storage_version": health.storage_version or None,
-        "reason": health.silence or health.trouble,
+        "reason": health.query_error or health.unhealthy_reason,
         "failed_checks": list(health.failed_checks),
     }
 

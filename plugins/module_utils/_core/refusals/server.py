@@ -69,8 +69,8 @@ def login_unavailable(healths: t.Sequence[EndpointHealth]) -> Refusal:
     count that the endpoints report, or else the number of endpoints.
     """
     known = max((health.known_members for health in healths), default=0) or len(healths)
-    responding = [health for health in healths if not health.silence]
-    quorum = Quorum(known, sum(1 for health in responding if not health.trouble))
+    responding = [health for health in healths if not health.query_error]
+    quorum = Quorum(known, sum(1 for health in responding if not health.unhealthy_reason))
     details = "; ".join(_describe_health(health) for health in healths)
     if quorum.holds:
         return Refusal(
@@ -90,11 +90,11 @@ def login_unavailable(healths: t.Sequence[EndpointHealth]) -> Refusal:
 
 
 def _describe_health(health: EndpointHealth) -> str:
-    if health.silence:
-        return health.silence
+    if health.query_error:
+        return health.query_error
     checks = f"failed check {', '.join(health.failed_checks)}" if health.failed_checks else ""
     release = f"etcd {health.version}" if health.version else "unknown version"
-    return f"{health.url} responds ({', '.join(part for part in (release, health.trouble, checks) if part)})"
+    return f"{health.url} responds ({', '.join(part for part in (release, health.unhealthy_reason, checks) if part)})"
 
 
 def stopped_responding(cluster: Cluster, message: str, next_step: Text) -> Refusal:

@@ -84,20 +84,20 @@ class Status:
 class EndpointHealth(t.NamedTuple):
     """A member's health according to its unauthenticated endpoints (etcd server/etcdserver/api/etcdhttp).
 
-    trouble: etcd's reason for being unhealthy, such as `RAFT NO LEADER`.
+    unhealthy_reason: etcd's reason for being unhealthy, such as `RAFT NO LEADER`.
     failed_checks: the failed /readyz checks, such as `non_learner`.
     known_members: the member count; 0 before 3.6, which does not report it.
-    silence: the error, if the member did not respond.
+    query_error: the error, if the member did not respond.
     """
 
     url: str
     version: str = ""
     cluster_version: str = ""
     storage_version: str = ""
-    trouble: str = ""
+    unhealthy_reason: str = ""
     failed_checks: tuple[str, ...] = ()
     known_members: int = 0
-    silence: str = ""
+    query_error: str = ""
 
 
 class EndpointMetrics(t.NamedTuple):
@@ -250,4 +250,4 @@ class Cluster:
         return next((gates.enabled for gates in self.feature_gates if gates.member_id == member_id), None)
 
     def status_error_of(self, member_id: int) -> StatusError | None:
-        return next((silence for silence in self.status_errors if silence.member_id == member_id), None)
+        return next((error for error in self.status_errors if error.member_id == member_id), None)

@@ -66,7 +66,7 @@ def _removed(cluster: Cluster, step: Step) -> Cluster:
         cluster,
         members=tuple(member for member in cluster.members if member.member_id != step.member_id),
         statuses=tuple(status for status in cluster.statuses if status.member_id != step.member_id),
-        status_errors=tuple(silence for silence in cluster.status_errors if silence.member_id != step.member_id),
+        status_errors=tuple(error for error in cluster.status_errors if error.member_id != step.member_id),
     )
 
 

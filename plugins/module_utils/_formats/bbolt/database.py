@@ -36,7 +36,7 @@ _MAX_FILE_BYTES = 1 << 63
 _KEY_BUCKET = b"key"
 
 
-class NoDatabase(ValueError):
+class InvalidDatabase(ValueError):
     """The data is not a bbolt database, or has a different byte order."""
 
 
@@ -51,7 +51,7 @@ class Meta(t.NamedTuple):
 
 
 def has_held_keys(read_at: ReadAt) -> bool:
-    """Whether the key bucket exists, which means that the member once had a WAL. Raises NoDatabase."""
+    """Whether the key bucket exists, which means that the member once had a WAL. Raises InvalidDatabase."""
     meta = newest_meta(read_at)
     start = meta.root * meta.page_size
     try:
@@ -61,10 +61,10 @@ def has_held_keys(read_at: ReadAt) -> bool:
             return True
         size = meta.page_size * (1 + overflow)
         if size > MAX_PAGE_BYTES:
-            raise NoDatabase("its root bucket page is too large")
+            raise InvalidDatabase("its root bucket page is too large")
         return _has_key_bucket(read_at(start, size), count)
     except struct.error as error:
-        raise NoDatabase("it is truncated before its root bucket page") from error
+        raise InvalidDatabase("it is truncated before its root bucket page") from error
 
 
 def _has_key_bucket(page: bytes, count: int) -> bool:
@@ -76,14 +76,14 @@ def _has_key_bucket(page: bytes, count: int) -> bool:
 
 
 def newest_meta(read_at: ReadAt) -> Meta:
-    """The meta page of the last committed transaction. Raises NoDatabase.
+    """The meta page of the last committed transaction. Raises InvalidDatabase.
 
     Transactions alternate between the two meta pages, so one of them may be partially written.
     """
     found = [_meta_at(read_at, 0), *(_meta_at(read_at, size) for size in _PAGE_SIZES)]
     metas = [meta for meta in found if meta]
     if not metas:
-        raise NoDatabase("it has no meta page")
+        raise InvalidDatabase("it has no meta page")
     return max(metas, key=lambda meta: meta.transaction)
 
 

@@ -41,7 +41,7 @@ class Write(t.NamedTuple):
 class Transaction:
     """Replaces small buckets and appends to large ones.
 
-    The constructor raises NoDatabase. Any page access can raise DamagedPage.
+    The constructor raises InvalidDatabase. Any page access can raise DamagedPage.
     """
 
     def __init__(self, read_at: ReadAt) -> None:

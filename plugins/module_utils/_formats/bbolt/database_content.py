@@ -15,7 +15,7 @@ import struct
 import typing as t
 from dataclasses import dataclass
 
-from ..raft.stored_members import Members, NoMember, StoredMember, id_of, member_of
+from ..raft.stored_members import InvalidMember, Members, StoredMember, id_of, member_of
 from ..wire_format import Malformed, decode
 from .database import ReadAt
 from .database_pages import DamagedPage, Database
@@ -76,7 +76,7 @@ class _Reader:
     def part(self, name: str, read: t.Callable[[], T]) -> T | None:
         try:
             return read()
-        except (DamagedPage, NoMember, Malformed, _InvalidValue) as error:
+        except (DamagedPage, InvalidMember, Malformed, _InvalidValue) as error:
             self.problems.append(f"the {name} in the database cannot be read: {error}")
             return None
 
@@ -95,7 +95,7 @@ class _InvalidValue(ValueError):
 
 
 def read_content(read_at: ReadAt) -> DatabaseContent:
-    """Reads the metadata of a database. Raises NoDatabase."""
+    """Reads the metadata of a database. Raises InvalidDatabase."""
     database = Database(read_at)
     reader = _Reader(database)
     meta, cluster, auth = map(reader.values, ("meta", "cluster", "auth"))
@@ -125,7 +125,7 @@ def read_content(read_at: ReadAt) -> DatabaseContent:
 
 
 def count_keys(read_at: ReadAt) -> Summary:
-    """Counts the keys and pages of all buckets. Raises NoDatabase and DamagedPage.
+    """Counts the keys and pages of all buckets. Raises InvalidDatabase and DamagedPage.
 
     Every revision counts as a key, as in `etcdutl snapshot status` of 3.5.
     """

@@ -83,7 +83,7 @@ class Page:
 class Database:
     """The buckets as of the last transaction. Reads one page at a time, on demand.
 
-    The constructor raises NoDatabase, and the methods raise DamagedPage.
+    The constructor raises InvalidDatabase, and the methods raise DamagedPage.
     """
 
     def __init__(self, read_at: ReadAt) -> None:

@@ -55,7 +55,7 @@ _BUCKETS = _REQUIRED_BUCKETS.union(
 
 
 def verify_database(read_at: ReadAt) -> Summary:
-    """Checks every page and record in one pass. Raises NoDatabase and DamagedPage."""
+    """Checks every page and record in one pass. Raises InvalidDatabase and DamagedPage."""
     summary = walk(read_at, _CHECKS)
     # An unknown bucket in place of a known one is a damaged name. etcd would start without that bucket's records.
     expected = _REQUIRED_BUCKETS if summary.buckets <= _BUCKETS else _BUCKETS

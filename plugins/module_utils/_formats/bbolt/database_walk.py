@@ -63,7 +63,7 @@ class Summary(t.NamedTuple):
 
 
 def walk(read_at: ReadAt, checks: t.Mapping[bytes, RecordCheck]) -> Summary:
-    """Checks all pages, and passes each record to the check for its bucket. Raises NoDatabase and DamagedPage."""
+    """Checks all pages, and passes each record to the check for its bucket. Raises InvalidDatabase and DamagedPage."""
     return _Walk(read_at, checks).run()
 
 

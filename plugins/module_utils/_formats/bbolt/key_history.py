@@ -58,7 +58,7 @@ class _History(Database):
 def histories_differ(older: ReadAt, newer: ReadAt) -> bool:
     """Whether the newer database has a write that the older one should have, but lacks. Compares a sample.
 
-    Raises NoDatabase, ValueError.
+    Raises InvalidDatabase, ValueError.
     """
     try:
         return _compare(older, newer)

@@ -14,7 +14,7 @@ import re
 
 from . import der, pem
 from .pem import Block, PemError
-from .x509 import NoCertificate, read_der
+from .x509 import InvalidCertificate, read_der
 
 CERTIFICATE, KEY, BUNDLE = "certificate", "key", "bundle"
 
@@ -48,7 +48,7 @@ def contents(data: bytes, kind: str) -> list[Block]:
     blocks = [_without_trust_settings(block) for block in pem.certificates(data)]
     try:
         parsed = {block: read_der(block.content) for block in blocks}
-    except NoCertificate as error:
+    except InvalidCertificate as error:
         raise PemError(f"cannot be used: {error}") from error
     if kind == BUNDLE:
         if any(block.label == pem.PKCS7 for block in pem.read_blocks(data)):

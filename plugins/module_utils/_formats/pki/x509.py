@@ -45,7 +45,7 @@ _USAGES = {
 }
 
 
-class NoCertificate(ValueError):
+class InvalidCertificate(ValueError):
     """The data is not a valid certificate."""
 
 
@@ -84,20 +84,20 @@ class Certificate:
 
 
 def read_certificate(pem: bytes) -> Certificate:
-    """The first certificate in a PEM file. Raises NoCertificate."""
+    """The first certificate in a PEM file. Raises InvalidCertificate."""
     return read_certificates(pem)[0]
 
 
 def read_certificates(pem: bytes) -> list[Certificate]:
-    """All certificates in a PEM file, at least one. Raises NoCertificate."""
+    """All certificates in a PEM file, at least one. Raises InvalidCertificate."""
     try:
         return [read_der(split(block.content)[0]) for block in certificates(pem)]
     except PemError as error:
-        raise NoCertificate(f"it {error}") from error
+        raise InvalidCertificate(f"it {error}") from error
 
 
 def read_der(content: bytes) -> Certificate:
-    """Parses a DER-encoded certificate. Raises NoCertificate."""
+    """Parses a DER-encoded certificate. Raises InvalidCertificate."""
     try:
         fields, is_v1 = _fields_of(content)
         extensions = dict(_extensions(fields))
@@ -122,7 +122,7 @@ def read_der(content: bytes) -> Certificate:
             defect=next(_defects(fields), ""),
         )
     except (IndexError, ValueError) as error:
-        raise NoCertificate(f"its certificate cannot be read ({error})") from error
+        raise InvalidCertificate(f"its certificate cannot be read ({error})") from error
 
 
 def _fields_of(certificate: bytes) -> tuple[list[Value], bool]:

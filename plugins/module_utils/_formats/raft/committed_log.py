@@ -23,7 +23,7 @@ from .write_ahead_log import framed
 _CONFIGURATION_ENTRY = 1
 
 
-def committed_end(log: RaftLog, promoted: StoredMember | None = None) -> bytes:
+def commit_records(log: RaftLog, promoted: StoredMember | None = None) -> bytes:
     """The records to append after the last complete WAL record to commit all entries.
 
     `promoted` is the local member if it is a learner: etcd panics if the only remaining member is not a voter.

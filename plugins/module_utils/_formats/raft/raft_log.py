@@ -17,7 +17,7 @@ from dataclasses import dataclass, field
 
 from ..wire_format import Fields, Malformed, decode, read_varint
 from .crc32c import all_match, crc32c
-from .stored_members import MemberChange, NoMember, attribute_change, configuration_change, v2_attribute_change
+from .stored_members import InvalidMember, MemberChange, attribute_change, configuration_change, v2_attribute_change
 from .write_ahead_log import Torn, end_of_frame, frames
 
 _METADATA, ENTRY, STATE, _CHECKSUM, _SNAPSHOT = 1, 2, 3, 4, 5
@@ -82,7 +82,7 @@ class RaftLog:
     checksum: int = field(default=0, compare=False)
 
 
-def read_log(segments: t.Iterable[tuple[str, t.Iterable[bytes]]]) -> RaftLog:
+def read_wal(segments: t.Iterable[tuple[str, t.Iterable[bytes]]]) -> RaftLog:
     """Parses consecutive WAL segments, each given as its name and its chunks. Raises Damaged.
 
     The last segment may end in a partial record, if etcd is writing it or the host crashed.
@@ -96,7 +96,7 @@ def read_log(segments: t.Iterable[tuple[str, t.Iterable[bytes]]]) -> RaftLog:
             name = next_name
             problem = reader.read(chunks)
         return reader.result(problem)
-    except (Damaged, Malformed, NoMember) as error:
+    except (Damaged, Malformed, InvalidMember) as error:
         raise Damaged(f"{name} cannot be read: {error}") from error
 
 

@@ -24,7 +24,7 @@ _HEXADECIMAL = re.compile("[0-9a-f]{1,16}")
 _ATTRIBUTES_PATH = re.compile("/0/members/([0-9a-f]{1,16})/attributes")
 
 
-class NoMember(ValueError):
+class InvalidMember(ValueError):
     """The data is not a valid member record."""
 
 
@@ -56,17 +56,17 @@ class Members(t.NamedTuple):
 
 
 def id_of(text: str) -> int:
-    """Parses a hexadecimal member ID, which etcd uses as a key. Raises NoMember."""
+    """Parses a hexadecimal member ID, which etcd uses as a key. Raises InvalidMember."""
     if not _HEXADECIMAL.fullmatch(text):
-        raise NoMember(f"{text!r:.60} is not a member ID")
+        raise InvalidMember(f"{text!r:.60} is not a member ID")
     return int(text, 16)
 
 
 def member_of(value: str | bytes, member_id: int) -> StoredMember:
-    """Parses a JSON member record from the database or a ConfChange. Raises NoMember."""
+    """Parses a JSON member record from the database or a ConfChange. Raises InvalidMember."""
     fields = _json(value)
     if fields.get("id") != member_id:
-        raise NoMember(f"the record of member {member_id:x} does not match that ID")
+        raise InvalidMember(f"the record of member {member_id:x} does not match that ID")
     return _member(member_id, fields)
 
 
@@ -75,12 +75,12 @@ def _member(member_id: int, fields: t.Mapping[str, t.Any]) -> StoredMember:
     urls = [fields.get(key) or [] for key in ("peerURLs", "clientURLs")]
     is_valid = isinstance(name, str) and isinstance(is_learner, bool) and all(isinstance(each, list) for each in urls)
     if not is_valid or not all(isinstance(url, str) for each in urls for url in each):
-        raise NoMember(f"the record of member {member_id:x} is malformed")
+        raise InvalidMember(f"the record of member {member_id:x} is malformed")
     return StoredMember(member_id, name, tuple(urls[0]), tuple(urls[1]), is_learner)
 
 
 def members_in_v2(store: bytes) -> Members | None:
-    """The members in the v2 store of a snapshot file; None if the store is empty. Raises NoMember."""
+    """The members in the v2 store of a snapshot file; None if the store is empty. Raises InvalidMember."""
     if not store:
         return None
     try:
@@ -99,14 +99,14 @@ def members_in_v2(store: bytes) -> Members | None:
             },
             frozenset(map(id_of, removed)),
         )
-    except NoMember:
+    except InvalidMember:
         raise
     except (ValueError, LookupError, TypeError, AttributeError, RecursionError) as error:
-        raise NoMember(f"the members in the v2 store cannot be read ({type(error).__name__})") from error
+        raise InvalidMember(f"the members in the v2 store cannot be read ({type(error).__name__})") from error
 
 
 def configuration_change(index: int, data: bytes) -> t.Iterator[MemberChange]:
-    """Parses a ConfChange entry (etcd server/etcdserver/server.go applyConfChange). Raises NoMember and Malformed."""
+    """Parses a ConfChange (etcd server/etcdserver/server.go applyConfChange). Raises InvalidMember and Malformed."""
     change = decode("ConfChange", data)
     kind, member_id = change.get("type", _ADD_NODE), change.get("node_id", 0)
     if kind == _REMOVE_NODE:
@@ -134,7 +134,7 @@ def attribute_change(index: int, data: bytes) -> t.Iterator[MemberChange]:
 
 
 def v2_attribute_change(index: int, method: str, path: str, value: str) -> t.Iterator[MemberChange]:
-    """The name and client URLs that a member publishes with a v2 request, up to 3.5. Raises NoMember."""
+    """The name and client URLs that a member publishes with a v2 request, up to 3.5. Raises InvalidMember."""
     found = _ATTRIBUTES_PATH.fullmatch(path)
     if found and method == "PUT":
         yield MemberChange(index, ATTRIBUTES, _member(int(found.group(1), 16), _json(value)))
@@ -191,7 +191,7 @@ def _json(value: str | bytes) -> t.Mapping[str, t.Any]:
     try:
         fields = json.loads(value)
     except (ValueError, RecursionError) as error:
-        raise NoMember("a member record is not valid JSON") from error
+        raise InvalidMember("a member record is not valid JSON") from error
     if not isinstance(fields, dict):
-        raise NoMember("a member record is not a JSON object")
+        raise InvalidMember("a member record is not a JSON object")
     return fields

@@ -23,7 +23,7 @@ _CLUSTER_VERSION = "/0/version"
 Node = t.Mapping[str, t.Any]
 
 
-class NoStore(ValueError):
+class InvalidV2Store(ValueError):
     """The data is not a valid v2 store."""
 
 
@@ -47,7 +47,7 @@ def key_of(path: str) -> str:
 
 
 def custom_keys(store: bytes) -> t.Iterator[str]:
-    """The keys in a snapshot's v2 store that prevent 3.6 from starting. Raises NoStore."""
+    """The keys in a snapshot's v2 store that prevent 3.6 from starting. Raises InvalidV2Store."""
     try:
         root = json.loads(store)["Root"] if store else {}
         for top in _children(root):
@@ -57,7 +57,7 @@ def custom_keys(store: bytes) -> t.Iterator[str]:
             elif top["Path"] != _CLUSTER_PREFIX and _children(top):
                 yield from _leaves(top)
     except (ValueError, LookupError, TypeError, AttributeError, RecursionError) as error:
-        raise NoStore(f"the v2 store cannot be read ({type(error).__name__})") from error
+        raise InvalidV2Store(f"the v2 store cannot be read ({type(error).__name__})") from error
 
 
 def _leaves(node: Node) -> t.Iterator[str]:

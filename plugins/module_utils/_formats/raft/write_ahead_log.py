@@ -31,7 +31,7 @@ _METADATA = 1
 _RECORDS_BEFORE_METADATA = 2
 
 
-class NoIdentity(ValueError):
+class InvalidWalHeader(ValueError):
     """The data is not the start of a WAL segment."""
 
 
@@ -40,7 +40,7 @@ class Torn(ValueError):
 
 
 def identity_of(head: bytes) -> tuple[int, int]:
-    """The member ID and cluster ID from the first HEAD_BYTES of a segment. Raises NoIdentity."""
+    """The member ID and cluster ID from the first HEAD_BYTES of a segment. Raises InvalidWalHeader."""
     try:
         for _number, (_position, content) in zip(range(_RECORDS_BEFORE_METADATA), frames((head,))):
             record = decode("Record", content)
@@ -48,10 +48,10 @@ def identity_of(head: bytes) -> tuple[int, int]:
                 metadata = decode("Metadata", record.get("data", b""))
                 return metadata["NodeID"], metadata["ClusterID"]
     except (Malformed, KeyError) as error:
-        raise NoIdentity(f"one of its records cannot be read ({error})") from error
+        raise InvalidWalHeader(f"one of its records cannot be read ({error})") from error
     except Torn as error:
-        raise NoIdentity("it ends before its metadata record") from error
-    raise NoIdentity("it does not start with a metadata record")
+        raise InvalidWalHeader("it ends before its metadata record") from error
+    raise InvalidWalHeader("it does not start with a metadata record")
 
 
 def framed(record: bytes) -> bytes:

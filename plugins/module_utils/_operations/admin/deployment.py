@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from ..._client import errors
 from ..._client.errors import EtcdError
 from ..._client.net.addresses import parse_endpoint
-from ..._client.net.tcp import open_tcp, unconnected_words
+from ..._client.net.tcp import describe_connect_error, open_tcp
 from ..._core.deploy.deployment import BOOTSTRAP, Deployment, Verdict
 from ..._core.refusals.refusal import Refusal
 from ..._core.state.model import Cluster
@@ -76,7 +76,7 @@ def _why_member_may_exist(pool: EndpointPool) -> str:
         except ConnectionRefusedError:
             continue
         except OSError as error:
-            return f"{url} cannot be reached: {unconnected_words(error, address.port)}"
+            return f"{url} cannot be reached: {describe_connect_error(error, address.port)}"
         return f"{url} accepts connections but does not respond"
     return ""
 
@@ -86,7 +86,7 @@ def _bootstrap_ruled_out(error: EtcdError) -> EtcdError:
         error.code,
         f"{error.message}; a new cluster is only created if every endpoint refuses the connection",
         error.endpoint,
-        error.server_words,
+        error.server_message,
         next_step="Check what runs at these addresses, and whether this host can reach them. Firewalls must allow "
         "each host's client and peer ports (2379 and 2380 by default).",
     )

@@ -153,7 +153,7 @@ class _Run:
             self._voter().downgrade_validate(format_minor(minor))
         except EtcdError as error:
             if error.code == errors.BAD_DOWNGRADE_TARGET:
-                raise Refused(downgrade.refused_by_etcd(cluster, minor, error.server_words)) from error
+                raise Refused(downgrade.refused_by_etcd(cluster, minor, error.server_message)) from error
             self._pause_or_raise(error)
             return False
         return True
@@ -241,8 +241,8 @@ class _Run:
             except EtcdError as error:
                 if self._latest is None or error.code not in errors.UNCERTAIN:
                     raise
-                silence = server.stopped_responding(self._latest, error.message, error.next_step)
-                self._waiter.wait_out(silence, self._latest, limit=ELECTION_WAIT_SECONDS)
+                unreachable = server.stopped_responding(self._latest, error.message, error.next_step)
+                self._waiter.wait_out(unreachable, self._latest, limit=ELECTION_WAIT_SECONDS)
 
     def _voter(self) -> Endpoint:
         """The leader or another voting member. With quorum, at least one responds."""

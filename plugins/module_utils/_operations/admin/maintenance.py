@@ -129,8 +129,8 @@ class _Run:
             except EtcdError as error:
                 if self._latest is None or error.code not in errors.UNCERTAIN:
                     raise
-                silence = server.stopped_responding(self._latest, error.message, error.next_step)
-                self._waiter.wait_out(silence, self._latest, limit=ELECTION_WAIT_SECONDS)
+                unreachable = server.stopped_responding(self._latest, error.message, error.next_step)
+                self._waiter.wait_out(unreachable, self._latest, limit=ELECTION_WAIT_SECONDS)
 
     def _ensure_lock(self, cluster: Cluster) -> bool:
         """Whether the lock was already held. If not, tries to acquire it; the caller must then observe again.

@@ -16,7 +16,7 @@ from ..._client.responses import release
 from ..._core.access import users
 from ..._core.access.plan import AccessPlan, AccessStep
 from ..._core.access.users import User, UserGoal
-from ..._formats.pki.x509 import NoCertificate, read_certificates
+from ..._formats.pki.x509 import InvalidCertificate, read_certificates
 from .auth_store import AuthChange, Outcome
 
 if t.TYPE_CHECKING:
@@ -110,7 +110,7 @@ def _accounts(connection: Connection) -> tuple[str, ...]:
     try:
         with open(connection.client_cert, "rb") as file:
             return tuple(certificate.common_name for certificate in read_certificates(file.read()))
-    except (OSError, NoCertificate) as error:
+    except (OSError, InvalidCertificate) as error:
         raise EtcdError(
             errors.TLS_ERROR, f"cannot read the user name from {connection.client_cert}: {error}", sent=False
         ) from error

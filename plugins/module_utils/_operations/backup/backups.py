@@ -19,7 +19,7 @@ import typing as t
 
 from ..._core.backup.snapshot_refusals import unusable_path
 from ..._core.backup.snapshots import SECONDS_PER_DAY, Retention, Snapshot, StoredSnapshot, expired_snapshots
-from ..._formats.bbolt.database import NoDatabase
+from ..._formats.bbolt.database import InvalidDatabase
 from ..._formats.bbolt.key_history import histories_differ
 from ..cluster.exceptions import Refused
 from ..host.host_files import sync_directory
@@ -196,6 +196,6 @@ def _diverged(older: str, newer: str) -> bool:
     except FileNotFoundError:
         # Check mode has taken no snapshot, or another task has pruned one.
         return False
-    except (NoDatabase, ValueError):
+    except (InvalidDatabase, ValueError):
         # A damaged file may hide a rebuild, so the older backups stay.
         return True

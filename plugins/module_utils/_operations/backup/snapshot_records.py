@@ -17,7 +17,7 @@ import typing as t
 from ..._core.backup.snapshots import Snapshot, StoredSnapshot
 from ..._core.refusals.refusal import RECORD_UNREADABLE, Refusal
 from ..._core.state.model import Member, hex_id
-from ..._formats.bbolt.database import NoDatabase, newest_meta
+from ..._formats.bbolt.database import InvalidDatabase, newest_meta
 from ..cluster.exceptions import Refused
 from ..host.digest import file_digest
 from ..host.stored_format import Fields, StoredFormat, field, warning_text
@@ -200,7 +200,7 @@ def list_abandoned(path: str) -> list[str]:
 
 
 def _is_abandoned(path: str) -> bool:
-    with contextlib.suppress(OSError, NoDatabase), open(path, "rb") as file:
+    with contextlib.suppress(OSError, InvalidDatabase), open(path, "rb") as file:
         fcntl.flock(file, fcntl.LOCK_SH | fcntl.LOCK_NB)
         return newest_meta(lambda position, size: os.pread(file.fileno(), size, position)) is not None
     return False

@@ -14,7 +14,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from ..._core.backup import snapshot_refusals
 from ..._core.backup.snapshots import Snapshot
-from ..._formats.bbolt.database import Meta, NoDatabase, newest_meta
+from ..._formats.bbolt.database import InvalidDatabase, Meta, newest_meta
 from ..._formats.bbolt.database_content import read_content
 from ..._formats.bbolt.database_pages import DamagedPage
 from ..._formats.bbolt.database_records import verify_database
@@ -67,7 +67,7 @@ def _inspect(path: str, descriptor: int) -> Snapshot:
     try:
         keys = verify_database(_reader(descriptor)).keys
         content = read_content(_reader(descriptor))
-    except (NoDatabase, DamagedPage) as error:
+    except (InvalidDatabase, DamagedPage) as error:
         raise damaged_at_source(path, str(error)) from error
     if content.problems:
         raise damaged_at_source(path, "; ".join(content.problems))
@@ -104,7 +104,7 @@ def _meta(path: str, descriptor: int, size: int) -> Meta:
         raise Refused(snapshot_refusals.not_a_snapshot(path, "it is empty"))
     try:
         return newest_meta(_reader(descriptor))
-    except NoDatabase as error:
+    except InvalidDatabase as error:
         raise Refused(snapshot_refusals.not_a_snapshot(path, str(error))) from error
 
 

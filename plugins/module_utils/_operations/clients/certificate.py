@@ -12,7 +12,7 @@ import typing as t
 from ..._client.errors import EtcdError
 from ..._core.config.client_config import CA_FILE, CERTIFICATE_FILE, KEY_FILE
 from ..._core.tls.trust import Chain, is_trusted
-from ..._formats.pki.x509 import Certificate, NoCertificate, read_certificates
+from ..._formats.pki.x509 import Certificate, InvalidCertificate, read_certificates
 from ..host.file_facts import CertificateSpec, certificate_due, signed, text_of
 from ..tls.served_certificate import CertificateCheck, verify_certificates
 
@@ -20,7 +20,7 @@ from ..tls.served_certificate import CertificateCheck, verify_certificates
 def _read(text: str | None) -> t.Sequence[Certificate]:
     try:
         return read_certificates((text or "").encode("utf-8"))
-    except NoCertificate:
+    except InvalidCertificate:
         return ()
 
 

@@ -59,9 +59,9 @@ def _read_membership(pool: EndpointPool, url: str, timeout: float) -> Reading:
 def _read_process(pool: EndpointPool, url: str, timeout: float) -> Reading:
     """Members that were started with the same defaults and never used differ in nothing else."""
     # Imported lazily: most clusters respond at one URL for each member.
-    from ..._client.gateway.open_pages import open_process  # pylint: disable=import-outside-toplevel
+    from ..._client.gateway.http_endpoints import fetch_process_metrics  # pylint: disable=import-outside-toplevel
 
-    return open_process(url, pool.connection, timeout)
+    return fetch_process_metrics(url, pool.connection, timeout)
 
 
 _READERS: tuple[_Reader, ...] = (_read_raft, _read_membership, _read_process)

@@ -13,9 +13,9 @@ from dataclasses import replace
 
 from ..._client.errors import EtcdError
 from ..._client.net.addresses import InvalidEndpoint, parse_endpoint
+from ..._client.parallel import in_parallel
 from ..._core.state.model import Cluster, Member, PeerView, Probe, Status
 from .endpoint_pool import SHORT_TIMEOUT_SECONDS, EndpointPool
-from .parallel import in_parallel
 
 # A live learner applies an entry within one or two heartbeats; a partitioned one never does.
 REPLICATION_TIMEOUT_SECONDS = 1.5

@@ -13,11 +13,11 @@ from dataclasses import replace
 from ..._client import errors
 from ..._client.errors import EtcdError
 from ..._client.net.addresses import InvalidEndpoint, parse_endpoint
+from ..._client.parallel import in_parallel
 from ..._core.state.model import Cluster, Duplicate, Member, MemberList, Status, StatusError
 from ..._core.state.quorum import is_healthy
 from .endpoint_pool import SHORT_TIMEOUT_SECONDS, EndpointPool, StatusQuery
 from .exceptions import Refused
-from .parallel import in_parallel
 
 # If all endpoints fail, the most informative error code is reported.
 _ERROR_PRIORITY = (
@@ -378,7 +378,7 @@ def _combined_error(failures: dict[str, EtcdError]) -> EtcdError:
         ranked[0].code,
         f"none of the {len(ranked)} endpoints can be used: {details}",
         ranked[0].endpoint,
-        ranked[0].server_words,
+        ranked[0].server_message,
         next_step=ranked[0].next_step,
     )
 

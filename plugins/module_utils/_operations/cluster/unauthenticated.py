@@ -12,9 +12,9 @@ import typing as t
 from dataclasses import replace
 
 from ..._client.errors import NOT_ETCD, EtcdError
-from ..._client.gateway.open_pages import open_figures, open_health
+from ..._client.gateway.http_endpoints import fetch_health, fetch_metrics
+from ..._client.parallel import in_parallel
 from ..._core.state.model import Cluster, EndpointHealth, EndpointMetrics, FeatureGates, Status
-from .parallel import in_parallel
 
 if t.TYPE_CHECKING:
     from ..._client.endpoint import Connection
@@ -29,17 +29,17 @@ def query_health(pool: EndpointPool, failures: t.Mapping[str, EtcdError]) -> tup
         try:
             return _health(url, connection, limit)
         except EtcdError as error:
-            return EndpointHealth(url, silence=error.message)
+            return EndpointHealth(url, query_error=error.message)
 
     lacking = [url for url, error in failures.items() if error.lacks_token]
     found = in_parallel(lacking, query, limit)
-    return tuple(found.get(url) or EndpointHealth(url, silence=error.message) for url, error in failures.items())
+    return tuple(found.get(url) or EndpointHealth(url, query_error=error.message) for url, error in failures.items())
 
 
 def _health(url: str, connection: Connection, timeout: float) -> EndpointHealth:
     deadline = time.monotonic() + timeout
     try:
-        return open_health(url, connection, timeout)
+        return fetch_health(url, connection, timeout)
     except EtcdError as error:
         if error.code != NOT_ETCD or connection.transport == "gateway":
             raise
@@ -58,7 +58,7 @@ def with_metrics(pool: EndpointPool, cluster: Cluster) -> Cluster:
 
     def query(url: str) -> EndpointMetrics:
         try:
-            return open_figures(url, connection, limit)
+            return fetch_metrics(url, connection, limit)
         except EtcdError:
             return EndpointMetrics()
 

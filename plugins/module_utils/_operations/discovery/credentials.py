@@ -17,7 +17,7 @@ from ..._core.discovery.origins import CLIENT_CERTIFICATES, key_paths
 from ..._core.tls.certificate_problems import ANY_USAGE, CLIENT_AUTH
 from ..._core.tls.renewal import SECONDS_PER_DAY
 from ..._core.tls.trust import is_trusted
-from ..._formats.pki.x509 import Certificate, NoCertificate, read_certificates
+from ..._formats.pki.x509 import Certificate, InvalidCertificate, read_certificates
 from ..host.file_facts import is_usable, signed
 from .host_files import read_text
 
@@ -99,5 +99,5 @@ def _is_signed(certificate: str, ca: str, first_only: bool = False) -> bool:
 def _certificates(path: str) -> t.Sequence[Certificate]:
     try:
         return read_certificates(read_text(path).encode())
-    except NoCertificate:
+    except InvalidCertificate:
         return ()

@@ -12,8 +12,8 @@ import glob
 import os
 
 from ..._core.state.hosts import ABSENT, DATA, EMPTY, INCOMPLETE, STAGED, UNREADABLE, DataDir
-from ..._formats.bbolt.database import NoDatabase, has_held_keys
-from ..._formats.raft.write_ahead_log import HEAD_BYTES, NoIdentity, identity_of
+from ..._formats.bbolt.database import InvalidDatabase, has_held_keys
+from ..._formats.raft.write_ahead_log import HEAD_BYTES, InvalidWalHeader, identity_of
 
 # A failed join leaves a new database that is safe to discard. If partially written, it occupies only a few pages on
 # disk, regardless of its apparent size.
@@ -113,7 +113,7 @@ def _read_identity(log: str, segments: list[str]) -> DataDir:
             with open(os.path.join(log, name), "rb") as segment:
                 member_id, cluster_id = identity_of(segment.read(HEAD_BYTES))
             return DataDir(DATA, member_id, cluster_id)
-        except NoIdentity as error:
+        except InvalidWalHeader as error:
             problem = problem or f"{os.path.join(log, name)} is not a WAL segment: {error}"
     return DataDir(UNREADABLE, reason=problem)
 
@@ -137,7 +137,7 @@ def _has_data(database: str) -> bool:
 
         try:
             return has_held_keys(read_at)
-        except NoDatabase:
+        except InvalidDatabase:
             allocated = os.fstat(file.fileno()).st_blocks * _BLOCK_BYTES
             return allocated > _FRESH_DATABASE_PAGES * os.sysconf("SC_PAGE_SIZE")
 

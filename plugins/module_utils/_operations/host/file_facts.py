@@ -14,7 +14,7 @@ from ..._core.tls.expiry import Expiring, days_left
 from ..._core.tls.renewal import IssuedCertificate, Requirement, reason_to_renew, reason_to_replace
 from ..._core.tls.trust import Signed
 from ..._formats.pki.tls_files import CERTIFICATE, KEY, contents, format_problem
-from ..._formats.pki.x509 import Certificate, NoCertificate, read_certificate, read_certificates
+from ..._formats.pki.x509 import Certificate, InvalidCertificate, read_certificate, read_certificates
 from .digest import file_digest
 
 
@@ -88,7 +88,7 @@ def expiring(name: str, path: str, within_days: float, now: float) -> list[Expir
     file = path.rpartition("/")[2]
     try:
         found = [issued(one) for one in read_certificates((text_of(path) or "").encode("utf-8"))]
-    except NoCertificate:
+    except InvalidCertificate:
         return []
     return [
         Expiring(name, file, days_left(one, now), one.is_ca, one.common_name)
@@ -102,7 +102,7 @@ def is_usable(path: str, key: str, now: float) -> bool:
     try:
         with open(path, "rb") as file:
             certificate = read_certificate(file.read())
-    except (OSError, NoCertificate):
+    except (OSError, InvalidCertificate):
         return False
     return certificate.not_after > now and not _pair_problem(path, key)
 
@@ -116,11 +116,11 @@ def certificate_due(path: str, wanted: CertificateSpec, now: float) -> str:
             certificate = read_certificate(file.read())
     except FileNotFoundError:
         return "it does not exist"
-    except NoCertificate as problem:
+    except InvalidCertificate as problem:
         return str(problem)
     try:
         ca = signed(read_certificate(wanted.ca.encode("utf-8"))) if wanted.ca else None
-    except NoCertificate as problem:
+    except InvalidCertificate as problem:
         return f"the signing CA cannot be read: {problem}"
     required = Requirement(wanted.names, wanted.renew_before_days, ca)
     return reason_to_renew(issued(certificate), required, now) or _pair_problem(path, wanted.key)

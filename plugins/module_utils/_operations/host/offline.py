@@ -20,11 +20,11 @@ from dataclasses import replace
 from ..._core.state import versions
 from ..._core.state.data_directory import DataDirectory, known_commit
 from ..._core.state.model import Member
-from ..._formats.bbolt.database import NoDatabase, ReadAt, newest_meta
+from ..._formats.bbolt.database import InvalidDatabase, ReadAt, newest_meta
 from ..._formats.bbolt.database_content import DatabaseContent, count_keys, read_content
 from ..._formats.bbolt.database_pages import DamagedPage
 from ..._formats.raft.raft_log import RaftLog
-from ..._formats.raft.stored_members import Members, NoMember, StoredMember, applied, members_in_v2
+from ..._formats.raft.stored_members import InvalidMember, Members, StoredMember, applied, members_in_v2
 from .data_dir import inspect_data_dir
 from .raft_files import Raft, Unreadable, read_raft
 
@@ -96,7 +96,7 @@ def _with_database(
             return content, directory
     except OSError as error:
         return None, _damaged(directory, f"{path} cannot be read: {error.strerror}")
-    except NoDatabase as error:
+    except InvalidDatabase as error:
         return None, _damaged(directory, f"{path} is not a database: {error}")
     except DamagedPage as error:
         return content, _damaged(directory, f"the keys in {path} cannot be counted: {error}")
@@ -107,7 +107,7 @@ def read_database(data_dir: str) -> DatabaseContent | None:
     try:
         with _open_database(database_path(data_dir)) as (read_at, _size, in_use):
             return _stable_content(read_at, in_use)
-    except (OSError, NoDatabase):
+    except (OSError, InvalidDatabase):
         return None
 
 
@@ -140,7 +140,7 @@ def _stable_content(read_at: ReadAt, in_use: bool) -> DatabaseContent:
         content = read_content(read_at)
         if not in_use or newest_meta(read_at).transaction == content.transaction:
             return content
-    raise NoDatabase("etcd modified it during every read attempt")
+    raise InvalidDatabase("etcd modified it during every read attempt")
 
 
 def _with_content(directory: DataDirectory, content: DatabaseContent) -> DataDirectory:
@@ -178,7 +178,7 @@ def _with_log(directory: DataDirectory, raft: Raft, content: DatabaseContent | N
     )
     try:
         start, before = _members_before(raft, content)
-    except NoMember as error:
+    except InvalidMember as error:
         return _damaged(directory, f"the members cannot be read: {error}")
     changes = [change for change in log.changes if change.index > start]
     commit = known_commit(log.commit, directory.consistent_index) or 0
@@ -192,7 +192,7 @@ def _with_log(directory: DataDirectory, raft: Raft, content: DatabaseContent | N
 
 
 def _members_before(raft: Raft, content: DatabaseContent | None) -> tuple[int, Members]:
-    """The index from which to replay membership changes, and the members at that index. Raises NoMember."""
+    """The index from which to replay membership changes, and the members at that index. Raises InvalidMember."""
     kept = members_in_v2(raft.snapshot.v2_store) if raft.snapshot else None
     if raft.snapshot and kept:
         return raft.snapshot.index, kept
@@ -200,7 +200,7 @@ def _members_before(raft: Raft, content: DatabaseContent | None) -> tuple[int, M
         return 0, Members({}, frozenset())
     # Only 3.7 starts without its newest snapshot file. It then reads the members from the database.
     if content is None or content.consistent_index is None or content.known_members is None:
-        raise NoMember("neither a snapshot nor the database records the members at the start of the WAL")
+        raise InvalidMember("neither a snapshot nor the database records the members at the start of the WAL")
     return content.consistent_index, content.known_members
 
 

@@ -16,10 +16,10 @@ import typing as t
 from dataclasses import dataclass
 
 from ..._core.state.hosts import RaftFiles
-from ..._formats.raft.raft_log import Damaged, RaftLog, read_log, synced_beyond
+from ..._formats.raft.raft_log import Damaged, RaftLog, read_wal, synced_beyond
 from ..._formats.raft.snapshot_file import SnapshotFile, named, read_snapshot
 from ..._formats.raft.stored_members import ATTRIBUTES
-from ..._formats.raft.v2_store import NoStore, custom_keys, is_custom, key_of, only_reads
+from ..._formats.raft.v2_store import InvalidV2Store, custom_keys, is_custom, key_of, only_reads
 from ..._formats.wire_format import Malformed
 from .data_dir import wal_directory
 
@@ -83,7 +83,7 @@ def _read_with_retries(data_dir: str, wal_dir: str, read: t.Callable[[list[_Segm
             if not segments:
                 raise Unreadable(f"there is no WAL in {log}")
             return read(segments, os.path.join(data_dir, "member", "snap"))
-        except (Damaged, NoStore) as error:
+        except (Damaged, InvalidV2Store) as error:
             if problem == str(error):
                 break
             problem = str(error)
@@ -117,7 +117,7 @@ def _with_newest_snapshot(segments: list[_Segment], snap: str, log_after: t.Call
 
 
 def _summarize(segments: list[_Segment], snap: str) -> RaftFiles:
-    """Raises OSError, Damaged and NoStore."""
+    """Raises OSError, Damaged and InvalidV2Store."""
     raft = _with_newest_snapshot(segments, snap, lambda index: _read(segments, index))
     if raft.snapshot is None and not raft.is_unpurged:
         raise Damaged(f"no snapshot covers the entries before {segments[0].path}")
@@ -149,13 +149,13 @@ def _read(segments: list[_Segment], index: int) -> RaftLog:
     for segment, following in zip(wanted, wanted[1:]):
         if following.sequence != segment.sequence + 1:
             raise Damaged(f"the segment between {segment.path} and {following.path} is missing")
-    log = read_log((segment.path, segment.chunks()) for segment in wanted)
+    log = read_wal((segment.path, segment.chunks()) for segment in wanted)
     last = wanted[-1]
     # A running member may have completed the record in the meantime, so the segment is read again.
     if (
         log.torn
         and synced_beyond(log.last_index, last.chunks(log.end))
-        and read_log([(last.path, last.chunks())]).end == log.end
+        and read_wal([(last.path, last.chunks())]).end == log.end
     ):
         raise Unreadable(f"{last.path} is damaged after entry {log.last_index}, and has later entries: {log.torn}")
     return log

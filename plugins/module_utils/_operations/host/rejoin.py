@@ -17,7 +17,7 @@ import pwd
 import shutil
 import typing as t
 
-from ..._formats.raft.first_files import LOG_NAME, new_log
+from ..._formats.raft.bootstrap_files import WAL_NAME, new_wal
 from .data_dir import FENCE, STAGED_SUFFIX, has_wal, inspect_data_dir, real_directories
 from .host_files import sync_directory
 from .selinux import restore_contexts
@@ -53,8 +53,8 @@ class MemberData(t.NamedTuple):
         _delete(os.path.join(member, "snap"), lambda name: name != "lost+found")
         for staged in filter(os.path.isdir, (wal + STAGED_SUFFIX, member + STAGED_SUFFIX)):
             shutil.rmtree(staged)
-        self._write_fence(new_log(member_id, cluster_id))
-        self._place(os.path.join(wal, FENCE), os.path.join(wal, LOG_NAME))
+        self._write_fence(new_wal(member_id, cluster_id))
+        self._place(os.path.join(wal, FENCE), os.path.join(wal, WAL_NAME))
 
     @property
     def _wal(self) -> str:

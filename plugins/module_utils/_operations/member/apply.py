@@ -155,9 +155,9 @@ class _Loop:
                 latest = self._progress.latest
                 if latest is None or error.code not in errors.UNCERTAIN:
                     raise
-                silence = stopped_responding(latest, error.message, error.next_step)
+                unreachable = stopped_responding(latest, error.message, error.next_step)
                 try:
-                    self._waiter.wait_out(silence, latest, limit=ELECTION_WAIT_SECONDS)
+                    self._waiter.wait_out(unreachable, latest, limit=ELECTION_WAIT_SECONDS)
                 except Refused:
                     raise error from None
 

@@ -10,8 +10,8 @@ from __future__ import annotations
 import typing as t
 
 from ..._client import errors
-from ..._client.ask import ask_each
 from ..._client.errors import EtcdError
+from ..._client.queries import query_each
 from ..._core.state import steps
 from ..._core.state.model import Cluster, Member, MemberList
 from ..._core.state.peer_urls import comparable
@@ -86,7 +86,7 @@ def wait_for_propagation(pool: EndpointPool, cluster: Cluster, step: Step, clock
 def _lagging_members(pool: EndpointPool, watched: tuple[Member, ...], step: Step) -> list[str]:
     """The labels of the members that have not applied the step yet."""
     endpoints = [pool.at(pool.url_of[member.member_id]) for member in watched]
-    responses = ask_each(
+    responses = query_each(
         endpoints, lambda endpoint: _HAS_APPLIED[step.action](endpoint, step), pool.connection.request_timeout
     )
     for member, response in zip(watched, responses):

@@ -112,11 +112,11 @@ class Retries:
         if error.code == errors.UNHEALTHY_CLUSTER:
             self._tried = None
             self.rejections += 1
-            return WaitFor(server.unsettled(step, cluster, error.server_words), SETTLE_TIMEOUT_SECONDS)
+            return WaitFor(server.unsettled(step, cluster, error.server_message), SETTLE_TIMEOUT_SECONDS)
         if error.code == errors.NOT_ENOUGH_STARTED:
-            return Refuse(server.not_enough_started(step, cluster, error.server_words))
+            return Refuse(server.not_enough_started(step, cluster, error.server_message))
         if error.code == errors.NOT_A_LEARNER and not is_done(observe(), step):
-            return Refuse(server.not_a_learner(step, cluster, error.server_words))
+            return Refuse(server.not_a_learner(step, cluster, error.server_message))
         is_uncertain = error.sent or error.code in errors.UNCERTAIN
         if is_uncertain or error.code in CONFLICT_ERRORS or error.code == errors.NOT_A_LEARNER:
             return self._retry(error, step)
@@ -128,7 +128,7 @@ class Retries:
             return cause
         message = f"{cause}; the request to {self._in_doubt} got no response and may still be applied"
         if isinstance(cause, EtcdError):
-            return EtcdError(cause.code, message, cause.endpoint, cause.server_words, next_step=cause.next_step)
+            return EtcdError(cause.code, message, cause.endpoint, cause.server_message, next_step=cause.next_step)
         return EtcdError(errors.TIMEOUT, message, next_step=cause.refusal.next_step + " Then retry.")
 
     def _retry(self, error: EtcdError, step: Step) -> RetryDecision:
@@ -138,7 +138,7 @@ class Retries:
         if self._uncertain >= MAX_UNCERTAIN_ATTEMPTS:
             code = _EXHAUSTED_CODES.get(error.code, error.code)
             message = f"{error.message}; tried {self._uncertain} times, but the member list does not show the change"
-            return Fail(EtcdError(code, message, error.endpoint, error.server_words))
+            return Fail(EtcdError(code, message, error.endpoint, error.server_message))
         is_id_taken = step.action in (steps.ADD_LEARNER, steps.ADD_VOTER) and error.code in (
             errors.MEMBER_NOT_FOUND,
             errors.MEMBER_ID_EXISTS,

@@ -22,10 +22,10 @@ from ..._core.backup.restore_checks import data_in_use
 from ..._core.backup.snapshots import Snapshot
 from ..._core.state.data_directory import DataDirectory
 from ..._core.state.model import Member, hex_id
-from ..._formats.bbolt.database import NoDatabase
+from ..._formats.bbolt.database import InvalidDatabase
 from ..._formats.bbolt.database_pages import DamagedPage
 from ..._formats.bbolt.database_records import verify_database
-from ..._formats.raft.committed_log import committed_end
+from ..._formats.raft.committed_log import commit_records
 from ..._formats.raft.stored_members import StoredMember
 from ..backup.snapshot import partial_file, require_disk_space
 from ..backup.snapshot_input import append_checksum
@@ -99,7 +99,7 @@ def _inspect(member: StoppedMember, path: str, may_run: bool) -> tuple[DataDirec
     elif found.damaged or log is None or local is None:
         raise Refused(unusable_directory(member.data_dir, found))
     else:
-        end = LogEnd(log.end, committed_end(log, _promoted(local)))
+        end = LogEnd(log.end, commit_records(log, _promoted(local)))
         needed = max_copy_size(member.data_dir, member.wal_dir, end)
     for destination in (os.path.join(member.data_dir, _WORK), path):
         require_disk_space(destination, needed)
@@ -129,7 +129,7 @@ def _verify(member: StoppedMember, database: str) -> None:
     with open(database, "rb") as file:
         try:
             verify_database(lambda position, size: os.pread(file.fileno(), size, position))
-        except (NoDatabase, DamagedPage) as error:
+        except (InvalidDatabase, DamagedPage) as error:
             raise Refused(data_damaged(member.data_dir, [f"the database is damaged: {error}"])) from error
 
 

@@ -11,8 +11,8 @@ import time
 import typing as t
 
 from ..._client import errors
-from ..._client.ask import ask_each
 from ..._client.errors import EtcdError
+from ..._client.queries import query_each
 from ..._core.backup.recovery import Consent, Recovery, SurvivingData, recover
 from ..._core.output.recovery_text import recovery_text
 from ..._core.refusals import refusal as codes
@@ -79,7 +79,7 @@ def _only_learners_remain(pool: EndpointPool) -> bool:
     A voting member that returns an error, such as a failed TLS handshake, counts as running.
     """
     endpoints = [pool.at(url) for url in pool.known]
-    responses = ask_each(endpoints, lambda endpoint: endpoint.status(), pool.connection.request_timeout)
+    responses = query_each(endpoints, lambda endpoint: endpoint.status(), pool.connection.request_timeout)
     found = [response.value for response in responses if response.value is not None]
     others_down = all(response.error is None or response.error.code in _NO_RESPONSE for response in responses)
     return others_down and bool(found) and all(status.is_learner and not status.leader_id for status in found)

@@ -16,7 +16,7 @@ from ..._client.grpc.http2 import Http2Call, NotHttp2, Reset
 from ..._core.backup.restore_checks import check_snapshot_version, no_scratch_space, rehearsal_failed
 from ..._core.backup.snapshots import Snapshot
 from ..._formats import wire_format
-from ..._formats.raft.first_files import BUMP, new_cluster
+from ..._formats.raft.bootstrap_files import BUMP, new_cluster
 from ..backup.verification import path_error
 from ..cluster.exceptions import Refused
 from ..host.scratch import NoSpace, scratch_directory

@@ -22,8 +22,8 @@ from ..._core.backup.restore_checks import data_dir_not_empty, data_in_use
 from ..._core.backup.snapshot_refusals import check_disk_space
 from ..._core.state.hosts import DATA, DataDir
 from ..._core.state.model import hex_id
-from ..._formats.raft.first_files import LOG_NAME
-from ..._formats.raft.write_ahead_log import HEAD_BYTES, NoIdentity, identity_of
+from ..._formats.raft.bootstrap_files import WAL_NAME
+from ..._formats.raft.write_ahead_log import HEAD_BYTES, InvalidWalHeader, identity_of
 from ..cluster.exceptions import Refused
 from ..host.data_dir import KEPT_INFIX, STAGED_SUFFIX, inspect_data_dir, is_locked
 from ..host.host_files import sync_directory
@@ -111,9 +111,9 @@ def _is_staged(wanted: RestoreRequest) -> bool:
     if not is_half_placed and not os.path.isdir(layout.member + STAGED_SUFFIX):
         return False
     try:
-        with open(os.path.join(layout.staged_wal, LOG_NAME), "rb") as file:
+        with open(os.path.join(layout.staged_wal, WAL_NAME), "rb") as file:
             return identity_of(file.read(HEAD_BYTES)) == wanted.member.identity
-    except (OSError, NoIdentity):
+    except (OSError, InvalidWalHeader):
         return False
 
 

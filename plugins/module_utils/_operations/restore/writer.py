@@ -16,7 +16,14 @@ from ..._core.backup.snapshots import Snapshot
 from ..._formats.bbolt.database import ReadAt
 from ..._formats.bbolt.database_changes import Transaction
 from ..._formats.bbolt.database_pages import DamagedPage
-from ..._formats.raft.first_files import LOG_NAME, NewCluster, first_log, first_snapshot, members_bucket, raft_state
+from ..._formats.raft.bootstrap_files import (
+    WAL_NAME,
+    NewCluster,
+    initial_snapshot,
+    initial_wal,
+    members_bucket,
+    raft_state,
+)
 from ..backup.verification import CHECKSUM_BYTES, damaged_at_source
 from ..host.host_files import sync_directory
 
@@ -51,10 +58,10 @@ def write_member(wanted: NewMember, member: str, wal: str) -> None:
         os.makedirs(directory, 0o700, exist_ok=True)
         sync_directory(os.path.dirname(directory))
     _write_database(wanted, os.path.join(snap, "db"))
-    name, content = first_snapshot(wanted.cluster)
+    name, content = initial_snapshot(wanted.cluster)
     _write_file(os.path.join(snap, name), content)
     sync_directory(snap)
-    _write_file(os.path.join(wal, LOG_NAME), first_log(wanted.cluster, wanted.name), WAL_SEGMENT_BYTES)
+    _write_file(os.path.join(wal, WAL_NAME), initial_wal(wanted.cluster, wanted.name), WAL_SEGMENT_BYTES)
     sync_directory(wal)
 
 

@@ -11,7 +11,7 @@ import os
 import typing as t
 
 from ..._core.service.preflight import QUOTA, check_quota
-from ..._formats.bbolt.database import NoDatabase, newest_meta
+from ..._formats.bbolt.database import InvalidDatabase, newest_meta
 from ..host.service import outdated, read_environment_file
 
 
@@ -31,6 +31,6 @@ def _database_size(data_dir: str) -> int:
     try:
         with open(os.path.join(data_dir, "member", "snap", "db"), "rb") as file:
             meta = newest_meta(lambda position, size: os.pread(file.fileno(), size, position))
-    except (FileNotFoundError, NoDatabase):
+    except (FileNotFoundError, InvalidDatabase):
         return 0
     return meta.pages * meta.page_size

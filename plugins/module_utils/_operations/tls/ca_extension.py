@@ -21,7 +21,7 @@ class CannotExtend(Exception):
 
 
 def extend(path: str, data: bytes, key: CaKey, key_text: str, passphrase: str, not_after: float) -> str:
-    """The new contents of the file at `path`, whose first certificate is the CA. Raises CannotExtend, NoCertificate.
+    """The new contents of `path`, whose first certificate is the CA. Raises CannotExtend, InvalidCertificate.
 
     Every other field is kept, including the serial number: a certificate may identify its issuer by it.
     """

@@ -16,7 +16,7 @@ from dataclasses import dataclass
 from ..._client import errors
 from ..._client.errors import EtcdError
 from ..._client.net.addresses import Address, InvalidEndpoint, parse_endpoint
-from ..._client.net.tls_handshake import Served, look_at
+from ..._client.net.tls_handshake import HandshakeResult, probe_tls
 from ..._core.tls.certificate_problems import covers
 from ..._core.tls.expiry import Expiring, days_left
 from ..._core.tls.renewal import comparable
@@ -48,7 +48,7 @@ class CertificateCheck:
 
 def verify_certificates(
     checks: t.Iterable[CertificateCheck], request_timeout: float, wait_timeout: float, clock: Clock = time
-) -> tuple[Served, ...]:
+) -> tuple[HandshakeResult, ...]:
     """Verifies every URL and returns the handshake results.
 
     A handshake can fail while a certificate and key are being replaced, so failures are retried for `wait_timeout`
@@ -76,7 +76,7 @@ def _read_leaf(path: str) -> Certificate:
 
 def _wait_until_verified(
     check: CertificateCheck, url: str, certificate: Certificate, request_timeout: float, deadline: float, clock: Clock
-) -> Served:
+) -> HandshakeResult:
     fingerprint = certificate.fingerprint if url in check.served_at else ""
     while True:
         served = _handshake(check, url, certificate, request_timeout)
@@ -88,7 +88,7 @@ def _wait_until_verified(
         clock.sleep(_POLL_SECONDS)
 
 
-def _handshake(check: CertificateCheck, url: str, certificate: Certificate, timeout: float) -> Served:
+def _handshake(check: CertificateCheck, url: str, certificate: Certificate, timeout: float) -> HandshakeResult:
     """etcd accepts a peer only from an address that its certificate names (client/pkg/transport/listener_tls.go).
 
     Towards another member the kernel chooses the source address, as it does for etcd. A member never connects to
@@ -98,10 +98,10 @@ def _handshake(check: CertificateCheck, url: str, certificate: Certificate, time
     target = parse_endpoint(url, "https")
     if covers(certificate.names, comparable(target.host)):
         own_listener = functools.partial(_own_listener, target, check.listen_urls)
-        served = look_at(url, check.certificate, check.key, timeout, check.ca_cert, own_listener=own_listener)
+        served = probe_tls(url, check.certificate, check.key, timeout, check.ca_cert, own_listener=own_listener)
         if served.certificate is None or not served.problem:
             return served
-    return look_at(url, check.certificate, check.key, timeout, check.ca_cert)
+    return probe_tls(url, check.certificate, check.key, timeout, check.ca_cert)
 
 
 def _own_listener(target: Address, listen_urls: t.Iterable[str], resolved: str) -> str:
@@ -121,7 +121,7 @@ def _own_listener(target: Address, listen_urls: t.Iterable[str], resolved: str) 
     return hosts[0] if is_alias and hosts and resolved not in hosts else resolved
 
 
-def _problem(served: Served, path: str, fingerprint: str) -> str:
+def _problem(served: HandshakeResult, path: str, fingerprint: str) -> str:
     if served.untrusted:
         return f"{served.url} serves a certificate that cannot be used: {served.untrusted}"
     if served.problem:
@@ -137,7 +137,7 @@ def expiring_at(
     name: str, url: str, within_days: float, now: float, client_cert: str, client_key: str, request_timeout: float
 ) -> list[Expiring]:
     """The certificate that a member serves at a URL, if it expires within `within_days` of `now`."""
-    served = look_at(url, client_cert, client_key, request_timeout)
+    served = probe_tls(url, client_cert, client_key, request_timeout)
     if served.certificate is None:
         return []
     days = days_left(issued(served.certificate), now)

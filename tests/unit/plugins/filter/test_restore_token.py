@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 from ansible.errors import AnsibleFilterError
 from ansible_collections.quorum.etcd.plugins.filter.restore_token import restore_token
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.first_files import restored_cluster
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.bootstrap_files import restored_cluster
 
 URLS = ["https://10.0.0.1:2380"]
 

@@ -26,11 +26,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.gateway.http1 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.grpc import hpack
 from ansible_collections.quorum.etcd.plugins.module_utils._client.grpc.http2 import Http2Call, NotHttp2, Reset
 from ansible_collections.quorum.etcd.plugins.module_utils._client.net import addresses
-from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import LARGEST_ANSWER
+from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import MAX_RESPONSE_BYTES
 from ansible_collections.quorum.etcd.plugins.module_utils._formats import prometheus_text, wire_format
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt import database_changes
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database import (
-    NoDatabase,
+    InvalidDatabase,
     ReadAt,
     has_held_keys,
 )
@@ -42,7 +42,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.databas
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.pki import x509
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft import stored_members, v2_store, write_ahead_log
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.crc32c import crc32c
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.raft_log import Damaged, read_log
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.raft_log import Damaged, read_wal
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.snapshot_file import read_snapshot
 from hypothesis import given
 from hypothesis import strategies as st
@@ -68,12 +68,12 @@ class Reader(NamedTuple):
 
 
 def answer(read: Callable[[dict[str, Any]], Any]) -> Reader:
-    return Reader(lambda fields: responses.understood(rpcs.STATUS, URL, fields, read), (EtcdError,), ANSWER)
+    return Reader(lambda fields: responses.parse(rpcs.STATUS, URL, fields, read), (EtcdError,), ANSWER)
 
 
 def release(fields: dict[str, Any]) -> object:
     """The client looks at the release of whoever answered."""
-    return responses.release(responses.understood(rpcs.STATUS, URL, fields, responses.status).version)
+    return responses.release(responses.parse(rpcs.STATUS, URL, fields, responses.status).version)
 
 
 def refused(fields: Any) -> None:
@@ -122,11 +122,11 @@ OF_JSON = {
     "users": answer(responses.users),
     "a refusal": Reader(refused, (), REFUSAL),
     "a stored member": Reader(
-        stored(lambda value: stored_members.member_of(value, 161)), (stored_members.NoMember,), STORED_MEMBER
+        stored(lambda value: stored_members.member_of(value, 161)), (stored_members.InvalidMember,), STORED_MEMBER
     ),
-    "the members in version 2": Reader(stored(stored_members.members_in_v2), (stored_members.NoMember,), V2_STORE),
+    "the members in version 2": Reader(stored(stored_members.members_in_v2), (stored_members.InvalidMember,), V2_STORE),
     "the keys of version 2": Reader(
-        stored(lambda store: [*v2_store.custom_keys(store)]), (v2_store.NoStore,), V2_STORE
+        stored(lambda store: [*v2_store.custom_keys(store)]), (v2_store.InvalidV2Store,), V2_STORE
     ),
 }
 
@@ -156,7 +156,7 @@ def over_a_socket(talk: Callable[[socket.socket], object]) -> Callable[[bytes], 
 
 
 def http_answer(sock: socket.socket) -> object:
-    return HttpConnection(sock, "h:1", time.monotonic() + 60).exchange("GET", "/", {}).read(LARGEST_ANSWER)
+    return HttpConnection(sock, "h:1", time.monotonic() + 60).exchange("GET", "/", {}).read(MAX_RESPONSE_BYTES)
 
 
 def http_2_answer(sock: socket.socket) -> object:
@@ -271,22 +271,22 @@ OF_BYTES = {
         (wire_format.Malformed,),
         st.tuples(st.sampled_from([*wire_format.MESSAGES]), altered(MESSAGE, VERSION)),
     ),
-    "whether a database was used": Reader(in_a_file(has_held_keys), (NoDatabase,), DATABASES),
-    "what a database holds": Reader(in_a_file(read_content), (NoDatabase,), DATABASES),
-    "the number of keys": Reader(in_a_file(count_keys), (NoDatabase, DamagedPage), DATABASES),
-    "a changed database": Reader(in_a_file(changed), (NoDatabase, DamagedPage), DATABASES),
-    "a log": Reader(lambda segments: read_log(named(segments, 64)), (Damaged,), LOGS),
-    "a damaged log": Reader(lambda segment: read_log(named([segment])), (Damaged,), altered(*LOG)),
-    "the head of a log": Reader(write_ahead_log.identity_of, (write_ahead_log.NoIdentity,), altered(*LOG)),
+    "whether a database was used": Reader(in_a_file(has_held_keys), (InvalidDatabase,), DATABASES),
+    "what a database holds": Reader(in_a_file(read_content), (InvalidDatabase,), DATABASES),
+    "the number of keys": Reader(in_a_file(count_keys), (InvalidDatabase, DamagedPage), DATABASES),
+    "a changed database": Reader(in_a_file(changed), (InvalidDatabase, DamagedPage), DATABASES),
+    "a log": Reader(lambda segments: read_wal(named(segments, 64)), (Damaged,), LOGS),
+    "a damaged log": Reader(lambda segment: read_wal(named([segment])), (Damaged,), altered(*LOG)),
+    "the head of a log": Reader(write_ahead_log.identity_of, (write_ahead_log.InvalidWalHeader,), altered(*LOG)),
     "a snapshot of raft": Reader(
         read_snapshot, (wire_format.Malformed,), altered(SNAPSHOT).map(with_checksum) | altered(with_checksum(SNAPSHOT))
     ),
     "the keys of version 2": Reader(
-        lambda store: [*v2_store.custom_keys(store)], (v2_store.NoStore,), altered(json.dumps(V2_STORE).encode())
+        lambda store: [*v2_store.custom_keys(store)], (v2_store.InvalidV2Store,), altered(json.dumps(V2_STORE).encode())
     ),
-    "certificates": Reader(x509.read_certificates, (x509.NoCertificate,), altered(CERTIFICATE)),
+    "certificates": Reader(x509.read_certificates, (x509.InvalidCertificate,), altered(CERTIFICATE)),
     "a certificate": Reader(
-        x509.read_der, (x509.NoCertificate,), altered(ssl.PEM_cert_to_DER_cert(CERTIFICATE.decode()))
+        x509.read_der, (x509.InvalidCertificate,), altered(ssl.PEM_cert_to_DER_cert(CERTIFICATE.decode()))
     ),
 }
 

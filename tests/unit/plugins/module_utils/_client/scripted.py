@@ -17,7 +17,7 @@ HEADER = {"cluster_id": "10", "member_id": "1", "revision": "7", "raft_term": "3
 
 
 def refusal(code: str) -> EtcdError:
-    return EtcdError(code, f"{code} at {URL}", endpoint=URL, server_words=code)
+    return EtcdError(code, f"{code} at {URL}", endpoint=URL, server_message=code)
 
 
 @dataclass

@@ -80,7 +80,7 @@ TABLE = [
 def test_an_answer_has_one_code(releases, grpc_code, words, code):
     error = server_errors.from_status("adding a member at", "http://h:1", grpc_code, words)
     assert error.code == code
-    assert error.server_words == words
+    assert error.server_message == words
     assert error.grpc_code == grpc_code
     assert error.message.startswith("adding a member at http://h:1: ")
     assert words in error.message
@@ -112,4 +112,4 @@ def test_every_code_of_a_server_is_reached_by_the_table():
 
 
 def test_the_repr_of_an_error_holds_code_and_message_only():
-    assert repr(errors.EtcdError("timeout", "why", server_words="words")) == "EtcdError('timeout', 'why')"
+    assert repr(errors.EtcdError("timeout", "why", server_message="words")) == "EtcdError('timeout', 'why')"

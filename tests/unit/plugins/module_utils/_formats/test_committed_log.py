@@ -10,8 +10,8 @@ from __future__ import annotations
 import json
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.committed_log import committed_end
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.raft_log import RaftLog, read_log
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.committed_log import commit_records
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.raft_log import RaftLog, read_wal
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.stored_members import PROMOTE, StoredMember
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import encode
 
@@ -23,9 +23,9 @@ CONFIGURATION_CHANGE, ADD_LEARNER = 1, 3
 
 def continued(log: LogBytes, promoted: StoredMember | None = None) -> RaftLog:
     """The log after its end was replaced."""
-    found = read_log(named(log.segments))
-    last = bytes(log.segments[-1][: found.end]) + committed_end(found, promoted)
-    return read_log(named([*log.segments[:-1], last]))
+    found = read_wal(named(log.segments))
+    last = bytes(log.segments[-1][: found.end]) + commit_records(found, promoted)
+    return read_wal(named([*log.segments[:-1], last]))
 
 
 @pytest.fixture

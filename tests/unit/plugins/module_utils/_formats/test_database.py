@@ -8,7 +8,7 @@ from __future__ import annotations
 import struct
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database import NoDatabase, has_held_keys
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database import InvalidDatabase, has_held_keys
 
 from .database_bytes import EMPTY_PAGE, PAGE_SIZES, database, meta_page
 
@@ -56,23 +56,23 @@ def test_the_newer_of_two_meta_pages_counts():
 
 @pytest.mark.parametrize("content", [b"", bytes(20_000), b"x" * 20_000])
 def test_what_is_no_database_is_said_to_be_none(content):
-    with pytest.raises(NoDatabase, match="no meta page"):
+    with pytest.raises(InvalidDatabase, match="no meta page"):
         held(content)
 
 
 @pytest.mark.parametrize(("root", "pages"), [(1 << 60, 1 << 61), (1 << 40, 9), (4, 1 << 52)])
 def test_a_meta_page_that_names_what_no_file_has_is_none(root, pages):
     content = meta_page(0, 4096, root, pages, 9).ljust(5 * 4096, b"\0")
-    with pytest.raises(NoDatabase, match="no meta page"):
+    with pytest.raises(InvalidDatabase, match="no meta page"):
         held(content)
 
 
 def test_a_page_of_buckets_that_would_fill_the_memory_is_not_read():
     content = meta_page(0, 4096, 2, 1 << 40, 9).ljust(2 * 4096, b"\0") + struct.pack("<QHHI", 2, 2, 1, 1 << 31)
-    with pytest.raises(NoDatabase, match="too large"):
+    with pytest.raises(InvalidDatabase, match="too large"):
         held(content)
 
 
 def test_a_database_that_ends_early_is_none():
-    with pytest.raises(NoDatabase, match="truncated before"):
+    with pytest.raises(InvalidDatabase, match="truncated before"):
         held(database(4096, ["key"])[: 2 * 4096])

@@ -10,7 +10,7 @@ import json
 import struct
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database import NoDatabase
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database import InvalidDatabase
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database_content import (
     DatabaseContent,
     count_keys,
@@ -211,7 +211,7 @@ def test_keys_that_are_not_in_their_order_are_told():
 def test_a_database_that_was_cut_off_is_told_or_right(size):
     try:
         found = read(WHOLE.content[:size])
-    except NoDatabase:
+    except InvalidDatabase:
         return
     whole = read(WHOLE.content)
     known = {key: value for key, value in dataclasses.asdict(found).items() if value is not None}
@@ -228,5 +228,5 @@ def test_damaged_bytes_never_end_in_another_exception(damage):
     try:
         read(bytes(content))
         counted(bytes(content))
-    except (NoDatabase, DamagedPage):
+    except (InvalidDatabase, DamagedPage):
         pass

@@ -10,7 +10,7 @@ import tracemalloc
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt import database_records
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database import NoDatabase
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database import InvalidDatabase
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database_changes import Transaction
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database_content import read_content
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database_pages import DamagedPage
@@ -40,7 +40,7 @@ def verify(content):
 def accepts(check, *arguments):
     try:
         check(*arguments)
-    except (NoDatabase, DamagedPage, Malformed):
+    except (InvalidDatabase, DamagedPage, Malformed):
         return False
     return True
 

@@ -13,7 +13,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.raft_log
     Damaged,
     RaftLog,
     V2Request,
-    read_log,
+    read_wal,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import encode
 from hypothesis import given
@@ -31,7 +31,7 @@ V2_DATA = {VERSION: "/0/version", ATTRIBUTES: ATTRIBUTES_KEY, v2("/1/a"): "/1/a"
 
 
 def read(log: LogBytes, size: int = 1 << 20) -> RaftLog:
-    return read_log(named(log.segments, size))
+    return read_wal(named(log.segments, size))
 
 
 def summary(found: RaftLog) -> tuple[object, ...]:
@@ -131,14 +131,14 @@ def test_a_log_can_be_read_from_any_of_its_segments_on(log):
     log.entry(5, ATTRIBUTES)
     log.state(5)
     log.snapshot(4)
-    found = read_log(named(log.segments[1:]))
+    found = read_wal(named(log.segments[1:]))
     assert summary(found) == (((1, 4),), (V2Request(5, "PUT", ATTRIBUTES_KEY),), 5)
 
 
 def test_a_segment_that_has_only_been_begun_holds_nothing_yet(log):
     log.cut()
     begun = log.segments[1][: log.starts[1]] + bytes(4096)
-    assert read_log(named([begun])) == RaftLog((), (), 0)
+    assert read_wal(named([begun])) == RaftLog((), (), 0)
 
 
 @pytest.mark.parametrize("written", [0, 8, 20, 1000])
@@ -152,7 +152,7 @@ def test_a_record_that_is_only_half_there_is_not_read(log, written):
 def test_a_segment_may_end_in_the_middle_of_a_record(log):
     log.entry(5, ATTRIBUTES)
     for size in range(log.starts[-1], len(log.segments[-1])):
-        assert summary(read_log(named([log.segments[-1][:size]]))) == (((0, 0),), (VERSION_AT_4,), 4)
+        assert summary(read_wal(named([log.segments[-1][:size]]))) == (((0, 0),), (VERSION_AT_4,), 4)
 
 
 def test_nothing_may_be_missing_between_two_segments(log):
@@ -161,7 +161,7 @@ def test_nothing_may_be_missing_between_two_segments(log):
     log.cut()
     for damaged in (log.segments[0][: whole - 1], log.segments[0][: whole - 1000] + bytes(1000)):
         with pytest.raises(Damaged, match=r"0\.wal cannot be read: (it ends|its record) .*byte \d+"):
-            read_log(named([damaged, log.segments[1]]))
+            read_wal(named([damaged, log.segments[1]]))
 
 
 @pytest.mark.parametrize("of_the_end", [1, 2])
@@ -215,12 +215,12 @@ def test_a_record_that_is_longer_than_any_is_not_waited_for():
         yield (1 << 40).to_bytes(8, "little")
         raise AssertionError("it read on")
 
-    assert "too large" in read_log([("0.wal", pieces())]).torn
+    assert "too large" in read_wal([("0.wal", pieces())]).torn
 
 
 def test_a_log_without_records_holds_nothing():
-    assert read_log([]) == RaftLog((), (), 0)
-    assert read_log([("0.wal", [bytes(4096)])]) == RaftLog((), (), 0)
+    assert read_wal([]) == RaftLog((), (), 0)
+    assert read_wal([("0.wal", [bytes(4096)])]) == RaftLog((), (), 0)
 
 
 DATA = st.sampled_from([PUT, b"", PUT + bytes(600), *V2_DATA])

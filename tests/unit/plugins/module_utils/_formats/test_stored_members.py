@@ -16,9 +16,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.stored_m
     PROMOTE,
     REMOVE,
     UPDATE,
+    InvalidMember,
     MemberChange,
     Members,
-    NoMember,
     StoredMember,
     applied,
     attribute_change,
@@ -63,7 +63,7 @@ def test_a_change_of_the_configuration_is_read(changes, expected):
 def test_what_is_no_change_is_told():
     with pytest.raises(Malformed, match="entry 5"):
         configuration(4, 1)
-    with pytest.raises(NoMember, match="not valid JSON"):
+    with pytest.raises(InvalidMember, match="not valid JSON"):
         list(configuration_change(5, encode("ConfChange", {"node_id": 1, "context": b"{"})))
 
 
@@ -163,5 +163,5 @@ def test_the_members_of_a_snapshot_are_read():
     [b"{", b"[]", b"{}", store({"2": None}), store({"2": node()}), store({"x": node()}), b"[" * 100_000],
 )
 def test_a_snapshot_that_holds_no_members_is_told(content):
-    with pytest.raises(NoMember):
+    with pytest.raises(InvalidMember):
         members_in_v2(content)

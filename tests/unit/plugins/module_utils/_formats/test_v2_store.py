@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.v2_store import (
-    NoStore,
+    InvalidV2Store,
     custom_keys,
     is_custom,
     key_of,
@@ -62,7 +62,7 @@ def test_a_snapshot_without_version_2_has_nothing_in_the_way():
     "content", [b"{", b"[]", b"{}", b'{"Root": 7}', b'{"Root": {"Children": {"1": {}}}}', b"\xff", b"[" * 100_000]
 )
 def test_what_is_no_store_is_said_to_be_none(content):
-    with pytest.raises(NoStore, match="cannot be read"):
+    with pytest.raises(InvalidV2Store, match="cannot be read"):
         list(custom_keys(content))
 
 

@@ -10,7 +10,7 @@ import datetime
 import pytest
 import trustme
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.pki.x509 import (
-    NoCertificate,
+    InvalidCertificate,
     read_certificate,
     read_certificates,
     read_der,
@@ -102,5 +102,5 @@ PEM = CA.issue_cert(*NAMES).cert_chain_pems[0].bytes()
     ],
 )
 def test_what_is_no_certificate_is_said_to_be_none(pem):
-    with pytest.raises(NoCertificate):
+    with pytest.raises(InvalidCertificate):
         read_certificate(pem)

@@ -114,7 +114,7 @@ class ScriptedCluster:
             code = errors.TIMEOUT if response in (LOST, LATE) else response
             # All other errors are definite rejections.
             is_open = code in (errors.TIMEOUT, errors.REQUEST_TIMED_OUT, errors.SERVER_STOPPED, errors.NOT_ETCD)
-            raise EtcdError(code, f"{call} at {url}: {code}", url, server_words=f"etcdserver: {code}", sent=is_open)
+            raise EtcdError(code, f"{call} at {url}: {code}", url, server_message=f"etcdserver: {code}", sent=is_open)
 
     def add(self, peer_urls: tuple[str, ...], is_learner: bool = True, name: str = "") -> None:
         number = max(self.members) + 1

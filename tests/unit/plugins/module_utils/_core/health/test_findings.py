@@ -67,7 +67,7 @@ def test_unknown_concern_is_a_failure():
 @pytest.mark.parametrize(
     ("seen", "failure"),
     [
-        (HealthInputs(silence="no answer."), "The cluster cannot be queried: no answer."),
+        (HealthInputs(query_error="no answer."), "The cluster cannot be queried: no answer."),
         (HealthInputs(unreachable=("n3",)), "The host n3 cannot be reached."),
         (
             HealthInputs(differences=(("add_learner", "n4"), ("start", "n4"))),

@@ -330,7 +330,7 @@ def test_denied_completion_check_is_an_error():
 
 
 def test_login_failure_gets_time_for_an_election(monkeypatch):
-    leaderless = EndpointHealth("http://10.0.0.1:2379", trouble="RAFT NO LEADER")
+    leaderless = EndpointHealth("http://10.0.0.1:2379", unhealthy_reason="RAFT NO LEADER")
     refused = [login_unavailable((leaderless,))] * 3
     observe = downgrade_module.observe
 

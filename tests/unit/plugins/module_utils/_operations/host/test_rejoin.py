@@ -10,7 +10,7 @@ import os
 import shutil
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.first_files import LOG_NAME, new_log
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.bootstrap_files import WAL_NAME, new_wal
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.discovery import open_data
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.data_dir import inspect_data_dir, set_aside
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.rejoin import MemberData
@@ -23,9 +23,9 @@ class Killed(BaseException):
 
 
 def with_data(data_dir, wal):
-    for path in (data_dir / "member/snap/db", data_dir / "member/snap/1.snap", wal / LOG_NAME, wal / LATER_LOG):
+    for path in (data_dir / "member/snap/db", data_dir / "member/snap/1.snap", wal / WAL_NAME, wal / LATER_LOG):
         path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_bytes(new_log(1, 7))
+        path.write_bytes(new_wal(1, 7))
     return MemberData(str(data_dir), str(wal))
 
 
@@ -67,8 +67,8 @@ def test_an_interrupted_join_never_allows_a_bootstrap_and_is_finished_by_the_nex
                 assert not data.can_bootstrap
                 assert not data.belongs_to(2, 7)
         data.join(2, 7)
-        assert files(root) == {"data/other", f"{wal}/{LOG_NAME}"}
-    assert (root / wal / LOG_NAME).read_bytes() == new_log(2, 7)
+        assert files(root) == {"data/other", f"{wal}/{WAL_NAME}"}
+    assert (root / wal / WAL_NAME).read_bytes() == new_wal(2, 7)
 
 
 def test_a_linked_wal_stays_where_it_is_and_earlier_data_is_kept(tmp_path):
@@ -78,7 +78,7 @@ def test_a_linked_wal_stays_where_it_is_and_earlier_data_is_kept(tmp_path):
     for directory in (*kept, tmp_path / "d[a]ta/member.new"):
         directory.mkdir()
     MemberData(str(tmp_path / "d[a]ta")).join(2, 7)
-    assert (os.listdir(tmp_path / "wal"), (tmp_path / "d[a]ta/member.new").exists()) == ([LOG_NAME], False)
+    assert (os.listdir(tmp_path / "wal"), (tmp_path / "d[a]ta/member.new").exists()) == ([WAL_NAME], False)
     assert set_aside(str(tmp_path / "d[a]ta"), "") == list(map(str, kept))
 
 

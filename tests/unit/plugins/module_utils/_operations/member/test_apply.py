@@ -396,7 +396,7 @@ def test_unresponsive_cluster_gets_time_for_an_election():
 @pytest.mark.parametrize(("times", "end"), [(3, "done"), (1000, "no_quorum")])
 def test_login_failure_gets_time_for_an_election(times, end, monkeypatch):
     """This also applies to the first observation."""
-    leaderless = EndpointHealth("http://10.0.0.1:2379", trouble="RAFT NO LEADER")
+    leaderless = EndpointHealth("http://10.0.0.1:2379", unhealthy_reason="RAFT NO LEADER")
     cluster, refused = ScriptedCluster(1), [login_unavailable((leaderless,))] * times
     observe = apply_module.observe
 

@@ -12,7 +12,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.quorum imp
 
 from tests.next_steps import module_step
 
-GONE = EndpointHealth("http://n1:2379", silence="asking the status of http://n1:2379: Connection refused")
+GONE = EndpointHealth("http://n1:2379", query_error="asking the status of http://n1:2379: Connection refused")
 LEADERLESS = EndpointHealth("http://n2:2379", "3.7.3", "3.7.0", "3.7.0", "RAFT NO LEADER", ("non_learner",), 5)
 UNKNOWN = EndpointHealth("http://n3:2379")
 

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Queries several URLs in parallel within one timeout."""
+"""Runs several queries in parallel within one timeout."""
 
 from __future__ import annotations
 
@@ -11,18 +11,19 @@ import threading
 import time
 import typing as t
 
+Key = t.TypeVar("Key")
 Value = t.TypeVar("Value")
 
 # Extra seconds for a query to return its own result, which is more specific than a generic timeout.
 _GRACE_SECONDS = 0.5
 
 
-def in_parallel(urls: t.Sequence[str], query: t.Callable[[str], Value], seconds: float) -> dict[str, Value]:
-    """Returns the results by URL, omitting late ones. `query` must enforce the timeout itself and must not raise."""
-    results: dict[str, Value] = {}
+def in_parallel(keys: t.Sequence[Key], query: t.Callable[[Key], Value], seconds: float) -> dict[Key, Value]:
+    """Returns the results by key, omitting late ones. `query` must enforce the timeout itself and must not raise."""
+    results: dict[Key, Value] = {}
     threads = [
-        threading.Thread(target=lambda url=url: results.update({url: query(url)}), daemon=True)  # type: ignore[misc]
-        for url in dict.fromkeys(urls)
+        threading.Thread(target=lambda key=key: results.update({key: query(key)}), daemon=True)  # type: ignore[misc]
+        for key in dict.fromkeys(keys)
     ]
     for thread in threads:
         thread.start()

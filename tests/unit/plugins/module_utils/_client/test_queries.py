@@ -14,12 +14,12 @@ from typing import Any
 from unittest import mock
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._client import ask, errors
-from ansible_collections.quorum.etcd.plugins.module_utils._client.ask import ask_each
+from ansible_collections.quorum.etcd.plugins.module_utils._client import errors, parallel
 from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
 from ansible_collections.quorum.etcd.plugins.module_utils._client.net.addresses import InvalidEndpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._client.open_endpoint import open_endpoint
+from ansible_collections.quorum.etcd.plugins.module_utils._client.queries import query_each
 
 
 def endpoint(name: str) -> Any:
@@ -30,7 +30,7 @@ def endpoint(name: str) -> Any:
 @pytest.mark.parametrize("count", [0, 1, 2, 9])
 def test_answers_come_in_the_order_of_the_endpoints(count):
     endpoints = [endpoint(str(number)) for number in range(count)]
-    answers = ask_each(endpoints, lambda asked: asked.url, 60)
+    answers = query_each(endpoints, lambda asked: asked.url, 60)
     assert [(answer.endpoint.url, answer.value, answer.error) for answer in answers] == [
         (str(number), str(number), None) for number in range(count)
     ]
@@ -46,7 +46,7 @@ def test_an_error_is_an_answer(count):
             raise failure
         return asked.url
 
-    answers = ask_each(endpoints, question, 60)
+    answers = query_each(endpoints, question, 60)
     assert answers[-1].error is failure
     assert answers[-1].value is None
     assert all(answer.error is None for answer in answers[:-1])
@@ -55,17 +55,17 @@ def test_an_error_is_an_answer(count):
 @pytest.mark.parametrize("count", [1, 3])
 def test_a_fault_is_no_answer(count):
     with pytest.raises(ZeroDivisionError):
-        ask_each([endpoint(str(number)) for number in range(count)], lambda _asked: 1 // 0, 60)
+        query_each([endpoint(str(number)) for number in range(count)], lambda _asked: 1 // 0, 60)
 
 
 def test_one_endpoint_costs_no_thread():
-    (answer,) = ask_each([endpoint("a")], lambda _asked: threading.current_thread(), 60)
+    (answer,) = query_each([endpoint("a")], lambda _asked: threading.current_thread(), 60)
     assert answer.value is threading.current_thread()
 
 
 def test_several_are_asked_at_once():
     meeting = threading.Barrier(3, timeout=60)
-    answers = ask_each([endpoint(name) for name in "abc"], lambda _asked: meeting.wait(), 60)
+    answers = query_each([endpoint(name) for name in "abc"], lambda _asked: meeting.wait(), 60)
     assert {answer.value for answer in answers} == {0, 1, 2}
 
 
@@ -88,9 +88,9 @@ def test_a_question_that_never_ends_is_a_timeout_of_that_endpoint(monkeypatch):
         clock.monotonic.return_value += timeout
 
     clock = mock.Mock(**{"monotonic.return_value": 0.0})
-    monkeypatch.setattr(ask, "time", clock)
+    monkeypatch.setattr(parallel, "time", clock)
     monkeypatch.setattr(threading.Thread, "join", time_out_after_the_answer)
-    first, second = ask_each([endpoint("http://hangs:1"), endpoint("b")], question, 60)
+    first, second = query_each([endpoint("http://hangs:1"), endpoint("b")], question, 60)
     release.set()
     assert 60 <= sum(limits) < 61
     assert first.error is not None
@@ -102,7 +102,7 @@ def test_a_question_that_never_ends_is_a_timeout_of_that_endpoint(monkeypatch):
 def test_the_budget_holds_while_the_question_is_asked_only():
     endpoints = [endpoint("a"), endpoint("b")]
     began = time.monotonic()
-    answers = ask_each(endpoints, lambda asked: (asked.overall_deadline or 0) - began, 500)
+    answers = query_each(endpoints, lambda asked: (asked.overall_deadline or 0) - began, 500)
     assert all(499 < (answer.value or 0) < 501 + time.monotonic() - began for answer in answers)
     assert [asked.overall_deadline for asked in endpoints] == [None, None]
 

@@ -13,7 +13,10 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
 from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
-from ansible_collections.quorum.etcd.plugins.module_utils._client.gateway.open_pages import open_figures, open_health
+from ansible_collections.quorum.etcd.plugins.module_utils._client.gateway.http_endpoints import (
+    fetch_health,
+    fetch_metrics,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import EndpointHealth, EndpointMetrics
 
 METRICS = """etcd_network_known_peers{Local="a",Remote="a"} 1
@@ -66,7 +69,7 @@ def serving(pages):
 
 def health_of(pages, seconds=60.0):
     with serving(pages) as url:
-        return open_health(url, Connection(), seconds), url
+        return fetch_health(url, Connection(), seconds), url
 
 
 def test_a_member_without_a_leader():
@@ -94,42 +97,42 @@ def test_a_healthy_member_of_a_release_that_tells_less():
 def test_what_is_known_is_told_also_where_the_health_is_not(page, trouble):
     health, _url = health_of({**LEADERLESS, "/health": page}, 2.0 if page == HANGS else 60.0)
     assert health.version == "3.7.3"
-    assert health.trouble.endswith(trouble)
+    assert health.unhealthy_reason.endswith(trouble)
 
 
 def test_who_is_no_etcd_tells_nothing():
     with serving({"/version": (200, "<html>")}) as url, pytest.raises(EtcdError) as caught:
-        open_health(url, Connection(), 60.0)
+        fetch_health(url, Connection(), 60.0)
     assert caught.value.code == errors.NOT_ETCD
 
 
 def test_figures():
     with serving(LEADERLESS) as url:
-        assert open_figures(url, Connection(), 60.0) == EndpointMetrics("3.7.0", 1 << 31, ("LeaseCheckpoint",))
+        assert fetch_metrics(url, Connection(), 60.0) == EndpointMetrics("3.7.0", 1 << 31, ("LeaseCheckpoint",))
     with serving({"/version": (200, '{"etcdserver":"3.5.34","etcdcluster":"3.5.0"}')}) as url:
-        assert open_figures(url, Connection(), 60.0) == EndpointMetrics("3.5.0")
+        assert fetch_metrics(url, Connection(), 60.0) == EndpointMetrics("3.5.0")
 
 
 @pytest.mark.parametrize("quota", ["+Inf", "NaN", "-1"])
 def test_a_quota_that_is_no_size_is_not_known(quota):
     with serving({**LEADERLESS, "/metrics": (200, f"etcd_server_quota_backend_bytes {quota}\n")}) as url:
-        assert open_figures(url, Connection(), 60.0).quota == 0
+        assert fetch_metrics(url, Connection(), 60.0).quota == 0
 
 
 def test_json_without_a_bottom_is_not_etcds():
     with serving({"/version": (200, "[" * 100_000)}) as url, pytest.raises(EtcdError) as caught:
-        open_health(url, Connection(), 60.0)
+        fetch_health(url, Connection(), 60.0)
     assert caught.value.code == errors.NOT_ETCD
 
 
 def test_of_long_words_the_beginning_is_told():
     health, _url = health_of({**LEADERLESS, "/health": (503, f'{{"reason":"{"x" * 100_000}"}}')})
-    assert health.trouble == "x" * 2000
+    assert health.unhealthy_reason == "x" * 2000
 
 
 def test_who_refuses_connections():
     with serving({}) as url:
         pass
     with pytest.raises(EtcdError) as caught:
-        open_figures(url, Connection(), 60.0)
+        fetch_metrics(url, Connection(), 60.0)
     assert caught.value.code == errors.CONNECTION_REFUSED

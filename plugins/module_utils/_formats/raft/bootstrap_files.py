@@ -29,10 +29,10 @@ _NEVER = "0001-01-01T00:00:00Z"
 
 # The revision bump for a restore: more revisions than are written between two snapshots.
 BUMP = 1_000_000_000
-LOG_NAME = f"{0:016x}-{0:016x}.wal"
+WAL_NAME = f"{0:016x}-{0:016x}.wal"
 
 
-class FirstMember(t.NamedTuple):
+class InitialMember(t.NamedTuple):
     """A member of a new cluster, as etcd records it."""
 
     member_id: int
@@ -48,9 +48,9 @@ class NewCluster(t.NamedTuple):
     """A new cluster and its initial members, sorted by ID. Its raft log has one entry per member."""
 
     cluster_id: int
-    members: tuple[FirstMember, ...]
+    members: tuple[InitialMember, ...]
 
-    def member(self, name: str) -> FirstMember:
+    def member(self, name: str) -> InitialMember:
         return next(member for member in self.members if member.name == name)
 
     @property
@@ -66,7 +66,7 @@ def new_cluster(initial_cluster: t.Mapping[str, t.Sequence[str]], token: str) ->
     members = []
     for name, urls in initial_cluster.items():
         ordered = tuple(sorted(urls))
-        members.append(FirstMember(_id_of("".join((*ordered, token)).encode()), name, ordered))
+        members.append(InitialMember(_id_of("".join((*ordered, token)).encode()), name, ordered))
     members.sort()
     return NewCluster(_id_of(b"".join(_ID.pack(member.member_id) for member in members)), tuple(members))
 
@@ -82,7 +82,7 @@ def restored_cluster(
     return new_cluster(initial_cluster, f"{token}-{sha256}-{bump}")
 
 
-def first_log(cluster: NewCluster, name: str) -> bytes:
+def initial_wal(cluster: NewCluster, name: str) -> bytes:
     """A member's initial WAL: its metadata, and a committed entry that adds each member."""
     last = len(cluster.members)
     records = [
@@ -90,10 +90,10 @@ def first_log(cluster: NewCluster, name: str) -> bytes:
         (_STATE, encode("HardState", {"term": _TERM, "vote": cluster.voters[0], "commit": last})),
         (_SNAPSHOT, encode("SnapshotRecord", {"index": last, "term": _TERM, "conf_state": _conf_state(cluster)})),
     ]
-    return new_log(cluster.member(name).member_id, cluster.cluster_id, records)
+    return new_wal(cluster.member(name).member_id, cluster.cluster_id, records)
 
 
-def new_log(member_id: int, cluster_id: int, content: t.Iterable[tuple[int, bytes]] = ()) -> bytes:
+def new_wal(member_id: int, cluster_id: int, content: t.Iterable[tuple[int, bytes]] = ()) -> bytes:
     """Without content, the WAL that etcd creates when it joins a cluster (server/storage/wal/wal.go Create)."""
     records = [
         (_CHECKSUM, b""),
@@ -108,7 +108,7 @@ def new_log(member_id: int, cluster_id: int, content: t.Iterable[tuple[int, byte
     return log
 
 
-def first_snapshot(cluster: NewCluster) -> tuple[str, bytes]:
+def initial_snapshot(cluster: NewCluster) -> tuple[str, bytes]:
     """The name and content of the raft snapshot file. Up to 3.5, etcd loads the membership from it."""
     index = len(cluster.members)
     metadata = {"conf_state": _conf_state(cluster), "index": index, "term": _TERM}
@@ -136,7 +136,7 @@ def _id_of(content: bytes) -> int:
     return number
 
 
-def _add_member_entry(index: int, member: FirstMember) -> bytes:
+def _add_member_entry(index: int, member: InitialMember) -> bytes:
     change = {"id": 0, "type": 0, "node_id": member.member_id, "context": member.record.encode()}
     entry = {"Type": _CONFIGURATION_ENTRY, "Term": _TERM, "Index": index, "Data": encode("ConfChange", change)}
     return encode("Entry", entry)

@@ -7,13 +7,13 @@ makes of it, is in the integration tests.
 
 from __future__ import annotations
 
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.first_files import (
-    first_log,
-    first_snapshot,
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.bootstrap_files import (
+    initial_snapshot,
+    initial_wal,
     new_cluster,
     restored_cluster,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.raft_log import read_log
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.raft_log import read_wal
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.snapshot_file import named, read_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.stored_members import members_in_v2
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.write_ahead_log import identity_of
@@ -33,15 +33,15 @@ def test_ids_are_those_that_etcd_gives():
 
 
 def test_the_log_begins_with_all_members():
-    log = first_log(CLUSTER, "n1")
+    log = initial_wal(CLUSTER, "n1")
     assert identity_of(log) == (CLUSTER.member("n1").member_id, CLUSTER.cluster_id)
-    found = read_log([("the log", [log])])
+    found = read_wal([("the log", [log])])
     assert (found.commit, found.last_index, found.snapshots) == (3, 3, ((0, 0), (1, 3)))
     assert [change.member.name for change in found.changes] == ["n2", "n3", "n1"]
 
 
 def test_the_snapshot_names_all_members():
-    name, content = first_snapshot(CLUSTER)
+    name, content = initial_snapshot(CLUSTER)
     found = read_snapshot(content)
     assert named(name) == (found.term, found.index) == (1, 3)
     members = members_in_v2(found.v2_store)

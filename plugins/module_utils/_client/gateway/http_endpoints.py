@@ -45,7 +45,7 @@ _ALLOCATIONS = "go_memstats_mallocs_total"
 _UNDECIDED = ("not_decided", "unknown")
 
 
-def open_health(url: str, connection: Connection, timeout: float) -> EndpointHealth:
+def fetch_health(url: str, connection: Connection, timeout: float) -> EndpointHealth:
     """Reads a member's health without a login, within `timeout` seconds. Raises EtcdError if it is unavailable."""
     with _HttpSession(url, connection, timeout) as session:
         versions = session.json("/version")
@@ -60,11 +60,11 @@ def open_health(url: str, connection: Connection, timeout: float) -> EndpointHea
             storage_version=_version(versions, "storage"),
             failed_checks=failed_checks,
             known_members=len(known),
-            trouble=_unhealthy_reason(session),
+            unhealthy_reason=_unhealthy_reason(session),
         )
 
 
-def open_figures(url: str, connection: Connection, timeout: float) -> EndpointMetrics:
+def fetch_metrics(url: str, connection: Connection, timeout: float) -> EndpointMetrics:
     """Reads the metrics that a member's status lacks, within `timeout` seconds. Raises EtcdError."""
     with _HttpSession(url, connection, timeout) as session:
         cluster_version = _version(session.json("/version"), "etcdcluster")
@@ -77,7 +77,7 @@ def open_figures(url: str, connection: Connection, timeout: float) -> EndpointMe
     )
 
 
-def open_process(url: str, connection: Connection, timeout: float) -> Reading:
+def fetch_process_metrics(url: str, connection: Connection, timeout: float) -> Reading:
     """The member ID, start time and allocation count of the process. Raises EtcdError; the ID is 0 if unknown."""
     with _HttpSession(url, connection, timeout) as session:
         found = {one.name: one for one in samples(session.read("/metrics"), (_SERVER_ID, _STARTED, _ALLOCATIONS))}

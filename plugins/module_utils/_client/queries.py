@@ -7,24 +7,21 @@
 
 from __future__ import annotations
 
-import threading
 import time
 import typing as t
 from dataclasses import dataclass
 
 from . import errors
+from .parallel import in_parallel
 
 if t.TYPE_CHECKING:
     from .endpoint import Endpoint
-
-# Seconds past the deadline in which a query can still report its own, more specific timeout error.
-_GRACE = 0.25
 
 Value = t.TypeVar("Value")
 
 
 @dataclass(frozen=True)
-class Answer(t.Generic[Value]):
+class QueryResult(t.Generic[Value]):
     """The result of querying one endpoint: a `value` or an `error`."""
 
     endpoint: Endpoint
@@ -32,9 +29,9 @@ class Answer(t.Generic[Value]):
     error: errors.EtcdError | None = None
 
 
-def ask_each(
+def query_each(
     endpoints: t.Sequence[Endpoint], query: t.Callable[[Endpoint], Value], timeout: float
-) -> tuple[Answer[Value], ...]:
+) -> tuple[QueryResult[Value], ...]:
     """Runs `query` on all endpoints in parallel and returns the results in order, within `timeout` seconds.
 
     All calls that a query makes share that timeout. An EtcdError becomes the `error` of its result. Any other exception
@@ -45,40 +42,35 @@ def ask_each(
     return _query_in_parallel(endpoints, query, timeout)
 
 
-def _query(endpoint: Endpoint, query: t.Callable[[Endpoint], Value], timeout: float) -> Answer[Value]:
+def _query(endpoint: Endpoint, query: t.Callable[[Endpoint], Value], timeout: float) -> QueryResult[Value]:
     endpoint.overall_deadline = time.monotonic() + timeout
     try:
-        return Answer(endpoint, query(endpoint))
+        return QueryResult(endpoint, query(endpoint))
     except errors.EtcdError as error:
-        return Answer(endpoint, error=error)
+        return QueryResult(endpoint, error=error)
     finally:
         endpoint.overall_deadline = None
 
 
 def _query_in_parallel(
     endpoints: t.Sequence[Endpoint], query: t.Callable[[Endpoint], Value], timeout: float
-) -> tuple[Answer[Value], ...]:
-    outcomes: dict[int, Answer[Value] | BaseException] = {}
-
-    def run(index: int) -> None:
+) -> tuple[QueryResult[Value], ...]:
+    def run(index: int) -> QueryResult[Value] | BaseException:
         try:
-            outcomes[index] = _query(endpoints[index], query, timeout)
+            return _query(endpoints[index], query, timeout)
         except BaseException as error:  # noqa: BLE001  # pylint: disable=broad-exception-caught  # re-raised by the caller
-            outcomes[index] = error
+            return error
 
-    threads = [threading.Thread(target=run, args=(index,), daemon=True) for index in range(len(endpoints))]
-    deadline = time.monotonic() + timeout + _GRACE
-    for thread in threads:
-        thread.start()
-    for thread in threads:
-        thread.join(max(0.0, deadline - time.monotonic()))
+    outcomes = in_parallel(range(len(endpoints)), run, timeout)
     return tuple(_outcome(endpoint, outcomes.get(index), timeout) for index, endpoint in enumerate(endpoints))
 
 
-def _outcome(endpoint: Endpoint, outcome: Answer[Value] | BaseException | None, timeout: float) -> Answer[Value]:
+def _outcome(
+    endpoint: Endpoint, outcome: QueryResult[Value] | BaseException | None, timeout: float
+) -> QueryResult[Value]:
     if outcome is None:
         message = f"querying {endpoint.url}: no response within {timeout:g} seconds"
-        return Answer(endpoint, error=errors.EtcdError(errors.TIMEOUT, message, endpoint=endpoint.url))
+        return QueryResult(endpoint, error=errors.EtcdError(errors.TIMEOUT, message, endpoint=endpoint.url))
     if isinstance(outcome, BaseException):
         raise outcome
     return outcome
