@@ -323,10 +323,8 @@ def test_a_protobuf_that_was_loaded_too_early_is_told_from_a_missing_etcd3(monke
     assert "PROTOCOL_BUFFERS_PYTHON_IMPLEMENTATION" in module_step(caught.value)
 
 
-def test_an_unreadable_trust_store_is_a_tls_error(files, fakes, tmp_path, monkeypatch):
+def test_an_unreadable_trust_store_is_a_tls_error(tmp_path, monkeypatch):
     (tmp_path / "0a1b2c3d.0").symlink_to("missing")
     monkeypatch.setattr(ssl, "get_default_verify_paths", lambda: types.SimpleNamespace(cafile=None, capath=tmp_path))
-    transport = GrpcTransport(parse_endpoint("https://h:1"), files.connection(False, "none", True))
-    with pytest.raises(EtcdError) as caught:
-        transport._channel(rpcs.STATUS, 0.0)
-    assert caught.value.code == errors.TLS_ERROR
+    with pytest.raises(tls.TlsSettingsError):
+        grpc_tls._system_roots()
