@@ -20,9 +20,6 @@ tags:
   - raft
 # A placeholder, because galaxy-importer requires the key. `make home REPOSITORY=URL` sets it and adds the other links.
 repository: https://github.com/quorum-etcd/quorum.etcd
-# The role uses community.crypto to create its private CAs.
-dependencies:
-  community.crypto: '>=2.22.0'
 # Tests and development tooling are not shipped.
 build_ignore:
   - .ansible

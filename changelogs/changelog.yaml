@@ -261,6 +261,8 @@ releases:
         and progress messages.
       - Reboots - the ``reboot`` playbook reboots one host at a time.
       minor_changes:
+      - The collection no longer depends on ``community.crypto``. Install that yourself
+        if your own playbooks use it.
       - client_files - add the options ``processes`` and ``force_reload``, and the
         return values ``endpoints`` and ``processes``.
       - etcd_cluster role - ``--limit`` selects the members to change in ``deploy``,

@@ -10,6 +10,8 @@ major_changes:
     and Patroni.
   - Deployment - install a verified release that ``etcd_cluster_version`` selects.
   - Reboots - the ``reboot`` playbook reboots one host at a time.
+minor_changes:
+  - The collection no longer depends on ``community.crypto``. Install that yourself if your own playbooks use it.
 bugfixes:
   - etcd_cluster role - a package installation no longer leaves the link ``etcd.service.replaced``.
   - etcd_cluster role - a replacement on the same host no longer asks you to update the clients.

@@ -12,13 +12,9 @@ dependencies:
     package_pip: ansible-core
   ansible_runner:
     package_pip: ansible-runner
+  # Without this key, ansible-builder omits the stage that installs the collection.
   galaxy:
-    collections:
-      - community.crypto
-  exclude:
-    # Its system requirements are for modules that the role does not use.
-    all_from_collections:
-      - community.crypto
+    collections: []
 additional_build_files:
   # Built by `ansible-galaxy collection build --output-path extensions/awx`. Delete older artifacts first.
   - src: quorum-etcd-*.tar.gz

@@ -10,17 +10,11 @@ import typing as t
 
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
-from ansible.plugins.loader import lookup_loader, module_loader
-
-COLLECTION = "community.crypto"
-SIGNS = f"{COLLECTION}.x509_certificate"
+from ansible.plugins.loader import lookup_loader
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
-    """Adds information that only the controller has.
-
-    It checks for the collection that creates CAs, and decrypts keys that are encrypted with ansible-vault.
-    """
+    """Decrypts keys that are encrypted with ansible-vault, which only the controller can do."""
 
     _supports_check_mode = True
 
@@ -34,9 +28,6 @@ class ActionModule(ActionBase):  # type: ignore[misc]
                 decrypted = {name: self._decrypted(name, task_vars) for name in vaulted}
                 arguments = {**self._task.args, "decrypted_keys": decrypted}
                 found = self._execute_module(module_args=arguments, task_vars=task_vars)
-        is_private = self._task.args.get("path") and "problems" in found
-        if is_private and not module_loader.find_plugin_with_context(SIGNS).resolved:
-            found["problems"].insert(0, _WITHOUT_COLLECTION)
         return {**result, **found}
 
     def _decrypted(self, name: str, task_vars: dict[str, t.Any] | None) -> str:
@@ -45,9 +36,3 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         lookup = lookup_loader.get("ansible.builtin.file", loader=self._loader, templar=self._templar)
         (text,) = lookup.run([file], variables=task_vars, rstrip=False)
         return str(text)
-
-
-_WITHOUT_COLLECTION = (
-    f"The controller lacks the collection {COLLECTION}, which creates the private CAs. Install it: ansible-galaxy "
-    f"collection install {COLLECTION}."
-)

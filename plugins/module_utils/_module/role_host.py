@@ -20,6 +20,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.common.parameters import remove_values
 
 MODULES = (
+    "ca_files",
     "etcd_authentication",
     "etcd_certificate_check",
     "etcd_cluster_info",

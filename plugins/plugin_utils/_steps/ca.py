@@ -52,10 +52,9 @@ def protect(step: Step) -> Result:
     run = step.run
     step.when(pending.installation(run).protect_ca, "a CA key is exposed or not encrypted yet", keep=run.ca)
     step.calls(*(Call("ansible.legacy.file", {"path": path, "mode": "go="}) for path in run.ca["exposed"]))
-    for name in certificates.keys_to_encrypt(run):
-        path = f"{run.options['ca_dir']}/{name}.key"
-        args = {"src_path": path, "dest_path": path, "dest_passphrase": run.ca_passphrase, "format": "pkcs8"}
-        step.call(Call("community.crypto.openssl_privatekey_convert", {**args, **_access(step, "key")}))
+    plain = [f"{run.options['ca_dir']}/{name}" for name in certificates.keys_to_encrypt(run)]
+    if plain:
+        _write_cas(step, encrypt=plain)
     return read(step)
 
 
@@ -66,36 +65,14 @@ def create(step: Step) -> Result:
 
 
 def _create(step: Step, directory: str) -> None:
-    options, passphrase = step.run.options, step.run.ca_passphrase or None
-    # The traditional format has a weak key derivation function.
-    encryption = {"passphrase": passphrase, "cipher": "auto", "format": "pkcs8"} if passphrase else {}
+    options = step.run.options
     _make_directory(step, directory)
-    # Both keys precede the certificates, which mark the CAs as complete.
-    for name in CAS:
-        key = {"path": f"{directory}/{name}.key", "type": "ECC", "curve": "secp256r1", "format_mismatch": "convert"}
-        step.call(Call("community.crypto.openssl_privatekey", {**key, **encryption, **_access(step, "key")}))
-    for name in CAS:
-        signer = {"privatekey_path": f"{directory}/{name}.key", "privatekey_passphrase": passphrase}
-        subject = {
-            "organization_name": options["name"],
-            "common_name": f"{options['name']} {name}",
-            "use_common_name_for_san": False,
-            "basic_constraints": ["CA:TRUE"],
-            "basic_constraints_critical": True,
-            "key_usage": ["keyCertSign", "cRLSign"],
-            "key_usage_critical": True,
-        }
-        certificate = {
-            "path": f"{directory}/{name}.crt",
-            "provider": "selfsigned",
-            "csr_content": step.call(Call("community.crypto.openssl_csr_pipe", {**signer, **subject}))["csr"],
-            "selfsigned_not_before": "-10m",
-            "selfsigned_not_after": f"+{options['ca_days']}d",
-            # Old and new CAs have the same subject. The key identifier distinguishes them.
-            "selfsigned_create_subject_key_identifier": "always_create",
-            "mode": "0644",
-        }
-        step.call(Call("community.crypto.x509_certificate", {**signer, **certificate}))
+    paths = [f"{directory}/{name}" for name in CAS]
+    _write_cas(step, create=paths, organization=options["name"], days=options["ca_days"])
+
+
+def _write_cas(step: Step, **args: t.Any) -> None:
+    step.call(Call("ca_files", {**args, "passphrase": step.run.ca_passphrase or None, **_access(step, "key")}))
 
 
 def _vaulted(step: Step, path: str) -> str:

@@ -269,9 +269,8 @@ argument_specs:
       etcd_cluster_certificates:
         description:
           - Source of the certificates, V(private_ca), V(given) or V(host).
-          - V(private_ca) creates one CA for clients and one for peers. Signing requires community.crypto on the
-            controller and the cryptography package on O(etcd_cluster_ca_host). If either is missing, the run stops
-            before any change.
+          - V(private_ca) creates one CA for clients and one for peers. Signing requires the cryptography package on
+            O(etcd_cluster_ca_host). If it is missing, the run stops before any change.
           - V(given) installs certificates that you provide as files on the controller.
           - V(host) uses files on each host that something else maintains. The role verifies them and reports their
             expiry, but never writes them.

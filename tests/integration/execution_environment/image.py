@@ -3,16 +3,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The execution environment as it is described for users, built on the Debian base of the tests' hosts.
 
-Debian's packages and PyPI come from where this machine gets them. Ansible Galaxy is not asked: the collection
-`community.crypto` is the one that the tests have.
+Debian's packages and PyPI come from where this machine gets them.
 """
 
 from __future__ import annotations
 
-import shutil
 import subprocess
 import sys
-import sysconfig
 from pathlib import Path
 from typing import Any
 
@@ -40,7 +37,7 @@ BUILD_SECONDS = 1500
 def build(client: docker.DockerClient, folder: Path) -> str:
     """Builds the image, and returns its name. What does not depend on the checkout comes from an earlier build."""
     package.build(folder)
-    (folder / DEFINITION.name).write_text(yaml.safe_dump(definition(folder)))
+    (folder / DEFINITION.name).write_text(yaml.safe_dump(definition()))
     run("ansible-builder", "create", "--output-filename", "Dockerfile", cwd=folder)
     with cache.locked("images", BUILD_SECONDS):
         arguments = {
@@ -58,17 +55,11 @@ def build(client: docker.DockerClient, folder: Path) -> str:
     return NAME
 
 
-def definition(folder: Path) -> dict[str, Any]:
-    """What users get, with the settings of this machine, and with a file in the place of what Galaxy has."""
+def definition() -> dict[str, Any]:
+    """What users get, with the settings of this machine."""
     described = yaml.safe_load(DEFINITION.read_text())
-    assert described["dependencies"]["galaxy"] == {"collections": ["community.crypto"]}
-    crypto = artifact_of("community", "crypto", folder)
-    described["dependencies"]["galaxy"] = {"collections": [{"name": f"collections/{crypto.name}", "type": "file"}]}
     files = [Path(name) for name in SETTINGS if Path(name).exists()]
-    described["additional_build_files"] += [
-        {"src": crypto.name, "dest": "collections"},
-        *({"src": str(file), "dest": "settings"} for file in files),
-    ]
+    described["additional_build_files"] += [{"src": str(file), "dest": "settings"} for file in files]
     variables = {name: value for name, value in package_sources.variables().items() if not value.startswith("/")}
     if CERTIFICATES in (SETTINGS[str(file)] for file in files):
         variables["PIP_CERT"] = CERTIFICATES
@@ -78,18 +69,6 @@ def definition(folder: Path) -> dict[str, Any]:
         *(f'ENV {name}="{value}"' for name, value in variables.items()),
     ]
     return described
-
-
-def artifact_of(namespace: str, name: str, folder: Path) -> Path:
-    """The artifact of a collection that is installed without its tests, as in the package `ansible`."""
-    source = folder / name
-    shutil.copytree(Path(sysconfig.get_path("purelib"), "ansible_collections", namespace, name), source)
-    manifest = yaml.safe_load((source / "MANIFEST.json").read_text())["collection_info"]
-    (source / "galaxy.yml").write_text(yaml.safe_dump({key: value for key, value in manifest.items() if value}))
-    for built in ("MANIFEST.json", "FILES.json"):
-        (source / built).unlink()
-    run("ansible-galaxy", "collection", "build", "--output-path", str(folder), cwd=source)
-    return next(folder.glob(f"{namespace}-{name}-*.tar.gz"))
 
 
 def run(program: str, *arguments: str, cwd: Path) -> None:

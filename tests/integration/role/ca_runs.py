@@ -21,13 +21,13 @@ from tests.parsed_options import PARSE_OPTIONS
 PARTS = ("phases/examine", "tls/provide", "rotation/renew")
 
 
-def to_the_certificates(module_defaults: Mapping[str, Any]) -> list[dict[str, Any]]:
+def to_the_certificates() -> list[dict[str, Any]]:
     """What a deploy does from the CAs to the certificates, without the option check, which refuses /tmp."""
     role = PARSE_OPTIONS["ansible.builtin.include_role"]
     tasks = [{"import_role": role, "vars": PARSE_OPTIONS["vars"]}]
     tasks += [{"include_role": {**role, "tasks_from": f"{part}.yml"}} for part in PARTS]
     play = {"hosts": "etcd", "gather_facts": False, "any_errors_fatal": True}
-    return [{**play, "module_defaults": dict(module_defaults), "tasks": tasks}]
+    return [{**play, "tasks": tasks}]
 
 
 @dataclass
@@ -52,11 +52,11 @@ class Controller:
     def pki(self) -> Path:
         return self.folder / "host" / "pki"
 
-    def run(self, playbook: str = "", *arguments: str, module_defaults: Any = (), **variables: Any) -> Report:
+    def run(self, playbook: str = "", *arguments: str, **variables: Any) -> Report:
         """Runs a playbook of the collection, or the tasks as far as the certificates."""
         made = self.folder / "certificates.yml"
         self.pki.mkdir(parents=True, exist_ok=True)
-        made.write_text(yaml.safe_dump(to_the_certificates(module_defaults)))
+        made.write_text(yaml.safe_dump(to_the_certificates()))
         self.inventory.write_text(yaml.safe_dump(self._inventory({**self.variables, **variables})))
         inventory = () if "-i" in arguments else ("-i", str(self.inventory))
         run = PlaybookRun([playbook or str(made), *inventory, *arguments], self.folder / "run", self.environment)

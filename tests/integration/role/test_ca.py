@@ -18,7 +18,6 @@ from pathlib import Path
 
 import pytest
 
-from tests.ansible_playbook import COLLECTIONS
 from tests.integration.role.ca_runs import Controller
 
 pytestmark = [
@@ -97,12 +96,12 @@ def leave_out(controller: Controller) -> None:
 @pytest.mark.expensive
 def test_cas_are_created_for_their_owner_alone_and_a_run_that_was_interrupted_is_finished(controller):
     controller.variables["etcd_cluster_ca_passphrase"] = PASSPHRASE
-    # A run stops between the keys and the certificates.
-    stopped = controller.run(module_defaults={"community.crypto.openssl_csr_pipe": {"digest": "unknown"}})
+    assert controller.run().ok
     key = (controller.ca / "ca.key").read_bytes()
-    assert not stopped.ok
     assert b"BEGIN ENCRYPTED PRIVATE KEY" in key
-    assert not list(controller.ca.glob("*.crt"))
+    # As if the run had been killed after the first key.
+    for path in (controller.ca / "peer-ca.key", *controller.ca.glob("*.crt"), *controller.pki.iterdir()):
+        path.unlink()
 
     run = controller.run()
     assert run.ok, run.failures
@@ -153,24 +152,6 @@ def test_keys_that_are_encrypted_with_ansible_vault_sign_and_are_decrypted_in_no
     assert run.ok, run.failures
     assert is_issued(later)
     assert contents(later.ca) == before
-
-
-@pytest.mark.expensive
-def test_a_controller_without_the_collection_is_told_before_anything_is_changed(later):
-    """The collection is hidden by an empty one of its name, in a place that Ansible searches first."""
-    later.ca.chmod(0o755)
-    hidden = later.folder / "collections" / "ansible_collections"
-    (hidden / "community" / "crypto").mkdir(parents=True)
-    (hidden / "community" / "crypto" / "galaxy.yml").write_text("namespace: community\nname: crypto\nversion: 1.0.0\n")
-    later.environment["ANSIBLE_COLLECTIONS_PATH"] = f"{later.folder / 'collections'}:{COLLECTIONS}"
-    nothing_to_sign = later.run()
-    assert nothing_to_sign.changed == ["Protect the CA keys"], nothing_to_sign.failures
-
-    leave_out(later)
-    before = contents(later.pki)
-    [failure] = later.run().failures
-    assert "ansible-galaxy collection install community.crypto" in failure
-    assert contents(later.pki) == before
 
 
 def test_a_controller_without_the_package_is_told_before_anything_is_changed(controller):

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Issues keys and certificates from a private CA. Needs the Python package cryptography."""
+"""Creates private CAs, and issues keys and certificates from them. Needs the Python package cryptography."""
 
 from __future__ import annotations
 
@@ -39,40 +39,15 @@ class Signer:
     """A CA. `key_text` replaces the contents of the key file. Raises UnusableKey, OSError and ValueError."""
 
     def __init__(self, certificate_path: str, key_path: str, key_text: str | None, passphrase: str) -> None:
-        certificate, text = _read(certificate_path), key_text or _read(key_path)
-        protection = protection_of(text)
-        problem = missing_package() or signing_problem(CaKey(key_path, protection), text, None, certificate, passphrase)
-        if problem:
-            raise UnusableKey(problem)
-        password = passphrase.encode() if protection == PASSPHRASE else None
-        self._key = _part("hazmat.primitives.serialization").load_pem_private_key(text.encode(), password)
+        certificate = _read(certificate_path)
+        self._key = _load_key(key_path, key_text, passphrase, certificate)
         self._certificate = _part("x509").load_pem_x509_certificate(certificate.encode())
 
     def issue(self, request: Request, days: int) -> tuple[str, str]:
         """A new key and its certificate, in PEM format."""
-        x509, serialization = _part("x509"), _part("hazmat.primitives.serialization")
-        curves, now = _part("hazmat.primitives.asymmetric.ec"), datetime.datetime.now(datetime.timezone.utc)
-        key = curves.generate_private_key(curves.SECP256R1())
-        builder = (
-            x509.CertificateBuilder()
-            .subject_name(_subject(request))
-            .issuer_name(self._certificate.subject)
-            .public_key(key.public_key())
-            .serial_number(x509.random_serial_number())
-            .not_valid_before(now - _BACKDATED)
-            .not_valid_after(now + datetime.timedelta(days=days))
-            .add_extension(x509.SubjectKeyIdentifier.from_public_key(key.public_key()), critical=False)
-            .add_extension(self._identifier(), critical=False)
-        )
-        for extension, critical in _extensions(request):
-            builder = builder.add_extension(extension, critical)
-        # Ed25519 and Ed448 have no key size, and take no digest.
-        digest = _part("hazmat.primitives.hashes").SHA256() if hasattr(self._key, "key_size") else None
-        pem, plain = serialization.Encoding.PEM, serialization.NoEncryption()
-        return (
-            key.private_bytes(pem, serialization.PrivateFormat.TraditionalOpenSSL, plain).decode(),
-            builder.sign(self._key, digest).public_bytes(pem).decode(),
-        )
+        key = _new_key()
+        builder = _builder(_subject(request), key, days).issuer_name(self._certificate.subject)
+        return _key_text(key, ""), _sign(builder, [(self._identifier(), False), *_extensions(request)], self._key)
 
     def _identifier(self) -> t.Any:
         """Old and new CAs have the same subject. Later plans identify the issuer by this extension."""
@@ -82,6 +57,70 @@ class Signer:
         except x509.ExtensionNotFound:
             return x509.AuthorityKeyIdentifier.from_issuer_public_key(self._certificate.public_key())
         return x509.AuthorityKeyIdentifier.from_issuer_subject_key_identifier(own)
+
+
+def new_ca_key(passphrase: str) -> str:
+    return _key_text(_new_key(), passphrase)
+
+
+def encrypted_key(path: str, passphrase: str) -> str:
+    return _key_text(_load_key(path, None, passphrase), passphrase)
+
+
+def ca_certificate(key_path: str, passphrase: str, organization: str, common_name: str, days: int) -> str:
+    """A self-signed certificate for an existing key."""
+    key, subject = _load_key(key_path, None, passphrase), _subject(Request(organization, "", common_name, (), ()))
+    extensions = (_part("x509").BasicConstraints(ca=True, path_length=None), _key_usage("key_cert_sign", "crl_sign"))
+    return _sign(_builder(subject, key, days).issuer_name(subject), [(one, True) for one in extensions], key)
+
+
+def _new_key() -> t.Any:
+    curves = _part("hazmat.primitives.asymmetric.ec")
+    return curves.generate_private_key(curves.SECP256R1())
+
+
+def _load_key(path: str, text: str | None, passphrase: str, certificate: str = "") -> t.Any:
+    text = text or _read(path)
+    protection = protection_of(text)
+    problem = missing_package() or signing_problem(CaKey(path, protection), text, None, certificate, passphrase)
+    if problem:
+        raise UnusableKey(problem)
+    password = passphrase.encode() if protection == PASSPHRASE else None
+    return _part("hazmat.primitives.serialization").load_pem_private_key(text.encode(), password)
+
+
+def _key_text(key: t.Any, passphrase: str) -> str:
+    serialization = _part("hazmat.primitives.serialization")
+    form, encryption = serialization.PrivateFormat.TraditionalOpenSSL, serialization.NoEncryption()
+    if passphrase:
+        # The traditional format has a weak key derivation function.
+        form, encryption = serialization.PrivateFormat.PKCS8, serialization.BestAvailableEncryption(passphrase.encode())
+    return str(key.private_bytes(serialization.Encoding.PEM, form, encryption).decode())
+
+
+def _builder(subject: t.Any, key: t.Any, days: int) -> t.Any:
+    x509, now = _part("x509"), datetime.datetime.now(datetime.timezone.utc)
+    return (
+        x509.CertificateBuilder()
+        .subject_name(subject)
+        .public_key(key.public_key())
+        .serial_number(x509.random_serial_number())
+        .not_valid_before(now - _BACKDATED)
+        .not_valid_after(now + datetime.timedelta(days=days))
+        .add_extension(x509.SubjectKeyIdentifier.from_public_key(key.public_key()), critical=False)
+    )
+
+
+def _sign(builder: t.Any, extensions: t.Iterable[tuple[t.Any, bool]], key: t.Any) -> str:
+    for extension, critical in extensions:
+        builder = builder.add_extension(extension, critical)
+    # Ed25519 and Ed448 have no key size, and take no digest.
+    digest = _part("hazmat.primitives.hashes").SHA256() if hasattr(key, "key_size") else None
+    return str(builder.sign(key, digest).public_bytes(_part("hazmat.primitives.serialization").Encoding.PEM).decode())
+
+
+def _key_usage(*allowed: str) -> t.Any:
+    return _part("x509").KeyUsage(**{name: name in allowed for name in _KEY_USAGES.split()})
 
 
 def _read(path: str) -> str:
@@ -103,10 +142,7 @@ def _extensions(request: Request) -> t.Iterator[tuple[t.Any, bool]]:
     """Each with whether it is critical."""
     x509 = _part("x509")
     purposes = {"serverAuth": x509.ExtendedKeyUsageOID.SERVER_AUTH, "clientAuth": x509.ExtendedKeyUsageOID.CLIENT_AUTH}
-    yield (
-        x509.KeyUsage(**{name: name in ("digital_signature", "key_encipherment") for name in _KEY_USAGES.split()}),
-        True,
-    )
+    yield _key_usage("digital_signature", "key_encipherment"), True
     yield x509.ExtendedKeyUsage([purposes[usage] for usage in request.usages]), False
     if request.names:
         yield x509.SubjectAlternativeName([_alt_name(name) for name in request.names]), False

@@ -1,0 +1,76 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Creates the missing files of the private CAs, or encrypts their keys. Only role_host runs it."""
+
+from __future__ import annotations
+
+import os
+import tempfile
+
+from ansible.module_utils.basic import AnsibleModule
+
+from .._operations.tls.ca_key import UnusableKey
+from .._operations.tls.issuing import Signer, ca_certificate, encrypted_key, new_ca_key
+from .calls import Adapter
+
+# The paths of CAs, without a suffix.
+_PATHS = {"type": "list", "elements": "path", "default": []}
+_OPTIONS = {
+    "create": _PATHS,
+    "encrypt": _PATHS,
+    "organization": {"type": "str"},
+    "days": {"type": "int"},
+    "passphrase": {"type": "str", "default": "", "no_log": True},
+    # Of the keys.
+    "mode": {"type": "str", "required": True},
+    "group": {"type": "str"},
+}
+
+
+def main(adapt: Adapter) -> None:
+    module = adapt(AnsibleModule)(argument_spec=_OPTIONS, supports_check_mode=True)
+    params, passphrase = module.params, module.params["passphrase"]
+    missing = [ca for ca in params["create"] if not os.path.lexists(f"{ca}.crt")]
+    try:
+        # An existing file is never replaced, so the CA that an interrupted run has completed must be usable.
+        for ca in sorted({*params["create"]} - {*missing}):
+            Signer(f"{ca}.crt", f"{ca}.key", None, passphrase)
+        if not module.check_mode:
+            for ca in params["encrypt"]:
+                _write(module, f"{ca}.key", encrypted_key(f"{ca}.key", passphrase), params["mode"], params["group"])
+            _create(module, missing)
+    except UnusableKey as problem:
+        module.fail_json(msg=str(problem))
+    except (OSError, ValueError) as error:
+        module.fail_json(msg=f"Cannot write the CAs: {error}. Check the files in etcd_cluster_ca_dir, or set another.")
+    module.exit_json(changed=bool(missing or params["encrypt"]))
+
+
+def _create(module: AnsibleModule, cas: list[str]) -> None:
+    """All keys precede the certificates, which mark the CAs as complete."""
+    params, passphrase, name = module.params, module.params["passphrase"], module.params["organization"]
+    for ca in cas:
+        if not os.path.lexists(f"{ca}.key"):
+            _write(module, f"{ca}.key", new_ca_key(passphrase), params["mode"], params["group"])
+    for ca in cas:
+        text = ca_certificate(f"{ca}.key", passphrase, name, f"{name} {os.path.basename(ca)}", params["days"])
+        _write(module, f"{ca}.crt", text, "0644", None)
+
+
+def _write(module: AnsibleModule, path: str, text: str, mode: str, group: str | None) -> None:
+    """An existing file keeps its owner and permissions. A new one never has wider ones than `mode`."""
+    path = os.path.realpath(path)
+    with tempfile.NamedTemporaryFile(dir=os.path.dirname(path), prefix=".new-", delete=False) as file:
+        module.add_cleanup_file(file.name)
+        file.write(text.encode())
+        file.flush()
+        os.fsync(file.fileno())
+    if os.path.exists(path):
+        module.atomic_move(file.name, path)
+    else:
+        module.set_group_if_different(file.name, group, False)
+        module.set_mode_if_different(file.name, mode, False)
+        os.rename(file.name, path)
