@@ -28,19 +28,17 @@ GIVEN = {
     "backup_rehearse": True,
     "backup_host_offsite_command": ["test", "!", "-e", "/srv/offline"],
     "maintain_schedule": "2099-01-01",
-    "compact": False,
     "settings": {"unsafe-no-fsync": True, "quota-backend-bytes": 8 * 2**20},
 }
 EXPORTER = f"--collector.disable-defaults --collector.textfile --collector.textfile.directory={DIRECTORY}"
-# Small values fill the quota so far that the maintenance cannot disarm the alarm.
-FILL = "while head -c 200000 /dev/zero | etcdctl.sh put big; do :; done"
+FILL = "while head -c 1000000 /dev/zero | etcdctl.sh put big; do :; done"
 # Each fault adds its alerts to those before it.
 FAULTS = (
     ("true", ""),
     ("touch /srv/offline; systemctl start etcd-backup", "BackupFailed"),
     ("systemctl stop etcd-backup.timer", "TaskOverdue"),
     (FILL, "AlarmActive"),
-    ("systemctl start etcd-maintain", "MaintenanceFailed"),
+    ("sed -i s/client.key/missing.key/ /etc/etcd/maintain.conf; systemctl start etcd-maintain", "MaintenanceFailed"),
     ("echo > /etc/etcd/pki/peer.crt", "CertificateExpiresSoon CertificateExpiryImminent"),
 )
 DAY = 86400

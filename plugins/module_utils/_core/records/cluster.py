@@ -10,11 +10,14 @@ from __future__ import annotations
 import typing as t
 
 
-class Member(t.TypedDict):
+class MemberIdentity(t.TypedDict):
     id: str
     # Empty until the member has started.
     name: str
     peer_urls: list[str]
+
+
+class Member(MemberIdentity):
     client_urls: list[str]
     is_learner: bool
     healthy: bool
@@ -22,7 +25,7 @@ class Member(t.TypedDict):
 
 class Move(t.TypedDict):
     action: str
-    member: Member
+    member: MemberIdentity
 
 
 class Quorum(t.TypedDict):

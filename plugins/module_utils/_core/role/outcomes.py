@@ -66,7 +66,8 @@ def _deploy(run: Run) -> Notes:
 def _only_rebuilds(run: Run) -> bool:
     """Whether the new members have the addresses of the removed ones."""
     moves = run.plan["plan"]
-    removed = {url for move in moves if move["action"] == "remove" for url in move["member"]["client_urls"]}
+    ids = {move["member"]["id"] for move in moves if move["action"] == "remove"}
+    removed = {url for member in run.plan["members"] if member["id"] in ids for url in member["client_urls"]}
     added = {move["member"]["name"] for move in moves if move["action"] == "promote"}
     urls = {url for one in run.everywhere if one.member_name in added for url in one.options["client_urls"]}
     return bool(removed) and removed == urls

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..records.cluster import Member
+from ..records.cluster import MemberIdentity
 from ..records.steps import Turn
 from .clients import has_clients
 from .endpoints import endpoints_after
@@ -74,7 +74,7 @@ def _step(run: Run, action: str, name: str = "") -> Turn:
     }
 
 
-def _member_move(run: Run, action: str, member: Member) -> Turn:
+def _member_move(run: Run, action: str, member: MemberIdentity) -> Turn:
     plan, name = run.plan, member["name"] or ""
     updated = [move["member"]["id"] for move in plan["sequence"] if move["action"] == "update_peer_urls"]
     turn: Turn = {

@@ -12,7 +12,7 @@ from functools import cached_property
 
 from ..records.certificates import Ca, CertificatePlan, HostCertificates, Issued
 from ..records.clients import Update
-from ..records.cluster import Added, Member, Membership, Plan, RaftSnapshot, Status
+from ..records.cluster import Added, Member, MemberIdentity, Membership, Plan, RaftSnapshot, Status
 from ..records.desired import Desired
 from ..records.discovery import Data
 from ..records.hosts import Change, Host, Observed
@@ -278,7 +278,7 @@ def find_named(items: t.Iterable[_Named], name: str) -> _Named | None:
     return next((item for item in items if item["name"] == name), None)
 
 
-def label(member: Member) -> str:
+def label(member: MemberIdentity) -> str:
     return member["name"] or member["id"]
 
 

@@ -75,6 +75,7 @@ DISCOVERY = "module_utils/_module/member_discovery_info.py"
 UNDOCUMENTED = [
     (clients.Client, ["module_utils/_core/options/clients.py"]),
     (clients.Process, ["module_utils/_core/config/client_processes.py"]),
+    (cluster.MemberIdentity, ["module_utils/_core/output/report.py"]),
     (discovery.Bundle, [DISCOVERY]),
     (discovery.FoundCa, ["module_utils/_operations/discovery/credentials.py"]),
     (discovery.Instance, [DISCOVERY, "module_utils/_operations/discovery/details.py"]),

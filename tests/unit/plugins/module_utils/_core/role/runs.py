@@ -46,7 +46,8 @@ def member(number, **fields):
 
 
 def move(action, number, **fields):
-    return {"action": action, "member": member(number, **fields)}
+    full = member(number, **fields)
+    return {"action": action, "member": {key: full[key] for key in ("id", "name", "peer_urls")}}
 
 
 def summarized(context):

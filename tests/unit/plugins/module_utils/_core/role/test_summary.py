@@ -50,7 +50,7 @@ def test_a_change_that_another_one_implies_is_omitted():
     assert len(data["next_steps"]) == 1
 
 
-@pytest.mark.parametrize(("removed", "next_steps"), [(3, 0), (9, 1)])
+@pytest.mark.parametrize(("removed", "next_steps"), [(3, 0), (2, 1)])
 def test_clients_need_an_update_only_if_a_replacement_has_another_address(removed, next_steps):
     assert len(applied(Run(), move("remove", removed), move("promote", 3))["next_steps"]) == next_steps
 
