@@ -97,7 +97,7 @@ def bare_machine(client: DockerClient) -> Iterator[Container]:
         with tempfile.TemporaryDirectory() as origin:
             checkout.store(Path(origin))
             bundle = subprocess.check_output(["git", "-C", origin, "bundle", "create", "--quiet", "-", "HEAD", "main"])
-        clone = "cd && cat >origin.bundle && git clone --quiet origin.bundle checkout"
+        clone = "cd && cat >origin.bundle && git -c init.defaultBranch=main clone --quiet origin.bundle checkout"
         subprocess.run(["docker", "exec", "-i", str(container.id), "sh", "-c", clone], input=bundle, check=True)
         yield container
     finally:

@@ -125,9 +125,10 @@ def _losses(options: Options, unit: str) -> list[Loss]:
     if pending:
         subject = f"the changes to {', '.join(pending)} that were made since etcd started"
         found.append(Loss(subject, "Apply them with quorum.etcd.restart first."))
-    for title, variable, _entry_points in KINDS.values():
+    for kind in KINDS.values():
+        variable = kind.variable
         if variable in instance["schedule"] and not options.get(variable) and variable not in options["explicit"]:
-            found.append(Loss(f"the {title}", f"Set etcd_cluster_{variable}."))
+            found.append(Loss(f"the {kind.title}", f"Set etcd_cluster_{variable}."))
     return found
 
 
