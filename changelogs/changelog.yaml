@@ -243,6 +243,8 @@ releases:
         is the user name, as in etcdctl.
       - modules - with ``transport=grpc``, an unreadable trust store is a ``tls_error``
         instead of a traceback.
+      - modules - with ansible-core 2.22, an ``ETCDCTL_USER`` that may contain a password
+        is masked in the host's log.
       - modules, etcd_cluster role - lists that are given as text have one syntax.
         Modules read ``[a,b]`` as two items, and role variables may have one item
         per line.

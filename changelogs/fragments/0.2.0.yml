@@ -13,6 +13,7 @@ major_changes:
 minor_changes:
   - The collection no longer depends on ``community.crypto``. Install that yourself if your own playbooks use it.
 bugfixes:
+  - modules - with ansible-core 2.22, an ``ETCDCTL_USER`` that may contain a password is masked in the host's log.
   - etcd_cluster role - a package installation no longer leaves the link ``etcd.service.replaced``.
   - etcd_cluster role - a replacement on the same host no longer asks you to update the clients.
   - modules - with ``transport=grpc``, an unreadable trust store is a ``tls_error`` instead of a traceback.

@@ -8,6 +8,7 @@
 from __future__ import annotations
 
 import os
+import sys
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
@@ -28,6 +29,10 @@ class EtcdModule(AnsibleModule):  # type: ignore[misc]
         if os.environ.get("ETCDCTL_PASSWORD") and ":" in os.environ.get("ETCDCTL_USER", ""):
             # The whole value is the user name, but it may have been meant as user:password.
             self.no_log_values.add(os.environ["ETCDCTL_USER"])
+            # ansible-core 2.22 masks only registered secrets. Earlier versions lack this module.
+            secrets = sys.modules.get("ansible.module_utils.secrets")
+            if secrets:
+                secrets.register_secret(os.environ["ETCDCTL_USER"])
         spec = self.argument_spec
         if all(is_canonical(spec[name], value) for name, value in self.params.items() if name in spec):
             return
