@@ -92,6 +92,7 @@ def bare_machine(client: DockerClient) -> Iterator[Container]:
         environment={**package_sources.variables(), "USER": USER, "PYTEST_ADDOPTS": PYTEST_ADDOPTS},
         volumes=[*package_sources.mounts(HOME), f"{REPOSITORY}-bare-pip:{HOME}/.cache/pip"],
         shm_size="1g",
+        sysctls={"net.ipv6.conf.all.disable_ipv6": "0"},
     )
     try:
         with tempfile.TemporaryDirectory() as origin:

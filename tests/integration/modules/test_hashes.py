@@ -71,8 +71,11 @@ def test_at_most_one_damaged_member_crashes_and_it_is_named(cluster):
     populate(cluster)
     for member in cluster.members:
         member.gateway.range("wait until applied")
-        zero_sector_of_a_leaf(member)
-    message = concerns(cluster)["hash_failed"]
+        # The element headers. Before 3.6, etcd hashes zeroed keys and values without crashing.
+        zero_sector_of_a_leaf(member, offset=16)
+    found = concerns(cluster)
+    assert "hash_failed" in found, found
+    message = found["hash_failed"]
     named = [member for member in cluster.members if f"etcd_cluster_member={member.name}" in message]
     assert len(named) == 1
     assert all(member.status() for member in cluster.members if member not in named)

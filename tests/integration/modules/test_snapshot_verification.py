@@ -155,14 +155,14 @@ def test_everything_that_etcdutl_rejects_is_rejected(cluster, version, cases, tm
     assert set(outcomes) == {"accepted", "snapshot_damaged"}
 
 
-def zero_sector_of_a_leaf(member):
+def zero_sector_of_a_leaf(member, offset=1024):
     """Zeroes 512 bytes of records in a leaf of the key bucket, leaving the page header intact."""
     # A defragmentation commits pending writes, so that the leaf stays in use.
     member.gateway.call("/maintenance/defragment", timeout=30)
     with database_of(member).open("r+b") as file:
         database = Database(lambda position, size: os.pread(file.fileno(), size, position))
         leaf = database.last_branches(b"key")[-1][0].number
-        os.pwrite(file.fileno(), bytes(512), leaf * database.meta.page_size + 1024)
+        os.pwrite(file.fileno(), bytes(512), leaf * database.meta.page_size + offset)
 
 
 @pytest.mark.slow
