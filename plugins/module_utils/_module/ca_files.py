@@ -45,7 +45,7 @@ def main(adapt: Adapter) -> None:
     except UnusableKey as problem:
         module.fail_json(msg=str(problem))
     except (OSError, ValueError) as error:
-        module.fail_json(msg=f"Cannot write the CAs: {error}. Check the files in etcd_cluster_ca_dir, or set another.")
+        module.fail_json(msg=f"Cannot write the CAs: {error}. Correct that, or use another directory for them.")
     module.exit_json(changed=bool(missing or params["encrypt"]))
 
 
