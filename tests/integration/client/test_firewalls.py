@@ -20,7 +20,7 @@ ASK = """
 from ansible_collections.quorum.etcd.plugins.module_utils._client.open_endpoint import open_endpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
-from ansible_collections.quorum.etcd.plugins.module_utils._client.peer_probe import probe_peer_url
+from ansible_collections.quorum.etcd.plugins.module_utils._client.net.peer_probe import probe_peer_url
 import sys
 
 url, transport = "http://127.0.0.1:2379", sys.argv[1]
