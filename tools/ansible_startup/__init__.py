@@ -13,7 +13,7 @@ from pathlib import Path
 from unittest import mock
 
 CACHE_VARIABLE = "QUORUM_ETCD_KEPT_BY_ANSIBLE"
-SUBDIRECTORIES = ("archives", "modules", "templates")
+SUBDIRECTORIES = ("archives", "modules")
 PYTHON_PATH = (Path(__file__).parent, Path(__file__).parents[2] / "tests/testbed/etcd_testbed/images/python")
 
 
@@ -32,4 +32,8 @@ def shared_cache() -> Iterator[None]:
 
 def environment() -> dict[str, str]:
     """The environment variables that load sitecustomize.py into Ansible."""
-    return {"PYTHONPATH": os.pathsep.join(filter(None, (*map(str, PYTHON_PATH), os.environ.get("PYTHONPATH"))))}
+    return {
+        "PYTHONPATH": os.pathsep.join(filter(None, (*map(str, PYTHON_PATH), os.environ.get("PYTHONPATH")))),
+        # Ansible's default, without compression.
+        "ANSIBLE_SSH_ARGS": "-o ControlMaster=auto -o ControlPersist=60s",
+    }

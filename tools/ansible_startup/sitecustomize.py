@@ -5,24 +5,21 @@
 
 - packing each module with its imports, once per playbook run (a quarter of its CPU time);
 - compiling each template, once per task and host (a tenth);
+- compiling the collection's plugins, once per playbook run (a tenth);
+- polling for results every millisecond;
 - compiling the module archive of each local task;
 - collecting garbage, although nearly all objects live until the process exits.
 """
 
 from __future__ import annotations
 
-import gc
 import hashlib
-import marshal
 import os
 import sys
-from contextlib import suppress
 from importlib.machinery import PathFinder
 
 import archive_cache  # type: ignore[import-not-found]
 
-GC_THRESHOLD = 200_000
-"""Allocations between garbage collections. Python's default is 700."""
 CACHE_DIR = os.environ.get("QUORUM_ETCD_KEPT_BY_ANSIBLE", "")
 """The cache directory. It must not outlive a change to the sources."""
 
@@ -33,6 +30,7 @@ def cache_modules(constants):
     cached = os.path.join(CACHE_DIR, "modules", collections)
     os.makedirs(cached, exist_ok=True)
     os.symlink(cached, os.path.join(constants.DEFAULT_LOCAL_TMP, "ansiballz_cache"))
+    constants.DEFAULT_INTERNAL_POLL_INTERVAL = 0.005
 
 
 def cache_templates(templating):
@@ -45,20 +43,22 @@ def cache_templates(templating):
         context = templating._TemplateCompileContext.current(optional=True)
         syntax = [getattr(self, field) for field in templating._TEMPLATE_OVERRIDE_FIELD_NAMES]
         key = (str(source), name, filename, defer_init, syntax, context and context.escape_backslashes)
-        cached = os.path.join(CACHE_DIR, "templates", hashlib.sha256(repr(key).encode()).hexdigest())
-        with suppress(OSError), open(cached, "rb") as file:
-            return marshal.load(file)  # noqa: S302 - written below
-        code = original_compile(self, source, name, filename, raw, defer_init)
-        part = f"{cached}.{os.getpid()}"
-        with open(part, "wb") as file:
-            marshal.dump(code, file)
-        os.rename(part, cached)
-        return code
+        return archive_cache.cached(
+            repr(key).encode(), lambda: original_compile(self, source, name, filename, raw, defer_init)
+        )
 
     environment.compile = compile_once
 
 
+def cache_plugins(finder):
+    def compile_once(source, filename, **options):
+        return archive_cache.cached(repr((source, filename)).encode(), lambda: compile(source, filename, **options))
+
+    finder.compile = compile_once
+
+
 PATCHES = {
+    "ansible.utils.collection_loader._collection_finder": cache_plugins,
     "ansible.constants": cache_modules,
     "ansible._internal._templating._jinja_bits": cache_templates,
 }
@@ -91,7 +91,6 @@ class PatchingLoader:
         self._patch(module)
 
 
-gc.set_threshold(GC_THRESHOLD)
 if CACHE_DIR:
     sys.meta_path.insert(0, PatchingFinder)
     archive_cache.FOLDER = os.path.join(CACHE_DIR, "archives")

@@ -1,12 +1,14 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keeps what Python compiles of archives. For the hosts of the tests, where each Python begins with it.
+"""Caches the bytecode of zip archives. Every Python on a test host imports this at startup.
 
-Ansible brings every task to a host as an archive, whose hundred files Python compiles anew each time: a third of what a
-task costs. All hosts share what they keep, in a volume of the engine.
+Ansible sends each module as an archive, and compiling it takes a third of a task's CPU time. The hosts share the cache
+through a Docker volume.
 """
 
+import atexit
+import gc
 import hashlib
 import marshal
 import os
@@ -15,24 +17,33 @@ import zipimport
 from contextlib import suppress
 
 FOLDER = "/var/cache/python-archives"
+GC_THRESHOLD = 200_000
+"""Allocations between garbage collections. Nearly all of Ansible's objects live until the process exits."""
 _compile = zipimport._compile_source  # type: ignore[attr-defined]
 
 
-def _compile_once(path, source):
-    decisive = sys.version.encode() + path.rpartition(".zip")[2].encode() + source
-    kept = os.path.join(FOLDER, hashlib.sha256(decisive).hexdigest())
-    with suppress(OSError, ValueError, EOFError), open(kept, "rb") as file:
-        return marshal.load(file)  # noqa: S302 - written below, by root alone
-    code = _compile(path, source)
+def cached(key, compile_code):
+    """Returns the code object stored under `key`. Calls `compile_code` if there is none."""
+    path = os.path.join(FOLDER, hashlib.sha256(sys.version.encode() + key).hexdigest())
+    with suppress(OSError, ValueError, EOFError), open(path, "rb") as file:
+        # marshal.load() would call read() for every object.
+        return marshal.loads(file.read())  # noqa: S302 - only the owner can write to the directory
+    code = compile_code()
     with suppress(OSError):
         os.makedirs(FOLDER, mode=0o700, exist_ok=True)
-        part = f"{kept}.{os.getpid()}"
-        # Another host may have a process of this number that is just writing it.
+        part = f"{path}.{os.getpid()}"
+        # A process on another host can have the same PID.
         with open(part, "xb") as file:
             marshal.dump(code, file)
-        os.rename(part, kept)
+        os.rename(part, path)
     return code
 
 
+def _compile_once(path, source):
+    return cached(path.rpartition(".zip")[2].encode() + source, lambda: _compile(path, source))
+
+
 def begin():
+    gc.set_threshold(GC_THRESHOLD)
+    atexit.register(gc.freeze)
     zipimport._compile_source = _compile_once  # type: ignore[attr-defined]
