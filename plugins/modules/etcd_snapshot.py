@@ -273,7 +273,7 @@ refusal:
     code: snapshot_damaged
     message: "the snapshot /var/backups/etcd/2026-12-18T020000Z.db is damaged: ..."
     arithmetic: {before: null, after: null}
-    next_step: "Use another snapshot, or take this one again (force: true)."
+    next_step: "Use another snapshot, or take this one again with etcd_snapshot (force: true)."
 error:
   description: Details of a connection or server error. See RV(quorum.etcd.etcd_member#module:error) for the structure.
   type: dict

@@ -226,7 +226,7 @@ refusal:
     code: snapshot_damaged
     message: "the snapshot /var/tmp/orders.db is damaged: it is truncated: it has 16384 bytes, but its pages require
       20480"
-    next_step: "Use another snapshot, or take this one again (force: true)."
+    next_step: "Use another snapshot, or take this one again with etcd_snapshot (force: true)."
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import VERBATIM

@@ -22,7 +22,7 @@ def not_a_snapshot(path: str, reason: str) -> Refusal:
     return Refusal(
         codes.NOT_A_SNAPSHOT,
         f"{path} is not an etcd snapshot: {reason}",
-        _USE_ANOTHER + Advice(". If this file is not needed, replace it (force: true).", "."),
+        _USE_ANOTHER + Advice(". If this file is not needed, replace it with etcd_snapshot (force: true).", "."),
     )
 
 
@@ -30,7 +30,7 @@ def damaged(path: str, reason: str) -> Refusal:
     return Refusal(
         codes.SNAPSHOT_DAMAGED,
         f"the snapshot {path} is damaged: {reason}",
-        _USE_ANOTHER + Advice(", or take this one again (force: true).", "."),
+        _USE_ANOTHER + Advice(", or take this one again with etcd_snapshot (force: true).", "."),
     )
 
 
