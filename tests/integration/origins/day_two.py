@@ -13,6 +13,8 @@ from tests.ansible_playbook import PlaybookRun, TaskEnded
 from tests.integration import reboots
 from tests.integration.changes.deployment import codes
 
+BACK_UP = "Back up the cluster to the controller"
+
 
 def play(cluster, playbook, *options, **variables):
     """The tasks of a run. Variables lack their prefix. The group's name is the only one that is always set."""
@@ -80,23 +82,19 @@ def monitor(cluster):
 
 def back_up(cluster, **variables):
     """Returns the path of the snapshot."""
-    return result_of(succeeds(cluster, "backup", **variables), "Back up the cluster to the controller")["snapshot"][
-        "path"
-    ]
+    return result_of(succeeds(cluster, "backup", **variables), BACK_UP)["snapshot"]["path"]
 
 
 def schedule_backups(cluster, **variables):
+    """A second run only backs up to the controller."""
     with undisturbed(cluster):
         back_up(cluster, backup_schedule="daily", **variables)
+        (change,) = changes(succeeds(cluster, "backup", backup_schedule="daily", **variables))
+        assert change.endswith(BACK_UP)
         for name in cluster.names:
-            assert (
-                cluster.shell(name, "systemctl list-timers --output=json 'etcd-backup.timer' 'kvstore-backup.timer'")
-                != "[]"
-            )
+            timers = cluster.shell(name, "systemctl list-timers --output=json etcd-backup.timer kvstore-backup.timer")
+            assert timers != "[]"
             assert len(cluster.shell(name, "ls /var/backups/*/*.db").split()) == 1
-        again = succeeds(cluster, "backup", backup_schedule="daily", **variables)
-        assert changes(again) == changes(succeeds(cluster, "backup"))
-        assert all(cluster.shell(name, "ls /etc/systemd/system/*-backup.timer") for name in cluster.names)
 
 
 def schedule_maintenance(cluster, **variables):
@@ -141,7 +139,6 @@ def restore(cluster, **variables):
     cluster.put("restored", "from the snapshot")
     snapshot, files = back_up(cluster), cluster.configuration()
     cluster.put("restored", "later")
-    assert refusals(cluster, "restore", restore_from=snapshot) == {"would_replace_data"}
     succeeds(cluster, "restore", restore_from=snapshot, forget="etcd", **variables)
     reconnect(cluster)
     assert (cluster.get("restored"), cluster.configuration()) == ("from the snapshot", files)

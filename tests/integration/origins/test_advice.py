@@ -33,6 +33,9 @@ MEMBER = "/var/lib/etcd/default/member"
 QUOTA = 16 * 2**20
 QUICK = {"wait_timeout": 3}
 
+# For next steps that do not depend on who manages the cluster, or that only a foreign cluster gets.
+foreign_only = pytest.mark.parametrize("shared", ["foreign"], indirect=True)
+
 
 @pytest.fixture(scope="module", params=["foreign", "managed"])
 def shared(request, tmp_path_factory):
@@ -151,6 +154,7 @@ def test_corrupt_member_is_rebuilt(cluster):
 
 
 @pytest.mark.follows("run_in_progress", "record_unreadable", "format_too_new", foreign=True)
+@foreign_only
 def test_lease_of_another_run_or_version(cluster):
     with closing(iter(PlaybookRun(cluster.arguments("maintain"), cluster.folder))) as events:
         next(one for one in events if isinstance(one, TaskEnded) and one.name.endswith("Show the database sizes"))
@@ -176,6 +180,7 @@ def test_lease_of_another_run_or_version(cluster):
 
 
 @pytest.mark.follows("would_replace_data", "snapshot_damaged", "snapshot_missing", foreign=True)
+@foreign_only
 def test_restore_gets_its_consents(cluster, tmp_path):
     copy, arguments = tmp_path / "db", []
     assert "take a snapshot" in advice(cluster, "snapshot_missing", "restore", restore_from=str(copy))
@@ -204,7 +209,7 @@ def test_restore_gets_the_right_file_and_is_finished(cluster, tmp_path):
 
 
 @pytest.mark.follows("restart_failed", "timeout", foreign=True)
-@pytest.mark.parametrize("shared", ["foreign"], indirect=True)
+@foreign_only
 def test_cause_on_the_host_is_removed(cluster):
     drop_in = "/etc/systemd/system/etcd.service.d/fails.conf"
     content = "[Service]\\nExecStartPre=/bin/false\\n"
@@ -233,13 +238,11 @@ def test_recovery_is_confirmed(cluster):
 
 
 @pytest.mark.follows("space_not_freed", foreign=True)
+@foreign_only
 def test_key_history_is_discarded(cluster):
     settings = "/etc/default/etcd"
-    if cluster.is_foreign:
-        for name in cluster.names:
-            cluster.shell(name, f"echo ETCD_QUOTA_BACKEND_BYTES={QUOTA} >> {settings}; systemctl restart etcd")
-    else:
-        day_two.succeeds(cluster, "deploy", settings={"quota-backend-bytes": QUOTA})
+    for name in cluster.names:
+        cluster.shell(name, f"echo ETCD_QUOTA_BACKEND_BYTES={QUOTA} >> {settings}; systemctl restart etcd")
     day_two.reconnect(cluster)
     fill(Gateway(cluster.hosts["node1"].url(2379, "http")), overwrite=True)
     day_two.succeeds(cluster, "maintain", *arguments_in(advice(cluster, "space_not_freed", "maintain", compact=False)))

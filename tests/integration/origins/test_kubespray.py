@@ -45,6 +45,8 @@ def test_replace(cluster):
 @pytest.mark.expensive
 def test_scheduled_backups(cluster):
     day_two.schedule_backups(cluster, backup_rehearse=True)
+    day_two.back_up(cluster)
+    assert all(cluster.shell(name, "ls /etc/systemd/system/etcd-backup.timer") for name in cluster.names)
     day_two.succeeds(cluster, "check")
     day_two.back_up(cluster, backup_schedule="")
     assert (

@@ -50,7 +50,3 @@ def test_recover_takes_the_binary_of_a_stopped_member_from_its_image(cluster):
 
 def test_restore(cluster):
     day_two.restore(cluster)
-
-
-def test_remove(cluster):
-    day_two.remove_last(cluster)

@@ -45,12 +45,18 @@ def summary(tasks):
 
 
 @pytest.mark.parametrize("layout", DAMAGE)
-def test_lost_or_damaged_data(layout, tmp_path):
+def test_a_damaged_member_is_replaced_and_another_is_removed(layout, tmp_path):
     with origin(layout, tmp_path) as cluster:
         cluster.put("before", "the damage")
         damage(cluster, "node1", DAMAGE[layout])
         day_two.rebuild(cluster, "node1")
         day_two.succeeds(cluster, "check")
+
+        files = cluster.configuration("node1", "node2")
+        day_two.remove_last(cluster)
+        unit = f"systemctl show --property=ActiveState,UnitFileState --value {cluster.layout.unit}"
+        assert cluster.shell("node3", unit).split() in (["inactive", "disabled"], ["failed", "disabled"])
+        assert cluster.configuration("node1", "node2") == files
 
 
 def test_a_member_on_replaced_files_is_reported_and_the_advice_repairs_it(tmp_path):

@@ -76,13 +76,3 @@ def test_adopt_and_join(cluster, name):
         cluster.layout.install_certificates(cluster.hosts["node4"])
     day_two.join_spare(cluster, **password)
     assert SETTINGS[name].items() <= day_two.environment(cluster, "node4").items()
-
-
-@pytest.mark.parametrize("layout", ["kubespray", *SETTINGS])
-def test_remove(layout, tmp_path):
-    with origin(layout, tmp_path) as cluster:
-        files = cluster.configuration("node1", "node2")
-        day_two.remove_last(cluster)
-        unit = f"systemctl show --property=ActiveState,UnitFileState --value {cluster.layout.unit}"
-        assert cluster.shell("node3", unit).split() in (["inactive", "disabled"], ["failed", "disabled"])
-        assert cluster.configuration("node1", "node2") == files
