@@ -252,6 +252,7 @@ def grpc_proxy(cluster: Cluster, folder: Path) -> Iterator[str]:
 
 
 @pytest.mark.etcd(size=3, strict=False)
+@pytest.mark.expensive
 def test_proxies_and_second_urls_are_no_split_during_writes_restarts_and_changes(cluster: Cluster, tmp_path: Path):
     follower = cluster.followers[0]
     aliases = [url.replace("127.0.0.1", "localhost") for url in cluster.endpoints]

@@ -111,6 +111,7 @@ def test_what_started_members_allow(cluster: Cluster, operation: str, verdict: s
     ("version", "operation", "verdict", "ours"),
     rows_on_releases(STARTED, ADDITION_BESIDE_A_DEAD_VOTER, among=["A5", "A7"]),
 )
+@pytest.mark.expensive
 def test_etcd_itself_answers_what_its_table_says(
     cluster: Cluster, version: str, operation: str, verdict: str | None, ours: str | None
 ):
@@ -162,7 +163,11 @@ CONNECTED = [
 ]
 DIFFERING = [f"{size - dead} of {size}" for size, dead, add_old, add_new, *_ in CONNECTED if add_old != add_new]
 EVERY_ROW = [
-    pytest.param(*verdicts, id=f"{size - dead} of {size}", marks=pytest.mark.etcd(size=size, dead=dead))
+    pytest.param(
+        *verdicts,
+        id=f"{size - dead} of {size}",
+        marks=[pytest.mark.etcd(size=size, dead=dead), *([pytest.mark.expensive] if size > 5 else [])],
+    )
     for size, dead, *verdicts in CONNECTED
 ]
 

@@ -169,6 +169,7 @@ def test_a_learner_that_was_in_sync_and_died_is_not_promoted_while_a_voter_is_do
 
 @pytest.mark.slow
 @pytest.mark.etcd(size=3, learners=1, strict=False, timing="default")
+@pytest.mark.expensive
 def test_etcd_itself_promotes_a_dead_learner_and_ends_the_cluster(cluster: Cluster):
     """Why the test before this one matters."""
     (learner,) = cluster.learners

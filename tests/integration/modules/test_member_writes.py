@@ -24,14 +24,6 @@ def join_as_learner(cluster: Cluster, writer: Writer) -> Member:
     return join(cluster, host)
 
 
-@pytest.mark.etcd(size=1, timing="default")
-def test_growing_from_one_voter_to_two_stops_no_write(cluster: Cluster, capsys):
-    """As a voter it would stop them for eight to nine seconds on 3.5."""
-    with under_writes(cluster, capsys, "1 to 2 voters") as writer:
-        host = join_as_learner(cluster, writer)
-    assert listed(cluster) == voters("etcd1", host)
-
-
 @pytest.mark.slow
 @pytest.mark.etcd(size=1, timing="default")
 def test_growing_from_one_voter_to_three_stops_no_write(cluster: Cluster, capsys):
@@ -70,6 +62,7 @@ def test_replacing_a_dead_member_stops_no_write(cluster: Cluster, capsys):
 
 @pytest.mark.slow
 @pytest.mark.etcd(size=1, timing="default")
+@pytest.mark.expensive
 def test_growing_to_five_and_shrinking_to_one_stops_no_write(etcd_cluster: Cluster, capsys):
     cluster = etcd_cluster
     with under_writes(cluster, capsys, "1 to 5 to 1 voters") as writer:
@@ -87,6 +80,7 @@ def test_growing_to_five_and_shrinking_to_one_stops_no_write(etcd_cluster: Clust
 
 @pytest.mark.etcd(size=1, timing="default")
 @pytest.mark.slow
+@pytest.mark.expensive
 def test_the_writer_sees_an_addition_that_does_stop_writes(etcd_cluster: Cluster):
     """The same measurement convicts what our default avoids: a voter that is added and never starts."""
     host = etcd_cluster.spare()

@@ -15,12 +15,17 @@ from etcd_testbed import Cluster, Member
 from .driver import Run, ensure
 from .moves import MOVES, NOTHING_TO_DO, STATES
 
-CELLS = [
-    (state, move, outcome)
-    for state, (_options, outcomes) in STATES.items()
-    for move, outcome in zip(MOVES, outcomes, strict=True)
-    if outcome != NOTHING_TO_DO
-]
+STEPS = ("add_learner", "promote", "remove", "move_leader, remove", "update_peer_urls")
+
+
+def cases():
+    """Each change needs a new cluster. The refusals of a state share that of its first change."""
+    for state, (options, outcomes) in STATES.items():
+        cells = [cell for cell in zip(MOVES, outcomes, strict=True) if cell[1] != NOTHING_TO_DO]
+        changes = [cell for cell in cells if cell[1] in STEPS]
+        yield pytest.param(options, [cell for cell in cells if cell not in changes] + changes[:1], id=state)
+        for change in changes[1:]:
+            yield pytest.param(options, [change], id=f"{state}-{change[0]}")
 
 
 def follower(cluster: Cluster) -> Member:
@@ -52,9 +57,9 @@ TAKE: dict[str, Callable[[Cluster], Run]] = {
 }
 
 
-@pytest.mark.parametrize(("state", "move", "outcome"), CELLS, ids=[f"{state}-{move}" for state, move, _ in CELLS])
-def test_a_move(state: str, move: str, outcome: str):
-    options, _outcomes = STATES[state]
+@pytest.mark.parametrize(("options", "cells"), list(cases()))
+def test_a_move(options, cells):
     with Cluster(strict=False, timing="default", **options) as cluster:
-        run = TAKE[move](cluster)
-        assert (run.refusal or ", ".join(run.done)) == outcome, run
+        for move, outcome in cells:
+            run = TAKE[move](cluster)
+            assert (run.refusal or ", ".join(run.done), run["changed"]) == (outcome, outcome in STEPS), (move, run)
