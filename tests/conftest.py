@@ -7,6 +7,7 @@
 
 from __future__ import annotations
 
+import gc
 import os
 import signal
 
@@ -23,6 +24,8 @@ MARKS = (
 
 
 def pytest_configure(config: pytest.Config) -> None:
+    # Collecting the tests creates millions of long-lived objects.
+    gc.set_threshold(50_000)
     for mark in MARKS:
         config.addinivalue_line("markers", mark)
     hypothesis.settings.register_profile(
