@@ -15,6 +15,7 @@ from etcd_testbed import Cluster, Member
 from .driver import Run, ensure
 from .moves import MOVES, NOTHING_TO_DO, STATES
 
+SPARE = "spare"
 STEPS = ("add_learner", "promote", "remove", "move_leader, remove", "update_peer_urls")
 
 
@@ -34,8 +35,9 @@ def follower(cluster: Cluster) -> Member:
 
 
 def dead_or_newcomer(cluster: Cluster) -> Member:
-    """Who is down or has not started; else the learner, which is the last."""
-    return next((member for member in cluster.members if member not in cluster.live), cluster.members[-1])
+    """The member that is down or has not started, or else the learner."""
+    members = [member for member in cluster.members if member.name != SPARE]
+    return next((member for member in members if member not in cluster.live), members[-1])
 
 
 def ensure_at_once(*arguments: Any, **options: Any) -> Run:
@@ -44,8 +46,8 @@ def ensure_at_once(*arguments: Any, **options: Any) -> Run:
 
 
 TAKE: dict[str, Callable[[Cluster], Run]] = {
-    "add a member": lambda cluster: ensure_at_once(cluster, cluster.spare()),
-    "promote the newcomer": lambda cluster: ensure_at_once(cluster, cluster.members[-1], state="promoted"),
+    "add a member": lambda cluster: ensure_at_once(cluster, cluster.spare(SPARE)),
+    "promote the newcomer": lambda cluster: ensure_at_once(cluster, dead_or_newcomer(cluster), state="promoted"),
     "remove a follower": lambda cluster: ensure_at_once(cluster, follower(cluster), state="absent"),
     "remove the leader": lambda cluster: ensure_at_once(cluster, cluster.leader, state="absent"),
     "remove the dead one, or the newcomer": lambda cluster: ensure_at_once(
