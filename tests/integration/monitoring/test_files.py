@@ -22,6 +22,7 @@ import yaml
 from etcd_testbed import Cluster, waiting
 from etcd_testbed.ports import Ports
 from tests.ansible_playbook import run
+from tests.parsed_options import LOCAL_HOST
 
 from .programs import PROMETHEUS, needs_prometheus
 
@@ -41,17 +42,14 @@ pytestmark = needs_prometheus
 
 
 def inventory(folder: Path, cluster: Cluster) -> str:
-    hosts = {
-        member.name: {"etcd_cluster_address": "127.0.0.1", "etcd_cluster_client_urls": [member.client_url]}
-        for member in cluster.members
-    }
+    hosts = {member.name: {**LOCAL_HOST, "etcd_cluster_client_urls": [member.client_url]} for member in cluster.members}
     shared = {"ansible_connection": "local", "etcd_cluster_name": "orders", "etcd_cluster_tls": False}
     (folder / "hosts.yml").write_text(yaml.safe_dump({"etcd": {"hosts": hosts, "vars": shared}}))
     return f"--inventory={folder / 'hosts.yml'}"
 
 
 def test_a_part_of_the_group_does_not_take_the_others_from_prometheus(tmp_path):
-    shared = {"ansible_connection": "local", "etcd_cluster_address": "127.0.0.1"}
+    shared = {"ansible_connection": "local", **LOCAL_HOST}
     (tmp_path / "hosts.yml").write_text(yaml.safe_dump({"etcd": {"hosts": {"n1": {}, "n2": {}}, "vars": shared}}))
     ended = run(["quorum.etcd.monitor", f"--inventory={tmp_path / 'hosts.yml'}", "--limit=n1"], tmp_path)
     (failure,) = [task.result["msg"] for task in ended if task.outcome == "failed"]

@@ -25,7 +25,7 @@ from etcd_testbed import waiting
 from tests.ansible_playbook import MARK, ansible_environment, end_workers
 from tests.integration.modules.driver import run_main
 from tests.integration.modules.module_process import ModuleProcess
-from tests.parsed_options import PARSE_OPTIONS
+from tests.parsed_options import LOCAL_HOST, PARSE_OPTIONS
 
 WORKING = "Waits in the middle"
 
@@ -319,7 +319,7 @@ def test_a_run_that_fails_anywhere_releases_the_lease_on_every_host(lab, fault):
     block = {
         "name": "Roll",
         "any_errors_fatal": True,
-        "vars": {"etcd_cluster_group": "all", "etcd_cluster_address": "127.0.0.1"},
+        "vars": {"etcd_cluster_group": "all", **LOCAL_HOST},
         "module_defaults": {"quorum.etcd.etcd_host_lease": {"directory": f"{lab.folder}/{host}"}},
         "block": [
             {**PARSE_OPTIONS, "vars": {"etcd_cluster__entry_point": "maintain"}},
@@ -342,6 +342,7 @@ def test_a_run_that_fails_anywhere_releases_the_lease_on_every_host(lab, fault):
         timeout=60,
     )
     assert done.returncode == 2, done.stdout
+    assert "TASK [Fail]" in done.stdout, done.stdout
     assert {
         host: json.loads((lab.folder / host / "etcd.lease").read_text())["is_released"] for host in ("n1", "n2", "n3")
     } == {"n1": True, "n2": True, "n3": True}
