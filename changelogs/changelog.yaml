@@ -197,6 +197,9 @@ releases:
         and keeps a copy of the unit.
       - etcd_cluster role - ``check`` and ``status`` report a member that has no data,
         or that runs on deleted or replaced files. ``restart`` refuses it with ``data_lost``.
+      - etcd_cluster role - a member that stops or restarts during discovery is no
+        longer taken for a process without a unit, which caused a wrong ``managed_elsewhere``
+        refusal.
       - etcd_cluster role - a new member without ``etcd_cluster_address`` joins the
         network of the existing members, or is refused with ``address_unusable``.
         It used to listen on ``ansible_host``.
@@ -400,4 +403,4 @@ releases:
           role'
         name: role_value
         namespace: null
-    release_date: '2026-12-27'
+    release_date: '2026-12-28'

@@ -12,3 +12,5 @@ minor_changes:
 bugfixes:
   - etcd_cluster_info, etcd_alarm - members are hashed one at a time, so that damaged databases cannot crash several at
     once. The comparison also works during a compaction and at the compacted revision.
+  - etcd_cluster role - a member that stops or restarts during discovery is no longer taken for a process without a
+    unit, which caused a wrong ``managed_elsewhere`` refusal.

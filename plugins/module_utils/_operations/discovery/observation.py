@@ -19,7 +19,7 @@ from ..host.data_dir import is_in_use
 from ..host.service import Runner
 from .configuration import etcd_units, manifests
 from .host_files import read_text
-from .processes import all_processes, control_group, etcd_processes, with_container
+from .processes import all_processes, control_group, etcd_processes, has_exited, with_container
 
 
 def observe_host(run: Runner, files: Files, service: str) -> Host:
@@ -33,8 +33,10 @@ def observe_host(run: Runner, files: Files, service: str) -> Host:
         *(one.command[0] for one in clients),
         *(line.partition(" ")[0] for unit in units if unit.is_active for line in (unit.command, unit.stop_command)),
     ]
+    processes = [with_container(process, programs, run) for process in processes]
     return Host(
-        processes=[with_container(process, programs, run) for process in processes],
+        # A process that has exited meanwhile is unknown to systemd and to its engine, and would seem to have no unit.
+        processes=[one for one in processes if not has_exited(one.pid)],
         units=units,
         manifests={path: file for path, file in manifests().items() if may_run_etcd(read_text(file))},
         embedded={name: is_in_use(one.data_dir) for name, one in DISTRIBUTIONS.items() if read_text(one.config_file)},

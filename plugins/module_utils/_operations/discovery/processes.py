@@ -62,6 +62,14 @@ def etcd_processes(processes: t.Iterable[Neighbor]) -> list[Process]:
     return [one for one in found if one.launch.environment.get("HTTP_PROXY") != UNREACHABLE_URL]
 
 
+def has_exited(pid: int) -> bool:
+    """A zombie has exited too. Raises OSError."""
+    try:
+        return not command_line(pid)
+    except (FileNotFoundError, ProcessLookupError):
+        return True
+
+
 def with_container(process: Process, programs: t.Iterable[str], run: Runner) -> Process:
     """Asks the engines among `programs`, which the host's units run, for the name and the image of the container."""
     engines = {program.rpartition("/")[2] for program in programs if is_engine(program)}
