@@ -115,4 +115,10 @@ def test_the_move_to_a_private_ca(cluster):
         day_two.succeeds(cluster, "deploy", **private)
     assert day_two.environment(cluster)["ETCD_CERT_FILE"] == "/etc/quorum-etcd/etcd/pki/server.crt"
     own = {f"host_{name}": "" for name in ("ca_cert", "client_cert", "client_key")}
+    starts = cluster.starts()
+    day_two.succeeds(cluster, "deploy", **private, **own)
+    assert cluster.starts() == starts
+    for name in cluster.names:
+        cluster.shell(name, f"rm {HOME}/*.crt {HOME}/*.key")
+        assert cluster.shell(name, "etcdctl.sh put moved yes") == "OK"
     assert day_two.changes(day_two.succeeds(cluster, "deploy", **private, **own)) == []
