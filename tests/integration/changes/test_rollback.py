@@ -87,6 +87,16 @@ def test_a_killed_run_is_undone_with_the_old_variables(site, name, results):
     assert not any(" 10000 " in line for line in site.shell("grep 'open files' /proc/$(pgrep -x etcd)/limits").values())
 
 
+def test_a_member_that_stops_during_discovery_is_started_again(site):
+    """The restart of a killed run may stop it after discovery has read the processes, and before it asks systemd."""
+    wrapper = "/usr/local/bin/systemctl"
+    lines = """'#!/bin/sh' 'mkdir /run/stopped 2>&- && /bin/systemctl stop etcd' 'exec /bin/systemctl "$@"'"""
+    site.shell(f"printf '%s\\n' {lines} > {wrapper} && chmod +x {wrapper}", ["n2"])
+    failures = site.failures("deploy")
+    site.shell(f"rm {wrapper} && rmdir /run/stopped", ["n2"])
+    assert failures == []
+
+
 def test_a_binary_that_was_replaced_by_hand_is_restored(site):
     site.release('[ ! -d "$ETCD_DATA_DIR/member" ] || exit 1')
     site.containers["n1"].put_archive("/root", (site.folder / "release.tar.gz").read_bytes())
