@@ -71,7 +71,8 @@ def test_each_fault_raises_its_alert_and_each_panel_has_data(tmp_path):
                 return ", ".join({one["metric"]["alertname"] for one in answer("ALERTS")} ^ expected) or None
 
             for command, alerts in FAULTS:
-                site.shell(f"{command}; systemctl restart etcd-metrics", ["n1"])
+                # reset-failed clears systemd's limit of five starts in ten seconds.
+                site.shell(f"{command}; systemctl reset-failed etcd-metrics; systemctl restart etcd-metrics", ["n1"])
                 expected.update(f"Etcd{name}" for name in alerts.split())
                 waiting.until(f"the alerts {expected}", difference, SECONDS)
 
