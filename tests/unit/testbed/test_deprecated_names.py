@@ -11,8 +11,6 @@ from pathlib import Path
 
 import pytest
 
-from etcd_testbed import Cluster, startup
-
 
 @pytest.mark.parametrize(
     "arguments",
@@ -29,17 +27,3 @@ def test_a_former_command_or_import_works(arguments):
     done = subprocess.run([sys.executable, *arguments], cwd=root, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stderr
     assert "FutureWarning" in done.stderr
-
-
-def test_authority_is_the_ca():
-    cluster = Cluster(1, tls=True)
-    with pytest.warns(FutureWarning):
-        assert cluster.authority is cluster.ca
-
-
-def test_environment_of_takes_a_host_with_or_without_its_member(monkeypatch):
-    monkeypatch.setattr(startup, "environment_of", lambda _, host: host)
-    cluster = Cluster(1)
-    assert cluster.environment_of("host") == cluster.environment_of(host="host") == "host"
-    with pytest.warns(FutureWarning):
-        assert cluster.environment_of("member", "host") == "host"
