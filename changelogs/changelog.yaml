@@ -212,6 +212,8 @@ releases:
       - etcd_cluster role - if the hosts are listed in a subdirectory of the inventory,
         store backups and monitoring files beside the inventory, and save adopted
         variables where Ansible loads them.
+      - etcd_cluster role - in a container, inspecting a member that systemd is just
+        starting no longer fails with ``Permission denied``.
       - etcd_cluster role - pipelining applies only to the role's own tasks, and no
         longer overrides ``ansible.cfg``.
       - etcd_cluster role - refuse with ``not_understood`` instead of replacing a

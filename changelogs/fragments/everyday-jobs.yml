@@ -14,3 +14,5 @@ bugfixes:
     once. The comparison also works during a compaction and at the compacted revision.
   - etcd_cluster role - a member that stops or restarts during discovery is no longer taken for a process without a
     unit, which caused a wrong ``managed_elsewhere`` refusal.
+  - etcd_cluster role - in a container, inspecting a member that systemd is just starting no longer fails with
+    ``Permission denied``.

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+import time
 import typing as t
 from dataclasses import dataclass, field
 
@@ -44,6 +45,9 @@ _PROPERTIES = (
 
 # Linux's CAP_SYS_ADMIN (include/uapi/linux/capability.h).
 _SYS_ADMIN = 1 << 21
+
+_EXEC_SECONDS = 2.0
+_POLL_SECONDS = 0.01
 
 
 @dataclass(frozen=True)
@@ -186,12 +190,26 @@ def read_proc(pid: int, read: t.Callable[[], Value]) -> Value:
         try:
             return read()
         except PermissionError:
+            _wait_for_exec(pid)
             with _as_process_owner(pid):
                 return read()
     except (PermissionError, ProcessLookupError) as error:
         if _has_exited(pid):
             raise FileNotFoundError(f"process {pid} has exited") from error
         raise
+
+
+def _wait_for_exec(pid: int) -> None:
+    """Waits until a process that systemd is starting executes its program; before that, its owner cannot read it.
+
+    systemd puts the name of such a process in parentheses. Its own helpers, such as (sd-pam), keep that form.
+    """
+    deadline = time.monotonic() + _EXEC_SECONDS
+    while time.monotonic() < deadline:
+        name = _content(f"/proc/{pid}/comm")
+        if not name.startswith(b"(") or name.startswith(b"(sd-"):
+            return
+        time.sleep(_POLL_SECONDS)
 
 
 def _has_exited(pid: int) -> bool:

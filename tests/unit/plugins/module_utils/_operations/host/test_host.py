@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import datetime
 import os
 import shutil
@@ -181,6 +182,27 @@ def test_exiting_process_counts_as_exited_whatever_the_kernel_reports(process, e
     with pytest.raises(FileNotFoundError):
         read_proc(process.pid, read)
     assert (marker_variables(process.pid), process_data_paths(process.pid)) == ({}, DataPaths())
+
+
+@pytest.mark.parametrize(("then", "is_readable"), [("sleep 0.1; exec sleep 60", True), ("read line", False)])
+def test_process_that_systemd_is_starting_is_read_after_it_executes_its_program(then, is_readable):
+    script = f"printf '(etcd)' > /proc/self/comm; echo; read line; {then}"
+    with subprocess.Popen(["sh", "-c", script], stdin=subprocess.PIPE, stdout=subprocess.PIPE, bufsize=0) as starting:
+        starting.stdout.readline()
+        signals = iter([b"\n"])
+
+        def read():
+            name = Path(f"/proc/{starting.pid}/comm").read_text()
+            starting.stdin.write(next(signals, b""))
+            if name == "(etcd)\n":
+                raise PermissionError
+            return name
+
+        try:
+            with contextlib.nullcontext() if is_readable else pytest.raises(PermissionError):
+                assert read_proc(starting.pid, read) == "sleep\n"
+        finally:
+            starting.kill()
 
 
 def test_exited_process_is_not_outdated():
