@@ -138,18 +138,15 @@ class Cluster:
         return on_each(self._select(names), lambda host: self.layout.last_start(host, unit))
 
     def configuration(self, *names):
-        """For each host, the owner, mode and checksum or link target of each of the tool's files, by path."""
+        """For each host, the owner, mode and checksum or link target of each of the tool's files."""
         return on_each(self._select(names), self._files)
 
     def _files(self, host):
         units = [f"/etc/systemd/system/{unit}.service.d" for unit in self.layout.units()]
         links = [f"/etc/systemd/system/multi-user.target.wants/{unit}.service" for unit in self.layout.units()]
         paths = " ".join([*host.installed, *self.layout.configuration_dirs, *units, *links])
-        listing = host.shell(
-            f"find {paths} -printf '%p %u:%g %m %l' \\( -type f -exec sh -c 'cksum < \"$0\"' {{}} \\; "
-            "-o -printf '\\n' \\) 2>/dev/null; true"
-        )
-        return dict(line.strip().split(" ", 1) for line in listing.splitlines())
+        listing = f"find {paths} -printf '%p %u:%g %m %l\\n'; find {paths} -type f -exec cksum {{}} +"
+        return set(host.shell(f"exec 2>/dev/null; {listing}; true").splitlines())
 
     def _select(self, names):
         return [self.hosts[name] for name in names or self.names]

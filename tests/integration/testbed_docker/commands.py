@@ -12,18 +12,22 @@ from typing import Any
 from docker.models.containers import Container
 
 PRINTED = "/var/printed"
+END = "<end of output>"
+RECORDED = f"""sh -c "$@" >{PRINTED} 2>&1; code=$?; cat {PRINTED} && printf '{END}'; exit $code"""
 
 
 def printed_by(container: Container, command: str, *arguments: object, **variables: str) -> str:
     """Runs a command of the shell, which has to succeed, and returns what it printed on both channels.
 
     The output goes through a file: a busy engine sometimes loses all that a short command printed, and still reports
-    success (moby issue 27289; seen with Docker 20.10.24, once in 1500 commands beside two busy loops).
+    success (moby issue 27289; seen with Docker 20.10.24, once in 1500 commands beside two busy loops). The file is
+    downloaded only then, because a download takes more CPU time than most commands.
     """
     answer: Any = container.exec_run(
-        ["sh", "-c", f"exec >{PRINTED} 2>&1\n{command}", "sh", *map(str, arguments)], environment=variables
+        ["sh", "-c", RECORDED, "sh", command, "sh", *map(str, arguments)], environment=variables
     )
-    printed = text_of(container, PRINTED)
+    is_complete = answer.output.endswith(END.encode())
+    printed = answer.output.decode().removesuffix(END) if is_complete else text_of(container, PRINTED)
     assert answer.exit_code == 0, printed
     return printed
 
