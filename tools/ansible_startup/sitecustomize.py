@@ -30,7 +30,7 @@ def cache_modules(constants):
     cached = os.path.join(CACHE_DIR, "modules", collections)
     os.makedirs(cached, exist_ok=True)
     os.symlink(cached, os.path.join(constants.DEFAULT_LOCAL_TMP, "ansiballz_cache"))
-    constants.DEFAULT_INTERNAL_POLL_INTERVAL = 0.005
+    constants.DEFAULT_INTERNAL_POLL_INTERVAL = 0.02
 
 
 def cache_templates(templating):

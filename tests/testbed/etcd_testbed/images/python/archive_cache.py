@@ -1,13 +1,15 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Caches the bytecode of zip archives. Every Python on a test host imports this at startup.
+"""Caches the bytecode of zip archives and of dataclasses. Every Python on a test host imports this at startup.
 
 Ansible sends each module as an archive, and compiling it takes a third of a task's CPU time. The hosts share the cache
 through a Docker volume.
 """
 
 import atexit
+import dataclasses
+import functools
 import gc
 import hashlib
 import marshal
@@ -43,7 +45,14 @@ def _compile_once(path, source):
     return cached(path.rpartition(".zip")[2].encode() + source, lambda: _compile(path, source))
 
 
+def _exec_cached(source, *namespaces):
+    exec(cached(source.encode(), lambda: compile(source, "<string>", "exec")), *namespaces)  # noqa: S102
+
+
 def begin():
     gc.set_threshold(GC_THRESHOLD)
     atexit.register(gc.freeze)
     zipimport._compile_source = _compile_once  # type: ignore[attr-defined]
+    # zipimport loads each module twice in a row, the first time for its file name.
+    zipimport._get_module_code = functools.lru_cache(1)(zipimport._get_module_code)  # type: ignore[attr-defined]
+    dataclasses.exec = _exec_cached  # type: ignore[attr-defined]
