@@ -106,15 +106,19 @@ class Deployment:
 
         waiting.until("all members to be healthy", problem, waiting.DEADLINE_SECONDS)
 
+    def restart(self):
+        self.shell("systemctl is-enabled etcd && systemctl daemon-reload && timeout 120 systemctl restart etcd")
+        self.wait_healthy()
+
     @contextmanager
-    def survives(self):
+    def survives(self, restart=True):
         """Afterwards all members are healthy, also after every service was restarted, and no write is lost."""
         with Writer(self.cluster, rate=5, deadline=waiting.DEADLINE_SECONDS) as writer:
             writer.wait_acknowledged()
             yield
             self.wait_healthy()
-            self.shell("systemctl is-enabled etcd && systemctl daemon-reload && timeout 120 systemctl restart etcd")
-            self.wait_healthy()
+            if restart:
+                self.restart()
             report = writer.stop()
         assert (report.lost, list(report.violations)) == (0, [])
 

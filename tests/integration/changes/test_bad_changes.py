@@ -114,6 +114,7 @@ def drawn():
 def site(tmp_path_factory):
     with deployed(tmp_path_factory.mktemp("changes"), tls=True) as deployment:
         yield deployment
+        deployment.restart()
 
 
 @pytest.mark.parametrize("name", drawn())
@@ -122,7 +123,8 @@ def test_a_bad_change_leaves_a_working_cluster(site, name):
     if name == "memory_max" and not enforces_memory_limits(site):
         pytest.skip("systemd cannot limit memory in this engine's containers")
     files, pids = site.files, site.pids
-    with site.survives():
+    # A refusal changes no file and no process, so the next restart covers it.
+    with site.survives(restart=case.code == ROLLED_BACK):
         failures = site.failures(case.playbook, **case.variables, **(site.release(case.script) if case.script else {}))
         print(*(one["msg"] for one in failures[:1]))
         assert codes(failures) == {case.code}, failures
