@@ -47,6 +47,7 @@ build_ignore:
   - pyproject.toml
   # All but tests/config.yml and tests/sanity.
   - tests/[!cs]*
+  - tests/collections.*
   - tests/small_scope
   - tests/*.py
   - tools

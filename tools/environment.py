@@ -28,7 +28,7 @@ LOG = CACHE / "install.log"
 COLLECTIONS_LOG = CACHE / "install-collections.log"
 TREE = CACHE / "collections" / "ansible_collections" / "quorum" / "etcd"
 # Installing all 92 collections of the `ansible` package is slower than everything else, so only a few are extracted.
-BUNDLE = "ansible>=12"
+BUNDLE = ROOT / "tests" / "collections.txt"
 COLLECTIONS = ("ansible.posix", "community.crypto", "community.docker", "community.library_inventory_filtering_v1")
 # The pip bundled with Python 3.11 is half as fast as current versions.
 NEW_PIP = "pip>=25"
@@ -61,9 +61,11 @@ def version_of(python):
 def find_interpreter():
     """$PYTHON if it is set, otherwise the first sufficiently recent interpreter on PATH."""
     chosen = os.environ.get("PYTHON")
+    # make puts the environment first in PATH, where it would hide the interpreter that replaces it.
+    search_path = os.pathsep.join(entry for entry in os.get_exec_path() if entry != str(VENV / "bin"))
     seen = []
     for name in [chosen] if chosen else CANDIDATES:
-        path = shutil.which(name)
+        path = shutil.which(name, path=search_path)
         version = version_of(path) if path else None
         if version and version >= OLDEST:
             return path
@@ -92,12 +94,22 @@ def wanted_stamp():
 
 
 def wanted_collections():
-    return "%s: %s" % (BUNDLE, " ".join(COLLECTIONS))
+    return "%s: %s" % (BUNDLE.read_text(), " ".join(COLLECTIONS))
+
+
+def has_wanted_python():
+    """Whether the environment has an interpreter, and if $PYTHON is set, that one."""
+    current = os.path.realpath(str(VENV / "bin" / "python"))
+    if not os.environ.get("PYTHON"):
+        return os.access(current, os.X_OK)
+    # $PYTHON can be a wrapper, such as a pyenv shim.
+    wanted = subprocess.check_output([find_interpreter(), "-c", "import sys; print(sys.executable)"])
+    return current == os.path.realpath(os.fsdecode(wanted.strip()))
 
 
 def is_ready():
     stamp = VENV / ".requirements"
-    return stamp.is_file() and stamp.read_text() == wanted_stamp() and os.access(str(VENV / "bin" / "python"), os.X_OK)
+    return stamp.is_file() and stamp.read_text() == wanted_stamp() and has_wanted_python()
 
 
 class LoggedProcess:
@@ -141,28 +153,18 @@ def run_logged(command, failure):
 
 def install():
     """Creates or updates the virtual environment."""
-    if not version_of(str(VENV / "bin" / "python")):
+    if not has_wanted_python() or not version_of(str(VENV / "bin" / "python")):
         make_venv()
     pip = [str(VENV / "bin" / "python"), "-m", "pip", "--disable-pip-version-check", "--no-input"]
     # Skip bytecode compilation: most modules are never imported.
-    command = [
-        *pip,
-        "install",
-        "--no-compile",
-        "--progress-bar",
-        "off",
-        "--upgrade-strategy",
-        "only-if-needed",
-        "-r",
-        str(REQUIREMENTS),
-    ]
+    command = [*pip, "install", "--no-compile", "--progress-bar", "off", "-r", str(REQUIREMENTS)]
     with contextlib.ExitStack() as stack:
         directory = stack.enter_context(tempfile.TemporaryDirectory(dir=str(CACHE)))
-        download = [*pip, "download", "--no-deps", "--only-binary", ":all:", "--dest", directory, BUNDLE]
+        download = [*pip, "download", "--no-deps", "--only-binary", ":all:", "--dest", directory, "-r", str(BUNDLE)]
         bundle = None if has_collections() else stack.enter_context(LoggedProcess(download, COLLECTIONS_LOG))
         run_logged(command, "installing %s failed" % REQUIREMENTS.relative_to(ROOT))
         if bundle:
-            bundle.wait("downloading the package %s failed" % BUNDLE)
+            bundle.wait("downloading %s failed" % BUNDLE.relative_to(ROOT))
             unpack_collections(pathlib.Path(directory))
     (VENV / ".requirements").write_text(wanted_stamp())
 

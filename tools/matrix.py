@@ -44,7 +44,7 @@ NEEDED = (
     "grpcio",
     "-e ./tests/testbed",
 )
-"""Prefixes of the requirement lines that the unit tests need."""
+"""Prefixes of the locked requirements that the unit tests need."""
 TESTS = ("tests/unit/plugins", "tests/unit/test_role.py", "tests/unit/test_role_options.py")
 """The tests of shipped code. The tooling is tested on one pair only."""
 
@@ -127,7 +127,9 @@ def prepare(pair: Pair) -> Path:
                 [pair.interpreter, "-m", "venv", "--clear", pair.environment], check=True, capture_output=True
             )
             pip = [str(python), "-m", "pip", "install", "--quiet", "--disable-pip-version-check"]
-            command = [*pip, *(word for line in pair.requirements for word in line.split())]
+            requirements = pair.environment / "requirements.txt"
+            requirements.write_text("\n".join(pair.requirements))
+            command = [*pip, "-r", str(requirements)]
             # Retry once: older pip versions do not resume an interrupted download.
             if subprocess.run(command, cwd=ROOT, capture_output=True, check=False).returncode:
                 subprocess.run(command, cwd=ROOT, check=True, capture_output=True, text=True)

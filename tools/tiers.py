@@ -62,7 +62,7 @@ def _integration(part: str, *variables: str, optional: bool = False) -> Step:
 
 _COLLECTION_ONLY = _prefixed("--ignore=tests/unit/", TOOLING_AND_DOCS)
 # The rest of tools/tests runs only in `make test-all`.
-_UNIT_TESTS = "UNIT_TESTS=tests/unit tools/tests/test_tiers.py"
+_UNIT_TESTS = "UNIT_TESTS=tests/unit tools/tests/test_lock.py tools/tests/test_tiers.py"
 
 # Coverage is measured without the property tests, so that it does not depend on their examples.
 TIERS = {

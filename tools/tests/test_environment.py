@@ -22,11 +22,13 @@ def checkout(tmp_path, monkeypatch):
     """
     (tmp_path / "tests").mkdir()
     (tmp_path / "tests" / "requirements.txt").write_text("")
+    (tmp_path / "tests" / "collections.txt").write_text("bundle==1")
     cache = tmp_path / ".cache"
     places = {
         "ROOT": tmp_path,
         "VENV": tmp_path / ".venv",
         "REQUIREMENTS": tmp_path / "tests" / "requirements.txt",
+        "BUNDLE": tmp_path / "tests" / "collections.txt",
         "CACHE": cache,
     }
     places |= {
@@ -40,7 +42,6 @@ def checkout(tmp_path, monkeypatch):
     monkeypatch.setenv("PIP_NO_INDEX", "1")
     monkeypatch.setenv("PIP_FIND_LINKS", str(tmp_path))
     monkeypatch.setattr(environment, "NEW_PIP", "pip")
-    monkeypatch.setattr(environment, "BUNDLE", "bundle")
     monkeypatch.setattr(environment, "COLLECTIONS", ("community.docker",))
     with zipfile.ZipFile(tmp_path / "bundle-1-py3-none-any.whl", "w") as wheel:
         wheel.writestr("bundle-1.dist-info/METADATA", "Metadata-Version: 2.1\nName: bundle\nVersion: 1\n")
@@ -108,6 +109,23 @@ def test_environment_is_updated_only_when_requirements_change(checkout, capsys):
     environment.REQUIREMENTS.write_text("# something else\n")
     environment.prepare()
     assert "Installed" in capsys.readouterr().out
+
+
+@pytest.mark.slow
+def test_environment_follows_a_changed_python(checkout, monkeypatch):
+    programs = checkout / ".venv" / "bin"
+    programs.mkdir(parents=True)
+    (programs / "python").symlink_to(interpreter(programs, "echo 3 12"))
+    (checkout / ".venv" / ".requirements").write_text(environment.wanted_stamp())
+    monkeypatch.delenv("PYTHON")
+    assert environment.is_ready()
+
+    interpreter(checkout, f'exec {sys.executable} "$@"')
+    monkeypatch.setenv("PATH", f"{programs}:{checkout}", prepend=":")
+    monkeypatch.setenv("PYTHON", "python3")
+    environment.prepare()
+    assert (programs / "python").samefile(sys.executable)
+    assert environment.is_ready()
 
 
 def test_only_required_collections_are_extracted(checkout):
