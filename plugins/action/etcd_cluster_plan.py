@@ -6,8 +6,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible.utils.display import Display
-from ansible_collections.quorum.etcd.plugins.plugin_utils._action import Action, Result
+from ansible_collections.quorum.etcd.plugins.plugin_utils._action import Action, Result, show
 from ansible_collections.quorum.etcd.plugins.plugin_utils._strategy import strategy_problems
 
 
@@ -21,6 +20,6 @@ class ActionModule(Action):
             return {"failed": True, "msg": problem}
         planned: Result = self._execute_module(task_vars=task_vars, wrap_async=self._task.async_val)
         # Ansible shows no diff for a refused plan.
-        if planned.get("failed") and planned.get("text"):
-            Display().display(planned["text"])
+        if planned.get("failed"):
+            show(planned.get("text", ""))
         return planned

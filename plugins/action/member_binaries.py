@@ -4,11 +4,14 @@
 
 from __future__ import annotations
 
+import os
+import re
 import typing as t
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.sizes import size_text
 from ansible_collections.quorum.etcd.plugins.module_utils._module.member_binaries import OPTIONS
 from ansible_collections.quorum.etcd.plugins.plugin_utils._action import Action, Result
-from ansible_collections.quorum.etcd.plugins.plugin_utils._archive import deliver
+from ansible_collections.quorum.etcd.plugins.plugin_utils._progress import progress
 
 
 class ActionModule(Action):
@@ -36,8 +39,20 @@ class ActionModule(Action):
         return {**result, "diff": diff}
 
     def _unpack(self, arguments: Result, task_vars: dict[str, t.Any]) -> Result:
-        copy = deliver(self, arguments["archive"], arguments["checksum"], task_vars)
-        if copy.get("failed"):
-            return copy
+        source, checksum, host = arguments["archive"], arguments["checksum"], task_vars["inventory_hostname"]
+        is_url, shell = re.match("(https?|ftp)://", source), self._connection._shell
+        if not (is_url or os.path.isfile(source)):
+            return {"failed": True, "msg": f"There is no file {source} on the controller."}
+        copy = shell.join_path(shell.tmpdir, "archive.tar.gz")
+        if not is_url:
+            with progress(lambda: f"Copying the archive ({size_text(os.path.getsize(source))}) to {host}"):
+                self._transfer_file(source, copy)
+            self._fixup_perms2((shell.tmpdir, copy), execute=False)
+        if is_url or "://" in checksum:
+            request = {"url": source if is_url else f"file://{copy}", "dest": copy, "checksum": checksum}
+            with progress(lambda: f"Downloading the archive to {host}"):
+                fetched: Result = self._execute_module("ansible.legacy.get_url", request, task_vars=task_vars)
+            if fetched.get("failed"):
+                return fetched
         given = {name: value for name, value in arguments.items() if value is not None}
-        return t.cast(Result, self._execute_module(module_args={**given, "archive": copy["path"]}, task_vars=task_vars))
+        return t.cast(Result, self._execute_module(module_args={**given, "archive": copy}, task_vars=task_vars))

@@ -4,18 +4,30 @@
 
 from __future__ import annotations
 
+import json
 import typing as t
 
+import yaml
 from ansible.plugins.action import ActionBase
-from ansible_collections.quorum.etcd.plugins.plugin_utils._discovery import discover
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
-    TRANSFERS_FILES = False
+    """Parses the YAML files that the module finds. A manifest can name another file, so it may ask more than once."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         result = super().run(tmp, task_vars)
-        found = discover(
-            lambda name, options: self._execute_module(name, options, task_vars=task_vars), self._task.args
-        )
-        return {**result, **found}
+        documents: dict[str, t.Any] = {}
+        while True:
+            found = self._execute_module(module_args={**self._task.args, "documents": documents}, task_vars=task_vars)
+            found.pop("invocation", None)
+            if not found.get("unparsed"):
+                return {**result, **found}
+            documents.update({path: _parse(text) for path, text in found["unparsed"].items()})
+
+
+def _parse(text: str) -> t.Any:
+    """etcd and the kubelet cannot start with an invalid file either, so it counts as empty."""
+    try:
+        return json.loads(json.dumps(yaml.safe_load(text.encode()), default=str))
+    except (yaml.YAMLError, TypeError, ValueError):
+        return None

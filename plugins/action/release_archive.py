@@ -4,27 +4,37 @@
 
 from __future__ import annotations
 
+import os
 import typing as t
+from pathlib import Path
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.sizes import size_text
+from ansible_collections.quorum.etcd.plugins.module_utils._module.release_archive import OPTIONS, PARTIAL_SUFFIX
 from ansible_collections.quorum.etcd.plugins.plugin_utils._action import Action, Result
-from ansible_collections.quorum.etcd.plugins.plugin_utils._mirror import MirrorError, Release
-
-ARGUMENTS = {
-    **{name: {"type": "str", "required": True} for name in ("version", "architecture", "mirror")},
-    "checksum": {"type": "str", "default": ""},
-    "dest": {"type": "path", "required": True},
-}
+from ansible_collections.quorum.etcd.plugins.plugin_utils._progress import progress
 
 
 class ActionModule(Action):
+    """Runs the module on the controller. On macOS, a network call can crash Ansible's forked worker."""
+
     _requires_connection = False
 
     def execute(self, task_vars: dict[str, t.Any]) -> Result:  # noqa: ARG002
-        _valid, arguments = self.validate_argument_spec(argument_spec=ARGUMENTS)
-        release = Release(arguments["mirror"], arguments["version"], arguments["architecture"])
-        try:
-            checksum = release.checksum(arguments["checksum"])
-            path, changed = release.provide(checksum, arguments["dest"], self._task.check_mode)
-        except MirrorError as error:
-            return {"failed": True, "msg": str(error)}
-        return {"changed": changed, "path": path, "checksum": checksum, "diff": {"before": "", "after": f"{path}\n"}}
+        _valid, args = self.validate_argument_spec(argument_spec=OPTIONS)
+        algorithm, _colon, source = args["checksum"].partition(":")
+        args.update(mirror=_absolute(args["mirror"]), dest=_absolute(args["dest"]))
+        if "/" in source:
+            args["checksum"] = f"{algorithm}:{_absolute(source)}"
+        # The play's proxy variables are those of the hosts.
+        self._task.environment = []
+        with progress(lambda: f"Downloading etcd {args['version']}: {_received(args['dest'])}"):
+            return self.controller.run("quorum.etcd.release_archive", args, self._task.check_mode, module_only=True)
+
+
+def _absolute(location: str) -> str:
+    """A local module runs in the playbook's directory, not in the user's."""
+    return location if "://" in location else os.path.abspath(os.path.expanduser(location))
+
+
+def _received(directory: str) -> str:
+    return size_text(sum(file.stat().st_size for file in Path(directory).glob(f".*{PARTIAL_SUFFIX}")))

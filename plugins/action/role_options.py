@@ -17,7 +17,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.options import c
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import deprecated_names, entry_points, parser
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options.variables import PREFIX as PUBLIC_PREFIX
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.report import refusal_result
-from ansible_collections.quorum.etcd.plugins.module_utils._core.records.desired import Desired
 from ansible_collections.quorum.etcd.plugins.module_utils._core.records.discovery import Discovery
 from ansible_collections.quorum.etcd.plugins.module_utils._core.records.options import Options, Variables
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
@@ -34,15 +33,19 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.selection i
     operates,
     select_instance,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.state import OPTIONS, PREFIX, Run, outside_limit
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.state import (
+    EXCLUDED_HOST,
+    OPTIONS,
+    PREFIX,
+    Run,
+    outside_limit,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.takeover import replaces_unit, takeover_notes
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
 from ansible_collections.quorum.etcd.plugins.plugin_utils._action import IN_PLAYBOOK, Action, Result
-from ansible_collections.quorum.etcd.plugins.plugin_utils._discovery import discover
+from ansible_collections.quorum.etcd.plugins.plugin_utils._compat import as_data
 from ansible_collections.quorum.etcd.plugins.plugin_utils._given_certificates import check_given
-from ansible_collections.quorum.etcd.plugins.plugin_utils._host_code import with_code
 from ansible_collections.quorum.etcd.plugins.plugin_utils._role_variables import DEFAULT_ADDRESS, RoleVariables
-from ansible_collections.quorum.etcd.plugins.plugin_utils._templating import as_data
 
 _UNIT_MARK = f"{PREFIX}unit_mark"
 _UNIT = f"{PREFIX}unmarked_unit"
@@ -150,7 +153,7 @@ class ActionModule(Action):
         parsed.values.update(role_controller.absolute_paths(parsed.values, controller))
         secrets = {name: self._variables.evaluate(name, parsed.values) for name in parser.SECRETS}
         options = t.cast(Options, {**_options(parsed), **facts})
-        options["desired"] = desired_state(options, arguments["entry_point"], self._task_vars["ansible_check_mode"])
+        options["desired"] = desired_state(options, arguments["entry_point"], self._task.check_mode)
         all_settings = options["desired"]["settings"] if scope.needs_all_hosts and not parsed.errors else {}
         for warning in parser.unknown_variables(map(str, self._task_vars)):
             Display().warning(warning)
@@ -176,14 +179,13 @@ class ActionModule(Action):
         return {
             **options,
             "takeover": takeover_notes(options, unit) if unit else [],
-            "ca_connection": self._ca_connection(options["desired"]),
             "evaluated": {
                 name: self._variables.evaluate(name, {**parsed.values, OPTIONS: options})
                 for name in (_UNIT_MARK, *arguments["evaluate"])
                 if scope.needs_all_hosts
             },
             "changed": False,
-            "ansible_facts": self._facts,
+            "ansible_facts": {} if EXCLUDED_HOST in self._task_vars else self._facts,
             "_ansible_verbose_override": True,
         }
 
@@ -201,7 +203,7 @@ class ActionModule(Action):
     def _discover(self, query: dict[str, t.Any], scope: entry_points.Scope, entry_point: str) -> Discovery:
         """Empty if the host is unreachable and the entry point can do without it."""
         try:
-            return t.cast(Discovery, discover(self._run_discovery, query))
+            return t.cast(Discovery, self._run_module("quorum.etcd.member_discovery_info", query))
         except AnsibleConnectionFailure:
             if scope.needs_all_hosts:
                 raise
@@ -230,24 +232,9 @@ class ActionModule(Action):
         gathered = self._variables.evaluate(DEFAULT_ADDRESS, {**without_login, "ansible_facts": facts})
         return HostNetwork(host.interfaces, login, gathered)
 
-    def _ca_connection(self, desired: Desired) -> str:
-        """The connection plugin for the CA host. Another host than the controller keeps the one that it would get."""
-        hostvars, name = self._task_vars["hostvars"], "ansible_connection"
-        if not desired["ca_is_remote"] or desired["ca_host"] not in hostvars:
-            return "quorum.etcd.controller"
-        of_play = None if name in hostvars[self._task_vars["inventory_hostname"]] else self._task_vars.get(name)
-        return str(self._templar.template(of_play or hostvars[desired["ca_host"]].get(name) or self._task.connection))
-
-    def _run_discovery(self, name: str, arguments: dict[str, t.Any]) -> dict[str, t.Any]:
-        """Through role_host, which Ansible then has packed for all later tasks."""
-        call = {"module": name.rpartition(".")[2], "args": arguments}
-        (result,) = self._run_module("quorum.etcd.role_host", with_code([call]))["results"]
-        if result.get("failed"):
-            raise AnsibleActionFail(result["msg"])
-        return t.cast(Result, result)
-
     def _run_module(self, name: str, arguments: dict[str, t.Any]) -> dict[str, t.Any]:
-        result: dict[str, t.Any] = self._execute_module(name, arguments, task_vars=self._task_vars)
+        given = {option: value for option, value in arguments.items() if value is not None}
+        result = self.target(self._task_vars["inventory_hostname"]).run(name, given, check_mode=True)
         if result.get("failed"):
             raise AnsibleActionFail(f"{result.get('msg', '')} {result.get('module_stderr', '')}".strip())
         self._facts.update(result.get("ansible_facts", {}))

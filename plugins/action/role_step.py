@@ -13,25 +13,25 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module.results import
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _leases, _steps
 from ansible_collections.quorum.etcd.plugins.plugin_utils._action import Action, Result
+from ansible_collections.quorum.etcd.plugins.plugin_utils._scope import STEPS
 from ansible_collections.quorum.etcd.plugins.plugin_utils._step import End, Step
+from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import lease
 
 # Imported once by Ansible's main process, and not by the worker of each task.
-_FILES = {
-    one.name: importlib.import_module(f"{_steps.__name__}.{one.name}") for one in pkgutil.iter_modules(_steps.__path__)
-}
-
-
-def find_step(name: str) -> t.Callable[..., Result]:
-    """`members.restart` is the function `restart` in plugin_utils/_steps/members.py."""
-    file, _dot, function = name.partition(".")
-    return t.cast("t.Callable[..., Result]", getattr(_FILES[file], function))
+for _file in pkgutil.iter_modules(_steps.__path__):
+    importlib.import_module(f"{_steps.__name__}.{_file.name}")
 
 
 class ActionModule(Action):
     def execute(self, task_vars: dict[str, t.Any]) -> Result:
-        step = Step(self, task_vars)
+        function, scope = STEPS[self._task.args["name"]]
+        step = Step(self, task_vars, scope)
         try:
-            result = find_step(self._task.args["name"])(step, **self._task.args.get("options", {}))
+            if scope.renews_lease and not step.on_controller:
+                lease.renew(step)
+            if scope.place.condition:
+                step.when(step.host == scope.place.host(step.run), scope.place.condition)
+            result = function(step, **self._task.args.get("options", {}))
         except End as end:
             result = end.result
         except (Refused, EtcdError) as cause:

@@ -9,6 +9,7 @@ import typing as t
 from ansible.errors import AnsibleActionFail
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.state import OPTIONS
 from ansible_collections.quorum.etcd.plugins.plugin_utils._action import Action, Result
+from ansible_collections.quorum.etcd.plugins.plugin_utils._scope import QUERY_HOST, reads
 from ansible_collections.quorum.etcd.plugins.plugin_utils._step import Step
 from ansible_collections.quorum.etcd.plugins.plugin_utils._steps.reports import summarize
 
@@ -18,5 +19,5 @@ class ActionModule(Action):
         self.validate_argument_spec(argument_spec={})
         if OPTIONS not in task_vars:
             raise AnsibleActionFail("This action works only in the role etcd_cluster.")
-        step = Step(self, task_vars)
+        step = Step(self, task_vars, reads(QUERY_HOST))
         return step.result(summarize(step))

@@ -142,7 +142,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_members i
     inventory_warnings,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._module.option_forms import InvalidOption, parse_options
-from ansible_collections.quorum.etcd.plugins.plugin_utils._templating import as_data
+from ansible_collections.quorum.etcd.plugins.plugin_utils._compat import as_data
 
 try:
     from ansible.template import trust_as_template

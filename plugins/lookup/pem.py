@@ -58,6 +58,7 @@ from ansible.parsing.vault import AnsibleVaultError
 from ansible.plugins.lookup import LookupBase
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.pki.pem import TEXT_FOR_PATH, PemError, is_text
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.pki.tls_files import normalize
+from ansible_collections.quorum.etcd.plugins.plugin_utils._compat import decrypted_bytes
 
 
 class LookupModule(LookupBase):  # type: ignore[misc]
@@ -79,10 +80,9 @@ class LookupModule(LookupBase):  # type: ignore[misc]
         if not found:
             raise PemError("was not found on the controller: correct the path, or make it absolute")
         try:
-            # The loader's public methods return text, or write the decrypted file to disk.
-            data, _is_plain = self._loader._get_file_contents(found)  # pylint: disable=protected-access
+            data = decrypted_bytes(self._loader, found)
         except AnsibleVaultError:
             raise PemError("is encrypted with ansible-vault and cannot be decrypted: give its vault password") from None
         except AnsibleError as error:
             raise PemError(f"cannot be read: {error}") from None
-        return normalize(bytes(data), kind)
+        return normalize(data, kind)

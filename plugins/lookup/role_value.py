@@ -22,9 +22,9 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Show the host from which the role queries the cluster
+- name: Show whether the role manages clients
   ansible.builtin.debug:
-    msg: "{{ lookup('quorum.etcd.role_value', 'query_host') }}"
+    msg: "{{ lookup('quorum.etcd.role_value', 'has_clients') }}"
 """
 
 RETURN = r"""

@@ -216,12 +216,12 @@ processes:
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module.client_files import OPTIONS, deliver
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import UnloggedModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
 
 
 def main() -> None:
-    module = EtcdModule(argument_spec=OPTIONS, supports_check_mode=True)
+    module = UnloggedModule(argument_spec=OPTIONS, supports_check_mode=True)
     run_module(module, lambda: deliver(module.params, module.check_mode))
 
 

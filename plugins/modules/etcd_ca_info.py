@@ -202,11 +202,11 @@ elsewhere:
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_ca_info import ARGUMENTS, describe_cas
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import UnloggedModule
 
 
 def main() -> None:
-    module = EtcdModule(
+    module = UnloggedModule(
         argument_spec=ARGUMENTS,
         required_one_of=[("path", "files", "bundles")],
         mutually_exclusive=[("path", "files", "bundles")],

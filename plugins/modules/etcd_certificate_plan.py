@@ -267,12 +267,12 @@ error:
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_certificate_plan import plan_for_hosts
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import UnloggedModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
 
 
 def main() -> None:
-    module = EtcdModule(
+    module = UnloggedModule(
         argument_spec={
             "ca_certificates": {"type": "dict", "required": True},
             "hosts": {"type": "list", "elements": "dict", "required": True},

@@ -641,6 +641,12 @@ version:
   type: str
   returned: success
   sample: 3.5.16
+time:
+  description: The host's time, in seconds since the epoch.
+  type: float
+  returned: success
+  sample: 1767225600.25
+  version_added: 0.2.0
 set_aside:
   description: The directories in which restores have kept the previous data.
   type: list

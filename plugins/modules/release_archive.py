@@ -77,17 +77,11 @@ checksum:
   sample: sha256:9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08
 """
 
-from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.quorum.etcd.plugins.module_utils._module import release_archive
 
 
 def main() -> None:
-    """The action plugin of the same name does the work on the controller. This only validates the arguments."""
-    spec = {
-        **{name: {"type": "str", "required": True} for name in ("version", "architecture", "mirror")},
-        "checksum": {"type": "str", "default": ""},
-        "dest": {"type": "path", "required": True},
-    }
-    AnsibleModule(argument_spec=spec, supports_check_mode=True).exit_json(changed=False)
+    release_archive.main()
 
 
 if __name__ == "__main__":

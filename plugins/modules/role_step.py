@@ -48,6 +48,11 @@ because:
   elements: str
   returned: if the step has conditions
   sample: [a change was interrupted on this host]
+ran_on:
+  description: The host on which the modules ran.
+  type: str
+  returned: if that is not the host of the task
+  sample: etcd2
 """
 
 from ansible.module_utils.basic import AnsibleModule

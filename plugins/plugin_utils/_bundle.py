@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Packs files of module_utils with their imports, for role_host and for the programs that the role installs."""
+"""Packs files of module_utils with their imports, for the program that the timers run."""
 
 from __future__ import annotations
 
@@ -41,10 +41,10 @@ def imports(name: str, text: str) -> t.Iterator[str]:
         yield from (".".join([*package, one]) for one in re.findall(r"\w+", names))
 
 
-def archive(files: t.Mapping[str, str], compression: int = zipfile.ZIP_STORED) -> bytes:
+def archive(files: t.Mapping[str, str]) -> bytes:
     """Only an uncompressed archive is reproducible, because zlib output differs between implementations."""
     buffer = io.BytesIO()
     with zipfile.ZipFile(buffer, "w") as packed:
         for path in sorted(files):
-            packed.writestr(zipfile.ZipInfo(path), files[path], compression)
+            packed.writestr(zipfile.ZipInfo(path), files[path])
     return buffer.getvalue()

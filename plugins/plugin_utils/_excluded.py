@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Runs a task for a host outside --limit, which Ansible reaches only by delegation."""
+"""Runs a task for a host outside --limit."""
 
 from __future__ import annotations
 
@@ -15,17 +15,18 @@ from ..module_utils._core.role.state import EXCLUDED_HOST, PREFIX, Run
 
 Variables = t.Dict[str, t.Any]
 
-_SHARED = (EXCLUDED_HOST, f"{PREFIX}excluded_options", f"{PREFIX}ca", "ansible_delegated_vars", "ansible_search_path")
+_SHARED = (EXCLUDED_HOST, f"{PREFIX}excluded_options", f"{PREFIX}ca", "ansible_search_path")
 
 
-def as_excluded_host(execute: t.Callable[[Variables], Variables], variables: Variables, templar: t.Any) -> Variables:
-    """A delegated task has the variables of its own host. This gives it those of the other one."""
+def as_excluded_host(
+    execute: t.Callable[[Variables], Variables], variables: Variables, of_host: Variables, templar: t.Any
+) -> Variables:
+    """Replaces the task's variables with those of the excluded host."""
     host, original = variables[EXCLUDED_HOST], templar.available_variables
     templar.available_variables = own = {
-        **variables["ansible_delegated_vars"][host],
+        **of_host,
         **{name: variables[name] for name in _SHARED if name in variables},
         **Run(variables, templar.template).excluded.get(host, {}),
-        "inventory_hostname": host,
     }
     try:
         return execute(own)

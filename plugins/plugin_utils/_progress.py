@@ -15,6 +15,7 @@ import typing as t
 from ansible.utils.display import Display
 
 INTERVAL_SECONDS = 10.0
+_NESTED: list[t.Callable[[], str]] = []
 
 
 def report(text: str, seconds: float) -> None:
@@ -24,18 +25,21 @@ def report(text: str, seconds: float) -> None:
 
 @contextlib.contextmanager
 def progress(describe: t.Callable[[], str]) -> t.Iterator[None]:
-    """Prints the description at intervals. A step that ends within the first one prints nothing."""
+    """Prints the innermost description at intervals. A step that ends within the first one prints nothing."""
     began, done = time.monotonic(), threading.Event()
 
     def repeat() -> None:
         while not done.wait(INTERVAL_SECONDS):
             with contextlib.suppress(OSError):
-                report(describe(), time.monotonic() - began)
+                if _NESTED[-1] is describe:
+                    report(describe(), time.monotonic() - began)
 
     thread = threading.Thread(target=repeat, daemon=True)
+    _NESTED.append(describe)
     thread.start()
     try:
         yield
     finally:
         done.set()
         thread.join()
+        _NESTED.pop()

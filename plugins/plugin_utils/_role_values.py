@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""The values that the role needs before a task runs: for its loop, host or condition, or in a template."""
+"""The values that the role needs before a task runs: for its loop or condition, or in a template."""
 
 from __future__ import annotations
 
@@ -22,7 +22,6 @@ VALUES: t.Mapping[str, t.Callable[[Run], t.Any]] = {
     "extra_environment": files.extra_environment,
     "has_clients": clients.has_clients,
     "keeps_certificates": adoption.keeps_certificates,
-    "lease_host": group.lease_host,
     "leased_hosts": lambda _run: _leases.hosts(),
     "migration_options": requests.migration_options,
     "moves": sequence.moves,
@@ -30,7 +29,5 @@ VALUES: t.Mapping[str, t.Callable[[Run], t.Any]] = {
     "plan_is_current": lambda run: deployment.is_first_plan_current(
         run, {host: held.previous_run for host in _leases.hosts() for held in [_leases.find(host)] if held}
     ),
-    "query_host": group.query_host,
     "remaining_moves": sequence.planned_moves,
-    "survivor_host": requests.survivor_host,
 }

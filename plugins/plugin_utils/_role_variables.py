@@ -12,10 +12,9 @@ import typing as t
 from pathlib import Path
 
 from ansible.errors import AnsibleActionFail, AnsibleError
-from ansible.utils.vars import load_extra_vars
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import parser
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options.variables import PREFIX
-from ansible_collections.quorum.etcd.plugins.plugin_utils._templating import as_data
+from ansible_collections.quorum.etcd.plugins.plugin_utils._compat import as_data, extra_variables
 
 DEFAULT_ADDRESS = "etcd_cluster__default_address"
 _DEFAULTS = Path(__file__).parents[2] / "roles" / "etcd_cluster" / "defaults" / "main.yml"
@@ -66,7 +65,7 @@ class RoleVariables:
         self, short_names: t.Iterable[str], parsed: parser.Parsed, overrides: t.Iterable[str]
     ) -> dict[str, t.Any]:
         """Those of the variables that the inventory lacks, each with its value and whether that is the default."""
-        extra = {*load_extra_vars(self._loader), *(PREFIX + name for name in overrides)}
+        extra = {*extra_variables(self._loader), *(PREFIX + name for name in overrides)}
         values = {**parsed.values, DEFAULT_ADDRESS: ""}
         found = {}
         for short_name in short_names:

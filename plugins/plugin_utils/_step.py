@@ -9,21 +9,17 @@ from __future__ import annotations
 
 import contextlib
 import typing as t
-from functools import cached_property
 
-from ansible import constants
-from ansible.plugins.loader import action_loader, lookup_loader
-from ansible.utils.display import Display
+from ansible.plugins.loader import lookup_loader
 
 from ..module_utils._core.output.report import refusal_result
 from ..module_utils._core.refusals.refusal import Refusal
 from ..module_utils._core.role.group import connection
 from ..module_utils._core.role.state import Run
-from ..module_utils._module.role_host import MODULES
-from ._action import READS_FAILURE, Action, Result
-from ._host_code import with_code
+from ._action import Action, Result, show
+from ._compat import as_data
 from ._progress import progress
-from ._templating import as_data
+from ._scope import Scope
 
 
 class Call(t.NamedTuple):
@@ -31,7 +27,8 @@ class Call(t.NamedTuple):
 
     module: str
     args: t.Mapping[str, t.Any]
-    check_mode: bool | None = None
+    # Forces check mode. Nothing turns it off.
+    check_mode: bool = False
     required: bool = True
 
 
@@ -44,35 +41,33 @@ class End(Exception):
 
 
 class Step:
-    """Collects the changes, diffs and warnings of the modules that it runs."""
+    """Runs modules within the step's scope, and collects their changes, diffs and warnings."""
 
-    def __init__(self, action: Action, variables: dict[str, t.Any]) -> None:
-        self.action, self.variables, self.task = action, variables, action._task
-        # The host on which modules run.
-        self.host: str = str(self.task.delegate_to or variables["inventory_hostname"])
+    def __init__(self, action: Action, variables: dict[str, t.Any], scope: Scope) -> None:
+        self._action, self.variables, self.task, self._place = action, variables, action._task, scope.place
+        self.run = run = Run(variables, action._templar.template)
+        host = run.host if scope.place.condition else scope.place.host(run)
+        self.host, self.on_controller = host or run.host, host is None
+        is_read_only = self.task.check_mode or (run.maybe_options and run.desired["read_only"])
+        self.may_write = scope.writes and not is_read_only
         self.changed = False
-        self.time = 0.0
         self._collected: dict[str, list[t.Any]] = {"because": [], "diff": [], "warnings": []}
-        self.facts: Result = {}
-        self._skip: Result = {}
-
-    @cached_property
-    def run(self) -> Run:
-        return Run(self.variables, self.action._templar.template)
+        self._facts: Result = {}
+        self._notes: Result = {}
 
     def result(self, returned: t.Mapping[str, t.Any]) -> Result:
         # It may be an earlier result, whose task was skipped.
-        replaced = (*self._collected, "ansible_facts", "skipped", "skip_reason")
-        own = {**{name: value for name, value in returned.items() if name not in replaced}, **self._skip}
+        replaced = (*self._collected, "ansible_facts", "ran_on", "skipped", "skip_reason")
+        own = {**{name: value for name, value in returned.items() if name not in replaced}, **self._notes}
         collected: Result = {name: found for name, found in self._collected.items() if found}
         if len(self._collected["diff"]) == 1:
             collected["diff"] = self._collected["diff"][0]
-        return {**own, **collected, **({"ansible_facts": self.facts} if self.facts else {}), "changed": self.changed}
+        return {**own, **collected, **({"ansible_facts": self._facts} if self._facts else {}), "changed": self.changed}
 
     def when(self, is_true: t.Any, condition: str, keep: t.Mapping[str, t.Any] | None = None) -> None:
         """Skips the task unless the condition holds. -v shows it either way. `keep` stays registered after a skip."""
         if not is_true:
-            self._skip = {"skipped": True, "skip_reason": f"Not the case: {condition}"}
+            self._notes = {"skipped": True, "skip_reason": f"Not the case: {condition}"}
             raise End(dict(keep or {}))
         self._collected["because"].append(condition)
 
@@ -90,60 +85,29 @@ class Step:
     def warn(self, message: str) -> None:
         self._collected["warnings"].append(message)
 
-    def show(self, text: str) -> Result:
-        """Text would corrupt the output of a JSON callback, which gets it in the result."""
-        if text:
-            Display().display(text.rstrip("\n"), stderr="json" in constants.DEFAULT_STDOUT_CALLBACK)
-        return {"text": text}
+    show = staticmethod(show)
 
     def etcd(self, module: str, **args: t.Any) -> Call:
         """A call of a module that connects to the cluster."""
         return Call(module, {**connection(self.run, self.host), **args})
 
     def call(self, call: Call) -> Result:
-        return self.calls(call)[0]
+        return self._collect(self._execute(call, call.check_mode or not self.may_write), call.required)
 
     def calls(self, *calls: Call) -> list[Result]:
-        """Fails with the first required call that fails. Calls that role_host supports share one process."""
-        calls = tuple(one._replace(args=self._arguments(one)) for one in calls)
-        with progress(lambda: f"{self.task.name}: in progress on {self.host}"):
-            if calls and all(one.module in MODULES for one in calls):
-                batch = self._execute(Call("role_host", with_code([one._asdict() for one in calls])))
-                if "results" not in batch:
-                    raise End(batch)
-                self._collect({name: batch[name] for name in ("warnings", "ansible_facts") if name in batch})
-                self.time, results = batch["time"], iter(batch["results"])
-            else:
-                results = map(self._execute, calls)
-            return [self._collect(result, one.required) for one, result in zip(calls, results)]
+        """Fails with the first required call that fails."""
+        return [self.call(one) for one in calls]
 
-    def delegate(self, call: Call) -> Result:
-        """Runs another action plugin."""
-        task, outer = self.task.copy(), self.action
-        task.action, task.args = _full_name(call.module), as_data(self._arguments(call))
-        task.check_mode = self.task.check_mode if call.check_mode is None else call.check_mode
-        action = action_loader.get(
-            task.action,
-            task=task,
-            connection=outer._connection,
-            play_context=outer._play_context,
-            loader=outer._loader,
-            templar=outer._templar,
-            shared_loader_obj=outer._shared_loader_obj,
-        )
-        try:
-            return self._collect(action.run(task_vars={**self.variables, READS_FAILURE: True}), call.required)
-        finally:
-            action.cleanup()
+    def query(self, *argv: str, required: bool = True, **args: t.Any) -> Result:
+        """Runs a command that changes nothing, also in check mode. Its output is untranslated."""
+        with self.environment(LC_ALL="C"):
+            result = self._execute(Call("ansible.legacy.command", {"argv": list(argv), **args}), check_mode=False)
+        return self._collect({**result, "changed": False}, required)
 
-    def command(self, *argv: str, changes: bool = False, required: bool = True, **args: t.Any) -> Result:
-        """Runs also in check mode, with untranslated output."""
-        call, changed = Call("ansible.legacy.command", {"argv": list(argv), **args}, False, required), self.changed
-        try:
-            with self.environment(LC_ALL="C"):
-                return self.call(call)
-        finally:
-            self.changed = changed or changes
+    def command(self, *argv: str, changes: bool = True, **args: t.Any) -> Result:
+        """Runs a command if the step may write. With `changes=False`, the caller reports any change."""
+        self.changed |= changes
+        return self.query(*argv, **args) if self.may_write else {"rc": 0, "stdout": "", "stderr": ""}
 
     def remove(self, *paths: str) -> list[str]:
         """Returns those that existed."""
@@ -151,17 +115,17 @@ class Step:
         return [path for path, result in zip(paths, results) if result["changed"]]
 
     def free_bytes(self, path: str) -> int:
-        return int(self.command("df", "--block-size=1", "--output=avail", path)["stdout_lines"][-1])
+        return int(self.query("df", "--block-size=1", "--output=avail", path)["stdout_lines"][-1])
 
     def lookup(self, name: str, term: str, **options: t.Any) -> str:
-        plugin = lookup_loader.get(name, loader=self.action._loader, templar=self.action._templar)
+        plugin = lookup_loader.get(name, loader=self._action._loader, templar=self._action._templar)
         variables = {**self.variables, "ansible_search_path": self.task.get_search_path()}
         return str(plugin.run([term], variables=variables, **options)[0])
 
     @contextlib.contextmanager
     def environment(self, **variables: str) -> t.Iterator[None]:
         before = self.task.environment
-        self.task.environment = [*before, as_data(variables)]
+        self.task.environment = [*(before or ()), as_data(variables)]
         try:
             yield
         finally:
@@ -180,24 +144,26 @@ class Step:
     def _arguments(self, call: Call) -> Result:
         """The module_defaults of the user's play apply, such as a lock timeout for apt."""
         name = _full_name(call.module).replace("ansible.legacy.", "ansible.builtin.")
-        defaults = (self.action._templar.template(one[name]) for one in self.task.module_defaults or () if name in one)
+        defaults = (self._action._templar.template(one[name]) for one in self.task.module_defaults or () if name in one)
         given = {key: value for key, value in call.args.items() if value is not None}
         return {**{key: value for one in defaults for key, value in one.items()}, **given}
 
-    def _execute(self, call: Call) -> Result:
-        before = self.task.check_mode
-        self.task.check_mode = before if call.check_mode is None else call.check_mode
-        try:
-            result: Result = self.action._execute_module(
-                _full_name(call.module), dict(call.args), task_vars=self.variables
-            )
-        finally:
-            self.task.check_mode = before
+    def _execute(self, call: Call, check_mode: bool) -> Result:
+        target = (
+            self._action.controller if self.on_controller else self._action.target(self.host, self._place.is_ca_host)
+        )
+        host = target.variables["inventory_hostname"]
+        with progress(lambda: f"{self.task.name}: in progress on {host}"):
+            result = target.run(_full_name(call.module), self._arguments(call), check_mode)
+        # Ansible attributes the result and its facts to the task's host.
+        if target.connection is self._action._connection:
+            self._facts.update(result.get("ansible_facts", {}))
+        else:
+            self._notes["ran_on"] = host
         return result
 
     def _collect(self, result: Result, required: bool = True) -> Result:
         result.pop("invocation", None)
-        self.facts.update(result.pop("ansible_facts", {}))
         self._collected["warnings"] += result.pop("warnings", ())
         diff = result.pop("diff", None)
         if result.get("changed"):

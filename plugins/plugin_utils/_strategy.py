@@ -9,13 +9,14 @@ from __future__ import annotations
 
 import typing as t
 
-# They run `run_once` tasks on every host (ansible-core lib/ansible/plugins/strategy/free.py).
-_WITHOUT_RUN_ONCE = ("free", "host_pinned")
+from ansible.plugins.loader import strategy_loader
 
 
 def strategy_problems(task: t.Any) -> t.Iterator[str]:
+    """`free` runs a `run_once` task on every host, and so do its subclasses, such as host_pinned and mitogen_free."""
     strategy = str(task.get_play().strategy)
-    if task.run_once and strategy.rpartition(".")[2] in _WITHOUT_RUN_ONCE:
+    classes = strategy_loader.get(strategy, class_only=True).__mro__
+    if task.run_once and any(one.__module__.endswith((".free", "_free")) for one in classes):
         yield (
             f"The play runs with strategy {strategy}, which ignores run_once, so every host would apply the plan for "
             "the whole group. Set strategy: linear for this play, or in ansible.cfg."

@@ -183,5 +183,5 @@ def test_a_module_is_thin(path):
 @pytest.mark.parametrize("path", sorted(PLUGINS.glob("inventory/[!_]*.py")), ids=lambda path: path.stem)
 def test_an_inventory_asks_no_etcd_itself(path):
     """It takes its options from Ansible and gives it hosts; what lies between is of `_module` and of the core."""
-    allowed = {"_module", "_core", "plugins.plugin_utils._templating"}
+    allowed = {"_module", "_core", "plugins.plugin_utils._compat"}
     assert {name for name in own_imports(path) if not may_import(name, allowed)} == set()

@@ -102,11 +102,6 @@ def test_a_variable_carries_the_roles_name(name):
     assert name.startswith("etcd_cluster__" if name in INTERNAL else "etcd_cluster_")
 
 
-def test_the_ca_interpreter_does_not_refer_to_the_variable_that_it_sets():
-    """ansible-core 2.18 resolves every variable that a template names, and would recurse."""
-    assert not re.search(r"(?<!\.)\bansible_python_interpreter", INTERNAL["etcd_cluster__ca_python"])
-
-
 # -- where a member is -------------------------------------------------------------------------------------------------
 
 IPV4, IPV6 = {"default_ipv4": {"address": "10.0.0.9"}}, {"default_ipv6": {"address": "2001:db8::9", "scope": "global"}}

@@ -9,9 +9,10 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.quorum.etcd.plugins.action.role_step import find_step
+from ansible_collections.quorum.etcd.plugins.action.role_step import STEPS
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import parser
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.state import PREFIX, Run
+from ansible_collections.quorum.etcd.plugins.plugin_utils import _scope
 from ansible_collections.quorum.etcd.plugins.plugin_utils._role_values import VALUES
 
 ROLE = Path(__file__).resolve().parents[2] / "roles" / "etcd_cluster"
@@ -65,7 +66,7 @@ def test_includes_are_at_most_three_levels_deep(entry_point):
 
 @pytest.mark.parametrize("step", [task[STEP] for task in TASKS if STEP in task], ids=lambda step: step["name"])
 def test_a_step_exists_and_takes_its_options(step):
-    signature = inspect.signature(find_step(step["name"]))
+    signature = inspect.signature(STEPS[step["name"]][0])
     assert signature.bind("step", **step.get("options", {})).arguments["step"] == "step"
 
 
@@ -92,27 +93,31 @@ def test_a_result_that_later_steps_need_is_never_replaced_by_a_skip(name):
     assert [task["name"] for task in registering if "when" in task] == []
 
 
-@pytest.mark.parametrize("move", sorted(set(MOVES) - {"moves/verify_restore.yml", "moves/plan_again.yml"}))
-def test_each_move_renews_the_lease_before_its_first_change(move):
-    """A run that has lost its lease must change nothing."""
-    steps = [task[STEP]["name"] for task in FILES[move] if STEP in task]
-    first = next(name for name in steps if ".require_" not in name)
-    assert re.search(r"lease\.(renew|turn|on_query_host)\(step", inspect.getsource(find_step(first)))
+def test_every_declared_step_is_used():
+    assert {task[STEP]["name"] for task in TASKS if STEP in task} == set(STEPS)
 
 
-def test_a_task_on_the_controller_uses_the_connection_that_cannot_escalate():
-    connections = {
-        "localhost": "quorum.etcd.controller",
-        "{{ etcd_cluster__desired.ca_host }}": "{{ etcd_cluster__ca_connection }}",
-    }
-    found = {(task.get("delegate_to"), task.get("vars", {}).get("ansible_connection")) for task in TASKS}
-    assert {pair for pair in found if pair[0] in connections} == set(connections.items())
+def test_only_the_cleanup_writes_without_renewing_the_lease():
+    assert [name for name, (_step, scope) in STEPS.items() if scope.writes > scope.renews_lease] == ["lease.release"]
+
+
+def test_a_step_for_one_host_runs_once_and_a_move_runs_on_every_host():
+    for task in (task for task in TASKS if STEP in task and "loop" not in task):
+        place = STEPS[task[STEP]["name"]][1].place
+        # Each host gets its own certificates.
+        if task[STEP]["name"] != "ca.issue":
+            assert task.get("run_once", False) == (place is not _scope.EACH_HOST and not place.condition), task
+
+
+def test_no_task_selects_its_own_host_or_mode():
+    """delegate_to can reach the wrong host, and ansible_check_mode ignores the keyword check_mode."""
+    assert [task for task in TASKS if task.keys() & {"delegate_to", "connection", "check_mode"}] == []
+    assert "ansible_check_mode" not in text_of("tasks", "vars", "templates")
 
 
 def test_every_step_on_the_cas_runs_on_their_host():
-    steps = [task for task in TASKS if task.get(STEP, {}).get("name", "").startswith("ca.")]
-    elsewhere = {task[STEP]["name"] for task in steps if "ca_host" not in task.get("delegate_to", "")}
-    assert elsewhere == {"ca.read_key"}
+    elsewhere = [name for name in STEPS if name.startswith("ca.") and STEPS[name][1].place is not _scope.CA_HOST]
+    assert elsewhere == ["ca.read_key"]
 
 
 def test_steps_that_return_private_keys_are_not_logged():

@@ -32,13 +32,10 @@ MIN_SAVING_MS = 2.0
 CHILD = """
 import importlib, sys, time
 import ansible.module_utils.basic
-hook = importlib.import_module(sys.argv[1]).SingleCompilation
-if not sys.argv[4]:
-    sys.meta_path.remove(hook)
-for name in sys.argv[2].split():
+for name in sys.argv[1].split():
     importlib.import_module(name)
 began = time.process_time()
-for name in sys.argv[3].split():
+for name in sys.argv[2].split():
     importlib.import_module(name)
 print(time.process_time() - began)
 """
@@ -90,8 +87,7 @@ def measure(rounds: int) -> list[Target]:
     with tempfile.TemporaryDirectory() as directory:
         archive = _archive(Path(directory))
         always = _median(archive, rounds, "sys", (ENTRY_MODULE,))
-        unhooked = _median(archive, rounds, "sys", (ENTRY_MODULE,), hook=False)
-        print(f"\netcd_member loads in {always:.1f} ms with the import hook, and in {unhooked:.1f} ms without it")
+        print(f"\netcd_member loads in {always:.1f} ms")
         print(f"\nimports inside functions, median of {rounds}, milliseconds\n")
         saved = [_median(archive, rounds, one.importer, one.names) for one in late]
     for one, milliseconds in sorted(zip(late, saved), key=lambda pair: -pair[1]):
@@ -113,16 +109,8 @@ def _archive(directory: Path) -> Path:
     return archive
 
 
-def _median(archive: Path, rounds: int, loaded_before: str, names: Sequence[str], hook: bool = True) -> float:
-    command = [
-        sys.executable,
-        "-c",
-        CHILD,
-        f"{PACKAGE}.plugins.module_utils._module.zip_imports",
-        loaded_before,
-        " ".join(names),
-        "hook" if hook else "",
-    ]
+def _median(archive: Path, rounds: int, loaded_before: str, names: Sequence[str]) -> float:
+    command = [sys.executable, "-c", CHILD, loaded_before, " ".join(names)]
     environment = {**os.environ, "PYTHONPATH": str(archive), "PROTOCOL_BUFFERS_PYTHON_IMPLEMENTATION": "python"}
     return 1000 * statistics.median(
         float(subprocess.run(command, env=environment, check=True, capture_output=True, text=True).stdout)

@@ -40,20 +40,18 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         self._takes_lease = self._has_changed = False
         self._calls = 0
         if not os.environ.get("QUORUM_ETCD_KILL_AFTER"):
-            for method in ("_execute", "delegate"):
-                setattr(Step, method, self._interrupting(getattr(Step, method)))
+            Step._execute = self._interrupting(Step._execute)  # type: ignore[method-assign]
 
-    def _interrupting(self, run_module: Callable[[Step, Call], Any]) -> Callable[[Step, Call], Any]:
+    def _interrupting(self, run_module: Callable[..., Any]) -> Callable[..., Any]:
         """Runs in the workers. A step ends before a module that follows a change, and the run is then killed."""
 
-        def run_or_end(step: Step, call: Call) -> Any:
-            modules = [one["module"] for one in call.args.get("calls", ())] or [call.module]
-            if step.changed and not all(name.endswith("_info") for name in modules):
+        def run_or_end(step: Step, call: Call, check_mode: bool) -> Any:
+            if step.changed and not (check_mode or call.module.endswith("_info")):
                 self._calls += 1
-                point = f"{place_of(step.task, 'within')} before {'+'.join(modules)} #{self._calls}"
+                point = f"{place_of(step.task, 'within')} before {call.module} #{self._calls}"
                 if self._left == 1 and point not in self._visited:
                     raise End({"interrupted_at": point})
-            return run_module(step, call)
+            return run_module(step, call, check_mode)
 
         return run_or_end
 

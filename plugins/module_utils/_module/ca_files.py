@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Creates the missing files of the private CAs, or encrypts their keys. Only role_host runs it."""
+"""ca_files: creates the missing files of the private CAs, or encrypts their keys."""
 
 from __future__ import annotations
 
@@ -14,9 +14,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from .._operations.tls.ca_key import UnusableKey
 from .._operations.tls.issuing import Signer, ca_certificate, encrypted_key, new_ca_key
-from .calls import Adapter
 
-# The paths of CAs, without a suffix.
 _PATHS = {"type": "list", "elements": "path", "default": []}
 _OPTIONS = {
     "create": _PATHS,
@@ -24,14 +22,13 @@ _OPTIONS = {
     "organization": {"type": "str"},
     "days": {"type": "int"},
     "passphrase": {"type": "str", "default": "", "no_log": True},
-    # Of the keys.
     "mode": {"type": "str", "required": True},
     "group": {"type": "str"},
 }
 
 
-def main(adapt: Adapter) -> None:
-    module = adapt(AnsibleModule)(argument_spec=_OPTIONS, supports_check_mode=True)
+def main() -> None:
+    module = AnsibleModule(argument_spec=_OPTIONS, supports_check_mode=True)
     params, passphrase = module.params, module.params["passphrase"]
     missing = [ca for ca in params["create"] if not os.path.lexists(f"{ca}.crt")]
     try:

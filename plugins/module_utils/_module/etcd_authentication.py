@@ -16,13 +16,12 @@ from .._core.state.steps import Step
 from .._operations.admin.authentication import enable_authentication
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .arguments import ACCEPT, CONNECTION, CONNECTION_TOGETHER, WAIT, connection_of
-from .calls import Adapter, standalone
 from .etcd_module import EtcdModule
 from .results import Result, run_module
 
 
-def main(adapt: Adapter = standalone) -> None:
-    module = adapt(EtcdModule)(
+def main() -> None:
+    module = EtcdModule(
         argument_spec={
             "state": {"type": "str", "choices": ["enabled"], "default": "enabled"},
             "root_password": {"type": "str", "required": True, "no_log": True},

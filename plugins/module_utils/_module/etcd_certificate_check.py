@@ -15,7 +15,6 @@ from .._core.tls.certificate_problems import CertificateUse
 from .._core.tls.trust import BUNDLE_OF, Chain, TlsFiles, check_mutual_trust
 from .._operations.cluster.exceptions import Refused
 from .._operations.tls.certificate_files import Reader, find_problems, read_unchanged
-from .calls import Adapter, standalone
 from .deprecation import DEPRECATED, require_either
 from .etcd_certificate_plan import read_chain
 from .etcd_module import EtcdModule
@@ -40,8 +39,8 @@ WANTED = {"name": {"type": "str", "required": True}, "files": {"type": "dict", "
 HOST = {**WANTED, "current": {"type": "bool", "default": True}}
 
 
-def main(adapt: Adapter = standalone) -> None:
-    module = adapt(EtcdModule)(
+def main() -> None:
+    module = EtcdModule(
         argument_spec={
             "certificates": {"type": "list", "elements": "dict", "options": CERTIFICATE},
             "wanted": {"type": "dict", "options": WANTED, **DEPRECATED},

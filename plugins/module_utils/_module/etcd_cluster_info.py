@@ -22,13 +22,12 @@ from .._operations.cluster.observe import observe
 from .._operations.cluster.unauthenticated import with_metrics
 from .._operations.tls.expiring import expiring_certificates
 from .arguments import CONNECTION, CONNECTION_TOGETHER, connection_of
-from .calls import Adapter, standalone
 from .etcd_module import EtcdModule
 from .results import Result, run_module
 
 
-def main(adapt: Adapter = standalone) -> None:
-    module = adapt(EtcdModule)(
+def main() -> None:
+    module = EtcdModule(
         argument_spec={
             "hash": {"type": "bool", "default": False},
             "expires_within_days": {"type": "float", "default": 30.0},

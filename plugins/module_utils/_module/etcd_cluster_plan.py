@@ -29,7 +29,6 @@ from .._operations.admin.deployment import Decision, Planner, decide
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.exceptions import Refused
 from .arguments import ACCEPT, CONNECTION, CONNECTION_TOGETHER, VERBATIM, connection_of
-from .calls import Adapter, standalone
 from .etcd_module import EtcdModule
 from .identity_options import peer_urls_of
 from .results import Result, run_module
@@ -100,8 +99,8 @@ CERTIFICATES: dict[str, dict[str, t.Any]] = {
 }
 
 
-def main(adapt: Adapter = standalone) -> None:
-    module = adapt(EtcdModule)(
+def main() -> None:
+    module = EtcdModule(
         argument_spec={
             "hosts": {"type": "list", "elements": "dict", "required": True, "options": HOSTS},
             "certificates": {"type": "list", "elements": "dict", "default": [], "options": CERTIFICATES},

@@ -12,14 +12,13 @@ from dataclasses import asdict
 
 from .._core.state.model import Member, hex_id
 from .._operations.host.offline import read_data_directory
-from .calls import Adapter, standalone
 from .etcd_module import EtcdModule
 
 Result = t.Dict[str, t.Any]
 
 
-def main(adapt: Adapter = standalone) -> None:
-    module = adapt(EtcdModule)(
+def main() -> None:
+    module = EtcdModule(
         argument_spec={
             "data_dir": {"type": "path", "required": True},
             "wal_dir": {"type": "path"},

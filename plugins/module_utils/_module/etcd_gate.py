@@ -15,14 +15,13 @@ from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.startup import wait_for_response
 from .._operations.member.apply import apply
 from .arguments import ACCEPT, CONNECTION, CONNECTION_TOGETHER, WAIT, connection_of
-from .calls import Adapter, standalone
 from .etcd_module import EtcdModule
 from .outcome import outcome_data
 from .results import Result, run_module
 
 
-def main(adapt: Adapter = standalone) -> None:
-    module = adapt(EtcdModule)(
+def main() -> None:
+    module = EtcdModule(
         argument_spec={
             "state": {"type": "str", "choices": ["stoppable", "running", "started"], "required": True},
             "name": {"type": "str"},

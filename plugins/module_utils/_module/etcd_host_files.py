@@ -14,9 +14,8 @@ import typing as t
 from .._operations.host.accounts import ensure_account
 from .._operations.host.host_files import Access, Difference, Directory, File, HostFileProblem, Rename, ensure_files
 from .arguments import VERBATIM
-from .calls import Adapter, standalone
 from .commands import runner_of
-from .etcd_module import EtcdModule
+from .etcd_module import UnloggedModule
 
 if t.TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
@@ -72,8 +71,8 @@ ACCOUNT: dict[str, t.Any] = {
 }
 
 
-def main(adapt: Adapter = standalone) -> None:
-    module = adapt(EtcdModule)(argument_spec={**OPTIONS, "account": ACCOUNT}, supports_check_mode=True)
+def main() -> None:
+    module = UnloggedModule(argument_spec={**OPTIONS, "account": ACCOUNT}, supports_check_mode=True)
     ensure_host_files(module)
 
 

@@ -42,10 +42,9 @@ from .._operations.host.system_facts import has_group, has_user, packages_not_he
 from .._operations.service.dependents import active_dependents, record_path, recorded_dependents
 from .._operations.service.supervisor import supervisor_of
 from .arguments import VERBATIM
-from .calls import Adapter, standalone
 from .commands import runner_of
 from .deprecation import DEPRECATED
-from .etcd_module import EtcdModule
+from .etcd_module import UnloggedModule
 
 if t.TYPE_CHECKING:
     from .._formats.bbolt.database_content import DatabaseContent
@@ -83,8 +82,8 @@ CERTIFICATES: dict[str, t.Any] = {
 }
 
 
-def main(adapt: Adapter = standalone) -> None:
-    module = adapt(EtcdModule)(
+def main() -> None:
+    module = UnloggedModule(
         argument_spec={
             "name": {"type": "str", "required": True},
             "peer_urls": {"type": "list", "elements": "str", "required": True},
@@ -167,6 +166,7 @@ def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
             "python": sys.executable,
         },
         "version": release or None,
+        "time": time.time(),
         "set_aside": set_aside(params["data_dir"], params["wal_dir"] or ""),
         "files": {path: checksum(path) for path in params["files"]},
         "access": {

@@ -16,7 +16,6 @@ from .._core.refusals.refusal import Refusal
 from .._operations.host.stored_format import warning_text
 from .._operations.lease.lease_file import DIRECTORY, Decision, LeaseProblem, change
 from .advice_context import in_context
-from .calls import Adapter, standalone
 from .etcd_module import EtcdModule
 
 if t.TYPE_CHECKING:
@@ -50,8 +49,8 @@ OPTIONS: dict[str, t.Any] = {
 }
 
 
-def main(adapt: Adapter = standalone) -> None:
-    module = adapt(EtcdModule)(argument_spec=OPTIONS, supports_check_mode=True)
+def main() -> None:
+    module = EtcdModule(argument_spec=OPTIONS, supports_check_mode=True)
     ensure_lease(module)
 
 

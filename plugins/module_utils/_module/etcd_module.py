@@ -52,6 +52,19 @@ class EtcdModule(AnsibleModule):  # type: ignore[misc]
         super().fail_json(msg=msg, **result)
 
 
+class UnloggedModule(EtcdModule):
+    """Neither logs nor returns its options, which hold file contents. `no_log` would mask those in the result too."""
+
+    def log(self, msg: str, log_args: t.Any = None) -> None:  # noqa: ARG002
+        super().log("Invoked")
+
+    def exit_json(self, **result: t.Any) -> t.Any:
+        super().exit_json(**result, invocation={})
+
+    def fail_json(self, msg: str, **result: t.Any) -> t.Any:
+        super().fail_json(msg, **result, invocation={})
+
+
 def is_canonical(option: t.Mapping[str, t.Any], value: object) -> bool:
     """True only if parse_options would return the value unchanged."""
     form = option.get("context", {}).get("form") or option.get("type")

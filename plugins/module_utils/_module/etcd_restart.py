@@ -22,7 +22,6 @@ from .._operations.service.dependents import start_dependents
 from .._operations.service.staged_files import STAGED, Change
 from .._operations.service.supervisor import supervisor_of
 from .arguments import ACCEPT, CONNECTION, CONNECTION_TOGETHER, WAIT, connection_of
-from .calls import Adapter, standalone
 from .commands import runner_of
 from .etcd_module import EtcdModule
 from .member_change import opened, require_lease
@@ -35,8 +34,8 @@ if t.TYPE_CHECKING:
     from .._core.state.model import Member
 
 
-def main(adapt: Adapter = standalone) -> None:
-    module = adapt(EtcdModule)(
+def main() -> None:
+    module = EtcdModule(
         argument_spec={
             "name": {"type": "str", "required": True},
             "service": {"type": "str", "default": "etcd"},

@@ -10,7 +10,6 @@ from __future__ import annotations
 import typing as t
 
 from .._operations.tls.served_certificate import CertificateCheck, verify_certificates
-from .calls import Adapter, standalone
 from .deprecation import DEPRECATED, require_either
 from .etcd_module import EtcdModule
 from .results import Result, run_module
@@ -30,8 +29,8 @@ OPTIONS: dict[str, t.Any] = {
 }
 
 
-def main(adapt: Adapter = standalone) -> None:
-    module = adapt(EtcdModule)(
+def main() -> None:
+    module = EtcdModule(
         argument_spec={
             **OPTIONS,
             "certificate": {"type": "path", **DEPRECATED},

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Removes units and files that the role has installed. Only role_host runs it."""
+"""host_cleanup: removes units and files that the role has installed."""
 
 from __future__ import annotations
 
@@ -11,13 +11,12 @@ from ansible.module_utils.basic import AnsibleModule
 
 from .._client.errors import EtcdError
 from .._operations.host.cleanup import clean_up
-from .calls import Adapter
 from .commands import runner_of
 
 
-def main(adapt: Adapter) -> None:
+def main() -> None:
     names = {"type": "list", "elements": "str", "default": []}
-    module = adapt(AnsibleModule)(
+    module = AnsibleModule(
         argument_spec=dict.fromkeys(("units", "paths", "if_empty", "kept"), names), supports_check_mode=True
     )
     try:

@@ -18,7 +18,6 @@ from .._operations.host.host_files import Access, Directory, HostFileProblem, Re
 from .._operations.host.release_archive import checksum_of, unpack
 from .._operations.host.selinux import restore_contexts
 from .._operations.host.service import Runner, binary_version
-from .calls import Adapter, standalone
 from .commands import runner_of
 
 Result = t.Dict[str, t.Any]
@@ -32,8 +31,8 @@ OPTIONS: dict[str, t.Any] = {
 }
 
 
-def main(adapt: Adapter = standalone) -> None:
-    run_binaries(adapt(AnsibleModule)(argument_spec=OPTIONS, supports_check_mode=True))
+def main() -> None:
+    run_binaries(AnsibleModule(argument_spec=OPTIONS, supports_check_mode=True))
 
 
 def run_binaries(module: AnsibleModule) -> None:

@@ -24,9 +24,8 @@ from .._operations.service.staged_files import Change, open_change
 from . import change_checks, etcd_host_files
 from .advice_context import in_context
 from .arguments import VERBATIM
-from .calls import Adapter, standalone
 from .commands import runner_of
-from .etcd_module import EtcdModule
+from .etcd_module import UnloggedModule
 from .results import Result, failure, run_module
 
 if t.TYPE_CHECKING:
@@ -66,8 +65,8 @@ REQUIRED_IF = (
 _WAITS_PER_TASK = 4
 
 
-def main(adapt: Adapter = standalone) -> None:
-    module = adapt(EtcdModule)(argument_spec=OPTIONS, required_if=REQUIRED_IF, supports_check_mode=True)
+def main() -> None:
+    module = UnloggedModule(argument_spec=OPTIONS, required_if=REQUIRED_IF, supports_check_mode=True)
     run_module(module, lambda: change_member(module))
 
 

@@ -30,20 +30,14 @@ from .._operations.host.service import Runner, read_environment_file
 from .._operations.host.system_facts import describe_system
 from .._operations.lease import lease_file
 from .arguments import VERBATIM
-from .calls import Adapter, standalone
 from .commands import runner_of
-from .etcd_module import EtcdModule
+from .etcd_module import UnloggedModule
 
 Result = t.Dict[str, t.Any]
 
 
-class _UnloggedModule(EtcdModule):
-    def log(self, msg: str, log_args: t.Any = None) -> None:
-        """The documents may contain secrets, and `no_log` would mask their other values in the result."""
-
-
-def main(adapt: Adapter = standalone) -> None:
-    module = adapt(_UnloggedModule)(
+def main() -> None:
+    module = UnloggedModule(
         argument_spec={
             "data_dirs": {"type": "list", "elements": "path", "default": [], **VERBATIM},
             "service": {"type": "str"},

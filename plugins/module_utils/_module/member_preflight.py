@@ -21,7 +21,6 @@ from .._operations.service.preflight_ports import check_ports
 from .._operations.service.preflight_quota import check_changed_quota
 from .._operations.service.preflight_systemd import check_calendar, check_unit, live_unit
 from .._operations.service.trial import Candidate, run_trial
-from .calls import Adapter, standalone
 from .commands import runner_of
 from .results import Result, run_module
 
@@ -42,8 +41,8 @@ OPTIONS: dict[str, t.Any] = {
 }
 
 
-def main(adapt: Adapter = standalone) -> None:
-    module = adapt(AnsibleModule)(
+def main() -> None:
+    module = AnsibleModule(
         argument_spec=OPTIONS,
         required_together=[("client_cert", "client_key")],
         required_by={"unit": "service"},

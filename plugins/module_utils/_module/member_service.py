@@ -17,7 +17,6 @@ from .._operations.host.service import Runner, find_service
 from .._operations.service.dependents import record_dependents, start_dependents, stopped_dependents
 from .._operations.service.supervisor import supervisor_of
 from .._operations.service.unit_control import systemctl
-from .calls import Adapter, standalone
 from .commands import runner_of
 from .etcd_module import EtcdModule
 from .results import Result, run_module
@@ -28,8 +27,8 @@ STATES = ["started", "stopped", _ENABLED, "disabled", _RECORDED, _RESUMED, _FENC
 REQUIRED_IF = [("state", _FENCED, ["data_dir"]), ("state", _JOINED, ["data_dir", "member_id", "cluster_id"])]
 
 
-def main(adapt: Adapter = standalone) -> None:
-    module = adapt(EtcdModule)(
+def main() -> None:
+    module = EtcdModule(
         argument_spec={
             "state": {"type": "str", "required": True, "choices": STATES},
             "service": {"type": "str", "default": "etcd"},

@@ -8,9 +8,11 @@
 from __future__ import annotations
 
 from .._action import Result
+from .._scope import QUERY_HOST, writes
 from .._step import End, Step, tolerated
 
 
+@writes(QUERY_HOST)
 def take(step: Step) -> Result:
     options, backup = step.run.options, step.run.desired["backup"]
     args = {
@@ -25,7 +27,7 @@ def take(step: Step) -> Result:
         "offsite_command": options["backup_offsite_command"],
         "offsite_timeout": options["backup_offsite_timeout"],
     }
-    result = step.delegate(step.etcd("etcd_backup", **args)._replace(required=False))
+    result = step.call(step.etcd("etcd_backup", **args)._replace(required=False))
     # A restore continues once the old data is saved. `check` reports a failed rehearsal or off-site copy.
     if result.get("failed") and not (step.run.desired["restores"] and "snapshot" in result):
         raise End(result)

@@ -16,9 +16,11 @@ from ...module_utils._core.role.adoption import ca_imports
 from ...module_utils._core.role.clients import certificates_to_issue
 from ...module_utils._core.tls.ca_state import CAS
 from .._action import Result
+from .._scope import CA_HOST, CA_KEY_HOST, reads, writes
 from .._step import Call, Step
 
 
+@reads(CA_HOST)
 def read(step: Step) -> Result:
     run, options = step.run, step.run.options
     step.when(run.desired["manages_tls"], "the role manages the certificates", keep=certificates.NO_CA)
@@ -28,7 +30,7 @@ def read(step: Step) -> Result:
     else:
         paths = {"ca": options["ca_cert"], "peer_ca": options["peer_ca_cert"]}
         args["bundles"] = {name: step.lookup("quorum.etcd.pem", path, kind="bundle") for name, path in paths.items()}
-    return step.delegate(Call("etcd_ca_info", args))
+    return step.call(Call("etcd_ca_info", args))
 
 
 def _access(step: Step, kind: str) -> Result:
@@ -37,7 +39,7 @@ def _access(step: Step, kind: str) -> Result:
 
 def _write(step: Step, name: str, content: str, **access: t.Any) -> None:
     args = {"dest": f"{step.run.options['ca_dir']}/{name}", "content": content, "mode": "0644", **access}
-    step.delegate(Call("ansible.legacy.copy", args))
+    step.call(Call("ansible.legacy.copy", args))
 
 
 def _make_directory(step: Step, path: str) -> None:
@@ -47,6 +49,7 @@ def _make_directory(step: Step, path: str) -> None:
         _write(step, ".gitignore", "*\n")
 
 
+@writes(CA_HOST)
 def protect(step: Step) -> Result:
     """Group access is removed too: CAs that are shared with a group on purpose would not be open to all users."""
     run = step.run
@@ -58,6 +61,7 @@ def protect(step: Step) -> Result:
     return read(step)
 
 
+@writes(CA_HOST)
 def create(step: Step) -> Result:
     step.when(pending.installation(step.run).create_ca, "the private CAs do not exist")
     _create(step, step.run.options["ca_dir"])
@@ -80,6 +84,7 @@ def _vaulted(step: Step, path: str) -> str:
     return step.lookup("ansible.builtin.file", path, rstrip=False)
 
 
+@writes(CA_HOST)
 def extend(step: Step) -> Result:
     run, directory = step.run, step.run.options["ca_dir"]
     expired = run.certificate_plan["expired_cas"]
@@ -102,6 +107,7 @@ def extend(step: Step) -> Result:
     return read(step)
 
 
+@writes(CA_HOST)
 def issue(step: Step, for_clients: bool = False, only_unusable: bool = False) -> Result:
     """Each host gets its own keys over the Ansible connection."""
     run = step.run
@@ -120,8 +126,8 @@ def issue(step: Step, for_clients: bool = False, only_unusable: bool = False) ->
     return step.call(Call("member_certificates", args))
 
 
+@reads(CA_KEY_HOST)
 def read_key(step: Step) -> Result:
-    """Runs on the member that has the key of an adopted CA."""
     wanted = step.run.ca_import
     step.when(wanted["key"], "the CA directory lacks this key")
     return {
@@ -130,6 +136,7 @@ def read_key(step: Step) -> Result:
     }
 
 
+@writes(CA_HOST)
 def store(step: Step) -> Result:
     """Makes the CAs of an adopted cluster the role's private CAs."""
     run = step.run
@@ -144,9 +151,10 @@ def store(step: Step) -> Result:
 
 
 def _rename(step: Step, old: str, new: str) -> None:
-    step.command("mv", old, new, changes=True, chdir=step.run.options["ca_dir"], creates=new)
+    step.command("mv", old, new, chdir=step.run.options["ca_dir"], creates=new)
 
 
+@writes(CA_HOST)
 def prepare_new(step: Step) -> Result:
     directory = step.run.options["ca_dir"]
     step.remove(*(f"{directory}/new-{stage}" for stage in ("prepared", "trusted", "signing")))
@@ -155,23 +163,26 @@ def prepare_new(step: Step) -> Result:
     return {"replaces": step.run.ca["signing"]}
 
 
+@writes(CA_HOST)
 def trust_new(step: Step) -> Result:
     """Both new CAs must exist before the members trust them."""
     _rename(step, "new-prepared", "new-trusted")
     return read(step)
 
 
+@writes(CA_HOST)
 def sign_with_new(step: Step) -> Result:
     _rename(step, "new-trusted", "new-signing")
     return read(step)
 
 
+@writes(CA_HOST)
 def replace_old(step: Step) -> Result:
     directory = step.run.options["ca_dir"]
     # Keys first: the CA in new-signing keeps signing until its certificate has been copied.
     for name in (f"{ca}.{kind}" for kind in ("key", "crt") for ca in CAS):
         args = {"src": f"{directory}/new-signing/{name}", "dest": f"{directory}/{name}", "mode": "preserve"}
         with step.secret():
-            step.delegate(Call("ansible.legacy.copy", {**args, "remote_src": True}))
+            step.call(Call("ansible.legacy.copy", {**args, "remote_src": True}))
     step.remove(f"{directory}/new-signing")
     return read(step)

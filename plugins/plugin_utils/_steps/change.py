@@ -21,6 +21,7 @@ from ...module_utils._core.role.group import desired_members, query_host
 from ...module_utils._core.role.state import Run
 from .. import _leases
 from .._action import Result
+from .._scope import EACH_HOST, MOVE_HOST, reads, writes
 from .._step import Call, Step
 from . import lease
 
@@ -43,6 +44,7 @@ def handshakes_call(run: Run, handshakes: list[Data]) -> Call:
     return Call("etcd_served_certificate", {"certificates": handshakes, **args})
 
 
+@writes(EACH_HOST)
 def stage(step: Step) -> Result:
     step.when(pending.needs_staging(step.run), "this host has files to compare, or a start to test")
     return stage_files(step)
@@ -69,6 +71,7 @@ def stage_files(step: Step, unpacked: t.Sequence[str] = (), live_settings: str =
     return step.call(call(step, "staged", **args))
 
 
+@writes(EACH_HOST)
 def stage_usable_certificates(step: Step) -> Result:
     """etcd reads a new certificate at the next connection. Only an expired CA needs a restart."""
     run, path = step.run, step.run.desired["settings_file"]
@@ -80,16 +83,16 @@ def stage_usable_certificates(step: Step) -> Result:
     return stage_files(step)
 
 
+@writes(EACH_HOST)
 def activate_tls(step: Step) -> Result:
-    lease.renew(step)
     unused = pending.unused_tls_files(step.run)
     step.when(unused, "the running member does not depend on some staged TLS files")
     return step.call(call(step, "committed", only=unused))
 
 
+@writes(MOVE_HOST)
 def renew_certificates(step: Step) -> Result:
     """If the new certificates are not served, the end of the run restores the previous ones."""
-    lease.turn(step)
     handshakes = certificates.renewal_handshakes(step.run)
     step.calls(
         call(step, "activated", handshakes=handshakes["before"], only=step.run.desired["leaf_files"]),
@@ -98,6 +101,7 @@ def renew_certificates(step: Step) -> Result:
     return {}
 
 
+@writes(EACH_HOST)
 def commit_certificates(step: Step) -> Result:
     run = step.run
     if run.change and run.change["pending"]:
@@ -105,6 +109,7 @@ def commit_certificates(step: Step) -> Result:
     return dict(history(run))
 
 
+@reads(EACH_HOST)
 def record(step: Step) -> Result:
     return dict(history(step.run))
 
@@ -123,6 +128,7 @@ def script_calls(run: Run) -> list[Call]:
     return [Call("etcd_host_files", {"files": [script]})] if script else []
 
 
+@writes(EACH_HOST)
 def commit(step: Step) -> Result:
     step.calls(*_commit_calls(step))
     return dict(history(step.run))
@@ -132,30 +138,35 @@ def _tls_calls(run: Run) -> list[Call]:
     return [handshakes_call(run, certificates.handshakes(run))] if run.options["tls"] and not run.check_mode else []
 
 
+@writes(EACH_HOST)
 def verify_tls(step: Step) -> Result:
     """Also releases the lease, if the run holds it."""
     step.when(_tls_calls(step.run), "the cluster uses TLS, and this is not check mode")
-    return lease.release_after(step, *_tls_calls(step.run))[0]
+    (result,) = step.calls(*_tls_calls(step.run))
+    lease.finish(step)
+    return result
 
 
+@writes(EACH_HOST)
 def finish(step: Step, release: bool = True) -> Result:
     """Commits the change, verifies the result, and releases the lease unless work follows. Returns the history."""
     step.when(step.run.maybe_plan, "the cluster could be planned", keep=step.run.history)
     run = step.run
+    step.calls(*_commit_calls(step), *script_calls(run), *_tls_calls(run))
     verifies = run.operation.deploys and run.plan["has_moves"] and step.host == query_host(run)
-    query = step.etcd("etcd_cluster_info", expires_within_days=0, desired_members=desired_members(run))
-    calls = [*_commit_calls(step), *script_calls(run), *_tls_calls(run)]
-    calls += [query._replace(required=False)] if verifies else []
-    is_last = release and not (run.operation.deploys and run.plan["needs_completion"])
-    results = lease.release_after(step, *calls) if is_last else step.calls(*calls)
-    return {**history(run), **({"status": _verify_members(step, query, results[-1])} if verifies else {})}
+    verified = {"status": _verify_members(step)} if verifies else {}
+    if release and not (run.operation.deploys and run.plan["needs_completion"]):
+        lease.finish(step)
+    return {**history(run), **verified}
 
 
-def _verify_members(step: Step, query: Call, status: Result) -> Result:
+def _verify_members(step: Step) -> Result:
+    query = step.etcd("etcd_cluster_info", expires_within_days=0, desired_members=desired_members(step.run))
     # Right after a change, a busy member may miss one request.
-    for left in reversed(range(_QUERY_RETRIES)):
-        if status.get("failed"):
-            time.sleep(1)
-            status = step.call(query._replace(required=not left))
+    for left in range(_QUERY_RETRIES, -1, -1):
+        status = step.call(query._replace(required=not left))
+        if not status.get("failed"):
+            break
+        time.sleep(1)
     step.require(healthy_voters(step.run, t.cast(Status, status)))
     return status

@@ -13,8 +13,8 @@ from ...module_utils._core.role.deployment import authenticates
 from ...module_utils._core.role.operations import REMOVE
 from ...module_utils._core.role.state import Run
 from .._action import Result
+from .._scope import CLIENT, CONTROLLER, MOVE_QUERY_HOST, QUERY_HOST, reads, writes
 from .._step import Call, Step
-from . import lease
 
 
 def authentication(step: Step) -> Call:
@@ -27,13 +27,14 @@ def authentication(step: Step) -> Call:
     return step.etcd("etcd_authentication", **args)
 
 
+@writes(QUERY_HOST)
 def enable_authentication(step: Step) -> Result:
     """After the moves, so that no member joins while users and roles are incomplete."""
     step.when(authenticates(step.run) and not step.run.check_mode, "etcd_cluster_root_password is set")
     return step.call(authentication(step))
 
 
-def _ensure_accounts(step: Step, check_mode: bool) -> None:
+def _ensure_accounts(step: Step) -> None:
     accounts, calls = clients.client_accounts(step.run), []
     for one in accounts:
         calls.append(step.etcd("etcd_role", name=one["name"], permissions=one["permissions"]))
@@ -41,19 +42,20 @@ def _ensure_accounts(step: Step, check_mode: bool) -> None:
         # Roles that an administrator has granted stay.
         args = {"user_password": password or None, "no_password": not password, "roles": [name], "append": True}
         calls.append(step.etcd("etcd_user", name=name, **args))
-    step.calls(*(one._replace(check_mode=check_mode) for one in calls))
+    step.calls(*calls)
 
 
+@writes(QUERY_HOST)
 def create_accounts(step: Step) -> Result:
     step.when(clients.client_accounts(step.run) and not step.run.check_mode, "a client has prefixes")
-    _ensure_accounts(step, check_mode=False)
+    _ensure_accounts(step)
     return {}
 
 
+@writes(MOVE_QUERY_HOST)
 def before_update(step: Step) -> Result:
     """Clients that are moved to other endpoints are reloaded, and must then be able to log in."""
     run = step.run
-    lease.on_query_host(step)
     step.when(clients.is_draining(run) and run.operation is not REMOVE, "endpoints are about to close")
     return create_accounts(step)
 
@@ -64,13 +66,15 @@ def _files(step: Step) -> Result:
     return {**shared, "manifest": client["manifest"] or None, **clients.client_request(step.run)}
 
 
+@reads(CLIENT)
 def inspect(step: Step, show: bool = False) -> Result:
     args = {**_files(step), "request_timeout": step.run.options["request_timeout"]}
-    result = step.call(Call("client_files", args, check_mode=True))
+    result = step.call(Call("client_files", args))
     step.changed &= show
     return result
 
 
+@writes(CLIENT)
 def update(step: Step) -> Result:
     client, request = step.run.client, _files(step)
     args = {
@@ -84,29 +88,33 @@ def update(step: Step) -> Result:
     return step.call(Call("client_files", args))
 
 
+@reads(CONTROLLER)
 def require_inspected(step: Step) -> Result:
     step.require(client_checks.inspected_clients(step.run))
     return {}
 
 
+@reads(CONTROLLER)
 def require_updated(step: Step) -> Result:
     step.require(client_checks.updated_clients(step.run))
     return {}
 
 
+@reads(CONTROLLER)
 def require_connected(step: Step) -> Result:
     step.require(client_checks.inspected_clients(step.run))
     step.require(client_checks.connected_clients(step.run))
     return step.show(client_checks.client_notes(step.run))
 
 
+@reads(QUERY_HOST)
 def plan(step: Step) -> Result:
     """Stops before the cluster changes if the clients could not follow."""
     run = step.run
     step.require(client_checks.inspected_clients(run))
     step.require(client_checks.client_preflight(run))
     if run.desired["read_only"] and run.desired["manages_authentication"] and run.plan["has_quorum"]:
-        _ensure_accounts(step, check_mode=True)
+        _ensure_accounts(step)
     return {"handover": clients.needs_handover(run)}
 
 
@@ -114,12 +122,13 @@ def would_change(run: Run) -> bool:
     return any(one and one["changed"] for one in (run.client_states, run.client_plan))
 
 
+@reads(QUERY_HOST)
 def find_work(step: Step) -> Result:
     """For a deployment that has no work on the members."""
     run = step.run
     step.when(clients.has_clients(run), "the role manages clients", keep={"has_work": False})
     step.require(client_checks.inspected_clients(run))
     if not clients.clients_need_work(run):
-        _ensure_accounts(step, check_mode=True)
+        _ensure_accounts(step)
     has_work, step.changed = step.changed or clients.clients_need_work(run), False
     return {"has_work": has_work}

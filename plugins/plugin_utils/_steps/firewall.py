@@ -10,20 +10,25 @@ from __future__ import annotations
 from ...module_utils._core.role.operations import RECOVER
 from ...module_utils._core.role.pending import opens_firewall
 from .._action import Result
+from .._scope import EACH_HOST, writes
 from .._step import End, Step
 
 
+@writes(EACH_HOST)
 def open_ports(step: Step, after_rehearsal: bool = False) -> Result:
     run, ports = step.run, step.run.desired["firewall_ports"]
     step.when(opens_firewall(run), "etcd_cluster_manage_firewall is set, and the playbook deploys")
     step.when(after_rehearsal or run.operation is not RECOVER, "the playbook may change the hosts already")
-    has_firewalld = step.command("firewall-cmd", "--state", required=False)["rc"] == 0
-    has_ufw = "Status: active" in step.command("ufw", "status", required=False).get("stdout", "")
+    has_firewalld = step.query("firewall-cmd", "--state", required=False)["rc"] == 0
+    has_ufw = "Status: active" in step.query("ufw", "status", required=False).get("stdout", "")
     for port in ports:
         for scope in (["--permanent"], []) if has_firewalld else ():
             step.changed |= _open_in_firewalld(step, port, scope)
         if has_ufw:
-            result = step.command("ufw", *(["--dry-run"] if run.check_mode else []), "allow", f"{port}/tcp")
+            rule = ("allow", f"{port}/tcp")
+            result = (
+                step.command("ufw", *rule, changes=False) if step.may_write else step.query("ufw", "--dry-run", *rule)
+            )
             step.changed |= "Skipping adding existing rule" not in result["stdout"]
     if has_firewalld or has_ufw:
         return {}
@@ -34,9 +39,10 @@ def open_ports(step: Step, after_rehearsal: bool = False) -> Result:
 
 
 def _open_in_firewalld(step: Step, port: str, scope: list[str]) -> bool:
-    if not step.run.check_mode:
-        return "ALREADY_ENABLED" not in step.command("firewall-cmd", *scope, f"--add-port={port}/tcp")["stderr"]
-    result = step.command("firewall-cmd", *scope, f"--query-port={port}/tcp", required=False)
+    if step.may_write:
+        result = step.command("firewall-cmd", *scope, f"--add-port={port}/tcp", changes=False)
+        return "ALREADY_ENABLED" not in result["stderr"]
+    result = step.query("firewall-cmd", *scope, f"--query-port={port}/tcp", required=False)
     if result["rc"] > 1:
         raise End(result)
     return bool(result["rc"])

@@ -18,6 +18,7 @@ from ...module_utils._core.role.state import Run
 from ...module_utils._module.etcd_certificate_plan import plan_for_hosts
 from .. import _leases
 from .._action import Result
+from .._scope import CONTROLLER, EACH_HOST, reads, writes
 from .._step import Call, Step
 from . import change, lease
 from .jobs import calendar_checks
@@ -72,19 +73,23 @@ def inspection(run: Run) -> Call:
 
 def _observe(step: Step, call: Call) -> Result:
     """A run that holds the lease on the first host takes it here too."""
-    (observed,) = lease.take_before(step, call) if _leases.hosts() else step.calls(call)
-    return {**observed, "time": step.time}
+    if _leases.hosts():
+        lease.take(step)
+    return step.call(call)
 
 
+@writes(EACH_HOST)
 def inspect(step: Step) -> Result:
     return _observe(step, inspection(step.run))
 
 
+@writes(EACH_HOST)
 def inspect_briefly(step: Step) -> Result:
     """For the playbooks that must work during an outage."""
     return _observe(step, Call("etcd_host_info", _brief_inspection(step.run)))
 
 
+@writes(EACH_HOST)
 def inspect_installation(step: Step) -> Result:
     """Without the certificates, which would need the CAs."""
     run, desired = step.run, step.run.desired
@@ -94,6 +99,7 @@ def inspect_installation(step: Step) -> Result:
     )
 
 
+@writes(EACH_HOST)
 def inspect_again(step: Step) -> Result:
     run = step.run
     is_outdated = pending.needs_resuming(run) or run.options["addressing"]["selected"] or pending.lacks_raft_files(run)
@@ -101,16 +107,19 @@ def inspect_again(step: Step) -> Result:
     return inspect(step)
 
 
-def renew_lease(step: Step) -> Result:
-    lease.renew(step)
+@writes(EACH_HOST)
+def renew_lease(_step: Step) -> Result:
+    """Every step that writes does that first."""
     return {}
 
 
+@reads(CONTROLLER)
 def require_reachable(step: Step) -> Result:
     step.require(cluster_checks.reachable_hosts(step.run))
     return {}
 
 
+@reads(EACH_HOST)
 def require_tls(step: Step) -> Result:
     step.require(cluster_checks.tls_options(step.run))
     return {}
@@ -120,6 +129,7 @@ def settings_problems(run: Run) -> list[str]:
     return option_problems({"etcd_cluster_settings": run.options["settings"]}, run.observed["version"])
 
 
+@reads(EACH_HOST)
 def check(step: Step, is_prepared: bool = False) -> Result:
     """Plans the certificates and checks the prerequisites, unless the hosts must be prepared first."""
     preparations = [] if is_prepared else pending.preparations(step.run)
@@ -153,19 +163,21 @@ def _plan_certificates(step: Step) -> Result:
     return plan
 
 
+@writes(EACH_HOST)
 def resume(step: Step) -> Result:
     step.when(pending.needs_resuming(step.run), "a change was interrupted on this host")
     return step.call(change.call(step, "absent"))
 
 
+@reads(EACH_HOST)
 def select_address(step: Step) -> Result:
     """A new member without an address in the inventory gets the one on the members' network. Returns the options."""
     run = step.run
     step.when(addresses.needs_address(run), "the inventory has no address for this new member", keep=run.options)
     # A name that the host cannot resolve is reported when the members are queried.
-    found = {name: step.command("getent", "ahosts", name, required=False) for name in addresses.member_host_names(run)}
+    found = {name: step.query("getent", "ahosts", name, required=False) for name in addresses.member_host_names(run)}
     resolved = {name: [line.split()[0] for line in one.get("stdout_lines", ())] for name, one in found.items()}
     address = addresses.selected_address(run, resolved)
     step.require([address] if isinstance(address, Refusal) else [])
     args = {"entry_point": run.operation.name, "unreachable": run.unreachable, "selected_address": address}
-    return step.delegate(Call("role_options", args))
+    return step.call(Call("role_options", args))

@@ -14,34 +14,25 @@ from ...module_utils._core.role.group import lacks_binaries
 from ...module_utils._core.role.host_checks import download_failure, host_preflight
 from .. import _leases
 from .._action import Result
-from .._archive import deliver
+from .._scope import CONTROLLER, EACH_HOST, writes
 from .._step import Call, End, Step
 from . import change, hosts, lease, packages
 
 
+@writes(CONTROLLER)
 def download(step: Step) -> Result:
     """On the controller. It comes first, so that a wrong version or mirror changes nothing."""
     run = step.run
     is_needed = any(map(pending.needs_download, run.everywhere)) if run.desired["version"] else lacks_binaries(run)
     releases = installation.releases(run) if is_needed and not run.check_mode else []
     step.when(releases, "a host needs an official release")
-    return {"archives": [{**step.delegate(Call("release_archive", one)), "release": one} for one in releases]}
+    return {"archives": [{**step.call(Call("release_archive", one)), "release": one} for one in releases]}
 
 
-def _unpack(step: Step, dest: str | None = None) -> Call:
+def _unpack(step: Step, dest: str | None = None) -> list[str]:
     desired, archive = step.run.desired, installation.archive(step.run)
-    copy = deliver(step.action, archive["path"], archive["checksum"], step.variables)
-    if copy.get("failed"):
-        step.fail(download_failure(step.run, copy["msg"], None))
-    args = {"archive": copy["path"], "checksum": archive["checksum"], "staging_dir": desired["staging_dir"]}
-    return Call(
-        "member_binaries", {**args, "version": desired["archive_version"] or None, "dest": dest}, required=False
-    )
-
-
-def _unpacked(step: Step, result: Result) -> list[str]:
-    if result.get("failed"):
-        step.fail(download_failure(step.run, result["msg"], None))
+    args = {"archive": archive["path"], "checksum": archive["checksum"], "staging_dir": desired["staging_dir"]}
+    result = step.call(Call("member_binaries", {**args, "version": desired["archive_version"] or None, "dest": dest}))
     return list(result["binaries"])
 
 
@@ -65,12 +56,12 @@ def _account(step: Step, work: pending.Installation) -> list[Call]:
     return [Call("etcd_host_files", args)] if work.create_account or work.create_directories else []
 
 
+@writes(EACH_HOST)
 def host(step: Step) -> Result:
     """Returns the host as it is afterwards."""
     run, work, source = step.run, pending.installation(step.run), step.run.options.get("install_from")
     is_due = work.resume or work.create_account or work.create_directories or work.binaries
     step.when(is_due, "this host lacks its account, directories or binaries", keep=run.observed)
-    lease.renew(step)
     if work.resume:
         _resume(step)
     if run.check_mode or not work.binaries:
@@ -81,20 +72,19 @@ def host(step: Step) -> Result:
             f"There is no etcd at {run.desired['binary']}. Install it there, correct etcd_cluster_program_dir, or set "
             "etcd_cluster_install_from so that the role installs it."
         )
+    step.calls(*_account(step, work))
     if source == "package":
-        step.calls(*_account(step, work))
         packages.install(step)
-        observed = step.call(hosts.inspection(run))
     else:
-        unpack = _unpack(step, run.options["program_dir"])
-        *_created, binaries, observed = step.calls(*_account(step, work), unpack, hosts.inspection(run))
-        _unpacked(step, binaries)
+        _unpack(step, run.options["program_dir"])
+    observed = step.call(hosts.inspection(run))
     # The version is known only now. A refusal still comes before any membership change.
     installed = run.updated(observed=observed)
     step.require(host_preflight(installed, lambda: hosts.settings_problems(installed)))
-    return {**observed, "time": step.time}
+    return observed
 
 
+@writes(EACH_HOST)
 def stage_version(step: Step) -> Result:
     """Does everything that can fail before the first member is restarted."""
     run, source = step.run, step.run.options["install_from"]
@@ -105,7 +95,7 @@ def stage_version(step: Step) -> Result:
     unpacked: list[str] = []
     if pending.needs_download(run):
         _leases.update(step.host, staging_dir=run.desired["staging_dir"])
-        unpacked = _unpacked(step, step.call(_unpack(step))) if source == "archive" else _download_packages(step)
+        unpacked = _unpack(step) if source == "archive" else _download_packages(step)
     # A run may have been interrupted between the start of a staged binary and the installation of its package.
     if source == "package" and pending.has_target_version(run) and not run.check_mode:
         packages.install(step)

@@ -13,6 +13,7 @@ from ...module_utils._core.role.job_configs import textfile
 from ...module_utils._core.role.state import Run
 from ...module_utils._core.service.jobs import METRICS
 from .._action import Result
+from .._scope import EACH_HOST, writes
 from .._step import Call, Step
 
 
@@ -34,6 +35,7 @@ def _files(run: Run, job: Job) -> Call:
     return Call("etcd_host_files", {"directories": directories, "files": files, "secrets": secrets})
 
 
+@writes(EACH_HOST)
 def install(step: Step) -> Result:
     run = step.run
     due = jobs.to_install(run) if run.maybe_observed else []
@@ -45,9 +47,10 @@ def install(step: Step) -> Result:
     for job in due if not run.check_mode else ():
         timer = {"name": f"{job['unit']}.timer", "state": "restarted", "enabled": True, "daemon_reload": True}
         step.call(Call("ansible.legacy.systemd_service", timer))
-    return {"jobs": [job["name"] for job in due], "time": step.time}
+    return {"jobs": [job["name"] for job in due], "time": run.observed["time"]}
 
 
+@writes(EACH_HOST)
 def run_once(step: Step) -> Result:
     run = step.run
     installed = run.scheduled["jobs"] if run.scheduled and not run.check_mode else []
@@ -57,11 +60,11 @@ def run_once(step: Step) -> Result:
 
 
 def _failure(step: Step, job: Job) -> str:
-    result = step.command("systemctl", "start", f"{job['unit']}.service", changes=True, required=False)
+    result = step.command("systemctl", "start", f"{job['unit']}.service", required=False)
     if not result["rc"]:
         return ""
     last_line = ("--lines", "1", "--output", "cat", "--no-pager")
-    log = step.command("journalctl", "--identifier", job["unit"], *last_line, required=False)
+    log = step.query("journalctl", "--identifier", job["unit"], *last_line, required=False)
     return (
         f"The test of the {job['title']} failed on {step.host}. Everything else is done. Fix the cause and run the "
         f"playbook again: {log.get('stdout') or result['stderr']}"
@@ -72,9 +75,10 @@ def removal_call(run: Run, job: Job) -> Call:
     return Call("host_cleanup", jobs.removal(run, job))
 
 
+@writes(EACH_HOST)
 def remove(step: Step) -> Result:
     run = step.run
     due = jobs.to_remove(run) if run.maybe_observed else []
     step.when(due, "this host has a job that is no longer wanted")
     step.calls(*(removal_call(run, job) for job in due))
-    return {"jobs": [job["name"] for job in due], "time": step.time}
+    return {"jobs": [job["name"] for job in due], "time": run.observed["time"]}

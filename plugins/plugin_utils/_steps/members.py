@@ -20,6 +20,7 @@ from ...module_utils._core.role.state import Run
 from ...module_utils._core.state.versions import same_release
 from .._action import Result
 from .._progress import INTERVAL_SECONDS, report
+from .._scope import EACH_HOST, MOVE_HOST, MOVE_QUERY_HOST, writes
 from .._step import Call, End, Step, tolerated
 from . import change, hosts, lease, packages
 
@@ -64,10 +65,10 @@ def _start(step: Step, restart: str, peer_urls: t.Sequence[str] = ()) -> Call:
     return change.call(step, "started", restart=restart, peer_urls=list(peer_urls), listen_urls=listen_urls)
 
 
+@writes(EACH_HOST)
 def start(step: Step) -> Result:
     """Starts several members at once."""
     run, action = step.run, step.run.move["action"]
-    lease.renew(step)
     if action == "start_existing":
         step.when(run.member_name in run.plan["start"], "this host's member is stopped")
         registered = [url for one in run.plan["members"] if one["name"] == run.member_name for url in one["peer_urls"]]
@@ -80,6 +81,7 @@ def start(step: Step) -> Result:
     return step.calls(*calls)[-1]
 
 
+@writes(EACH_HOST)
 def restart_together(step: Step) -> Result:
     step.when(step.run.member_name in step.run.certificate_plan["restart_together"], "this member's CA has expired")
     return step.call(_start(step, "if_changed"))
@@ -100,17 +102,19 @@ def _reach(step: Step, run: Run) -> Call:
         f"{client.port} from clients. For firewalld and ufw, set etcd_cluster_manage_firewall. If etcd has exited, see "
         f"journalctl --unit {options['service']}."
     )
-    return Call("open_port", {"host": peer.hostname, "port": peer.port, "timeout": _REACH_SECONDS, "msg": message})
+    args = {"host": peer.hostname, "port": peer.port, "timeout": _REACH_SECONDS, "msg": message}
+    return Call("ansible.legacy.wait_for", args)
 
 
+@writes(EACH_HOST)
 def check_reachable(step: Step) -> Result:
     step.when(_reach_calls(step), "this host checks a member that was started")
     return step.calls(*_reach_calls(step))[-1]
 
 
+@writes(EACH_HOST)
 def await_started(step: Step) -> Result:
     run, calls = step.run, _reach_calls(step)
-    lease.renew(step)
     if step.host == query_host(run) and run.move["action"] != "start_existing":
         calls.append(gate(step, "running"))
     elif step.host == query_host(run):
@@ -121,9 +125,10 @@ def await_started(step: Step) -> Result:
     return step.calls(*calls)[-1]
 
 
+@writes(MOVE_HOST)
 def restart(step: Step) -> Result:
     """The module waits until the cluster can spare the member, activates the staged files, and can roll back."""
-    move, run = lease.turn(step), step.run
+    move, run = step.run.move, step.run
     desired, takes_snapshot = run.desired, move["action"] == "take_snapshot"
     installs = not takes_snapshot and run.options.get("install_from") == "package" and pending.needs_download(run)
     # Staged binaries are started before their packages are installed, so that a rollback needs no old packages.
@@ -173,8 +178,8 @@ def _take_snapshot(step: Step, restart_call: Call) -> Result:
     )
 
 
+@writes(MOVE_QUERY_HOST)
 def enable_downgrade(step: Step) -> Result:
-    lease.on_query_host(step)
     args = {"release": step.run.desired["version"], "wait_timeout": step.run.options["wait_timeout"]}
     return step.call(step.etcd("etcd_downgrade", **args))
 
@@ -183,23 +188,23 @@ def _rejoin(run: Run, state: str, **args: t.Any) -> Call:
     return service(run, state, **change.data_paths(run), user=run.options["system_user"], **args)
 
 
+@writes(MOVE_HOST)
 def fence(step: Step) -> Result:
     """Without a WAL, another tool's settings could bootstrap a cluster as soon as the member is removed."""
-    lease.turn(step)
     return step.call(_rejoin(step.run, "fenced"))
 
 
+@writes(MOVE_QUERY_HOST)
 def add(step: Step) -> Result:
     """Returns the initial cluster from the live member list. The plan has already checked the members' WALs."""
-    lease.on_query_host(step)
     run, move = step.run, step.run.move
     args = {"name": move["name"], "peer_urls": move["peer_urls"], "release": run.of(move["host"]).observed["version"]}
     return step.call(waiting_call(step, "etcd_member", **args, accept=[*run.options["accept"], "raft_files_unread"]))
 
 
+@writes(MOVE_HOST)
 def join(step: Step) -> Result:
     """The next move waits until the member has caught up."""
-    lease.turn(step)
     run, added = step.run, step.run.of(query_host(step.run)).joining
     if run.desired["is_foreign"]:
         identity = {"member_id": f"0x{added['member']['id']}", "cluster_id": f"0x{added['cluster_id']}"}
@@ -207,12 +212,12 @@ def join(step: Step) -> Result:
     return step.calls(_first_start(run, added["environment"]), _start(step, "always"))[-1]
 
 
+@writes(MOVE_QUERY_HOST)
 def promote(step: Step) -> Result:
     """Waits in short attempts while the learner advances, and shows its progress.
 
     The last attempt gets the remaining time, so that the module can detect a stall.
     """
-    lease.on_query_host(step)
     move, options, began = step.run.move, step.run.options, time.monotonic()
 
     def attempt(seconds: float) -> Call:
@@ -247,22 +252,19 @@ def stop_safely(step: Step) -> Result:
     return {}
 
 
+@writes(MOVE_HOST)
 def stop_before_removal(step: Step) -> Result:
-    step.when(lease.turn(step)["stops_first"], "the stop costs no more fault tolerance than the removal")
+    step.when(step.run.move["stops_first"], "the stop costs no more fault tolerance than the removal")
     return stop_safely(step)
 
 
+@writes(MOVE_QUERY_HOST)
 def remove(step: Step) -> Result:
-    lease.on_query_host(step)
     return step.call(waiting_call(step, "etcd_member", member_id=f"0x{step.run.move['id']}", state="absent"))
 
 
+@writes(MOVE_HOST)
 def wipe(step: Step) -> Result:
-    lease.turn(step)
-    return wipe_data(step)
-
-
-def wipe_data(step: Step) -> Result:
     run = step.run
     # A configured host that has neither data nor the marker has lost its data.
     marker = (
@@ -272,9 +274,9 @@ def wipe_data(step: Step) -> Result:
     return {"deleted": step.remove(*run.desired["data_paths"])}
 
 
+@writes(MOVE_QUERY_HOST)
 def update_peer_urls(step: Step) -> Result:
     """If the restarted member is unreachable at its new URLs, the next task rolls it back."""
-    lease.on_query_host(step)
     move = step.run.move
     call = waiting_call(step, "etcd_member", member_id=f"0x{move['id']}", peer_urls=move["peer_urls"])
     result = step.call(call._replace(required=False))
@@ -284,9 +286,10 @@ def update_peer_urls(step: Step) -> Result:
     return tolerated(result)
 
 
+@writes(MOVE_HOST)
 def commit_peer_urls(step: Step) -> Result:
     """Once the cluster has the new peer URLs, the previous files must not be restored."""
-    move, update = lease.turn(step), step.run.of(query_host(step.run)).update
+    move, update = step.run.move, step.run.of(query_host(step.run)).update
     step.when(move["is_restarted"], "the member was restarted with its new peer URLs")
     if "refusal" in update:
         return step.call(change.call(step, "rolled_back", cause=update["msg"].strip(".")))

@@ -17,8 +17,8 @@ from . import hosts
 def _manager(step: Step) -> str:
     if "pkg_mgr" in step.variables.get("ansible_facts", {}):
         return str(step.variables["ansible_facts"]["pkg_mgr"])
-    step.call(Call("ansible.legacy.setup", {"gather_subset": ["!all", "!min", "pkg_mgr"]}))
-    return str(step.facts["ansible_pkg_mgr"])
+    result = step.call(Call("ansible.legacy.setup", {"gather_subset": ["!all", "!min", "pkg_mgr"]}))
+    return str(result["ansible_facts"]["ansible_pkg_mgr"])
 
 
 def _apt(step: Step, **args: object) -> Call:
@@ -34,7 +34,7 @@ def _apt(step: Step, **args: object) -> Call:
 def hold(step: Step) -> None:
     """Unattended upgrades would restart all members at once. A package manager may lack the plugin for holds."""
     command = hold_command(step.run)
-    result = step.command(*command, required=False) if command else {"rc": None}
+    result = step.command(*command, changes=False, required=False) if command else {"rc": None}
     step.changed |= result["rc"] == 0
     if result["rc"]:
         step.warn(
@@ -50,12 +50,12 @@ def install(step: Step) -> None:
         step.call(Call("ansible.legacy.systemd_service", {"name": "etcd.service", "masked": True}))
     # It fails if there is no hold.
     if run.desired["release_command"] and run.observed["version"]:
-        step.command(*run.desired["release_command"], changes=True, required=False)
+        step.command(*run.desired["release_command"], required=False)
     if manager == "apt":
         step.call(_apt(step, update_cache=True, cache_valid_time=3600, policy_rc_d=101))
     else:
         args = {"name": run.options["packages"], "state": "present", "use": manager}
-        step.delegate(Call("ansible.legacy.package", args))
+        step.call(Call("ansible.legacy.package", args))
     # apt releases the hold on a package that it changes.
     hold(step)
 
@@ -80,7 +80,7 @@ def download(step: Step) -> list[str]:
     flags += ["--allow-change-held-packages"] if run.options["hold_packages"] else []
     flags += ["--allow-downgrades"] if run.operation is DOWNGRADE else []
     with step.environment(APT_CONFIG=desired["apt_config"], DEBIAN_FRONTEND="noninteractive"):
-        step.command("apt-get", *flags, *run.options["packages"], changes=True)
+        step.command("apt-get", *flags, *run.options["packages"])
     # apt-get ignores pins for an explicit version, but the apt module obeys them.
     step.call(_apt(step)._replace(check_mode=True))
     binaries = _unpack(step)
@@ -93,7 +93,7 @@ def download(step: Step) -> list[str]:
 def _unpack(step: Step) -> list[str]:
     directory, target = step.run.options["program_dir"], step.run.desired["unpacked_dir"]
     each = ("find", step.run.desired["packages_dir"], "-name", "*.deb")
-    sizes = step.command(*each, "-exec", "dpkg-deb", "--field", "{}", "Installed-Size", ";")["stdout_lines"]
+    sizes = step.query(*each, "-exec", "dpkg-deb", "--field", "{}", "Installed-Size", ";")["stdout_lines"]
     # A running member may write to the same disk, and would fail if it filled up. dpkg-deb reports KiB.
     needed = sum(1024 * int(line) for line in sizes if line)
     step.require(disk_space(step.run, directory, needed, step.free_bytes(directory)))
@@ -101,7 +101,7 @@ def _unpack(step: Step) -> list[str]:
     failed = step.command(*each, "!", "-exec", "dpkg-deb", "--extract", "{}", target, ";", "-print")
     step.require([failed["stderr"] or f"Cannot unpack {failed['stdout']}."] if failed["stdout"] else [])
     programs = ("-type", "f", "-executable", "!", "-path", f"{target}/etc/*")
-    return list(step.command("find", target, *programs, "-printf", "%P\\n")["stdout_lines"])
+    return list(step.query("find", target, *programs, "-printf", "%P\\n")["stdout_lines"])
 
 
 def install_downloaded(step: Step) -> None:

@@ -20,6 +20,7 @@ from ...module_utils._core.role.requests import plan_request
 from ...module_utils._core.role.state import Run
 from ...module_utils._core.rollout.limit import needs_all_hosts
 from .._action import Result
+from .._scope import CONTROLLER, EACH_HOST, QUERY_HOST, reads, writes
 from .._step import Call, End, Step
 from .._strategy import strategy_problems
 from . import clients
@@ -38,14 +39,10 @@ def _query(step: Step) -> Result:
     run, options = step.run, step.run.options
     step.require(strategy_problems(step.task))
     args = {"restore_token": token(run), "accept": options["accept"], "wait_timeout": options["wait_timeout"]}
-    plan = step.call(step.etcd("etcd_cluster_plan", **plan_request(run), **args)._replace(required=False))
-    if plan.get("failed"):
-        # Ansible shows no diff for a failure.
-        step.show(plan.get("text", ""))
-        raise End(plan)
-    return plan
+    return step.call(step.etcd("etcd_cluster_plan", **plan_request(run), **args))
 
 
+@reads(QUERY_HOST)
 def cluster(step: Step, may_defer_checks: bool = True) -> Result:
     """A member with an unusable certificate looks as if it had to be started, so that check precedes those here."""
     run = step.run
@@ -70,6 +67,7 @@ def cluster(step: Step, may_defer_checks: bool = True) -> Result:
     return {**plan, **deployment.conditions(run), "is_cut_off": False, "is_checked": not is_deferred}
 
 
+@reads(QUERY_HOST)
 def first(step: Step) -> Result:
     """Most deployments have nothing to do, so they plan before they take the lease."""
     step.when(
@@ -80,11 +78,13 @@ def first(step: Step) -> Result:
     return cluster(step)
 
 
+@reads(CONTROLLER)
 def update_conditions(step: Step) -> Result:
     """After a change that leaves the moves as they are."""
     return {**step.run.plan, **deployment.conditions(step.run)}
 
 
+@reads(QUERY_HOST)
 def check(step: Step) -> Result:
     step.when(not step.run.plan["is_checked"], "the plan is not checked yet")
     _check(step, step.run)
@@ -95,11 +95,12 @@ def _check(step: Step, run: Run) -> None:
     step.require(plan_scope(run))
     # Detects a lockout before any change. A cluster that does not respond is new, or is checked once it has started.
     if deployment.authenticates(run) and has_quorum(run.plan):
-        result = step.call(clients.authentication(step)._replace(check_mode=True))
+        result = step.call(clients.authentication(step))
         if result["changed"] and run.excluded:
             step.require([needs_all_hosts("authentication is enabled on all members at once")])
 
 
+@reads(EACH_HOST)
 def check_host_certificates(step: Step) -> Result:
     run = step.run
     is_due = run.desired["host_certificates"] and run.plan["plan"]
@@ -112,6 +113,7 @@ def check_host_certificates(step: Step) -> Result:
     return {}
 
 
+@reads(CONTROLLER)
 def show_unchanged(step: Step) -> Result:
     """A plan with changes is shown as a diff."""
     run = step.run
@@ -120,6 +122,7 @@ def show_unchanged(step: Step) -> Result:
     return step.show(run.plan["text"])
 
 
+@writes(QUERY_HOST)
 def verify_version(step: Step) -> Result:
     """Returns the state of the cluster after an upgrade or downgrade."""
     run, plan = step.run, step.run.plan

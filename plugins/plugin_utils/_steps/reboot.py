@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from ...module_utils._core.role.pending import has_dependents
 from .._action import Result
+from .._scope import MOVE_HOST, writes
 from .._step import Call, Step
 from . import lease
 from .members import gate, service
@@ -18,24 +19,24 @@ def _stoppable(step: Step) -> Call:
     return gate(step, "stoppable", step.run.member_name, accept=step.run.options["accept"])
 
 
+@writes(MOVE_HOST)
 def before_hook(step: Step) -> Result:
     """The hook may stop etcd, for example by updating a package."""
-    lease.turn(step)
     step.when(step.run.options["before_reboot_tasks"], "etcd_cluster_before_reboot_tasks is set")
     return step.call(_stoppable(step))
 
 
+@writes(MOVE_HOST)
 def before(step: Step) -> Result:
-    lease.turn(step)
     dependents = [service(step.run, "dependents_recorded")] if has_dependents(step.run) else []
     return step.calls(_stoppable(step), *dependents)[0]
 
 
+@writes(MOVE_HOST)
 def after(step: Step) -> Result:
     run = step.run
     # The reboot has cleared the lease.
-    lease.renew(step, force=step.host == run.move["host"])
-    lease.turn(step)
+    lease.renew(step, force=True)
     is_disabled = run.desired["unit"] and not run.observed["service"]["enabled"]
     step.calls(
         *([service(run, "started")] if is_disabled else []),

@@ -11,6 +11,7 @@ from ...module_utils._core.role.cluster_checks import removed_member
 from ...module_utils._core.role.removal import leaving_member
 from ...module_utils._core.role.state import Run
 from .._action import Result
+from .._scope import EACH_HOST, QUERY_HOST, reads, writes
 from .._step import Step
 from . import change, members
 
@@ -19,6 +20,7 @@ def is_leaving(run: Run) -> bool:
     return run.maybe_observed is not None and run.member_name == run.options["member"]
 
 
+@reads(QUERY_HOST)
 def check(step: Step) -> Result:
     """A member that is down is removed at once, so that nothing delays the repair."""
     run, name = step.run, step.run.options["member"]
@@ -27,11 +29,12 @@ def check(step: Step) -> Result:
         step.show(f"These units on {one.host} depend on etcd, and stay stopped once the member is removed: {units}")
     is_drained = leaving_member(run)["is_healthy"] and not run.check_mode
     step.when(is_drained, "the member serves requests, and this is not check mode")
-    result = step.call(members.waiting_call(step, "etcd_member", name=name, state="absent")._replace(check_mode=True))
+    result = step.call(members.waiting_call(step, "etcd_member", name=name, state="absent"))
     step.changed = False
     return result
 
 
+@writes(EACH_HOST)
 def stop_first(step: Step) -> Result:
     run = step.run
     step.when(is_leaving(run) and not run.check_mode, "this host's member is being removed")
@@ -39,6 +42,7 @@ def stop_first(step: Step) -> Result:
     return members.stop_safely(step)
 
 
+@writes(QUERY_HOST)
 def remove(step: Step) -> Result:
     member = leaving_member(step.run)
     identity = {"name": member["name"] or None, "member_id": member["id"] or None}
@@ -47,15 +51,17 @@ def remove(step: Step) -> Result:
     return result
 
 
+@writes(EACH_HOST)
 def decommission(step: Step) -> Result:
     run = step.run
     step.when(is_leaving(run), "this host's member was removed")
     if run.options["wipe_stale_data"] and not run.check_mode:
-        return members.wipe_data(step)
+        return members.wipe(step)
     step.calls(*members.stop_calls(run))
     return {}
 
 
+@writes(EACH_HOST)
 def update_script(step: Step) -> Result:
     run = step.run
     calls = change.script_calls(run) if run.maybe_observed and not is_leaving(run) else []

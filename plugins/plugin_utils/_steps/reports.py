@@ -7,10 +7,12 @@
 
 from __future__ import annotations
 
+import json
 import typing as t
 from dataclasses import asdict
 
 from ...filter.cluster_findings import cluster_findings
+from ...filter.prometheus_targets import prometheus_targets
 from ...filter.status_table import status_table
 from ...module_utils._core.health.consistency import not_compared, reason_not_to_hash
 from ...module_utils._core.records.cluster import Membership, Status
@@ -24,6 +26,7 @@ from ...module_utils._core.role.rebuild import data_findings
 from ...module_utils._core.role.summary import known_state, summary, summary_text
 from .. import _leases
 from .._action import Result
+from .._scope import CONTROLLER, EACH_HOST, QUERY_HOST, reads, writes
 from .._step import Call, End, Step, tolerated
 from . import change, lease, members
 
@@ -32,11 +35,13 @@ def _info(step: Step, **args: object) -> Call:
     return step.etcd("etcd_cluster_info", expires_within_days=0, **args)._replace(required=False)
 
 
+@reads(QUERY_HOST)
 def query(step: Step) -> Result:
     """A later task reports any error."""
     return tolerated(step.call(_info(step)))
 
 
+@reads(QUERY_HOST)
 def compare(step: Step) -> Result:
     """Compares the members with the group, and their data with each other."""
     desired = desired_members(step.run)
@@ -49,6 +54,7 @@ def compare(step: Step) -> Result:
     return tolerated(step.call(_info(step, desired_members=desired, hash=True)))
 
 
+@reads(QUERY_HOST)
 def status(step: Step) -> Result:
     lease.warn(step)
     found = step.call(_info(step))
@@ -60,6 +66,7 @@ def status(step: Step) -> Result:
     return {**run.status, **step.show(status_table(cluster_status(run), hosts, backup_dir, data_findings(run)))}
 
 
+@reads(EACH_HOST)
 def try_handshakes(step: Step) -> Result:
     run = step.run
     handshakes = certificates.handshakes(run) if run.options["tls"] else []
@@ -67,6 +74,7 @@ def try_handshakes(step: Step) -> Result:
     return tolerated(step.call(change.handshakes_call(run, handshakes)._replace(required=False)))
 
 
+@reads(CONTROLLER)
 def findings(step: Step) -> Result:
     run = step.run
     found = cluster_findings(
@@ -82,11 +90,20 @@ def findings(step: Step) -> Result:
     return step.show(found["text"])
 
 
-def require_targets(step: Step) -> Result:
-    step.require(cluster_checks.monitoring_targets(step.run))
+@writes(CONTROLLER)
+def write_monitoring_files(step: Step) -> Result:
+    run, directory, name = step.run, step.run.options["monitoring_dir"], step.run.options["name"]
+    step.require(cluster_checks.monitoring_targets(run))
+    targets = prometheus_targets([one["desired"]["scrape_target"] for one in run.options_of.values()], name)
+    files = {file: {"src": file} for file in ("etcd-alerts.yml", "etcd-dashboard.json")}
+    files[f"targets-{name}.json"] = {"content": json.dumps(targets, indent=4, sort_keys=True) + "\n"}
+    step.call(Call("ansible.legacy.file", {"path": directory, "state": "directory", "mode": "0755"}))
+    for file, source in files.items():
+        step.call(Call("ansible.legacy.copy", {**source, "dest": f"{directory}/{file}", "mode": "0644"}))
     return {}
 
 
+@reads(QUERY_HOST)
 def show_sizes(step: Step) -> Result:
     return step.show(status_table(step.call(_info(step)._replace(required=True))))
 
@@ -98,10 +115,12 @@ def _maintain(step: Step, module: str, **args: object) -> Result:
     return step.call(members.waiting_call(step, module, lease=holder, **args))
 
 
+@writes(QUERY_HOST)
 def disarm_alarms(step: Step) -> Result:
     return _maintain(step, "etcd_alarm", state="absent", compact=step.run.options["compact"])
 
 
+@writes(QUERY_HOST)
 def defragment(step: Step) -> Result:
     run, options = step.run, step.run.options
     is_unknown = run.check_mode and run.alarms and run.alarms["changed"]
@@ -109,6 +128,7 @@ def defragment(step: Step) -> Result:
     return _maintain(step, "etcd_defrag", threshold=options["defrag_threshold"], min_size=options["defrag_min_size"])
 
 
+@writes(QUERY_HOST)
 def cancel_downgrade(step: Step) -> Result:
     result = step.call(step.etcd("etcd_downgrade", state="cancelled", wait_timeout=step.run.options["wait_timeout"]))
     step.show(result["text"])

@@ -14,11 +14,13 @@ from ...module_utils._core.role.operations import BACKUP
 from ...module_utils._core.role.requests import recovery_hosts
 from ...module_utils._core.role.state import Run
 from .._action import Result
+from .._scope import CONTROLLER, EACH_HOST, QUERY_HOST, SURVIVOR, reads, writes
 from .._step import Call, Step
-from . import lease, members, plan
+from . import members, plan
 from .change import data_paths
 
 
+@writes(EACH_HOST)
 def copy_binary(step: Step) -> Result:
     """A rehearsal needs the binary of a static pod."""
     run, desired = step.run, step.run.desired
@@ -36,6 +38,7 @@ def _limits(run: Run) -> Result:
     return {"max_size": run.options["restore_max_size"], "skip_hash_check": run.options["restore_skip_hash_check"]}
 
 
+@reads(CONTROLLER)
 def verify_snapshot(step: Step) -> Result:
     args = {"dest": step.run.options["restore_from"], "state": "verified", **_limits(step.run)}
     return step.call(Call("etcd_snapshot", args))
@@ -58,14 +61,14 @@ def _require_space(step: Step, needed: int) -> None:
     step.require(host_checks.disk_space(step.run, directory, needed, step.free_bytes(directory)))
 
 
+@writes(EACH_HOST)
 def stage(step: Step) -> Result:
     run, path = step.run, step.run.desired["snapshot_copy"]
-    lease.renew(step)
     copy = step.call(Call("ansible.legacy.stat", {"path": path, "get_checksum": False}))["stat"]
     _require_space(step, host_checks.restore_bytes(run, copy.get("size")))
     args = {"src": run.snapshot["snapshot"]["path"], "dest": path, "owner": "root", "group": "root", "mode": "0600"}
     with step.secret():
-        step.delegate(Call("host_copy", args))
+        step.call(Call("host_copy", args))
     return step.call(_restore(run, "staged", rehearse_with=run.desired["binary"]))
 
 
@@ -77,19 +80,21 @@ def _api_servers(step: Step, state: str) -> None:
     step.calls(*(Call("member_service", {**args, "manifest": one}) for one in manifests))
 
 
+@writes(EACH_HOST)
 def stop_api_servers(step: Step) -> Result:
-    lease.renew(step)
     step.when(step.run.desired["is_foreign"], "another tool manages the cluster")
     _api_servers(step, "stopped")
     return {}
 
 
+@writes(EACH_HOST)
 def stop(step: Step) -> Result:
     step.when(not step.run.staged_data["was_in_place"], "the member still has its old data")
     step.calls(*members.stop_calls(step.run))
     return {}
 
 
+@writes(EACH_HOST)
 def activate(step: Step) -> Result:
     run = step.run
     # The unit deletes the marker when the member is ready. Until then, another restore may finish an interrupted one.
@@ -98,6 +103,7 @@ def activate(step: Step) -> Result:
     return step.call(_restore(run, "restored"))
 
 
+@writes(EACH_HOST)
 def verify(step: Step) -> Result:
     run = step.run
     # The unit deletes the copy when it starts etcd, but an interrupted run may have started this member already.
@@ -107,6 +113,7 @@ def verify(step: Step) -> Result:
     return {}
 
 
+@writes(EACH_HOST)
 def finish_foreign(step: Step) -> Result:
     """Also finishes an interrupted run that has left nothing to plan. The role's own unit removes these files."""
     desired = step.run.desired
@@ -116,10 +123,12 @@ def finish_foreign(step: Step) -> Result:
     return {}
 
 
+@reads(EACH_HOST)
 def read_data_dir(step: Step) -> Result:
     return step.call(Call("etcd_data_dir_info", data_paths(step.run)))
 
 
+@reads(QUERY_HOST)
 def plan_recovery(step: Step, after_stop: bool = False) -> Result:
     run, options = step.run, step.run.options
     args = {
@@ -129,7 +138,7 @@ def plan_recovery(step: Step, after_stop: bool = False) -> Result:
         "database_only": options["recover_database_only"],
         "accept": options["accept"],
     }
-    result = step.delegate(step.etcd("etcd_recovery_plan", **args))
+    result = step.call(step.etcd("etcd_recovery_plan", **args))
     if after_stop and result["action"] != "recover":
         step.fail(
             "Lost members have returned, and the cluster has quorum again. No data was replaced. Run the playbook "
@@ -142,8 +151,8 @@ def plan_recovery(step: Step, after_stop: bool = False) -> Result:
     return result
 
 
+@writes(SURVIVOR)
 def save_survivor(step: Step, is_trial: bool = False) -> Result:
-    """Runs on the survivor's host."""
     run, survivor = step.run, step.run.of(step.host)
     if not run.options["backup_dir"]:
         step.fail(
@@ -151,13 +160,14 @@ def save_survivor(step: Step, is_trial: bool = False) -> Result:
             f"{survivor.member_name}."
         )
     # First, so that the final snapshot needs no more disk space than the trial.
-    for suffix in () if is_trial else ("", ".json"):
+    for suffix in ("", ".json") if step.may_write and not is_trial else ():
         Path(run.snapshot["snapshot"]["path"] + suffix).unlink(missing_ok=True)
     binary = survivor.desired["binary"]
     args = {"dest": run.options["backup_dir"], "database_only": run.recovery["database_only"], **data_paths(survivor)}
-    return step.delegate(step.etcd("etcd_backup", **args, program=binary, rehearse_with=binary if is_trial else None))
+    return step.call(step.etcd("etcd_backup", **args, program=binary, rehearse_with=binary if is_trial else None))
 
 
+@reads(EACH_HOST)
 def require_recovery_space(step: Step) -> Result:
     """`stage` checks the space only after the members are stopped."""
     step.when(any(host["running"] for host in step.run.hosts), "a member is still running")
@@ -165,6 +175,7 @@ def require_recovery_space(step: Step) -> Result:
     return {}
 
 
+@writes(EACH_HOST)
 def stop_and_read(step: Step) -> Result:
     """The members may have received more entries before they stopped."""
     return step.calls(*members.stop_calls(step.run), Call("etcd_data_dir_info", data_paths(step.run)))[-1]

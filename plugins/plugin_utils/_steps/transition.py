@@ -14,23 +14,26 @@ from ...module_utils._core.role.client_checks import reachable_clients
 from ...module_utils._core.role.cluster_checks import started_members
 from ...module_utils._core.role.group import connection
 from .._action import Result
+from .._scope import CONTROLLER, EACH_HOST, QUERY_HOST, reads, writes
 from .._step import Call, Step
-from . import lease
 from .members import gate
 
 
+@writes(CONTROLLER)
 def save_variables(step: Step, only_show: bool = False) -> Result:
     run = step.run
     directory = run.inventory_paths["variables"] if len(run.inventory_dirs) == 1 else ""
     args = {"directory": directory, **adoption.saved_variables(run)}
-    return step.delegate(Call("inventory_variables", args, check_mode=only_show or None))
+    return step.call(Call("inventory_variables", args, check_mode=only_show))
 
 
+@reads(CONTROLLER)
 def require_adoptable(step: Step) -> Result:
     step.require(adoption.adoptable_group(step.run))
     return {"imports_cas": bool(adoption.ca_imports(step.run)) and not step.run.check_mode}
 
 
+@reads(QUERY_HOST)
 def query_urls(step: Step) -> Result:
     """Also keeps the URLs of the inventory, because each stage of the migration overrides them."""
     run, endpoints = step.run, connection(step.run, step.host)["endpoints"]
@@ -44,6 +47,7 @@ def query_urls(step: Step) -> Result:
     return {**status, "final_options": final}
 
 
+@writes(QUERY_HOST)
 def plan_rotation(step: Step) -> Result:
     run, planned = step.run, step.run.certificate_plan
     if not (run.check_mode and planned["unusable"]) and not run.plan["healthy"]:
@@ -55,8 +59,8 @@ def plan_rotation(step: Step) -> Result:
     return {**shown, **rotation.rotation_stages(run)._asdict(), "back_up": bool(backs_up and not planned["cut_off"])}
 
 
+@writes(EACH_HOST)
 def confirm_stage(step: Step, guards_clients: bool = True) -> Result:
     """Precedes each change of the CA directory."""
     step.require(reachable_clients(step.run) if guards_clients and step.host == next(iter(step.run.reachable)) else ())
-    lease.renew(step)
     return {}

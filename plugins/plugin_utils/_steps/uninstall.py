@@ -13,14 +13,16 @@ from ...module_utils._core.role.distributions import family_of, with_packages
 from ...module_utils._core.role.pending import needs_resuming
 from ...module_utils._core.service.jobs import STATE_DIR
 from .._action import Result
+from .._scope import CONTROLLER, EACH_HOST, QUERY_HOST, reads, writes
 from .._step import Call, Step
 from .._strategy import strategy_problems
-from . import change, lease, members, reports
+from . import change, members, reports
 from .jobs import removal_call
 
 _PACKAGED_BINARY = "/usr/bin/etcd"
 
 
+@reads(QUERY_HOST)
 def query(step: Step) -> Result:
     run = step.run
     step.require([*strategy_problems(step.task), *uninstall.check_request(run)])
@@ -28,12 +30,14 @@ def query(step: Step) -> Result:
     return reports.query(step)
 
 
+@reads(EACH_HOST)
 def read_data(step: Step) -> Result:
     run = step.run
     step.when(not run.status.get("has_quorum") and uninstall.has_unsaved_data(run), "only the data has the member list")
     return step.call(Call("etcd_data_dir_info", change.data_paths(run)))
 
 
+@reads(CONTROLLER)
 def check(step: Step) -> Result:
     step.require(uninstall.check_cluster(step.run))
     return {"takes_backup": uninstall.takes_backup(step.run)}
@@ -44,28 +48,28 @@ def _marker(path: str, text: str) -> Call:
     return Call("etcd_host_files", {"directories": [{"path": STATE_DIR}], "files": [file]})
 
 
+@writes(EACH_HOST)
 def begin(step: Step) -> Result:
     """Once the members have stopped, the next run could not back them up."""
     run = step.run
-    lease.renew(step)
     step.when(uninstall.is_installed(run), "the role has installed a member on this host")
     if needs_resuming(run):
         step.call(change.call(step, "absent"))
     return step.call(_marker(run.desired["uninstalled_file"], "quorum.etcd.uninstall has run on this host."))
 
 
+@writes(EACH_HOST)
 def stop(step: Step) -> Result:
     run = step.run
-    lease.renew(step)
     step.when(run.options["is_deployed"], "this host has the role's unit")
     own = (job for job in run.desired["jobs"].values() if jobs.timer_of(run, job) or not job["conflicts"])
     step.calls(*(removal_call(run, job) for job in own), members.service(run, "disabled"))
     return {}
 
 
+@writes(EACH_HOST)
 def delete(step: Step) -> Result:
     run = step.run
-    lease.renew(step)
     step.when(uninstall.is_concerned(run), "the role has installed a member on this host")
     data: Result = {"deleted": [], "remaining": []}
     if run.options["wipe_stale_data"]:
@@ -89,10 +93,10 @@ def _remove_binaries(step: Step) -> tuple[list[str], list[str]]:
     family = family_of(options["system"])
     # Also after a switch from packages to archives. It fails if there is no hold.
     unhold = with_packages(family.tool.unhold or family.release, options["packages"]) if options["packages"] else []
-    if unhold and options["hold_packages"] and not (run.check_mode or uninstall.is_shared(run, _PACKAGED_BINARY)):
-        step.command(*unhold, required=False)
+    if unhold and options["hold_packages"] and not uninstall.is_shared(run, _PACKAGED_BINARY):
+        step.command(*unhold, changes=False, required=False)
     # etcd_cluster_version may have been set for a member that still runs a package's binary.
-    is_packaged = step.command(*family.tool.owner, binary, required=False)["rc"] == 0
+    is_packaged = step.query(*family.tool.owner, binary, required=False)["rc"] == 0
     if options["install_from"] == "archive" and not is_packaged:
         step.call(Call("host_cleanup", {"paths": uninstall.binaries(run)}))
         return [], [_PACKAGED_BINARY]
@@ -102,13 +106,13 @@ def _remove_binaries(step: Step) -> tuple[list[str], list[str]]:
 
 def _remove_packages(step: Step) -> list[str]:
     run, packages, tool = step.run, step.run.options["packages"], family_of(step.run.options["system"]).tool
-    test = step.command(*with_packages(tool.test_removal, packages), required=False)
+    test = step.query(*with_packages(tool.test_removal, packages), required=False)
     if test["rc"]:
         step.warn(f"The packages are not removed from {run.host}: {test.get('stderr') or test['msg']}")
         return []
     if run.check_mode:
         step.show(f"Would remove {', '.join(packages)} from {run.host}.")
     else:
-        step.command(*with_packages(tool.remove, packages), changes=True)
+        step.command(*with_packages(tool.remove, packages))
         step.command("systemctl", "unmask", "etcd.service", required=False)
     return packages

@@ -12,11 +12,6 @@
       quorum.etcd.role_step: {name: ca.read}
       register: etcd_cluster__ca
       run_once: true
-      delegate_to: "{{ etcd_cluster__desired.ca_host }}"
-      become: "{{ etcd_cluster__desired.ca_is_remote }}"
-      vars:
-        ansible_connection: "{{ etcd_cluster__ca_connection }}"
-        ansible_python_interpreter: "{{ etcd_cluster__ca_python }}"
 
     - name: Keep the certificates, because the role cannot issue them
       ansible.builtin.include_tasks: phases/options.yml
@@ -55,7 +50,7 @@
     - name: Back up the cluster before the change
       ansible.builtin.include_tasks: phases/backup.yml
       when:
-        - etcd_cluster__options.backup_before_change and not ansible_check_mode
+        - etcd_cluster__options.backup_before_change and not etcd_cluster__desired.check_mode
         - etcd_cluster__plan.restart | length > 0
 
     - name: Install the prerequisites and stage the files
@@ -74,7 +69,7 @@
 
     - name: Set up authentication, the clients and the timers
       ansible.builtin.include_tasks: phases/complete.yml
-      when: etcd_cluster__plan.needs_completion and not ansible_check_mode
+      when: etcd_cluster__plan.needs_completion and not etcd_cluster__desired.check_mode
   always:
     - name: Release the lease
       ansible.builtin.import_tasks: phases/release.yml

@@ -12,7 +12,6 @@
   quorum.etcd.role_step: {name: reports.compare}
   register: etcd_cluster__status
   run_once: true
-  delegate_to: "{{ etcd_cluster__query_host }}"
 
 - name: Verify TLS connections between the healthy members
   quorum.etcd.role_step: {name: reports.try_handshakes}
@@ -29,7 +28,6 @@
   ignore_errors: true # noqa: ignore-errors
   ignore_unreachable: true
   run_once: true
-  delegate_to: "{{ etcd_cluster__client.host }}"
 
 - name: Report whether the cluster needs attention
   quorum.etcd.role_step: {name: reports.findings}

@@ -17,7 +17,6 @@
       register: etcd_cluster__plan
       diff: true
       run_once: true
-      delegate_to: "{{ etcd_cluster__query_host }}"
 
     - name: Verify the clients and TLS of an unchanged cluster
       ansible.builtin.include_tasks: deploy/unchanged.yml

@@ -16,19 +16,16 @@
     - name: Show the database sizes
       quorum.etcd.role_step: {name: reports.show_sizes}
       run_once: true
-      delegate_to: "{{ etcd_cluster__query_host }}"
 
     - name: Free database space and disarm the alarms
       quorum.etcd.role_step: {name: reports.disarm_alarms}
       register: etcd_cluster__alarms
       run_once: true
-      delegate_to: "{{ etcd_cluster__query_host }}"
 
     - name: Defragment the members above the threshold
       quorum.etcd.role_step: {name: reports.defragment}
       register: etcd_cluster__defrag
       run_once: true
-      delegate_to: "{{ etcd_cluster__query_host }}"
   always:
     - name: Release the lease
       ansible.builtin.import_tasks: phases/release.yml

@@ -24,7 +24,6 @@
       quorum.etcd.role_step: {name: transition.query_urls}
       register: etcd_cluster__before_migration
       run_once: true
-      delegate_to: "{{ etcd_cluster__query_host }}"
 
     # Two rolling restarts: all members need certificates before the first one accepts only TLS from its peers.
     - name: Enable TLS for clients, then between peers

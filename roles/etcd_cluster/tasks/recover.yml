@@ -47,15 +47,14 @@
       register: etcd_cluster__recovery
       diff: true
       run_once: true
-      delegate_to: "{{ etcd_cluster__query_host }}"
 
     - name: Rebuild the cluster
       ansible.builtin.include_tasks: phases/rebuild.yml
-      when: etcd_cluster__recovery.action == 'recover' and not ansible_check_mode
+      when: etcd_cluster__recovery.action == 'recover' and not etcd_cluster__desired.check_mode
 
     - name: Start the members that an interrupted run stopped
       ansible.builtin.include_tasks: moves/start.yml
-      when: etcd_cluster__recovery.action == 'start' and not ansible_check_mode
+      when: etcd_cluster__recovery.action == 'start' and not etcd_cluster__desired.check_mode
       vars:
         etcd_cluster__move: {action: start_all, name: ""}
 

@@ -17,13 +17,11 @@
       quorum.etcd.role_step: {name: reports.query}
       register: etcd_cluster__status
       run_once: true
-      delegate_to: "{{ etcd_cluster__query_host }}"
 
     - name: Check that the member can be removed
       quorum.etcd.role_step: {name: removal.check}
       register: etcd_cluster__removal
       run_once: true
-      delegate_to: "{{ etcd_cluster__query_host }}"
 
     - name: Take the member off the clients
       ansible.builtin.include_tasks: moves/update_clients.yml
@@ -39,7 +37,6 @@
       quorum.etcd.role_step: {name: removal.remove}
       register: etcd_cluster__removal
       run_once: true
-      delegate_to: "{{ etcd_cluster__query_host }}"
 
     - name: Stop and disable the member's service
       quorum.etcd.role_step: {name: removal.decommission}
@@ -54,18 +51,17 @@
 
     - name: Show the changes to the clients
       quorum.etcd.role_step: {name: clients.inspect, options: {show: true}}
-      loop: "{{ lookup('quorum.etcd.role_value', 'client_targets') if ansible_check_mode else [] }}"
+      loop: "{{ lookup('quorum.etcd.role_value', 'client_targets') if etcd_cluster__desired.check_mode else [] }}"
       loop_control:
         loop_var: etcd_cluster__client
         label: "{{ etcd_cluster__client.label }}"
       diff: true
       ignore_unreachable: true
       run_once: true
-      delegate_to: "{{ etcd_cluster__client.host }}"
 
     - name: Update the clients
       ansible.builtin.include_tasks: moves/update_clients.yml
-      when: etcd_cluster__has_clients and not ansible_check_mode
+      when: etcd_cluster__has_clients and not etcd_cluster__desired.check_mode
   always:
     - name: Release the lease
       ansible.builtin.import_tasks: phases/release.yml

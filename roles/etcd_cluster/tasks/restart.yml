@@ -16,7 +16,6 @@
       register: etcd_cluster__plan
       diff: true
       run_once: true
-      delegate_to: "{{ etcd_cluster__query_host }}"
 
     - name: Test the files that have changed since the members started
       ansible.builtin.include_tasks: phases/trial.yml

@@ -12,10 +12,6 @@
       quorum.etcd.role_step: {name: restore.verify_snapshot}
       register: etcd_cluster__snapshot
       run_once: true
-      delegate_to: localhost
-      vars:
-        ansible_connection: quorum.etcd.controller
-        ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
     - name: Copy the etcd binary from its image
       quorum.etcd.role_step: {name: restore.copy_binary}
@@ -29,7 +25,7 @@
     - name: Back up the current cluster
       ansible.builtin.include_tasks: phases/backup.yml
       when:
-        - etcd_cluster__options.backup_before_change and not ansible_check_mode
+        - etcd_cluster__options.backup_before_change and not etcd_cluster__desired.check_mode
         - etcd_cluster__plan.restore | length > 0 and etcd_cluster__plan.has_quorum
 
     - name: Install the prerequisites and stage the files

@@ -20,20 +20,19 @@
 
     - name: Replace unusable certificates
       ansible.builtin.include_tasks: tls/replace_unusable.yml
-      when: etcd_cluster__checked.certificates.unusable | length > 0 and not ansible_check_mode
+      when: etcd_cluster__checked.certificates.unusable | length > 0 and not etcd_cluster__desired.check_mode
 
     # Includes every restart, so that an impossible rotation is refused before it begins.
     - name: Plan, unless check mode has left unusable certificates in place
       ansible.builtin.import_tasks: phases/plan.yml
       vars:
         etcd_cluster__whole_rotation: true
-      when: not ansible_check_mode or etcd_cluster__checked.certificates.unusable | length == 0
+      when: not etcd_cluster__desired.check_mode or etcd_cluster__checked.certificates.unusable | length == 0
 
     - name: Wait until all members are healthy, and select the stages
       quorum.etcd.role_step: {name: transition.plan_rotation}
       register: etcd_cluster__rotation
       run_once: true
-      delegate_to: "{{ etcd_cluster__query_host }}"
 
     - name: Back up the cluster before the change
       ansible.builtin.include_tasks: phases/backup.yml
@@ -43,11 +42,6 @@
       quorum.etcd.role_step: {name: ca.protect}
       register: etcd_cluster__ca
       run_once: true
-      delegate_to: "{{ etcd_cluster__desired.ca_host }}"
-      become: "{{ etcd_cluster__desired.ca_is_remote }}"
-      vars:
-        ansible_connection: "{{ etcd_cluster__ca_connection }}"
-        ansible_python_interpreter: "{{ etcd_cluster__ca_python }}"
 
     - name: Create new CAs
       ansible.builtin.include_tasks: rotation/create_ca.yml

@@ -12,4 +12,3 @@
   quorum.etcd.role_step: {name: reports.status}
   register: etcd_cluster__status
   run_once: true
-  delegate_to: "{{ etcd_cluster__query_host }}"

@@ -20,7 +20,6 @@
       quorum.etcd.role_step: {name: uninstall.query}
       register: etcd_cluster__status
       run_once: true
-      delegate_to: "{{ etcd_cluster__query_host }}"
 
     - name: Read the member list from the data
       quorum.etcd.role_step: {name: uninstall.read_data}

@@ -9,7 +9,6 @@ import json
 from datetime import datetime
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.plugin_utils._host_code import with_code
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
@@ -83,11 +82,12 @@ def site(tmp_path_factory):
 
 
 def call(site, *calls, host="n1"):
-    play = {"hosts": host, "gather_facts": False, "tasks": [{"quorum.etcd.role_host": with_code(calls)}]}
+    tasks = [{f"quorum.etcd.{one['module']}": one["args"], "check_mode": one.get("check_mode", False)} for one in calls]
+    play = {"hosts": host, "gather_facts": False, "tasks": tasks}
     (site.folder / "play.yml").write_text(json.dumps([play]))
-    (task,) = run(["-i", str(site.folder / "hosts.yml"), str(site.folder / "play.yml")], site.folder)
-    assert [one for one in task.result["results"] if one.get("failed")] == []
-    return task.result["results"]
+    ended = run(["-i", str(site.folder / "hosts.yml"), str(site.folder / "play.yml")], site.folder)
+    assert [task for task in ended if task.outcome != "ok"] == []
+    return [task.result for task in ended]
 
 
 def is_unchanged(site, host="n1", **options):

@@ -47,5 +47,5 @@ def brief_result(result: Result) -> dict[str, t.Any]:
     next_step = f" {reason.get('next_step')}"
     cause = message[: -len(next_step)] if message.endswith(next_step) else message.partition("\n")[0]
     codes = {kind: {"code": result[kind]["code"]} for kind in ("refusal", "error") if result.get(kind)}
-    kept = {name: result[name] for name in ("changed", "warnings", "deprecations") if name in result}
+    kept = {name: result[name] for name in ("changed", "ran_on", "warnings", "deprecations") if name in result}
     return {"failed": True, "msg": cause, **codes, **kept}

@@ -31,6 +31,8 @@ class KeyPair(t.TypedDict):
 
 class Mode(t.TypedDict):
     entry_point: str
+    # Unlike ansible_check_mode, it follows the keyword `check_mode`.
+    check_mode: bool
     read_only: bool
     deploys: bool
     restores: bool

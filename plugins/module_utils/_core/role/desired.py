@@ -84,6 +84,7 @@ def _mode(options: Options, operation: ops.Operation, check_mode: bool) -> Mode:
     lacks_consent = operation is ops.RECOVER and not options["recover_from"]
     return {
         "entry_point": operation.name,
+        "check_mode": check_mode,
         "read_only": check_mode or operation.is_preview or lacks_consent,
         "deploys": operation.deploys,
         "restores": operation.restores,

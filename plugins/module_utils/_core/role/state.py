@@ -141,6 +141,7 @@ class Run:
     # While the clients are only inspected, it has only the keys of a Target.
     client = _Required[Update](shared=True)
     ca_import = _Required[CaImport](shared=True)
+    leased_host = _Required[str](shared=True)
     migration_stage = _Required[str](shared=True)
 
     # Set by a task for the file that it includes.
@@ -172,12 +173,12 @@ class Run:
         self._variables = self._own = variables
         self._evaluate = evaluate
         self.host: str = variables["inventory_hostname"]
-        self.check_mode: bool = variables["ansible_check_mode"]
         self._runs = {self.host: self}
 
     def read(self, name: str, shared: bool) -> t.Any:
         value = (self._variables if shared else self._own).get(PREFIX + name)
-        return self._evaluate(value) if isinstance(value, (str, list)) else value
+        # Within a loop, the variable that the task registers may be an expression for the previous item's result.
+        return value if value is None or isinstance(value, dict) else self._evaluate(value)
 
     def of(self, host: str) -> Run:
         if host not in self._runs:
@@ -205,6 +206,10 @@ class Run:
     @property
     def desired(self) -> Desired:
         return self.options["desired"]
+
+    @property
+    def check_mode(self) -> bool:
+        return self.desired["check_mode"]
 
     @property
     def operation(self) -> Operation:

@@ -10,11 +10,10 @@
 
 - name: Replace unusable certificates
   ansible.builtin.include_tasks: tls/replace_unusable.yml
-  when: etcd_cluster__checked.certificates.unusable | length > 0 and not ansible_check_mode
+  when: etcd_cluster__checked.certificates.unusable | length > 0 and not etcd_cluster__desired.check_mode
 
 - name: Plan the cluster changes
   quorum.etcd.role_step: {name: plan.cluster}
   register: etcd_cluster__plan
   diff: true
   run_once: true
-  delegate_to: "{{ etcd_cluster__query_host }}"

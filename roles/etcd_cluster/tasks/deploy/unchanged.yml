@@ -10,13 +10,11 @@
   ignore_errors: true # noqa: ignore-errors
   ignore_unreachable: true
   run_once: true
-  delegate_to: "{{ etcd_cluster__client.host }}"
 
 - name: Compare the clients and their users with the inventory
   quorum.etcd.role_step: {name: clients.find_work}
   register: etcd_cluster__client_work
   run_once: true
-  delegate_to: "{{ etcd_cluster__query_host }}"
 
 - name: Verify TLS connections between members and from clients
   quorum.etcd.role_step: {name: change.verify_tls}

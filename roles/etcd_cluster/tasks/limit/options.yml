@@ -7,6 +7,4 @@
   loop_control:
     loop_var: etcd_cluster__excluded_host
   run_once: true
-  delegate_to: "{{ etcd_cluster__excluded_host }}"
-  delegate_facts: true
   any_errors_fatal: true

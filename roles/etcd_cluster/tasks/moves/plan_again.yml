@@ -13,7 +13,6 @@
   register: etcd_cluster__plan
   diff: true
   run_once: true
-  delegate_to: "{{ etcd_cluster__query_host }}"
   vars:
     etcd_cluster__second_pass: true
 

@@ -5,5 +5,3 @@
   loop_control:
     loop_var: etcd_cluster__excluded_host
   run_once: true
-  delegate_to: "{{ etcd_cluster__excluded_host }}"
-  delegate_facts: true

@@ -15,10 +15,8 @@
   register: etcd_cluster__recovery
   diff: false
   run_once: true
-  delegate_to: "{{ etcd_cluster__query_host }}"
 
 - name: Save the final snapshot of {{ etcd_cluster__recovery.survivor }}
   quorum.etcd.role_step: {name: restore.save_survivor}
   register: etcd_cluster__snapshot
   run_once: true
-  delegate_to: "{{ lookup('quorum.etcd.role_value', 'survivor_host') }}"

@@ -15,7 +15,6 @@
   ignore_errors: true # noqa: ignore-errors
   ignore_unreachable: true
   run_once: true
-  delegate_to: "{{ etcd_cluster__client.host }}"
 
 - name: Verify that the clients were inspected
   quorum.etcd.role_step: {name: clients.require_inspected}
@@ -26,11 +25,6 @@
   register: etcd_cluster__issued
   no_log: true
   run_once: true
-  delegate_to: "{{ etcd_cluster__desired.ca_host }}"
-  become: "{{ etcd_cluster__desired.ca_is_remote }}"
-  vars:
-    ansible_connection: "{{ etcd_cluster__ca_connection }}"
-    ansible_python_interpreter: "{{ etcd_cluster__ca_python }}"
 
 - name: Update and reload the clients, one host at a time
   quorum.etcd.role_step: {name: clients.update}
@@ -44,14 +38,12 @@
   ignore_errors: true # noqa: ignore-errors
   ignore_unreachable: true
   run_once: true
-  delegate_to: "{{ etcd_cluster__client.host }}"
 
 - name: Verify that the clients were updated
   quorum.etcd.role_step: {name: clients.require_updated}
   run_once: true
 
-- <<: *inspect
-  name: Inspect the updated clients
+- *inspect
 
 - name: Verify that the clients use their endpoints
   quorum.etcd.role_step: {name: clients.require_connected}

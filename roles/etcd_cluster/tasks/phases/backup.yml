@@ -3,11 +3,10 @@
   quorum.etcd.role_step: {name: backup.take}
   register: etcd_cluster__backup_run
   run_once: true
-  delegate_to: "{{ etcd_cluster__query_host }}"
 
 # Both names are public.
 - name: Record the backup
   ansible.builtin.set_fact:
     etcd_cluster_backup_result: "{{ etcd_cluster__backup_run.snapshot }}"
     etcd_cluster__backup: "{{ etcd_cluster__backup_run.snapshot }}"
-  when: not ansible_check_mode
+  when: not etcd_cluster__desired.check_mode

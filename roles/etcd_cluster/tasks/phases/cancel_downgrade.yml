@@ -11,7 +11,6 @@
       quorum.etcd.role_step: {name: reports.cancel_downgrade}
       register: etcd_cluster__cancelled
       run_once: true
-      delegate_to: "{{ etcd_cluster__query_host }}"
   always:
     - name: Release the lease
       ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/release.yml"

@@ -10,7 +10,6 @@
       register: etcd_cluster__plan
       diff: true
       run_once: true
-      delegate_to: "{{ etcd_cluster__query_host }}"
 
     - name: Check the plan against the clients and the hosts' certificates
       ansible.builtin.include_tasks: phases/review.yml
@@ -40,7 +39,6 @@
       quorum.etcd.role_step: {name: plan.verify_version}
       register: etcd_cluster__verified
       run_once: true
-      delegate_to: "{{ etcd_cluster__query_host }}"
 
     - name: Verify TLS connections and release the lease
       quorum.etcd.role_step: {name: change.finish}

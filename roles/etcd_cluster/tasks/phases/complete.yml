@@ -3,7 +3,6 @@
 - name: Create the users and roles of the clients
   quorum.etcd.role_step: {name: clients.create_accounts}
   run_once: true
-  delegate_to: "{{ etcd_cluster__query_host }}"
 
 - name: Give running clients their credentials
   ansible.builtin.include_tasks: moves/update_clients.yml
@@ -13,7 +12,6 @@
   quorum.etcd.role_step: {name: clients.enable_authentication}
   register: etcd_cluster__enabled
   run_once: true
-  delegate_to: "{{ etcd_cluster__query_host }}"
 
 - name: Update the clients
   ansible.builtin.include_tasks: moves/update_clients.yml

@@ -3,11 +3,6 @@
   quorum.etcd.role_step: {name: ca.read}
   register: etcd_cluster__ca
   run_once: true
-  delegate_to: "{{ etcd_cluster__desired.ca_host }}"
-  become: "{{ etcd_cluster__desired.ca_is_remote }}"
-  vars:
-    ansible_connection: "{{ etcd_cluster__ca_connection }}"
-    ansible_python_interpreter: "{{ etcd_cluster__ca_python }}"
 
 # If the run holds the lease on the first host, this takes it on the others.
 - name: Inspect the host

@@ -3,7 +3,6 @@
 - name: Take the lease on the first host
   quorum.etcd.role_step: {name: lease.take}
   run_once: true
-  delegate_to: "{{ lookup('quorum.etcd.role_value', 'lease_host') }}"
 
 # A long task renews its lease on one host only.
 - name: Take the lease on every host

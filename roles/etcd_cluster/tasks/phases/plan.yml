@@ -4,7 +4,6 @@
   register: etcd_cluster__plan
   diff: true
   run_once: true
-  delegate_to: "{{ etcd_cluster__query_host }}"
 
 - name: Check the plan against the clients and the hosts' certificates
   ansible.builtin.include_tasks: phases/review.yml

@@ -8,4 +8,3 @@
   register: etcd_cluster__plan
   diff: false
   run_once: true
-  delegate_to: "{{ etcd_cluster__query_host }}"

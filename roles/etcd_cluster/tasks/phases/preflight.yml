@@ -2,7 +2,6 @@
 - name: Take the lease on the first host
   quorum.etcd.role_step: {name: lease.take}
   run_once: true
-  delegate_to: "{{ lookup('quorum.etcd.role_value', 'lease_host') }}"
 
 - name: Examine the hosts
   ansible.builtin.import_tasks: >-

@@ -4,7 +4,6 @@
   quorum.etcd.role_step: {name: restore.save_survivor, options: {is_trial: true}}
   register: etcd_cluster__snapshot
   run_once: true
-  delegate_to: "{{ lookup('quorum.etcd.role_value', 'survivor_host') }}"
 
 - name: Open the firewall ports
   quorum.etcd.role_step: {name: firewall.open_ports, options: {after_rehearsal: true}}
@@ -14,7 +13,6 @@
   register: etcd_cluster__plan
   diff: true
   run_once: true
-  delegate_to: "{{ etcd_cluster__query_host }}"
 
 - name: Check the plan against the clients and the hosts' certificates
   ansible.builtin.include_tasks: phases/review.yml

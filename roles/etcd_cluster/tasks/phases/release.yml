@@ -5,7 +5,6 @@
   quorum.etcd.role_step: {name: lease.release}
   loop: "{{ lookup('quorum.etcd.role_value', 'leased_hosts') }}"
   loop_control:
-    loop_var: etcd_cluster__item
+    loop_var: etcd_cluster__leased_host
   run_once: true
-  delegate_to: "{{ etcd_cluster__item }}"
   ignore_unreachable: true

@@ -6,7 +6,6 @@
   quorum.etcd.role_step: {name: plan.check}
   diff: true
   run_once: true
-  delegate_to: "{{ etcd_cluster__query_host }}"
 
 - name: Plan the clients
   when: etcd_cluster__plan.plans_clients
@@ -23,13 +22,11 @@
       ignore_errors: true # noqa: ignore-errors
       ignore_unreachable: true
       run_once: true
-      delegate_to: "{{ etcd_cluster__client.host }}"
 
     - name: Check that the clients can follow the plan
       quorum.etcd.role_step: {name: clients.plan}
       register: etcd_cluster__client_plan
       run_once: true
-      delegate_to: "{{ etcd_cluster__query_host }}"
 
 - name: Move the clients off the endpoints that will close
   ansible.builtin.include_tasks: moves/update_clients.yml

@@ -3,4 +3,3 @@
   quorum.etcd.role_summary:
   register: etcd_cluster__history
   run_once: true
-  delegate_to: "{{ etcd_cluster__query_host }}"

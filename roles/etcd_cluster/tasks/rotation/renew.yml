@@ -7,11 +7,6 @@
       quorum.etcd.role_step: {name: ca.issue}
       register: etcd_cluster__issued
       no_log: true
-      delegate_to: "{{ etcd_cluster__desired.ca_host }}"
-      become: "{{ etcd_cluster__desired.ca_is_remote }}"
-      vars:
-        ansible_connection: "{{ etcd_cluster__ca_connection }}"
-        ansible_python_interpreter: "{{ etcd_cluster__ca_python }}"
 
     - name: Stage and test the changed files
       quorum.etcd.role_step: {name: change.stage}

@@ -13,7 +13,6 @@
   register: etcd_cluster__plan
   diff: true
   run_once: true
-  delegate_to: "{{ etcd_cluster__query_host }}"
 
 - name: Roll out the CA bundles
   when: etcd_cluster__plan.has_due_certificates or etcd_cluster__plan.has_moves
@@ -22,11 +21,6 @@
       quorum.etcd.role_step: {name: ca.issue}
       register: etcd_cluster__issued
       no_log: true
-      delegate_to: "{{ etcd_cluster__desired.ca_host }}"
-      become: "{{ etcd_cluster__desired.ca_is_remote }}"
-      vars:
-        ansible_connection: "{{ etcd_cluster__ca_connection }}"
-        ansible_python_interpreter: "{{ etcd_cluster__ca_python }}"
 
     - name: Stage and test the changed files
       quorum.etcd.role_step: {name: change.stage}

@@ -6,11 +6,6 @@
   quorum.etcd.role_step: {name: ca.sign_with_new}
   register: etcd_cluster__ca
   run_once: true
-  delegate_to: "{{ etcd_cluster__desired.ca_host }}"
-  become: "{{ etcd_cluster__desired.ca_is_remote }}"
-  vars:
-    ansible_connection: "{{ etcd_cluster__ca_connection }}"
-    ansible_python_interpreter: "{{ etcd_cluster__ca_python }}"
 
 - name: Inspect the host again
   quorum.etcd.role_step: {name: hosts.inspect}

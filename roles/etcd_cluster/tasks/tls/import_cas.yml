@@ -7,18 +7,12 @@
     loop_var: etcd_cluster__ca_import
   no_log: true
   run_once: true
-  delegate_to: "{{ etcd_cluster__ca_import.host }}"
 
 - name: Store the CAs
   quorum.etcd.role_step: {name: ca.store}
   register: etcd_cluster__ca
   diff: false
   run_once: true
-  delegate_to: "{{ etcd_cluster__desired.ca_host }}"
-  become: "{{ etcd_cluster__desired.ca_is_remote }}"
-  vars:
-    ansible_connection: "{{ etcd_cluster__ca_connection }}"
-    ansible_python_interpreter: "{{ etcd_cluster__ca_python }}"
 
 - name: Inspect the host again
   quorum.etcd.role_step: {name: hosts.inspect}

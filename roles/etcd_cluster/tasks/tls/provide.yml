@@ -1,27 +1,20 @@
 ---
-- name: Provide the certificates
-  delegate_to: "{{ etcd_cluster__desired.ca_host }}"
-  become: "{{ etcd_cluster__desired.ca_is_remote }}"
-  vars:
-    ansible_connection: "{{ etcd_cluster__ca_connection }}"
-    ansible_python_interpreter: "{{ etcd_cluster__ca_python }}"
-  block:
-    - name: Protect the CA keys
-      quorum.etcd.role_step: {name: ca.protect}
-      register: etcd_cluster__ca
-      run_once: true
+- name: Protect the CA keys
+  quorum.etcd.role_step: {name: ca.protect}
+  register: etcd_cluster__ca
+  run_once: true
 
-    - name: Create the private CAs
-      quorum.etcd.role_step: {name: ca.create}
-      register: etcd_cluster__ca_created
-      run_once: true
+- name: Create the private CAs
+  quorum.etcd.role_step: {name: ca.create}
+  register: etcd_cluster__ca_created
+  run_once: true
 
-    - name: Read the CAs again
-      quorum.etcd.role_step: {name: ca.read}
-      register: etcd_cluster__ca
-      run_once: true
+- name: Read the CAs again
+  quorum.etcd.role_step: {name: ca.read}
+  register: etcd_cluster__ca
+  run_once: true
 
-    - name: Issue the certificates
-      quorum.etcd.role_step: {name: ca.issue}
-      register: etcd_cluster__issued
-      no_log: true
+- name: Issue the certificates
+  quorum.etcd.role_step: {name: ca.issue}
+  register: etcd_cluster__issued
+  no_log: true

@@ -4,13 +4,9 @@
 """A bundle has every file that its modules can import, including those that only a rare path needs."""
 
 import ast
-import subprocess
-import sys
 from importlib.util import resolve_name
 
-import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._module.role_host import MODULES
-from ansible_collections.quorum.etcd.plugins.plugin_utils._bundle import imports, sources
+from ansible_collections.quorum.etcd.plugins.plugin_utils._bundle import imports
 
 from tests.documentation import ROOT
 
@@ -35,22 +31,4 @@ def test_the_patterns_find_the_imports_that_the_parser_finds():
 
 
 def test_packages_have_no_code_that_a_bundle_would_omit():
-    """Ansible sends _module/__init__.py with role_host."""
-    assert [name for name, path in FILES.items() if path.stem == "__init__" and path.read_text()] == [
-        "_module.__init__"
-    ]
-
-
-def test_called_modules_need_only_the_parts_of_ansible_that_every_module_gets():
-    program = "import sys, ansible.module_utils.basic; print(*sys.modules)"
-    sent = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True, check=True).stdout.split()
-    texts = sources([f"_module.{name}" for name in MODULES], "top").values()
-    nodes = [node for text in texts for node in runtime_imports(ast.parse(text))]
-    names = {getattr(node, "module", None) or alias.name for node in nodes for alias in node.names}
-    assert set() < {name for name in names if name.startswith("ansible")} <= set(sent)
-
-
-@pytest.mark.parametrize("name", ["etcd_host_lease", "etcd_host_info"])
-def test_other_modules_are_left_out(name):
-    files = sources([f"_module.{name}"], "top")
-    assert [one for one in MODULES if f"top/_module/{one}.py" in files] == [name]
+    assert [name for name, path in FILES.items() if path.stem == "__init__" and path.read_text()] == []

@@ -11,7 +11,8 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.certificates import NO_CA
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.sequence import moves
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _leases
-from ansible_collections.quorum.etcd.plugins.plugin_utils._step import End, Step
+from ansible_collections.quorum.etcd.plugins.plugin_utils._scope import EACH_HOST, reads, writes
+from ansible_collections.quorum.etcd.plugins.plugin_utils._step import Call, End, Step
 from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import (
     clients,
     hosts,
@@ -26,6 +27,7 @@ from tests.unit.plugins.module_utils._core.role.instances import instance
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, change, move
 from tests.unit.plugins.module_utils._core.role.test_clients import RAW, with_clients
 
+WRITES = writes(EACH_HOST)
 LOST = {"failed": True, "msg": "lost"}
 HELD = _leases.Held("etcd", "/run", 60, 10, "", None, False, "/change.json", "/staging")
 
@@ -33,16 +35,15 @@ HELD = _leases.Held("etcd", "/run", 60, 10, "", None, False, "/change.json", "/s
 class Recorder(Step):
     """`results` has the result of a module by its name, or by its name and its state."""
 
-    def __init__(self, run, **results):
-        super().__init__(SimpleNamespace(_task=SimpleNamespace(delegate_to=None)), {"inventory_hostname": run.host})
-        self.run, self.results, self.made = run, results, []
+    def __init__(self, run, scope=WRITES, check_mode=False, **results):
+        task = SimpleNamespace(check_mode=check_mode, environment=[])
+        action = SimpleNamespace(_task=task, _templar=SimpleNamespace(template=run._evaluate))
+        super().__init__(action, run._variables, scope)
+        self.results, self.made = results, []
 
-    def calls(self, *calls):
-        self.made += calls
-        found = (
-            self.results.get(f"{one.module}_{one.args.get('state')}", self.results.get(one.module)) for one in calls
-        )
-        return [dict(one or {}) for one in found]
+    def _execute(self, call, check_mode):
+        self.made.append(call._replace(check_mode=check_mode))
+        return dict(self.results.get(f"{call.module}_{call.args.get('state')}", self.results.get(call.module)) or {})
 
     def free_bytes(self, _path):
         return self.results["free"]
@@ -56,7 +57,27 @@ class Recorder(Step):
 def _no_leases(monkeypatch, tmp_path):
     monkeypatch.setattr(_leases, "_directory", lambda: tmp_path)
     monkeypatch.setattr(lease, "this_run", lambda _task: SimpleNamespace(run_id="1"))
-    monkeypatch.setattr(lease, "holder_to_dict", vars)
+
+
+@pytest.mark.parametrize(
+    ("run", "scope", "check_mode", "may_write"),
+    [
+        (Run(), WRITES, False, True),
+        (Run(), WRITES, True, False),
+        (Run(check_mode=True), WRITES, False, False),
+        (Run("plan"), WRITES, False, False),
+        (Run("recover"), WRITES, False, False),
+        (Run(), reads(EACH_HOST), False, False),
+    ],
+    ids=["writes", "task in check mode", "run in check mode", "plan", "no consent", "reads"],
+)
+def test_only_a_writing_step_of_a_writing_run_can_change_anything(run, scope, check_mode, may_write):
+    step = Recorder(run.context(), scope, check_mode)
+    step.query("read")
+    step.command("write")
+    step.call(Call("module", {}, check_mode=False))
+    real = [one.args.get("argv", [one.module])[0] for one in step.made if not one.check_mode]
+    assert real == (["read", "write", "module"] if may_write else ["read"])
 
 
 @pytest.mark.parametrize(("renewal", "removes"), [({}, ["ansible.legacy.file"]), (LOST, [])])
@@ -118,7 +139,7 @@ def test_packages_are_installed_if_a_run_was_killed_after_the_restart(monkeypatc
 @pytest.mark.parametrize(("free", "word"), [(2047, "/usr/bin"), (2048, "Cannot unpack")])
 def test_packages_are_unpacked_only_if_there_is_space(free, word):
     step = Recorder(Run().context(), free=free)
-    step.command = lambda *_argv: {"stdout_lines": ["1", "", "1"], "stdout": "etcd.deb", "stderr": ""}
+    step.command = step.query = lambda *_argv: {"stdout_lines": ["1", "", "1"], "stdout": "etcd.deb", "stderr": ""}
     with pytest.raises(End) as end:
         packages._unpack(step)
     assert word in end.value.result["msg"]

@@ -12,7 +12,7 @@ import pytest
 from cryptography import x509
 
 from tests.documentation import ROOT
-from tests.unit.plugins.module_utils._module.test_role_host import run
+from tests.unit.plugins.module_utils._module.processes import run
 
 STORED = ROOT / "tests/unit/stored_formats/fixtures/ac6f989/ca"
 PASSPHRASE = "pässphrase 4711"
@@ -21,9 +21,9 @@ PASSPHRASE = "pässphrase 4711"
 def call(directory, action="create", check_mode=False, **args):
     paths = [str(directory / name) for name in ("ca", "peer-ca")]
     args = {action: paths, "organization": "orders", "days": 30, "mode": "0640", **args}
-    result, log = run("role_host", {"calls": [{"module": "ca_files", "args": args, "check_mode": check_mode}]})
-    assert "4711" not in json.dumps(result["results"]) + log
-    return result["results"][0]
+    result, log = run("ca_files", {**args, "_ansible_check_mode": check_mode})
+    assert "4711" not in json.dumps(result) + log
+    return result
 
 
 def files(directory):

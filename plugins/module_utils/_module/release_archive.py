@@ -1,9 +1,9 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Gets release archives from a mirror: a URL, or a directory on the controller."""
+"""release_archive: gets an archive from a mirror, which is a URL or a directory on the controller."""
 
 from __future__ import annotations
 
@@ -17,18 +17,36 @@ import typing as t
 import urllib.parse
 
 from ansible.module_utils import urls
-from ansible_collections.quorum.etcd.plugins.module_utils._core.state.sizes import size_text
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.release_archive import checksum_of
-from ansible_collections.quorum.etcd.plugins.plugin_utils._progress import progress
 
+from .._operations.host.release_archive import checksum_of
+from .etcd_module import UnloggedModule
+
+OPTIONS = {
+    **{name: {"type": "str", "required": True} for name in ("version", "architecture", "mirror")},
+    "checksum": {"type": "str", "default": ""},
+    "dest": {"type": "path", "required": True},
+}
 _SUMS = "SHA256SUMS"
 _STALL_SECONDS = 60
 _CHUNK = 1 << 16
 _LARGEST_SUMS = 1 << 20
 # A partial file of this age is that of a killed run.
 _ABANDONED_SECONDS = 3600
-_PARTIAL_SUFFIX = ".partial"
+PARTIAL_SUFFIX = ".partial"
 _ERRORS = (OSError, ValueError, http.client.HTTPException, urls.ConnectionError)
+
+
+def main() -> None:
+    # The URLs may contain credentials.
+    module = UnloggedModule(argument_spec=OPTIONS, supports_check_mode=True)
+    params = module.params
+    release = Release(params["mirror"], params["version"], params["architecture"])
+    try:
+        checksum = release.checksum(params["checksum"])
+        path, changed = release.provide(checksum, params["dest"], module.check_mode)
+    except MirrorError as error:
+        module.fail_json(msg=str(error))
+    module.exit_json(changed=changed, path=path, checksum=checksum, diff={"before": "", "after": f"{path}\n"})
 
 
 class MirrorError(Exception):
@@ -83,10 +101,9 @@ class Release:
         directory = os.path.dirname(path)
         os.makedirs(directory, exist_ok=True)
         _remove_abandoned(directory)
-        descriptor, partial = tempfile.mkstemp(dir=directory, prefix=".", suffix=_PARTIAL_SUFFIX)
+        descriptor, partial = tempfile.mkstemp(dir=directory, prefix=".", suffix=PARTIAL_SUFFIX)
         try:
-            reporting = progress(lambda: f"Downloading {self._name}: {size_text(os.path.getsize(partial))}")
-            with reporting, os.fdopen(descriptor, "wb") as file:
+            with os.fdopen(descriptor, "wb") as file:
                 file.writelines(_chunks(source))
             _verify(partial, source, checksum)
             os.rename(partial, path)
@@ -98,7 +115,7 @@ class Release:
 def _remove_abandoned(directory: str) -> None:
     with os.scandir(directory) as entries, contextlib.suppress(FileNotFoundError):
         for entry in entries:
-            if entry.name.endswith(_PARTIAL_SUFFIX) and time.time() - entry.stat().st_mtime > _ABANDONED_SECONDS:
+            if entry.name.endswith(PARTIAL_SUFFIX) and time.time() - entry.stat().st_mtime > _ABANDONED_SECONDS:
                 os.unlink(entry.path)
 
 

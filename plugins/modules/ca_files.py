@@ -1,0 +1,74 @@
+#!/usr/bin/python
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: ca_files
+short_description: "Internal: Create private CAs, or encrypt their keys"
+version_added: 0.2.0
+description:
+  - This module is private to the role P(quorum.etcd.etcd_cluster#role), and can change in any release.
+author:
+  - The quorum.etcd founders (@quorum-etcd)
+extends_documentation_fragment:
+  - quorum.etcd._attributes
+attributes:
+  check_mode:
+    support: full
+  diff_mode:
+    support: none
+  idempotent:
+    support: full
+options:
+  create:
+    description: The paths of the CAs, without a suffix. An existing file is never replaced.
+    type: list
+    elements: path
+    default: []
+  encrypt:
+    description: The paths of the CAs whose keys to encrypt, without a suffix.
+    type: list
+    elements: path
+    default: []
+  organization:
+    description: The organization in the subject of a new CA.
+    type: str
+  days:
+    description: The validity period of a new CA.
+    type: int
+  passphrase:
+    description: The passphrase of the keys.
+    type: str
+    default: ""
+  mode:
+    description: The mode of a new key.
+    type: str
+    required: true
+  group:
+    description: The group of a new key.
+    type: str
+"""
+
+EXAMPLES = r"""
+- name: Create a CA
+  quorum.etcd.ca_files:
+    create: [/srv/etcd-ca/ca]
+    organization: orders
+    days: 3650
+    mode: "0600"
+"""
+
+RETURN = r""""""
+
+from ansible_collections.quorum.etcd.plugins.module_utils._module import ca_files
+
+
+def main() -> None:
+    ca_files.main()
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,93 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Every call from the controller into ansible-core that is private or depends on its version."""
+
+from __future__ import annotations
+
+import importlib
+import multiprocessing
+import typing as t
+
+from ansible import template
+from ansible.errors import AnsibleActionFail
+from ansible.executor.task_executor import TaskExecutor
+from ansible.plugins import loader as plugin_loader
+from ansible.utils.display import Display
+from ansible.utils.vars import load_extra_vars
+
+Data = t.Dict[str, t.Any]
+
+_SINCE_2_19 = hasattr(template, "trust_as_template")
+
+
+def as_data(value: t.Any) -> t.Any:
+    """Since 2.19, only marked text is a template. 2.18 has no public way to mark the opposite."""
+    return value if _SINCE_2_19 else importlib.import_module("ansible.utils.unsafe_proxy").wrap_var(value)
+
+
+def extra_variables(loader: t.Any) -> list[str]:
+    return list(load_extra_vars(loader))
+
+
+def decrypted_bytes(loader: t.Any, path: str) -> bytes:
+    """The loader's public methods return text, or write the decrypted file to disk."""
+    return bytes(loader._get_file_contents(path)[0])
+
+
+def fail_with_text(text: str, result: Data) -> Data:
+    """Fails the task with this result, and prints the text as its only error."""
+    if _SINCE_2_19:
+        raise _Failure(text, result=result)
+    Display().error(text, wrap_text=False)
+    return result
+
+
+class _Failure(AnsibleActionFail):  # type: ignore[misc]
+    """Keeps the message of its result, which Ansible would replace with the whole text."""
+
+    @property
+    def result_contribution(self) -> Data:
+        """Until 2.20."""
+        return t.cast(Data, self._result)
+
+    def as_task_result(self, utr: t.Any) -> t.Any:
+        """Since 2.21."""
+        return utr.from_action_result_dict(self._result)
+
+
+def host_variables(task: t.Any, templar: t.Any, host: str) -> Data:
+    """The variables that the task would have if the play ran it on this host."""
+    task = task.copy(exclude_tasks=True)
+    task.delegate_to = as_data(host)
+    found, _name = task.get_variable_manager().get_delegated_vars_and_hostname(templar, task, {})
+    return {**found["ansible_delegated_vars"][host], "inventory_hostname": host}
+
+
+def host_connection(task: t.Any, templar: t.Any) -> tuple[t.Any, t.Any]:
+    """The connection and the play context that Ansible creates for the host whose variables the templar has."""
+    variables, engine = templar.available_variables, templar._engine if _SINCE_2_19 else templar
+    # Ansible has applied the variables of the task's own host to its context and to its keyword `connection`.
+    original = t.cast(t.Any, multiprocessing.current_process())._play_context
+    task.connection = templar.template(variables.get("ansible_connection") or task._parent.connection)
+    context = original.set_task_and_variable_override(task=task, variables=variables, templar=engine)
+    context.post_validate(templar=engine)
+    context.remote_addr = context.remote_addr or variables["inventory_hostname"]
+    return _Connector(task, context).connect(variables, engine), context
+
+
+class _Connector(TaskExecutor):  # type: ignore[misc]
+    """The part of the executor that configures the connection, shell and become plugins."""
+
+    _task: t.Any = None
+    _new_stdin, _shared_loader_obj = None, plugin_loader
+
+    def __init__(self, task: t.Any, context: t.Any) -> None:
+        self._task, self._play_context = task, context
+
+    def connect(self, variables: Data, templar: t.Any) -> t.Any:
+        self._connection = self._get_connection(variables, templar, self._task.connection)
+        self._set_connection_options(variables, templar)
+        return self._connection

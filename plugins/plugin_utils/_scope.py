@@ -1,0 +1,62 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""How a step declares where it runs and whether it writes. `Step` enforces both."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..module_utils._core.role.group import lease_host, query_host
+from ..module_utils._core.role.requests import survivor_host
+from ..module_utils._core.role.state import Run
+
+Function = t.TypeVar("Function", bound=t.Callable[..., t.Any])
+
+
+class Place(t.NamedTuple):
+    # None is the controller.
+    host: t.Callable[[Run], str | None]
+    # With a condition, the task runs on every host to renew its lease, and is then skipped on the others.
+    condition: str = ""
+    is_ca_host: bool = False
+
+
+EACH_HOST = Place(lambda run: run.host)
+MOVE_HOST = Place(lambda run: run.move["host"], "the move concerns this host's member")
+MOVE_QUERY_HOST = Place(query_host, "the cluster is queried from this host")
+CONTROLLER = Place(lambda _run: None)
+CA_HOST = Place(lambda run: run.desired["ca_host"] if run.desired["ca_is_remote"] else None, is_ca_host=True)
+QUERY_HOST = Place(query_host)
+FIRST_HOST = Place(lease_host)
+SURVIVOR = Place(survivor_host)
+# The current items of loops.
+CLIENT = Place(lambda run: run.client["host"])
+CA_KEY_HOST = Place(lambda run: run.ca_import["host"])
+LEASED_HOST = Place(lambda run: run.leased_host)
+
+
+class Scope(t.NamedTuple):
+    place: Place
+    writes: bool
+    renews_lease: bool
+
+    def __call__(self, function: Function) -> Function:
+        STEPS[f"{function.__module__.rpartition('.')[2]}.{function.__name__}"] = function, self
+        return function
+
+
+# `members.restart` is the function `restart` in _steps/members.py.
+STEPS: dict[str, tuple[t.Callable[..., t.Any], Scope]] = {}
+
+
+def reads(place: Place) -> Scope:
+    """The step's modules always run in check mode."""
+    return Scope(place, writes=False, renews_lease=False)
+
+
+def writes(place: Place, renews_lease: bool = True) -> Scope:
+    """The step may change its host or the cluster, unless the run is read-only or has lost its lease."""
+    return Scope(place, writes=True, renews_lease=renews_lease)

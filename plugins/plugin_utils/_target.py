@@ -1,0 +1,78 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Runs modules on the task's host, on another host, or on the controller.
+
+`delegate_to` cannot do that safely. It evaluates the other host's connection variables with the `inventory_hostname` of
+the task's host, and it applies group and extra variables to the controller.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import sys
+import typing as t
+
+from ansible.errors import AnsibleError
+from ansible.playbook.play_context import PlayContext
+from ansible.plugins import loader as plugin_loader
+from ansible.template import Templar
+
+from ._compat import Data, as_data, host_connection, host_variables
+
+# Set for an action that another one runs. The caller handles its failure, and has selected the wording of advice.
+CALLER_CONTEXT = "etcd_cluster__caller_context"
+_PYTHON = "ansible_python_interpreter"
+
+
+class Target(t.NamedTuple):
+    caller: t.Any
+    connection: t.Any
+    play_context: t.Any
+    templar: t.Any
+    variables: Data
+
+    def run(self, name: str, args: Data, check_mode: bool, module_only: bool = False) -> Data:
+        """Runs the module or its action plugin, with the keywords of the caller's task."""
+        task, actions = self.caller._task.copy(exclude_tasks=True), plugin_loader.action_loader
+        task.action, task.args, task.check_mode = name, as_data(args), check_mode
+        if self.connection is not self.caller._connection:
+            task.delegate_to = None
+        # Pipelining halves the time of a task. Any setting of the user wins.
+        with contextlib.suppress(KeyError, AnsibleError):
+            if self.connection.get_option_and_origin("pipelining", self.variables)[1] == "default":
+                self.connection.set_option("pipelining", True)
+        action = actions.get(
+            name if not module_only and actions.has_plugin(name) else "ansible.legacy.normal",
+            task=task,
+            connection=self.connection,
+            play_context=self.play_context,
+            loader=self.caller._loader,
+            templar=self.templar,
+            shared_loader_obj=plugin_loader,
+        )
+        try:
+            return t.cast(Data, action.run(task_vars={**self.variables, CALLER_CONTEXT: self.caller.context}))
+        finally:
+            action.cleanup()
+
+
+def other_host(caller: t.Any, host: str, is_ca_host: bool) -> Target:
+    """The CA host is used with `become`, and with the inventory's interpreter for it, which has `cryptography`."""
+    task = caller._task.copy(exclude_tasks=True)
+    task.delegate_to, task.become = None, is_ca_host or task.become
+    variables = host_variables(task, caller._templar, host)
+    if is_ca_host:
+        variables[_PYTHON] = variables["hostvars"][host].get(_PYTHON, "auto")
+    templar = Templar(loader=caller._loader, variables=variables)
+    return Target(caller, *host_connection(task, templar), templar, variables)
+
+
+def controller(caller: t.Any) -> Target:
+    """No variable of the user applies."""
+    context = PlayContext()
+    connection = plugin_loader.connection_loader.get("quorum.etcd.controller", context)
+    variables = {"inventory_hostname": "localhost", _PYTHON: as_data(sys.executable)}
+    return Target(caller, connection, context, caller._templar, variables)
