@@ -9,11 +9,13 @@ Later steps still run after a failure, so that one run reports every problem.
 from __future__ import annotations
 
 import os
+import platform
 import re
 import subprocess
 import sys
 import time
 from dataclasses import dataclass
+from importlib import metadata
 from pathlib import Path
 
 from tools.benchmarks import suite
@@ -21,6 +23,8 @@ from tools.benchmarks.suite import CpuTime, Part, StepRecord
 from tools.tiers import TIERS, Step
 
 ROOT = Path(__file__).resolve().parents[1]
+UNPRIVILEGED_MAKE = "QUORUM_ETCD_UNPRIVILEGED_MAKE"
+"""The variable that names a replacement for `make` in the unprivileged steps."""
 
 # Duration and failure lines, as printed by pytest and by the runners in tools/.
 TEST_DURATION = re.compile(r"([\d.]+)s (?:call|setup|teardown) +(\S.*)")
@@ -108,7 +112,8 @@ def run_step(step: Step) -> Outcome:
     tally = Tally()
     parts = []
     failures = []
-    command = ["make", *step.command]
+    make = os.environ.get(UNPRIVILEGED_MAKE, "make") if step.unprivileged else "make"
+    command = [make, *step.command]
     environment = {
         **os.environ,
         "PYTEST_ADDOPTS": f"{os.environ.get('PYTEST_ADDOPTS', '')} --durations={suite.SLOWEST} --durations-min=1",
@@ -162,6 +167,7 @@ def main(run: str = "test", *parts: str) -> int:
     records = [outcome.record for outcome in outcomes]
     suite.save(run, records)
     print(f"\n=== make {run}: summary")
+    print(f"ansible-core {metadata.version('ansible-core')}, Python {platform.python_version()}")
     for line in suite.table(records):
         print(line)
     print()

@@ -14,11 +14,13 @@ class Step:
     """A named part of a tier, and the arguments of `make` that run it.
 
     An `optional` step needs Docker. Without it, it reports that it was skipped, or fails if `CI` is set.
+    `.ci/run` runs an `unprivileged` step as an ordinary user.
     """
 
     name: str
     command: tuple[str, ...] = ()
     optional: bool = False
+    unprivileged: bool = False
 
 
 TOOLING_AND_DOCS = (
@@ -73,7 +75,11 @@ TIERS = {
     ),
     "test": (
         Step("lint", ("lint", "GATE=test")),
-        Step("unit", ("unit", "COVERAGE=core", _UNIT_TESTS, f"ARGS=-m 'not hypothesis' {_COLLECTION_ONLY}")),
+        Step(
+            "unit",
+            ("unit", "COVERAGE=core", _UNIT_TESTS, f"ARGS=-m 'not hypothesis' {_COLLECTION_ONLY}"),
+            unprivileged=True,
+        ),
         Step("properties", ("properties", _UNIT_TESTS, f"ARGS={_COLLECTION_ONLY}")),
         _integration("modules", ONE_RELEASE, "IMAGES=", "ARGS=--one-release -m 'not expensive'"),
         _integration("changes", ONE_RELEASE, "ARGS=-n 0 -m 'not expensive'", optional=True),
@@ -82,7 +88,7 @@ TIERS = {
     ),
     "test-all": (
         Step("lint", ("lint", "GATE=test-all")),
-        Step("unit", ("unit", "COVERAGE=core", "ARGS=-m 'not hypothesis'")),
+        Step("unit", ("unit", "COVERAGE=core", "ARGS=-m 'not hypothesis'"), unprivileged=True),
         Step("properties", ("properties", "SEED=random", "CORE_EXAMPLES=300")),
         _integration("modules", "IMAGES="),
         _integration("testbed"),

@@ -21,6 +21,9 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.14"
       - run: make docs
       - uses: actions/upload-pages-artifact@v4
         with:

@@ -40,12 +40,14 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          # One test installs an earlier release from the history.
+          fetch-depth: 0
       # For the oldest and the newest ansible-core. sudo would hide them.
       - uses: actions/setup-python@v6
         with:
           python-version: |
             3.11
-            3.13
+            3.14
       # For Kubernetes from conda-forge.
       - uses: mamba-org/setup-micromamba@v2
         if: matrix.part == 'origins' || matrix.part == 'clients'

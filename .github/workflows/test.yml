@@ -18,7 +18,10 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - run: sudo env "PATH=$PATH" CI=true .ci/run
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.14"
+      - run: sudo env "PATH=$PATH" "LD_LIBRARY_PATH=$LD_LIBRARY_PATH" .ci/run
 
   pairs:
     name: ansible-core ${{ matrix.pair }}

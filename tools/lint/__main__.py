@@ -51,7 +51,7 @@ GATES: dict[str, Callable[[Path], None]] = {
     "licenses": command("reuse", "lint", "--lines"),
     "ruff": command("ruff", "check", "--quiet", "--output-format", "concise", "."),
     "layout": command("ruff", "format", "--check", "--quiet", "--output-format", "concise", "."),
-    "shell": command("shellcheck", ".ci/run", ".ci/machine"),
+    "shell": command("shellcheck", ".ci/run", ".ci/machine", ".ci/python", ".ci/unprivileged-make"),
 }
 QUICK = ("types", "oldest-python", "changelog", "ruff", "layout", "shell")
 SETS = {

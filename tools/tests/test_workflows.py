@@ -5,9 +5,11 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 from typing import Any
 
+import pytest
 import yaml
 
 from tools.lint.site import BUILT, PUBLISHED
@@ -33,6 +35,14 @@ def test_each_ansible_core_is_tested_with_a_python_that_runs_it():
         core, _, python = one["pair"].partition("-")
         assert python == one["python"]
         assert python in CORES[core]
+
+
+@pytest.mark.parametrize(("name", "job"), [("test", "test"), ("test-all", "parts"), ("newest", "test")])
+def test_ci_has_a_python_for_the_newest_ansible_core(name, job):
+    (version,) = re.findall(r"^VERSION=(.+)", (ROOT / ".ci" / "python").read_text(), re.MULTILINE)
+    assert version in list(CORES.values())[-1]
+    steps = workflow(name)["jobs"][job]["steps"]
+    assert any(version in step.get("with", {}).get("python-version", "").split() for step in steps)
 
 
 def test_everything_is_run_with_pythons_for_the_oldest_and_the_newest_ansible_core():
