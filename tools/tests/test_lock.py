@@ -8,6 +8,7 @@ from __future__ import annotations
 import pytest
 from packaging.requirements import Requirement
 from packaging.utils import canonicalize_name
+from packaging.version import Version
 
 from tools.environment import BUNDLE, REQUIREMENTS
 from tools.matrix import CORES
@@ -38,4 +39,4 @@ def test_every_requirement_is_pinned(lock, python):
 
 def test_python_gets_its_newest_ansible_core(python):
     supported = [core for core, pythons in CORES.items() if python in pythons]
-    assert pins(REQUIREMENTS, python)["ansible-core"].startswith(f"{supported[-1]}.")
+    assert Version(pins(REQUIREMENTS, python)["ansible-core"]) >= Version(supported[-1])

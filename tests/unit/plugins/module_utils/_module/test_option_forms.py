@@ -42,7 +42,10 @@ def load(module, **options):
         try:
             return EtcdModule(**spec_of(f"etcd_{module}"), no_log=True).params
         except SystemExit:
-            return json.loads(out.getvalue())
+            result = json.loads(out.getvalue())
+    # Since 2.22, modules return the secrets to mask, and the controller removes them from the result.
+    result.pop("_ansible_new_secrets", None)
+    return result
 
 
 @pytest.fixture(autouse=True)
