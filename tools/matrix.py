@@ -108,7 +108,11 @@ def pairs() -> list[Pair]:
 
 def boundary_pair(which: int) -> Pair:
     """The oldest ansible-core with its oldest Python (0), or the newest with its newest (-1)."""
-    core = list(CORES)[which]
+    return pair_for(list(CORES)[which], which)
+
+
+def pair_for(core: str, which: int = 0) -> Pair:
+    """An ansible-core with its oldest (0) or newest (-1) installed Python."""
     available = [pair for pair in pairs() if pair.core == core]
     if not available:
         raise PythonMissing(

@@ -42,6 +42,7 @@ INTEGRATION = {
     "clients": ("real_clients",),
     "robustness": ("robustness",),
     "ecosystem": ("ansible_core", "eda", "execution_environment", "monitoring"),
+    "oldest-core": ("every_playbook",),
     "docs": ("demo", "docs"),
 }
 """The paths in tests/integration, by the part of `make test-all` that runs them."""
@@ -98,6 +99,7 @@ TIERS = {
         _integration("clients", "ARGS=-n 2 --dist loadfile", optional=True),
         _integration("robustness"),
         _integration("ecosystem", "ARGS=-n 3"),
+        _integration("oldest-core", "ARGS=-n 0 --exitfirst", optional=True),
         _integration("docs", ONE_RELEASE, "IMAGES="),
         Step("targets", ("targets",)),
         Step("molecule", ("molecule",), optional=True),

@@ -31,6 +31,7 @@ jobs:
           - origins
           - clients
           - ecosystem
+          - oldest-core
           - docs
           - targets
           - molecule

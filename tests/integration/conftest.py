@@ -13,7 +13,7 @@ import pytest
 from .differences import newest_here
 
 HERE = Path(__file__).parent
-NOT_QUICK = ("changes", "demo", "docs", "real_clients", "robustness", "testbed", "testbed_docker")
+NOT_QUICK = ("changes", "demo", "docs", "every_playbook", "real_clients", "robustness", "testbed", "testbed_docker")
 """Folders that `make quick` leaves out: what is not the collection itself, or runs whole playbooks."""
 
 

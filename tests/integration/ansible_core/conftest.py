@@ -5,17 +5,12 @@
 
 from __future__ import annotations
 
-import os
-
 import pytest
 
-from tools.matrix import Pair, PythonMissing, boundary_pair
+from tests.integration.cores import required_pair
+from tools.matrix import CORES, Pair
 
 
 @pytest.fixture(params=[0, -1], ids=["oldest", "newest"])
 def core(request: pytest.FixtureRequest) -> Pair:
-    """The oldest and the newest ansible-core. Without a Python for it the test is left out, and on CI it fails."""
-    try:
-        return boundary_pair(request.param)
-    except PythonMissing as absent:
-        (pytest.fail if os.environ.get("CI") else pytest.skip)(str(absent))
+    return required_pair(list(CORES)[request.param], request.param)

@@ -11,11 +11,10 @@ from pathlib import Path
 
 import pytest
 
-from tests.ansible_playbook import PROGRAM
+from tests.integration.cores import artifact_on, assert_refused_once
 from tests.integration.site import Site, hosts_with_systemd
 from tools.compatibility.pythons import FAILED, PASSED, host_pythons, outcomes_for
-from tools.matrix import Pair, prepare
-from tools.release import build_artifact, install
+from tools.matrix import Pair
 
 SECONDS = 900
 """Each ansible-core is installed first, beside all other tests."""
@@ -30,14 +29,8 @@ def test_hosts_change_a_cluster(core: Pair):
     assert FAILED not in ends.values()
 
 
-def test_the_role_of_the_artifact_deploys_a_cluster_and_then_plans_nothing(
-    core: Pair, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-):
-    python = prepare(core)
-    monkeypatch.setenv(PROGRAM, str(python.with_name("ansible-playbook")))
-    for name, value in install(build_artifact(tmp_path / "artifact"), python, tmp_path / "collections").items():
-        monkeypatch.setenv(name, value)
-    with hosts_with_systemd(tmp_path, "n1") as hosts:
+def test_the_role_of_the_artifact_deploys_restarts_and_refuses(core: Pair, tmp_path: Path):
+    with artifact_on(core, tmp_path), hosts_with_systemd(tmp_path, "n1") as hosts:
         site = Site(tmp_path, hosts)
         site.group("n1")
         assert any(task.changed for task in site.play("quorum.etcd.deploy"))
@@ -45,3 +38,4 @@ def test_the_role_of_the_artifact_deploys_a_cluster_and_then_plans_nothing(
         # These load their task files through include_role.
         for playbook in ("restart", "rotate_certificates"):
             assert any(task.name.endswith("Show the summary") for task in site.play(f"quorum.etcd.{playbook}"))
+        assert_refused_once("uninstall_unconfirmed", ["-i", str(site.inventory), "quorum.etcd.uninstall"], tmp_path)

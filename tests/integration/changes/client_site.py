@@ -59,6 +59,7 @@ class ClientSite:
         self.members = list(members)
         self.unreachable = ()
         self.output = ""
+        self.succeeded = set()
 
     def shell(self, name, command):
         return printed_by(self.containers[name], command).strip()
@@ -94,6 +95,8 @@ class ClientSite:
         self.output = "".join(run.text) + json.dumps([task.result for task in tasks], ensure_ascii=False)
         failed = [(task.name, task.result) for task in tasks if task.outcome == "failed"]
         assert run.exit_code == exit_code, f"{failed} {''.join(run.text)}"
+        if exit_code == 0:
+            self.succeeded.add(playbook)
         return tasks
 
     def changes(self, playbook, *options, **variables):
