@@ -20,7 +20,7 @@ from pathlib import Path
 from typing import Any
 
 from etcd_testbed import waiting
-from tools import ansible_startup
+from tools import ansible_startup, ansible_warnings
 
 ROOT = Path(__file__).resolve().parents[1]
 COLLECTIONS = ROOT / ".cache" / "collections"
@@ -154,6 +154,7 @@ def ansible_environment(directory: Path) -> dict[str, str]:
         "ANSIBLE_LOCALHOST_WARNING": "0",
         "ANSIBLE_INVENTORY_UNPARSED_WARNING": "0",
         "PYTHONUNBUFFERED": "1",
+        **ansible_warnings.inherited(),
         **({} if os.environ.get(STOCK) else ansible_startup.environment()),
     }
 

@@ -10,11 +10,17 @@ from __future__ import annotations
 import gc
 import os
 import signal
+from collections.abc import Iterator
+from pathlib import Path
+from unittest import mock
 
 import hypothesis
 import pytest
 
+from tools import ansible_warnings
+
 MARKS = (
+    "deprecated_names: uses names that the collection has deprecated, so their warnings do not fail the test",
     "differs(DIFFERENCE, ...): what etcd answers depends on its release; rows of tests.integration.differences",
     "expensive: an integration test that needs tens of seconds of CPU time; only `make test-all` runs it",
     "follows(CODE, ..., foreign=False): causes these refusals or errors, does what they say, and succeeds",
@@ -43,6 +49,22 @@ def pytest_configure(config: pytest.Config) -> None:
     # A script that starts the tests in the background has them ignore it, and what they start inherits that.
     if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
         signal.signal(signal.SIGINT, signal.default_int_handler)
+
+
+@pytest.fixture(scope="session", autouse=True)
+def ansible_log(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
+    """The log file of every Ansible process that this pytest process starts."""
+    log = tmp_path_factory.mktemp("ansible-log") / "ansible.log"
+    with mock.patch.dict(os.environ, ansible_warnings.logging_to(log)):
+        yield log
+
+
+@pytest.fixture(autouse=True)
+def _fail_on_ansible_warnings(request: pytest.FixtureRequest, ansible_log: Path) -> Iterator[None]:
+    yield
+    marked = request.node.get_closest_marker("deprecated_names") is not None
+    if warnings := ansible_warnings.take(ansible_log, allow_deliberate=marked):
+        pytest.fail("\n".join(warnings), pytrace=False)
 
 
 @pytest.hookimpl(optionalhook=True)

@@ -79,6 +79,8 @@ def _all_documentation() -> Mapping[str, Any]:
         **os.environ,
         "ANSIBLE_COLLECTIONS_PATH": str(ROOT / ".cache" / "collections"),
         "ANSIBLE_HOME": str(ROOT / ".ansible"),
+        # Some of the modules are deprecated.
+        "ANSIBLE_DEPRECATION_WARNINGS": "false",
     }
     done = subprocess.run(command, env=environment, capture_output=True, text=True, check=False, timeout=60)
     if done.returncode or not names:

@@ -18,6 +18,8 @@ import pytest
 import yaml
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options.variables import VARIABLES
 
+pytestmark = pytest.mark.deprecated_names
+
 ROOT = Path(__file__).resolve().parents[2]
 ROLE = ROOT / "roles" / "etcd_cluster"
 SPECS = yaml.safe_load((ROLE / "meta" / "argument_specs.yml").read_text())["argument_specs"]

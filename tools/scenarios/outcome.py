@@ -38,7 +38,7 @@ class Outcome:
 
     @property
     def reason(self) -> str:
-        """The first failed test in the log, or else the last failed task."""
+        """The first failed test in the log, or else the last failed task or warning."""
         tests = re.findall(r"^(?:FAILED|ERROR) \S+::.*", self._text, re.MULTILINE)
         tasks = re.findall(r"^(?:fatal|failed): \[.*", self._text, re.MULTILINE)
         return (tests[:1] or tasks[-1:] or ["no failed test or task in the log"])[0][:MAX_REASON_LENGTH]

@@ -19,7 +19,7 @@ from typing import TextIO
 from etcd_testbed import waiting
 from etcd_testbed.docker import lab
 
-from .. import ansible_startup
+from .. import ansible_startup, ansible_warnings
 from .catalogue import ON_REQUEST, ROOT, Chain, Scenario
 from .outcome import Outcome
 
@@ -65,9 +65,12 @@ class Runner:
         log = LOGS / f"{scenario.name}.log"
         if log.exists():
             log.replace(LOGS / f"{scenario.name}.before.log")
+        _ansible_log(scenario).unlink(missing_ok=True)
         with log.open("w") as output:
             passed = self._molecule(scenario, directory, output) == 0
-        return Outcome(scenario, passed, time.monotonic() - started, log, adopted)
+            warnings = ansible_warnings.take(_ansible_log(scenario))
+            output.writelines(f"failed: {warning}\n" for warning in warnings if passed)
+        return Outcome(scenario, passed and not warnings, time.monotonic() - started, log, adopted)
 
     def stop(self) -> None:
         """Kills the running scenarios and starts no more."""
@@ -123,10 +126,15 @@ class Runner:
         return {
             **os.environ,
             **({} if scenario.stock else patches),
+            **ansible_warnings.logging_to(_ansible_log(scenario)),
             "MOLECULE_EPHEMERAL_DIRECTORY": str(directory),
             "MOLECULE_PROJECT_DIRECTORY": str(ROOT),
             "NO_COLOR": "1",
         }
+
+
+def _ansible_log(scenario: Scenario) -> Path:
+    return LOGS / f"{scenario.name}.ansible.log"
 
 
 def ephemeral_directory(scenario: Scenario) -> Path:

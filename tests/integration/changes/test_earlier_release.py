@@ -30,7 +30,8 @@ def earlier(tmp_path_factory):
     parts = ("galaxy.yml", "meta", "playbooks", "plugins", "roles")
     archive = subprocess.run(["git", "archive", RELEASE, *parts], cwd=ROOT, capture_output=True, check=True).stdout
     subprocess.run(["tar", "--extract"], cwd=target, input=archive, check=True)
-    return {"ANSIBLE_COLLECTIONS_PATH": str(collections)}
+    # Its warnings cannot be fixed, so they go to a log that is not checked.
+    return {"ANSIBLE_COLLECTIONS_PATH": str(collections), "ANSIBLE_LOG_PATH": str(collections / "ansible.log")}
 
 
 @pytest.fixture(scope="module")

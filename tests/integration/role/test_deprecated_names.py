@@ -18,6 +18,8 @@ import yaml
 from tests.ansible_playbook import ansible_environment
 from tests.integration.modules.driver import run_main
 
+pytestmark = pytest.mark.deprecated_names
+
 CA, OTHER_CA = trustme.CA(), trustme.CA()
 HOST = {"name": "n1", "peer_urls": ["https://127.0.0.1:2380"], "data_dir": "/nonexistent"}
 NO_FILES = {"name": "n1", "files": {}}

@@ -8,9 +8,12 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
+import pytest
 import yaml
 
 from tests.ansible_playbook import TaskEnded, run
+
+pytestmark = pytest.mark.deprecated_names
 
 LARGE = 10**12
 

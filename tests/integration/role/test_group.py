@@ -60,7 +60,6 @@ def plans(ended: list[TaskEnded]) -> list[TaskEnded]:
 STRANGE = {
     "ANSIBLE_STRATEGY": "host_pinned",
     "ANSIBLE_HASH_BEHAVIOUR": "merge",
-    "ANSIBLE_JINJA2_NATIVE": "true",
     "ANSIBLE_INJECT_FACT_VARS": "false",
     "ANSIBLE_FORKS": "1",
 }

@@ -47,6 +47,7 @@ def play(folder, host, tasks, *arguments, exit_code=0):
     return done.stdout
 
 
+@pytest.mark.deprecated_names
 def test_two_uses_of_the_role_get_their_own_typed_values_and_show_no_secret(tmp_path):
     vaulted = VaultLib().encrypt(PASSWORD, VaultSecret(b"key")).decode()
     (tmp_path / "key").write_text("key")

@@ -67,6 +67,7 @@ def shell(folder, command, hosts="etcd"):
     }
 
 
+@pytest.mark.deprecated_names
 def test_members_keep_their_addresses_and_the_deprecated_variables_rotate_the_ca(folder):
     play(folder, "quorum.etcd.deploy", *DEFAULT_ROUTE)
     urls, certificates = shell(folder, URLS), shell(folder, CERTIFICATES)

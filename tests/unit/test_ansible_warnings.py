@@ -1,0 +1,55 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The installed ansible-core's warnings are recognized, and no YAML file causes one."""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+
+import pytest
+
+from tests.ansible_playbook import ROOT, run
+from tools import ansible_warnings
+
+pytestmark = pytest.mark.slow
+
+PLAYBOOK = """
+- import_playbook: site-packages/other.yml
+- hosts: localhost
+  gather_facts: false
+  vars: {ours: 1, ours: 2}
+  tasks:
+    - quorum.etcd.etcd_certificate_check: {wanted: {name: n1, files: {}}}
+"""
+LOAD = """
+import sys
+from ansible.parsing.dataloader import DataLoader
+for path in sys.argv[1:]:
+    DataLoader().load_from_file(path)
+"""
+
+
+@pytest.mark.parametrize("callback", ["ansible.builtin.default", "ansible.posix.jsonl"])
+def test_only_our_warnings_are_found(callback, tmp_path, ansible_log):
+    (tmp_path / "site-packages").mkdir()
+    (tmp_path / "site-packages/other.yml").write_text("- {hosts: localhost, gather_facts: false, vars: {a: 1, a: 2}}")
+    (tmp_path / "play.yml").write_text(PLAYBOOK)
+    run([str(tmp_path / "play.yml")], tmp_path, {"ANSIBLE_STDOUT_CALLBACK": callback})
+    (tmp_path / "copy.log").write_text(ansible_log.read_text())
+
+    deprecation, duplicate = ansible_warnings.take(ansible_log)
+    assert ("wanted" in deprecation, "ours" in duplicate) == (True, True)
+    assert ansible_warnings.take(tmp_path / "copy.log", allow_deliberate=True) == [duplicate]
+
+
+def test_yaml_files_load_without_a_warning(tmp_path, ansible_log):
+    """This includes the task files that only `make test-all` runs."""
+    control = tmp_path / "control.yml"
+    control.write_text("{a: 1, a: 2}")
+    directories = ("examples", "extensions", "molecule", "playbooks", "roles", "tests/integration", "tools")
+    files = [path for directory in directories for path in (ROOT / directory).rglob("*.yml")]
+    subprocess.run([sys.executable, "-c", LOAD, control, *files], check=True)
+    warnings = ansible_warnings.take(ansible_log)
+    assert [control.name in warning for warning in warnings] == [True], "\n".join(warnings)

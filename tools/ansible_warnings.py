@@ -1,0 +1,66 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds the deprecation and YAML warnings that fail a test or a scenario.
+
+They are read from Ansible's log file, which also receives those of nested runs and of runs whose output is discarded.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+from collections.abc import Iterator
+from pathlib import Path
+
+LOG_VARIABLE = "QUORUM_ETCD_ANSIBLE_LOG"
+RECORD_START = re.compile(r"^[\d-]+ [\d:,]+ p=\d+ [^|\n]*\| ", re.MULTILINE)
+UNWANTED = re.compile(r"\[DEPRECATION WARNING\]|\[WARNING\].*duplicate (mapping|dict) key")
+"""A duplicate key is the only warning of Ansible's YAML loader that is not a deprecation."""
+THIRD_PARTY = re.compile(r"(Origin:|mapping from) \S*/site-packages/")
+"""A warning counts as ours unless it matches. Add the text of a third party's warning that names no file."""
+DELIBERATE = re.compile(r"removed from (collection )?'?quorum\.etcd\b")
+
+
+def logging_to(log: Path) -> dict[str, str]:
+    """The environment variables that make Ansible write its warnings to `log`."""
+    return {LOG_VARIABLE: str(log), "ANSIBLE_LOG_PATH": str(log), "ANSIBLE_DEPRECATION_WARNINGS": "true"}
+
+
+def inherited() -> dict[str, str]:
+    """The variables of `logging_to` that are in effect, for a process that gets a new environment."""
+    log = os.environ.get(LOG_VARIABLE)
+    return logging_to(Path(log)) if log else {}
+
+
+def take(log: Path, *, allow_deliberate: bool = False) -> list[str]:
+    """Empties the log, and returns the warnings that we cause.
+
+    `allow_deliberate` omits the deprecations that the collection itself announces.
+    """
+    if not log.exists():
+        return []
+    records = RECORD_START.split(log.read_text(errors="replace"))
+    os.truncate(log, 0)
+    # ansible-core 2.18 wraps the lines of a warning, also after a hyphen.
+    warnings = {" ".join(text.replace("-\n", "-").split()) for record in records for text in _messages(record)}
+    ours = sorted(text for text in warnings if UNWANTED.match(text) and not THIRD_PARTY.search(text))
+    return [text for text in ours if not (allow_deliberate and DELIBERATE.search(text))]
+
+
+def _messages(record: str) -> Iterator[str]:
+    """The record itself or, for an event of the jsonl callback, the warnings that it leaves in the task's result."""
+    if not record.startswith('{"_event":"v2_runner_on_'):
+        yield record
+        return
+    try:
+        event = json.loads(record)
+    except ValueError:
+        return  # The run was killed while it wrote the record.
+    for result in event["hosts"].values():
+        origin = f"Origin: {event['task'].get('path')}"
+        for warning in result.get("warnings", ()):
+            yield f"[WARNING]: {warning} {origin}"
+        for one in result.get("deprecations", ()):
+            yield f"[DEPRECATION WARNING]: {one['msg']} (to be removed from {one.get('collection_name')}) {origin}"
