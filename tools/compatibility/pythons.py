@@ -38,8 +38,8 @@ This table covers the modules. For each combination of ansible-core, controller 
 and removes a member, then takes and verifies a snapshot. `make compatibility` runs it with every installed Python.
 "–" marks a combination that ansible-core does not support.
 
-The role and the playbooks are tested on one ansible-core version. `make test-all` also deploys a cluster with the
-oldest and the newest.
+The role and the playbooks are tested in CI on ansible-core 2.22 with Python 3.14. `make test-all` also runs every
+playbook, `--limit` and a refusal on 2.18. On the versions in between, CI runs the unit tests.
 
 ansible-core 2.18 and 2.19 no longer receive upstream fixes. They remain supported while these tests pass, because
 they are the last versions that manage hosts with Python 3.8, such as Ubuntu 20.04.
