@@ -18,7 +18,11 @@ LOG_VARIABLE = "QUORUM_ETCD_ANSIBLE_LOG"
 RECORD_START = re.compile(r"^[\d-]+ [\d:,]+ p=\d+ [^|\n]*\| ", re.MULTILINE)
 UNWANTED = re.compile(r"\[DEPRECATION WARNING\]|\[WARNING\].*duplicate (mapping|dict) key")
 """A duplicate key is the only warning of Ansible's YAML loader that is not a deprecation."""
-THIRD_PARTY = re.compile(r"(Origin:|mapping from) \S*/site-packages/")
+THIRD_PARTY = re.compile(
+    r"(Origin:|mapping from) \S*/site-packages/"
+    # Molecule runs `ansible-config dump`, which loads these callbacks.
+    r"|: (oneline|tree) has been deprecated"
+)
 """A warning counts as ours unless it matches. Add the text of a third party's warning that names no file."""
 DELIBERATE = re.compile(r"removed from (collection )?'?quorum\.etcd\b")
 
