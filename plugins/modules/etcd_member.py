@@ -35,6 +35,7 @@ attributes:
     details:
       - Performs the same queries and checks as a normal run, up to the first request that would change the cluster.
       - Also waits for temporary conditions to clear, because the outcome depends on them.
+      - Creates no Raft entry to test a learner, so it does not detect a partitioned learner on an idle cluster.
   diff_mode:
     support: full
   idempotent:
@@ -121,7 +122,7 @@ EXAMPLES = r"""
       - https://10.0.0.4:2380
   register: joining
 
-# Start etcd on the new host with joining.environment, then:
+# Start etcd on the new host with joining.environment, without waiting until it is ready (no_block), then:
 
 - name: Promote the new member once it has caught up
   quorum.etcd.etcd_member:

@@ -112,8 +112,8 @@ class Site:
                 if "ansible.builtin.copy" in task:
                     assert task["ansible.builtin.copy"]["dest"] == "/etc/default/etcd"
                     task["ansible.builtin.copy"]["dest"] = f"{self.directory}/{{{{ inventory_hostname }}}}.conf"
-                if "ansible.builtin.service" in task:
-                    assert task.pop("ansible.builtin.service")["name"] == "etcd"
+                if "ansible.builtin.systemd_service" in task:
+                    assert task.pop("ansible.builtin.systemd_service")["name"] == "etcd"
                     task.update(
                         {
                             "ansible.builtin.command": self.starter.command("{{ inventory_hostname }}"),

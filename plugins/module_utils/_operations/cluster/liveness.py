@@ -7,10 +7,12 @@
 
 from __future__ import annotations
 
+import contextlib
 import socket
 import time
 from dataclasses import replace
 
+from ..._client.endpoint import Endpoint
 from ..._client.errors import EtcdError
 from ..._client.net.addresses import InvalidEndpoint, parse_endpoint
 from ..._client.parallel import in_parallel
@@ -73,8 +75,19 @@ def _resolve(url: str) -> frozenset[tuple[str, int]]:
     return frozenset((str(one[4][0]), address.port) for one in found)
 
 
-def with_live_learner(pool: EndpointPool, cluster: Cluster, learner: Member) -> Cluster:
-    """Marks the learner as live if it replicates a new raft entry.
+def advance_log(voter: Endpoint | None) -> None:
+    """Creates a raft entry that changes no key, also under an alarm. The caller's wait reports any failure.
+
+    A snapshot does not set a member's applied index (etcd 3.6.16 server/etcdserver/server.go setAppliedIndex). Until
+    the next entry, a starting member rejects its own announcement with "too many requests", and serves no clients.
+    """
+    if voter is not None:
+        with contextlib.suppress(EtcdError):
+            voter.alarms()
+
+
+def with_live_learner(pool: EndpointPool, cluster: Cluster, learner: Member, check_mode: bool) -> Cluster:
+    """Marks the learner as live if it replicates a new raft entry or, in check mode, has the latest one.
 
     On an idle cluster, a partitioned learner appears to be in sync. Listing the alarms creates a raft entry without
     changing the keyspace (etcd server/etcdserver/v3_server.go Alarm), and a live learner reaches its index.
@@ -84,7 +97,7 @@ def with_live_learner(pool: EndpointPool, cluster: Cluster, learner: Member) -> 
     if leader is None or endpoint is None:
         return cluster
     try:
-        alarms = leader.alarms()
+        alarms = cluster.alarms if check_mode else leader.alarms()
         newest = leader.status()
         status = endpoint.status()
         deadline = time.monotonic() + REPLICATION_TIMEOUT_SECONDS

@@ -5,7 +5,7 @@
 # Do not use this from other collections or standalone plugins/modules!
 """Applies a membership goal: observe, plan, execute one step, and repeat until no step remains.
 
-Check mode exits the same loop just before the first step, so it cannot disagree with a real run. If a run is killed at
+Check mode exits the same loop just before the first step, so it has the rules of a real run. If a run is killed at
 any point, the next run finishes the change.
 """
 
@@ -22,6 +22,7 @@ from ..._core.member.identity import Identity, find
 from ..._core.member.plan import ABSENT, PRESENT, Goal, Plan
 from ..._core.refusals import refusal as codes
 from ..._core.refusals.advice import Text
+from ..._core.refusals.preconditions import check_changeable
 from ..._core.refusals.refusal import Refusal
 from ..._core.refusals.server import stopped_responding
 from ..._core.state import steps
@@ -30,7 +31,7 @@ from ..._core.state.projection import project_all
 from ..._core.state.steps import Step
 from ..cluster.endpoint_pool import EndpointPool
 from ..cluster.exceptions import ApplyFailed, Refused, Wait
-from ..cluster.liveness import with_live_learner, with_peer_views, with_probes
+from ..cluster.liveness import advance_log, with_live_learner, with_peer_views, with_probes
 from ..cluster.observe import observe
 from ..cluster.waiting import ELECTION_WAIT_SECONDS, UNKNOWN_CLUSTER, Clock, Waiter
 
@@ -173,7 +174,7 @@ class _Loop:
         member_id = target.member_id if target else 0
         to_compare = baseline_peer_url(cluster, member_id, peer_urls)
         cluster = with_probes(self._pool, cluster, peer_urls, member_id, to_compare)
-        return with_live_learner(self._pool, cluster, learner) if learner else cluster
+        return with_live_learner(self._pool, cluster, learner, self._check_mode) if learner else cluster
 
     # -- execution -----------------------------------------------------------------------------------------------------
 
@@ -216,6 +217,8 @@ class _Loop:
             self._release_lock()
         learner_id = target.member_id if target is not None and target.is_learner else 0
         self._waiter.wait_out(refusal, cluster, learner_id, limit)
+        if cluster.status_errors and not self._check_mode and check_changeable(cluster) is None:
+            advance_log(self._pool.voter_of(cluster))
 
     # -- reporting -----------------------------------------------------------------------------------------------------
 

@@ -7,6 +7,9 @@
 
 from __future__ import annotations
 
+import contextlib
+import itertools
+import threading
 import time
 import typing as t
 
@@ -17,6 +20,7 @@ from ..._core.rollout.rollback import is_catching_up
 from ..._core.state.steps import Step
 from ..cluster.endpoint_pool import EndpointPool
 from ..cluster.exceptions import ApplyFailed, Refused
+from ..cluster.liveness import advance_log
 from ..cluster.observe import observe
 from ..cluster.startup import wait_for_response
 from ..cluster.waiting import Clock
@@ -25,8 +29,10 @@ from ..host.service import Runner, find_service, process_data_paths
 from .apply import Outcome, apply
 
 if t.TYPE_CHECKING:
-    from ..._core.state.model import Member
+    from ..._core.state.model import Cluster, Member
     from ..service.activation import Activation
+
+_ADVANCE_SECONDS = 2.0
 
 
 class Timeouts(t.NamedTuple):
@@ -65,7 +71,8 @@ def restart(
         return RestartResult(planned)
     began = clock.monotonic()
     try:
-        restart_unit(member)
+        with _advancing_log(pool, precheck.after, member.member_id):
+            restart_unit(member)
     except Refused as cause:
         raise ApplyFailed(cause, precheck.done, precheck.waits, precheck.after) from cause
     except EtcdError as cause:
@@ -76,6 +83,30 @@ def restart(
         state = STARTED if member.is_learner else RUNNING
         outcome = _wait_for_rejoin(pool, Goal(state, goal.identity), outcome, timeouts, clock)
     return RestartResult(outcome, seconds)
+
+
+@contextlib.contextmanager
+def _advancing_log(pool: EndpointPool, cluster: Cluster | None, member_id: int) -> t.Iterator[None]:
+    """Creates raft entries through the other voting members, while the caller waits for systemd to start this one."""
+    voters = {voter.member_id for voter in cluster.voters} if cluster and not cluster.is_split else set()
+    urls = [url for url, found in pool.found.items() if found in voters - {member_id}]
+    finished = threading.Event()
+
+    def advance() -> None:
+        # Threads cannot share a connection.
+        with EndpointPool(pool.connection) as own, contextlib.suppress(EtcdError):
+            for url in itertools.cycle(urls):
+                if finished.wait(_ADVANCE_SECONDS):
+                    return
+                advance_log(own.at(url))
+
+    thread = threading.Thread(target=advance, daemon=True)
+    thread.start()
+    try:
+        yield
+    finally:
+        finished.set()
+        thread.join()
 
 
 def _wait_for_rejoin(pool: EndpointPool, goal: Goal, restarted: Outcome, timeouts: Timeouts, clock: Clock) -> Outcome:
@@ -120,7 +151,8 @@ def roll_back(
     except (EtcdError, Refused):
         versions = []
     error = failure.cause if isinstance(failure.cause, EtcdError) else EtcdError(RESTART_FAILED, str(failure.cause))
-    return activation.handle_failure(error, verify, versions)
+    with _advancing_log(pool, failure.cluster, goal.local_member_id):
+        return activation.handle_failure(error, verify, versions)
 
 
 def running_member(run: Runner, unit: str) -> int:

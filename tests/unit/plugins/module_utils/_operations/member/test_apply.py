@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
+from unittest import mock
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
@@ -17,7 +18,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.ex
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.member import apply as apply_module
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.member import retries
 
-from ..scripted_cluster import LATE, LOST, OK, ScriptedCluster, peer_url
+from ..scripted_cluster import LATE, LOST, OK, ScriptedCluster, ScriptedEndpoint, peer_url
 
 PAUSE = 0.2
 NEW = (peer_url(9),)
@@ -473,3 +474,21 @@ def test_unresponsive_cluster_fails_the_run_and_reports_completed_steps():
     result = run(cluster, REMOVE_LEADER)
     assert (result.end, result.done) == (errors.CONNECTION_REFUSED, ("move_leader",))
     assert result.waits == ("no_quorum",)
+
+
+@pytest.mark.parametrize(
+    ("check_mode", "has_quorum", "end", "writes"),
+    [
+        (False, True, "learner_not_live", True),
+        (True, True, "learner_not_live", False),
+        (False, False, "no_quorum", False),
+    ],
+)
+def test_wait_for_a_silent_learner_advances_the_log_and_still_stalls(check_mode, has_quorum, end, writes):
+    cluster = ScriptedCluster(3, learners=1)
+    cluster.members[4] = replace(cluster.members[4], client_urls=("http://10.0.0.9:2379",))
+    cluster.confirms_lists = has_quorum
+    with mock.patch.object(ScriptedEndpoint, "alarms", side_effect=errors.EtcdError(errors.TIMEOUT, "lost")) as alarms:
+        assert run(cluster, PROMOTE, 600, check_mode).end == end
+    assert alarms.called is writes
+    assert sum(cluster.clock.pauses) < 31
