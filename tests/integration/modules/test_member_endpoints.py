@@ -279,3 +279,17 @@ def test_a_full_cluster_is_changed_only_where_the_user_accepts_it(cluster: Clust
     shrunk = ensure(cluster, follower, state="absent", accept=["would_lose_quorum"])
     assert shrunk.done == ["remove"], shrunk
     assert len(cluster.member_list()) == 2
+
+
+@pytest.mark.etcd(size=3, strict=False)
+def test_members_that_advertise_a_wildcard_must_all_be_listed(cluster: Cluster):
+    first, host = cluster.leader, cluster.spare()
+    wildcard = f"http://0.0.0.0:{first.client_url.rpartition(':')[2]}"
+    for member in cluster.followers:
+        member.restart(advertise_client_urls=wildcard)
+
+    run = ensure(cluster, host, endpoints=[first.client_url])
+
+    assert run.refusal == "would_lose_quorum"
+    assert wildcard in run["refusal"]["next_step"]
+    assert ensure(cluster, host).done == ["add_learner"]

@@ -21,6 +21,7 @@ from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import advise
 from ..refusals.preconditions import check_changeable
+from ..refusals.quorum import endpoints_remedy
 from ..refusals.refusal import Refusal, run_checks
 from ..rollout.rolling import leader_last
 from ..state.model import Cluster, Member, Status
@@ -120,7 +121,8 @@ def check_all_ready(cluster: Cluster) -> Refusal | None:
         codes.MEMBER_UNHEALTHY,
         f"cannot defragment while a member is unhealthy: {details}; {quorum}, and each member is unavailable while it "
         "is being defragmented",
-        advise(
+        endpoints_remedy(cluster, cluster.members)
+        or advise(
             "Bring it back ({}), or remove it ({}), then run this again.",
             terms.START,
             terms.removal(next(iter(unhealthy))),

@@ -12,7 +12,7 @@ import typing as t
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import Advice, advise
-from ..refusals.quorum import labels, unhealthy_voters, would_lose_quorum
+from ..refusals.quorum import endpoints_remedy, labels, unhealthy_voters, would_lose_quorum
 from ..refusals.refusal import Refusal
 from ..state import versions
 from ..state.model import CORRUPT, Cluster, Member, hex_id
@@ -201,7 +201,8 @@ def version_allows_add(cluster: Cluster, step: Step) -> MaybeRefusal:
         "cannot {} while {} is down: on etcd {} {}".format(
             step, labels(down), ", ".join(old), versions.ADD_NEEDS_EVERY_VOTER.summary
         ),
-        advise(
+        endpoints_remedy(cluster, down)
+        or advise(
             "Start {} again ({}), remove it first ({}), or upgrade to etcd {}.",
             labels(down),
             terms.START,
@@ -357,7 +358,8 @@ def learner_live(cluster: Cluster, target: Member) -> MaybeRefusal:
     return Refusal(
         codes.LEARNER_NOT_LIVE,
         f"cannot promote {target.label}: it {description}",
-        advise(
+        endpoints_remedy(cluster, [target])
+        or advise(
             "Check its log and the network to its peer URLs {}. If it is still receiving the database, raise {}; "
             "a restart would start the transfer over. Otherwise, restart it.",
             ", ".join(target.peer_urls),

@@ -12,7 +12,7 @@ from dataclasses import replace
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import advise
-from ..refusals.quorum import describe_unhealthy
+from ..refusals.quorum import describe_unhealthy, endpoints_remedy
 from ..refusals.refusal import Refusal
 from ..state.model import Cluster, Member, hex_id
 from ..state.quorum import Quorum, is_healthy, quorum_of, unhealthy_reason
@@ -66,7 +66,7 @@ def may_stop(cluster: Cluster, member: Member) -> Refusal | None:
     return Refusal(
         codes.WOULD_LOSE_QUORUM,
         f"{message} ({unhealthy})",
-        advise("Bring the other members back first ({}).", terms.START),
+        endpoints_remedy(cluster, cluster.voters) or advise("Bring the other members back first ({}).", terms.START),
         before=before,
         after=after,
         passing=True,
@@ -82,7 +82,7 @@ def all_healthy(cluster: Cluster, members: tuple[Member, ...], as_voters: bool =
             return Refusal(
                 codes.CLUSTER_UNSETTLED,
                 f"{member.label} {why}",
-                "Check its log and the network between the peer URLs.",
+                endpoints_remedy(cluster, [member]) or "Check its log and the network between the peer URLs.",
                 before=quorum_of(cluster),
             )
     return None

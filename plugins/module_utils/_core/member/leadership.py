@@ -12,6 +12,7 @@ from dataclasses import replace
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import advise
+from ..refusals.quorum import endpoints_remedy
 from ..refusals.refusal import Refusal
 from ..state.model import NOSPACE, Cluster, Member
 from ..state.quorum import READY_LAG, alarms_of, lag_of, most_caught_up, quorum_of, unhealthy_reason
@@ -60,7 +61,7 @@ def _pick_successor(cluster: Cluster, leader: Member) -> Member | Refusal:
         codes.MEMBER_UNHEALTHY,
         f"cannot move leadership away from {leader.label}: none of the {len(others)} other voters can lead: {why}; "
         f"{quorum}",
-        "Bring one of them back first.",
+        endpoints_remedy(cluster, others) or "Bring one of them back first.",
         before=quorum,
     )
 
@@ -105,7 +106,7 @@ def _check_can_lead(cluster: Cluster, member: Member) -> Refusal | None:
     return Refusal(
         codes.MEMBER_UNHEALTHY,
         f"{attempt}: it {why}; {before}",
-        f"Bring {member.label} back first, or choose a healthy voting member.",
+        endpoints_remedy(cluster, [member]) or f"Bring {member.label} back first, or choose a healthy voting member.",
         before=before,
         passing=is_catching_up(cluster, member),
     )

@@ -7,9 +7,11 @@
 
 from __future__ import annotations
 
+import re
 import typing as t
 
 from ..state.model import Cluster, Member
+from ..state.peer_urls import are_loopback
 from ..state.quorum import (
     ALARMED,
     FOREIGN,
@@ -27,6 +29,8 @@ from ..state.steps import REMOVE, Step
 from . import terms
 from .advice import Advice, Text, advise, joined
 from .refusal import WOULD_LOSE_QUORUM, Refusal
+
+_WILDCARD = re.compile(r"://(0\.0\.0\.0|\[[0:]+\])?:")
 
 
 def would_lose_quorum(cluster: Cluster, step: Step, after: Quorum, why: str = "", otherwise: Text = "") -> Refusal:
@@ -58,6 +62,9 @@ def _remedies(cluster: Cluster, unhealthy: t.Sequence[tuple[Member, Diagnosis]])
 
 def _remedy(cluster: Cluster, kind: str, voters: t.Sequence[Member]) -> Text:
     names, removal = labels(voters), terms.removal(voters[0])
+    unlisted = endpoints_remedy(cluster, voters)
+    if unlisted:
+        return unlisted
     if kind == UNRESPONSIVE and has_unreachable_live_voters(cluster):
         return advise(
             "Do not remove {}: etcd has quorum, so at least one unreachable member is still voting. Open the client "
@@ -74,6 +81,27 @@ def _remedy(cluster: Cluster, kind: str, voters: t.Sequence[Member]) -> Text:
         LAGGING: f"Wait until {names} has caught up.",
     }
     return remedies[kind]
+
+
+def endpoints_remedy(cluster: Cluster, members: t.Sequence[Member]) -> Text:
+    """The next step if neither an endpoint nor an advertised URL leads to some of the members; otherwise empty."""
+    hidden = [one for one in members if not cluster.status_of(one.member_id) and _advertises_no_address(one)]
+    # Each endpoint that does not respond may be one of them, which is then down.
+    if len(hidden) <= len(cluster.unclaimed_endpoints):
+        return ""
+    return advise(
+        "{} may be running, but other hosts cannot use the advertised client URL {}. List all members in {}, or "
+        "correct advertise-client-urls.",
+        labels(hidden),
+        hidden[0].client_urls[0],
+        terms.option("endpoints"),
+    )
+
+
+def _advertises_no_address(member: Member) -> bool:
+    """A loopback URL is usable if the whole cluster runs on one host."""
+    specific = [url for url in member.client_urls if not _WILDCARD.search(url)]
+    return are_loopback(specific) and not are_loopback(member.peer_urls) if specific else bool(member.client_urls)
 
 
 def unhealthy_voters(cluster: Cluster) -> list[tuple[Member, Diagnosis]]:

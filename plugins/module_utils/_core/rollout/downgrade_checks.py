@@ -16,6 +16,7 @@ from ..member.checks import no_unstarted_voter
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import Text, advise
+from ..refusals.quorum import endpoints_remedy
 from ..refusals.refusal import Check, Refusal
 from ..state import versions
 from ..state.model import Cluster, Member
@@ -113,7 +114,8 @@ class DowngradeChecks:
             codes.CLUSTER_UNSETTLED,
             f"cannot downgrade to {self.release}: {reasons}; {quorum.healthy} of {quorum.voters} voting members are "
             f"healthy, and etcd needs all {quorum.voters} to lower the storage version and complete the downgrade",
-            advise(
+            endpoints_remedy(self.cluster, self.cluster.members)
+            or advise(
                 "Bring the member back ({}) or remove it ({}), then run this again.",
                 terms.START,
                 terms.removal(next(member for member, reason in health if reason)),

@@ -274,6 +274,28 @@ def test_only_the_dead_member_of_three_can_be_removed():
     assert "m3" in module_step(found)
 
 
+@pytest.mark.parametrize(
+    ("hosts", "dead_endpoints", "is_hidden"),
+    [
+        *(([host], 0, True) for host in ("0.0.0.0", "[::]", "", "127.0.0.1", "localhost", "[::1]")),  # noqa: S104
+        (["[::]", "localhost"], 1, True),
+        (["[::]"], 2, False),
+        (["localhost", "10.0.0.0"], 0, False),
+    ],
+)
+def test_refusal_asks_for_the_endpoints_of_members_that_advertise_no_address(hosts, dead_endpoints, is_hidden):
+    observed = cluster(healthy("m1"), dead("m2"), dead("m3"), has_quorum=True, leader_id=id_of("m1"))
+    urls = tuple(f"http://{host}:2379" for host in hosts)
+    observed = replace(
+        observed,
+        members=tuple(replace(member, client_urls=urls) for member in observed.members),
+        unclaimed_endpoints=tuple(url(2 + number) for number in range(dead_endpoints)),
+    )
+    gates = [replace(absent("m2"), state=state) for state in ("stoppable", "running", "leader")]
+    for goal in (JOIN_M4, absent("m2"), *gates) if not dead_endpoints else (JOIN_M4,):
+        assert ("advertise-client-urls" in module_step(refusal(observed, goal))) is is_hidden
+
+
 def test_refusal_advises_against_removing_unreachable_live_voters():
     """etcd has quorum, so m2 or m3 is running, but this host can reach only the client port of m1."""
     observed = cluster(healthy("m1"), dead("m2"), dead("m3"), has_quorum=True, leader_id=id_of("m2"))
