@@ -11,6 +11,7 @@ import os
 import typing as t
 
 from .._core.config.architecture import architecture_environment
+from .._operations.host.programs import search_path
 
 if t.TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
@@ -21,7 +22,7 @@ if t.TYPE_CHECKING:
 def runner_of(module: AnsibleModule) -> Runner:
     """Wraps the module's run_command. A missing program returns the same exit code as in a shell."""
 
-    environment = architecture_environment(os.uname().machine)
+    environment = {"PATH": search_path(), **architecture_environment(os.uname().machine)}
 
     def run(command: list[str]) -> tuple[int, str, str]:
         try:

@@ -17,7 +17,7 @@ from pathlib import Path
 
 import pytest
 import trustme
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host import scratch
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host import programs, scratch
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.service import trial
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
@@ -238,6 +238,7 @@ def test_full_disk_skips_the_trial_with_a_warning(host, monkeypatch):
 
 def test_missing_systemd_analyze_is_a_warning(tmp_path, monkeypatch):
     monkeypatch.setenv("PATH", str(tmp_path))
+    monkeypatch.setattr(programs, "_DIRECTORIES", ())
     run = run_main("member_preflight", {"service": "etcd", "unit": "[Unit]", "calendar": "daily"})
     assert (run.changed, run.warnings.count("systemd-analyze")) == (False, 2)
 

@@ -7,7 +7,6 @@
 
 from __future__ import annotations
 
-import shutil
 import typing as t
 
 from .host_files import Difference, HostFileProblem
@@ -25,12 +24,8 @@ def ensure_account(run: Runner, user: str, group: str, home: str, check: bool) -
     if not has_user(user):
         details = [f"--gid={group}", f"--home-dir={home}", "--no-create-home", "--shell=/usr/sbin/nologin"]
         commands[f"user {user}"] = ["useradd", "--system", *details, "--", user]
-    for name, (program, *arguments) in () if check else commands.items():
-        code, _output, errors = run([_find(program), *arguments])
+    for name, command in () if check else commands.items():
+        code, _output, errors = run(command)
         if code:
             raise HostFileProblem(f"cannot create the {name}: {errors.strip()}. Create it, then retry")
     return [Difference(name, "absent", "present") for name in commands]
-
-
-def _find(program: str) -> str:
-    return shutil.which(program) or f"/usr/sbin/{program}"

@@ -13,6 +13,8 @@ import shutil
 import subprocess
 import typing as t
 
+from .programs import search_path
+
 _SECONDS = 60
 
 
@@ -21,7 +23,7 @@ def restore_contexts(paths: t.Iterable[str]) -> None:
 
     restorecon does nothing if SELinux is disabled.
     """
-    program = shutil.which("restorecon", path=os.pathsep.join((os.environ.get("PATH", ""), "/usr/sbin", "/sbin")))
+    program = shutil.which("restorecon", path=search_path())
     names = sorted({os.path.abspath(path) for path in paths})
     if not (program and names):
         return

@@ -16,6 +16,7 @@ import time
 import typing as t
 
 from ..._core.config.architecture import architecture_environment
+from .programs import search_path
 
 # Nothing listens here. As the proxy, it keeps etcd from contacting the members that its data directory lists.
 UNREACHABLE_URL = "http://127.0.0.1:1"
@@ -81,7 +82,7 @@ def running(
                 command,
                 cwd=directory,
                 env={
-                    "PATH": os.environ.get("PATH", ""),
+                    "PATH": search_path(),
                     **architecture_environment(os.uname().machine),
                     **environment,
                     "HTTP_PROXY": UNREACHABLE_URL,

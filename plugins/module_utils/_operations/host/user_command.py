@@ -14,6 +14,8 @@ import subprocess
 import tempfile
 import typing as t
 
+from .programs import search_path
+
 _OUTPUT_BYTES = 500
 
 
@@ -36,8 +38,9 @@ def run_user_command(arguments: t.Sequence[str], seconds: float, if_slow: str) -
 
 
 def _run(arguments: t.Sequence[str], output: t.IO[bytes], seconds: float, if_slow: str) -> str:
+    environment = {**os.environ, "PATH": search_path()}
     with subprocess.Popen(
-        arguments, stdin=subprocess.DEVNULL, stdout=output, stderr=output, start_new_session=True
+        arguments, env=environment, stdin=subprocess.DEVNULL, stdout=output, stderr=output, start_new_session=True
     ) as process:
         try:
             code = process.wait(seconds)

@@ -23,6 +23,7 @@ from ..._core.service.listen_addresses import listen_addresses
 from ..._core.service.preflight import TLS_FILES, PreflightFailed, check_quota
 from ..._formats.pki.x509 import read_certificates
 from ..host.file_facts import read_bytes
+from ..host.programs import search_path
 from ..host.service import PREFIXES, Service, command_line, environment, outdated, read_environment_file, read_proc
 
 _MAX_LINKS = 40
@@ -98,7 +99,7 @@ class _Proof:
         (path,) = command_line(pid)
         _require(self._service.shown("ExecStart").startswith(f"{{ path={path} ; argv[]={path} ;"))
         running = read_proc(pid, lambda: os.readlink(f"/proc/{pid}/exe"))
-        for program in (path, shutil.which(self._trial.program) or ""):
+        for program in (path, shutil.which(self._trial.program, path=search_path()) or ""):
             _require(self._check_file(program, by_service=True) == running)
 
     def _settings(self) -> dict[str, str]:
