@@ -132,6 +132,18 @@ def test_a_failed_run_and_a_stopped_timer_are_reported_and_repaired(site):
     assert site.failures("deploy", **GIVEN) + site.failures("check", **GIVEN) == []
 
 
+@pytest.mark.parametrize("default", ["ln -s python3.99 python3", "ln -s false python3", "true"])
+def test_the_jobs_survive_the_removal_of_their_interpreter(site, default):
+    """After a distribution upgrade, python3 is the new version, fails the version test, or is missing."""
+    old = site.shell("readlink /usr/bin/python3", ["n2"])["n2"]
+    site.shell(f"cd /usr/bin && mv {old} python3.99 && rm python3 && {default}", ["n2"])
+    try:
+        site.shell("rm /srv/textfiles/*.prom && systemctl start etcd-maintain", ["n2"])
+        assert metrics(site)["task_failed", "maintain"] == 0
+    finally:
+        site.shell(f"cd /usr/bin && mv python3.99 {old} && ln -sf {old} python3", ["n2"])
+
+
 def test_the_jobs_and_the_script_log_in_and_unset_variables_remove_the_jobs(site):
     given, pids = {**GIVEN, "root_password": "Xq7-test-only", "accept": ["would_lock_out_clients"]}, site.pids
     assert site.failures("deploy", **given) == []
