@@ -41,7 +41,7 @@ def main() -> int:
             arguments.rounds or 5, arguments.release or list(RELEASES), arguments.plot
         ),
         "snapshot": lambda: snapshot.measure(arguments.rounds or 5, arguments.size or snapshot.SIZES),
-        "role": lambda: _role(arguments.rounds or 3, arguments.only, arguments.growth, arguments.profile),
+        "role": lambda: _role(arguments.rounds or 3, arguments),
         "clients": lambda: _clients(arguments.rounds or 1),
         "suite": suite.measure,
     }
@@ -65,11 +65,13 @@ def _availability(rounds: int, versions: list[str], file: Path) -> list[Target]:
     return targets
 
 
-def _role(rounds: int, only: list[str], growth: bool, profile: bool) -> list[Target]:
+def _role(rounds: int, arguments: argparse.Namespace) -> list[Target]:
     # Only this benchmark and the next need the Docker library.
     from . import role
 
-    return role.measure(rounds, only, growth, profile)
+    if arguments.baseline:
+        return role.compare(arguments.baseline, rounds, arguments.only)
+    return role.measure(rounds, arguments.only, arguments.growth, arguments.profile)
 
 
 def _clients(rounds: int) -> list[Target]:
@@ -127,6 +129,7 @@ def _arguments() -> argparse.Namespace:
         metavar="MIB",
         help=f"snapshot: database size in MiB, may be repeated {snapshot.SIZES}",
     )
+    parser.add_argument("--baseline", metavar="COMMIT", help="role: compare with the role of this commit")
     parser.add_argument("--plot", type=Path, default=PLOT, help="availability: output file for the plot")
     return parser.parse_args()
 

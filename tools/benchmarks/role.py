@@ -11,19 +11,22 @@ from __future__ import annotations
 
 import functools
 import itertools
+import os
 import statistics
+import subprocess
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
+from unittest import mock
 
 import yaml
 
 from etcd_testbed import archives, releases
 from etcd_testbed.docker import lab, ssh
 from etcd_testbed.session import current
-from tests.ansible_playbook import ROOT
+from tests.ansible_playbook import COLLECTIONS, INSTALLED, ROOT
 
 from .figures import Target, print_targets
 from .plain import playbooks
@@ -102,9 +105,33 @@ def measure(rounds: int, only: Collection[str] = (), growth: bool = False, profi
     return targets
 
 
+def compare(commit: str, rounds: int, only: Collection[str] = ()) -> list[Target]:
+    """Times the role beside that of another commit. Each round has new hosts for each, and alternates which is first."""
+    rows = [row for row in ROWS if (row.name in only if only else row is not INVENTORY)]
+    baseline = current().new_directory()
+    export = ["git", "archive", "--prefix=ansible_collections/quorum/etcd/", commit]
+    subprocess.run(["tar", "-x"], cwd=baseline, input=subprocess.check_output(export, cwd=ROOT), check=True)
+    old, new = ({row: Figure() for row in rows} for _ in range(2))
+    sides = [(baseline, old), (COLLECTIONS, new)]
+    for number in range(rounds):
+        for path, figures in sides[::-1] if number % 2 else sides:
+            with mock.patch.dict(os.environ, {INSTALLED: str(path)}):
+                _add_rounds(SIZE, figures, 1)
+    _print_table(SIZE, rounds, new)
+    print(f"\n{commit:24}{'role, s':>9}{'checkout ÷ commit':>19}")
+    for row in rows:
+        print(f"{row.name:24}{_median(old[row].role):9.1f}{_median(new[row].role) / _median(old[row].role):19.2f}")
+    return []
+
+
 def _figures(size: int, rows: Sequence[Row], rounds: int) -> dict[Row, Figure]:
     figures = {row: Figure() for row in rows}
-    for setup, group in itertools.groupby(rows, lambda row: row.setup):
+    _add_rounds(size, figures, rounds)
+    return figures
+
+
+def _add_rounds(size: int, figures: Mapping[Row, Figure], rounds: int) -> None:
+    for setup, group in itertools.groupby(figures, lambda row: row.setup):
         selected = list(group)
         labs, rounds_per_lab = (1, rounds) if all(row.repeatable for row in selected) else (rounds, 1)
         for _ in range(labs):
@@ -113,7 +140,6 @@ def _figures(size: int, rows: Sequence[Row], rounds: int) -> dict[Row, Figure]:
                     hosts.deploy(with_plain=any(row.plain for row in selected))
                 for row in selected * rounds_per_lab:
                     hosts.add_round(row, figures[row])
-    return figures
 
 
 def _median(runs: Sequence[Timing]) -> float:
