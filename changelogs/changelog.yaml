@@ -206,16 +206,31 @@ releases:
       - etcd_cluster role - a package installation no longer leaves the link ``etcd.service.replaced``.
       - etcd_cluster role - a replacement on the same host no longer asks you to update
         the clients.
+      - etcd_cluster role - accept an inline ``!vault`` password or passphrase with
+        ``roles`` on ansible-core 2.18.
+      - etcd_cluster role - connection variables that depend on ``inventory_hostname``
+        no longer send a step to the wrong host, and no connection variable applies
+        to the steps on the controller.
       - etcd_cluster role - do not escalate privileges on the controller if ``ansible_become``
         is set.
       - etcd_cluster role - do not remove or replace another tool's ``etcd-backup.timer``.
+      - etcd_cluster role - do not write file contents to the journal of a host.
+      - etcd_cluster role - every entry point obeys the keyword ``check_mode`` as
+        it does ``--check``. ``uninstall`` removed packages in such a play.
       - etcd_cluster role - if the hosts are listed in a subdirectory of the inventory,
         store backups and monitoring files beside the inventory, and save adopted
         variables where Ansible loads them.
       - etcd_cluster role - in a container, inspecting a member that systemd is just
         starting no longer fails with ``Permission denied``.
+      - etcd_cluster role - on ansible-core 2.21 and 2.22, ``--limit`` works, a failure
+        prints one error, and a run prints no deprecation warning.
       - etcd_cluster role - pipelining applies only to the role's own tasks, and no
         longer overrides ``ansible.cfg``.
+      - etcd_cluster role - programs such as ``ctr`` and the clients' reload commands
+        are also found in ``/usr/local/bin``, ``/opt/bin``, ``/snap/bin`` and the
+        ``sbin`` directories if ``PATH`` omits them.
+      - etcd_cluster role - refuse every strategy that is derived from ``free``, such
+        as ``mitogen_free``.
       - etcd_cluster role - refuse with ``not_understood`` instead of replacing a
         unit whose settings cannot be read.
       - etcd_cluster role - set ``ETCD_UNSUPPORTED_ARCH`` where etcd needs it.
@@ -227,6 +242,9 @@ releases:
         Existing ones inside it stay in use.
       - etcd_cluster role - the summary lists the data that ``remove`` deletes, the
         backups that the retention deletes, and the data that remains on the hosts.
+      - etcd_cluster role - timers keep working after a distribution upgrade removes
+        their Python interpreter. The playbook that installed a timer corrects it
+        in its next run.
       - etcd_cluster role - use the host's own address if ``ansible_host`` is a floating
         IP, and refuse an ``etcd_cluster_address`` on which the host cannot listen
         before anything is installed.
@@ -238,14 +256,21 @@ releases:
         during a compaction and at the compacted revision.
       - etcd_cluster_plan - remove a learner whose host has another address now, and
         add the host again.
+      - etcd_member - ``state=promoted`` no longer creates a Raft entry to test the
+        learner in check mode.
       - etcd_member - a repeated removal by ``name`` and ``peer_urls`` succeeds if
         the members share a name, and an addition under a shared name asks for a unique
         one.
       - etcd_member - refuse to add a host that runs on a copy of a member's data,
         or to move that member's peer URLs to it. A change of peer URLs needs ``member_id``
         if an endpoint on the member's former host does not respond.
+      - etcd_member, etcd_gate, etcd_restart, etcd_cluster role - a member that catches
+        up by snapshot becomes ready although no client writes. In your own join playbook,
+        start etcd with ``no_block``.
       - modules - if ``ETCDCTL_PASSWORD`` is set, the whole value of ``ETCDCTL_USER``
         is the user name, as in etcdctl.
+      - modules - if members advertise only wildcard or loopback client URLs, refusals
+        say to list all endpoints or to correct the URLs.
       - modules - with ``transport=grpc``, an unreadable trust store is a ``tls_error``
         instead of a traceback.
       - modules - with ansible-core 2.22, an ``ETCDCTL_USER`` that may contain a password
@@ -253,6 +278,8 @@ releases:
       - modules, etcd_cluster role - lists that are given as text have one syntax.
         Modules read ``[a,b]`` as two items, and role variables may have one item
         per line.
+      - release_archive - download in a module process, because a network call can
+        crash Ansible's worker on macOS.
       deprecated_features:
       - evaluate, role_check - the role no longer uses these modules. They will be
         removed in 10.0.0.
@@ -297,7 +324,6 @@ releases:
       - etcd_cluster role - add the value ``host`` of ``etcd_cluster_certificates``,
         for files that something else maintains on the hosts. ``adopt`` uses it if
         the role cannot issue certificates.
-      - etcd_cluster role - each task sends only the code that it needs to the hosts.
       - etcd_cluster role - every member gets ``etcdctl.sh``, which runs etcdctl with
         its endpoints and certificates.
       - etcd_cluster role - next steps name role variables and playbook commands instead
@@ -316,6 +342,7 @@ releases:
         would start what is already running.
       - etcd_host_info - return ``set_aside``, the directories in which restores have
         kept the previous data.
+      - etcd_host_info - return the host's ``time``.
       - etcd_member - return a learner's progress in ``refusal.progress`` when its
         promotion is refused.
       - member_service - ``state=enabled`` enables a unit, and reloads systemd if
@@ -331,13 +358,18 @@ releases:
     - client-verification.yml
     - everyday-jobs.yml
     - existing-hosts.yml
+    - idle-joins.yml
     - internal-plugins.yml
     - lost-data.yml
     - member-identity.yml
     - member-network.yml
     - next-steps.yml
     - role-steps.yml
+    - step-scopes.yml
     modules:
+    - description: 'Internal: Create private CAs, or encrypt their keys'
+      name: ca_files
+      namespace: ''
     - description: 'Internal: Install the files of an etcd client and reload it'
       name: client_files
       namespace: ''
@@ -346,6 +378,9 @@ releases:
       namespace: ''
     - description: Manage an etcd user, its password and its roles
       name: etcd_user
+      namespace: ''
+    - description: 'Internal: Stop units and delete files'
+      name: host_cleanup
       namespace: ''
     - description: 'Internal: Copy a large file to a host, and show progress'
       name: host_copy
@@ -373,9 +408,6 @@ releases:
       namespace: ''
     - description: 'Internal: Run a check of the etcd\_cluster role'
       name: role_check
-      namespace: ''
-    - description: 'Internal: Run several modules of the collection in one process'
-      name: role_host
       namespace: ''
     - description: 'Internal: Parse and validate the variables of the etcd\_cluster
         role'

@@ -31,7 +31,6 @@ ROLE = Path(__file__).resolve().parents[1] / "roles" / "etcd_cluster"
 HOSTS = ["n1", "n2", "n3"]
 AROUND = {
     "inventory_hostname": "n1",
-    "ansible_check_mode": False,
     "groups": {"all": HOSTS, "etcd": HOSTS},
     "ansible_play_batch": HOSTS,
     "hostvars": {name: {"inventory_dir": "/srv/inventory"} for name in HOSTS},
@@ -76,7 +75,7 @@ class Role:
         task.get_search_path = lambda: [str(ROLE)]
         templar = Templar(loader=self._loader, variables=known)
         action = action_loader.get("quorum.etcd.role_options", task, mock.Mock(), None, self._loader, templar, None)
-        with mock.patch.object(action, "_execute_module", return_value={"results": [{"address": None}]}):
+        with mock.patch.object(action, "_run_module", return_value={"address": None}):
             return action.run(task_vars=known)
 
 

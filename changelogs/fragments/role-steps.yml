@@ -4,6 +4,5 @@ minor_changes:
   - etcd_cluster role - ``restart`` does not test the configuration of a member that is unchanged since its start.
   - etcd_cluster role - a failed task's message is its cause, and ``backup`` and ``maintain`` show differences only with
     ``--diff``.
-  - etcd_cluster role - each task sends only the code that it needs to the hosts.
 bugfixes:
   - etcd_cluster role - pipelining applies only to the role's own tasks, and no longer overrides ``ansible.cfg``.

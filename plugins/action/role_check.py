@@ -11,6 +11,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role import adop
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.state import OPTIONS
 from ansible_collections.quorum.etcd.plugins.plugin_utils._action import Action, Result
 from ansible_collections.quorum.etcd.plugins.plugin_utils._role_values import VALUES
+from ansible_collections.quorum.etcd.plugins.plugin_utils._scope import EACH_HOST, reads
 from ansible_collections.quorum.etcd.plugins.plugin_utils._step import End, Step
 
 # The checks that need nothing but the state of the run.
@@ -38,7 +39,7 @@ class ActionModule(Action):
         _valid, arguments = self.validate_argument_spec(argument_spec=ARGUMENTS)
         if OPTIONS not in task_vars:
             raise AnsibleActionFail("This action works only in the role etcd_cluster.")
-        step = Step(self, task_vars)
+        step = Step(self, task_vars, reads(EACH_HOST))
         try:
             step.require(CHECKS[arguments["name"]](step.run))
         except End as end:

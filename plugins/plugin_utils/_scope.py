@@ -8,6 +8,7 @@
 from __future__ import annotations
 
 import typing as t
+from dataclasses import dataclass
 
 from ..module_utils._core.role.group import lease_host, query_host
 from ..module_utils._core.role.requests import survivor_host
@@ -38,7 +39,8 @@ CA_KEY_HOST = Place(lambda run: run.ca_import["host"])
 LEASED_HOST = Place(lambda run: run.leased_host)
 
 
-class Scope(t.NamedTuple):
+@dataclass(frozen=True)
+class Scope:
     place: Place
     writes: bool
     renews_lease: bool

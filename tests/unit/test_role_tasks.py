@@ -11,7 +11,7 @@ import pytest
 import yaml
 from ansible_collections.quorum.etcd.plugins.action.role_step import STEPS
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import parser
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.state import PREFIX, Run
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.state import EXCLUDED_HOST, PREFIX, Run
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _scope
 from ansible_collections.quorum.etcd.plugins.plugin_utils._role_values import VALUES
 
@@ -67,7 +67,7 @@ def test_includes_are_at_most_three_levels_deep(entry_point):
 @pytest.mark.parametrize("step", [task[STEP] for task in TASKS if STEP in task], ids=lambda step: step["name"])
 def test_a_step_exists_and_takes_its_options(step):
     signature = inspect.signature(STEPS[step["name"]][0])
-    assert signature.bind("step", **step.get("options", {})).arguments["step"] == "step"
+    assert signature.bind("step", **step.get("options", {})).args[0] == "step"
 
 
 def test_the_lookup_has_exactly_the_values_that_the_role_uses():
@@ -79,7 +79,7 @@ def test_every_variable_that_is_read_is_assigned_and_the_reverse():
     assigned |= {*re.findall(r"(?:loop_var: |^ +)(etcd_cluster__\w+)(?::|$)", text_of("tasks"), re.MULTILINE)}
     lines = text_of("defaults", "vars", "tasks", "templates")
     reads = re.sub(r"(register|loop_var): \w+|^ *etcd_cluster_\w+:", "", lines, flags=re.MULTILINE)
-    read = {*re.findall(r"\betcd_cluster__\w+", reads), *STATE}
+    read = {*re.findall(r"\betcd_cluster__\w+", reads), *STATE, EXCLUDED_HOST}
     assert read - assigned == set()
     # The action role_options reads the mark, and the backup is a released fact.
     assert assigned - read == {f"{PREFIX}backup"}

@@ -45,7 +45,9 @@ def test_the_specification_agrees_with_the_record(name):
     assert option["description"]
     assert option["type"] in TYPES
     assert ("elements" in option) == (option["type"] == "list")
-    assert option.get("no_log", False) == bool(variable.secret) == ("password" in name or "passphrase" in name)
+    # With no_log, ansible-core 2.18 rejects a !vault value.
+    assert "no_log" not in option
+    assert bool(variable.secret) == ("password" in name or "passphrase" in name)
     assert option["description"][0].startswith("Deprecated") == bool(variable.replaced_by)
 
 

@@ -106,7 +106,7 @@ def measure(rounds: int, only: Collection[str] = (), growth: bool = False, profi
 
 
 def compare(commit: str, rounds: int, only: Collection[str] = ()) -> list[Target]:
-    """Times the role beside that of another commit. Each round has new hosts for each, and alternates which is first."""
+    """Times the role beside that of another commit. Each gets new hosts in every round, and they alternate."""
     rows = [row for row in ROWS if (row.name in only if only else row is not INVENTORY)]
     baseline = current().new_directory()
     export = ["git", "archive", "--prefix=ansible_collections/quorum/etcd/", commit]

@@ -1,6 +1,7 @@
 ---
 # No variable has `choices`: Ansible would reject another letter case before the role parses the value.
 # The README's tables are generated from this file, with the first paragraph of each description.
+# No secret has no_log, with which ansible-core 2.18 rejects a !vault value. The validation prints no string option.
 argument_specs:
   main:
     short_description: Deploy and maintain an etcd cluster on a host group
@@ -295,7 +296,6 @@ argument_specs:
           - The next run also encrypts existing keys.
         type: str
         default: ""
-        no_log: true
       etcd_cluster_ca_days:
         description:
           - Validity of new CAs, in days.
@@ -391,7 +391,6 @@ argument_specs:
           - Keep it in a vault, and quote it if it looks like a number. Scheduled backups store it in C(backup.conf) on
             each host, with mode 0600.
         type: str
-        no_log: true
         default: ""
       etcd_cluster_clients:
         description:

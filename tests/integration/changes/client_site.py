@@ -76,17 +76,22 @@ class ClientSite:
         lines = [(*line.split(), host) for host, log in logs for line in log.splitlines()]
         return [(name, host, urls) for name, _time, urls, host in sorted(lines, key=lambda line: int(line[1]))]
 
-    def start(self, playbook, *options, **variables):
+    def _group(self, names):
+        """Each group has its own table of addresses, with which delegate_to would fail or reach the wrong host."""
         closed_port = {"ansible_connection": "ssh", "ansible_host": "127.0.0.1", "ansible_port": 1}
+        hosts = {name: dict(closed_port if name in self.unreachable else self._hosts[name]) for name in names}
+        addresses = {name: host.pop("ansible_host") for name, host in hosts.items()}
+        return {"hosts": hosts, "vars": {"addresses": addresses, "ansible_host": "{{ addresses[inventory_hostname] }}"}}
+
+    def start(self, playbook, *options, **variables):
         inventory = {
-            "etcd": {"hosts": {name: self._hosts[name] for name in self.members}},
-            "apps": {
-                "hosts": {name: closed_port if name in self.unreachable else self._hosts[name] for name in CLIENT_HOSTS}
-            },
+            "etcd": self._group(self.members),
+            "apps": self._group(CLIENT_HOSTS),
             "all": {"vars": {**VARIABLES, **prefixed(backup_before_change=False, **self.variables)}},
         }
         (self.folder / "hosts.yml").write_text(yaml.safe_dump(inventory))
-        arguments = ["-i", str(self.folder / "hosts.yml"), f"quorum.etcd.{playbook}", "--diff", *options]
+        name = playbook if "/" in playbook else f"quorum.etcd.{playbook}"
+        arguments = ["-i", str(self.folder / "hosts.yml"), name, "--diff", *options]
         return PlaybookRun([*arguments, "-e", json.dumps(prefixed(**variables))], self.folder)
 
     def run(self, playbook, *options, exit_code=0, **variables):

@@ -9,6 +9,7 @@ import json
 import os
 
 import pytest
+from ansible.parsing.vault import VaultLib, VaultSecret
 
 from etcd_testbed import archives
 from tests.ansible_playbook import ROOT
@@ -19,6 +20,7 @@ from tools.matrix import CORES
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1200)]
 
+ROLE = "quorum.etcd.etcd_cluster"
 ROOT_PASSWORD = "root-secret"
 OLD, NEW = "3.6.16", "3.7.3"
 HANDWRITTEN_UNIT = """
@@ -97,6 +99,42 @@ def test_deploy_adds_members_authentication_and_a_client(site):
 @pytest.mark.parametrize("playbook", ["plan", "status", "check"])
 def test_read_only_playbook(site, playbook):
     assert site.changes(playbook) == []
+
+
+def play(site, **keywords):
+    (site.folder / "play.yml").write_text(json.dumps([{"hosts": "etcd", "gather_facts": False, **keywords}]))
+    return str(site.folder / "play.yml")
+
+
+def test_the_role_takes_an_inline_vault_password(site, tmp_path):
+    (tmp_path / "password").write_text("key")
+    encrypted = VaultLib().encrypt(ROOT_PASSWORD, VaultSecret(b"key")).decode()
+    (tmp_path / "vault.yml").write_text(f"etcd_cluster_root_password: !vault {json.dumps(encrypted)}")
+    playbook = play(site, vars_files=[str(tmp_path / "vault.yml")], roles=[ROLE])
+    assert site.changes(playbook, f"--vault-password-file={tmp_path}/password") == []
+    assert ROOT_PASSWORD not in site.output
+
+
+@pytest.mark.parametrize(
+    ("entry_point", "variables"),
+    [
+        ("main", {"settings": {"log-level": "warn"}, "backup_schedule": "daily"}),
+        ("backup", {}),
+        ("reboot", {}),
+        ("remove", {"member": "n3", "wipe_stale_data": True}),
+        ("rotate_certificates", {"rotate_ca": True}),
+        ("uninstall", {"forget": "etcd", "wipe_stale_data": True}),
+    ],
+)
+def test_the_keyword_check_mode_changes_nothing(site, entry_point, variables):
+    def state():
+        files = [site.shell(name, "find /etc /run/quorum* -type f -exec cksum {} + | sort") for name in site.containers]
+        return files, invocations(site), member_ids(site), sorted(site.folder.glob("etcd-*/**/*"))
+
+    before = state()
+    playbook = play(site, check_mode=True, tasks=[{"include_role": {"name": ROLE, "tasks_from": entry_point}}])
+    assert site.changes(playbook, **variables)
+    assert state() == before
 
 
 def test_monitor(site):
@@ -185,4 +223,4 @@ def test_adopt(site):
 
 
 def test_every_playbook_has_succeeded(site):
-    assert site.succeeded == {path.stem for path in (ROOT / "playbooks").glob("*.yml")}
+    assert site.succeeded >= {path.stem for path in (ROOT / "playbooks").glob("*.yml")}

@@ -72,11 +72,16 @@ def test_the_playbook_makes_one_plan_whatever_ansible_cfg_says(tmp_path):
     assert [move["action"] for move in plan.result["plan"]] == ["bootstrap"] * 3
 
 
-def test_a_play_in_which_every_host_would_make_the_whole_plan_is_refused(tmp_path):
-    ended = run([own_play(tmp_path, strategy="free"), inventory(tmp_path), "--check"], tmp_path)
+@pytest.mark.parametrize("strategy", ["free", "derived"])
+def test_a_play_in_which_every_host_would_make_the_whole_plan_is_refused(tmp_path, strategy):
+    (tmp_path / "strategy_plugins").mkdir()
+    (tmp_path / "strategy_plugins/derived.py").write_text(
+        "from ansible.plugins.strategy import free\nclass StrategyModule(free.StrategyModule): pass\n"
+    )
+    ended = run([own_play(tmp_path, strategy=strategy), inventory(tmp_path), "--check"], tmp_path)
     assert plans(ended) == []
     assert failures(ended)
-    assert all("The play runs with strategy free" in message for message in failures(ended))
+    assert all(f"The play runs with strategy {strategy}" in message for message in failures(ended))
 
 
 @pytest.mark.parametrize(("keywords", "absent"), [({"serial": 1}, "n2, n3"), ({"hosts": "n1:n2"}, "n3")])

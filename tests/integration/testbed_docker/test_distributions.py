@@ -52,9 +52,8 @@ class Hosts:
 
     def run(self, playbook, *options, **variables):
         extra = json.dumps({f"etcd_cluster_{name}": value for name, value in variables.items()})
-        return run(
-            ["-i", str(self.folder / "hosts.yml"), f"quorum.etcd.{playbook}", "-e", extra, *options], self.folder
-        )
+        name = playbook if "/" in playbook else f"quorum.etcd.{playbook}"
+        return run(["-i", str(self.folder / "hosts.yml"), name, "-e", extra, *options], self.folder)
 
     def failures(self, playbook, **variables):
         return [task.result for task in self.run(playbook, **variables) if task.outcome == "failed"]
@@ -189,6 +188,10 @@ def test_the_packages_are_uninstalled_without_the_data(hosts_of, release, servic
         hosts.succeeds("deploy", service=service)
         hosts.shell(f"{script} put key kept")
         hosts.succeeds("uninstall", "--check", service=service, forget="etcd")
+        task = {"include_role": {"name": "quorum.etcd.etcd_cluster", "tasks_from": "uninstall"}}
+        (hosts.folder / "play.yml").write_text(json.dumps([{"hosts": "etcd", "check_mode": True, "tasks": [task]}]))
+        hosts.succeeds(str(hosts.folder / "play.yml"), service=service, forget="etcd")
+        assert hosts.shell(f"systemctl is-active {service}") == {"active"}
         assert hosts.shell("apt-mark showhold | xargs") == {"etcd-client etcd-server"}
         hosts.succeeds("uninstall", service=service, forget="etcd")
         assert hosts.shell("apt-mark showhold; find /usr/bin /etc/systemd/system -name 'etcd*'") == {""}

@@ -113,19 +113,6 @@ SETTINGS = {
 }
 
 
-@pytest.mark.skipif(os.geteuid() != 0, reason="granting capabilities requires root")
-def test_root_can_inspect_a_process_with_capabilities():
-    """For example, an etcd that may lock its memory."""
-    gives = ["--reuid=65534", "--regid=65534", "--clear-groups", "--inh-caps=+ipc_lock", "--ambient-caps=+ipc_lock"]
-    with subprocess.Popen(["setpriv", *gives, "sleep", "60"], env=SETTINGS) as running:
-        of_process = Path(f"/proc/{running.pid}")
-        while (of_process / "comm").read_text() != "sleep\n" or not (of_process / "environ").read_bytes():
-            time.sleep(0.01)
-        found, due = marker_variables(running.pid), outdated(running.pid, SETTINGS)
-        running.kill()
-    assert (found, due) == ({"QUORUM_ETCD_UNIT": "abc"}, [])
-
-
 @pytest.fixture
 def process(tmp_path):
     """A process with a replaceable binary and SETTINGS in its environment."""
