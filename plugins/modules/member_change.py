@@ -78,6 +78,14 @@ options:
     type: list
     elements: path
     default: []
+  live_files:
+    description:
+      - Files to write first, in the form of O(files). They are neither staged nor rolled back.
+      - Ignored for O(state=staged) and in check mode.
+    type: list
+    elements: dict
+    default: []
+    version_added: 0.2.0
   only:
     description:
       - Limits O(state=activated) and O(state=committed) to these live paths. Other files stay staged.

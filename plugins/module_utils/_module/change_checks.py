@@ -20,7 +20,7 @@ if t.TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
 
 
-def _validated(module: AnsibleModule, spec: dict[str, t.Any], given: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+def validated(module: AnsibleModule, spec: dict[str, t.Any], given: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     result = ArgumentSpecValidator(spec).validate({name: value for name, value in given.items() if value is not None})
     if result.error_messages:
         module.fail_json(msg=result.error_messages[0])
@@ -32,7 +32,7 @@ def check_certificates(module: AnsibleModule, staged: t.Mapping[str, str]) -> No
     from .._operations.tls.certificate_files import read_unchanged  # pylint: disable=import-outside-toplevel
     from .etcd_certificate_check import CERTIFICATE, check_files  # pylint: disable=import-outside-toplevel
 
-    certificates = [_validated(module, CERTIFICATE, one) for one in module.params["certificates"]]
+    certificates = [validated(module, CERTIFICATE, one) for one in module.params["certificates"]]
     for one in certificates:
         one.update({name: staged.get(one[name], one[name]) for name in ("certificate", "key", "ca_cert")})
     check_files(certificates, read_unchanged)
@@ -42,7 +42,7 @@ def run_preflight(module: AnsibleModule, staged: t.Mapping[str, str]) -> list[st
     """Returns warnings. Raises EtcdError."""
     from .member_preflight import OPTIONS, preflight  # pylint: disable=import-outside-toplevel
 
-    options = _validated(module, OPTIONS, {**module.params["preflight"], "staged": staged})
+    options = validated(module, OPTIONS, {**module.params["preflight"], "staged": staged})
     return list(preflight(options, runner_of(module))["warnings"])
 
 
@@ -50,4 +50,4 @@ def verify_handshakes(module: AnsibleModule) -> None:
     """Raises EtcdError, InvalidEndpoint."""
     from .etcd_served_certificate import OPTIONS, verify_served_certificates  # pylint: disable=import-outside-toplevel
 
-    verify_served_certificates(_validated(module, OPTIONS, module.params["handshakes"]))
+    verify_served_certificates(validated(module, OPTIONS, module.params["handshakes"]))

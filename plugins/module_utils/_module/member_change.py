@@ -43,6 +43,7 @@ OPTIONS: dict[str, t.Any] = {
     "program": {"type": "path"},
     "settings_file": {"type": "path"},
     "data_dir": {"type": "path"},
+    "live_files": {"type": "list", "elements": "dict", "default": [], **VERBATIM},
     "only": {"type": "list", "elements": "path", **VERBATIM},
     "obsolete": {"type": "list", "elements": "path", "default": [], **VERBATIM},
     "restart": {"type": "str", "default": UNLESS_READY, "choices": [ALWAYS, IF_CHANGED, UNLESS_READY]},
@@ -86,7 +87,8 @@ def change_member(module: AnsibleModule) -> Result:
         else:
             if params["handshakes"]:
                 change_checks.verify_handshakes(module)
-            result = _advance(module, change)
+            written = _write_live_files(module)
+            result = {"changed": _advance(module, change)["changed"] or written["changed"], "diff": written["diff"]}
         pending = os.path.exists(change.record)
         return {
             **result,
@@ -107,6 +109,11 @@ def opened(module: AnsibleModule, record: str) -> t.Iterator[Change]:
         module.fail_json(msg=f"{problem}.")
     except OSError as error:
         module.fail_json(msg=f"{error.filename or record}: {error.strerror}. Correct that, then run this again.")
+
+
+def _write_live_files(module: AnsibleModule) -> Result:
+    options = change_checks.validated(module, etcd_host_files.OPTIONS, {"files": module.params["live_files"]})
+    return etcd_host_files.settled(options, check=False)
 
 
 def _stage(module: AnsibleModule, change: Change) -> Result:

@@ -114,18 +114,21 @@ def record(step: Step) -> Result:
     return dict(history(step.run))
 
 
-def _commit_calls(step: Step) -> list[Call]:
+def _commit_calls(step: Step, *live_files: Data) -> list[Call]:
     """The remaining files need no restart, for example a unit whose [Unit] section has changed."""
-    calls = [call(step, "committed")] if pending.needs_commit(step.run) else []
+    if pending.needs_commit(step.run):
+        calls = [call(step, "committed", live_files=list(live_files))]
+    else:
+        calls = [Call("etcd_host_files", {"files": list(live_files)})] if live_files else []
     if pending.needs_enabling(step.run):
         calls.append(Call("member_service", {"state": "enabled", "service": step.run.options["service"]}))
     return calls
 
 
-def script_calls(run: Run) -> list[Call]:
+def script_files(run: Run) -> list[Data]:
     """On a new host, check mode shows only the plan."""
     script = due_script(run) if run.options["is_deployed"] or not run.check_mode else None
-    return [Call("etcd_host_files", {"files": [script]})] if script else []
+    return [script] if script else []
 
 
 @writes(EACH_HOST)
@@ -152,7 +155,7 @@ def finish(step: Step, release: bool = True) -> Result:
     """Commits the change, verifies the result, and releases the lease unless work follows. Returns the history."""
     step.when(step.run.maybe_plan, "the cluster could be planned", keep=step.run.history)
     run = step.run
-    step.calls(*_commit_calls(step), *script_calls(run), *_tls_calls(run))
+    step.calls(*_commit_calls(step, *script_files(run)), *_tls_calls(run))
     verifies = run.operation.deploys and run.plan["has_moves"] and step.host == query_host(run)
     verified = {"status": _verify_members(step)} if verifies else {}
     if release and not (run.operation.deploys and run.plan["needs_completion"]):

@@ -11,7 +11,6 @@ import time
 import typing as t
 from urllib.parse import urlsplit
 
-from ...module_utils._core.records.discovery import Data
 from ...module_utils._core.role import pending
 from ...module_utils._core.role.files import first_start_file
 from ...module_utils._core.role.group import other_host, query_host
@@ -53,16 +52,12 @@ def stop_calls(run: Run) -> list[Call]:
     return [service(run, "disabled" if run.operation is REMOVE else "stopped")] if is_known else []
 
 
-def _first_start(run: Run, variables: Data) -> Call:
-    return Call("etcd_host_files", {"files": [first_start_file(run, variables)]})
-
-
-def _start(step: Step, restart: str, peer_urls: t.Sequence[str] = ()) -> Call:
+def _start(step: Step, restart: str, **args: t.Any) -> Call:
     """Does not wait until the member is ready: that needs quorum, and Ansible may not start all hosts at once."""
     if step.run.desired["is_foreign"]:
         return service(step.run, "started")
     listen_urls = step.run.options["listen_peer_urls"]
-    return change.call(step, "started", restart=restart, peer_urls=list(peer_urls), listen_urls=listen_urls)
+    return change.call(step, "started", restart=restart, listen_urls=listen_urls, **args)
 
 
 @writes(EACH_HOST)
@@ -73,12 +68,13 @@ def start(step: Step) -> Result:
         step.when(run.member_name in run.plan["start"], "this host's member is stopped")
         registered = [url for one in run.plan["members"] if one["name"] == run.member_name for url in one["peer_urls"]]
         # A member that is ready but does not respond may still vote, so several are never restarted together.
-        return step.call(_start(step, "if_changed" if len(run.plan["start"]) == 1 else "unless_ready", registered))
-    calls = [_start(step, "unless_ready")]
-    if action == "bootstrap":
-        settings = {"": run.plan["initial_cluster"], "_STATE": "new", "_TOKEN": run.options["name"]}
-        calls.insert(0, _first_start(run, {f"ETCD_INITIAL_CLUSTER{name}": one for name, one in settings.items()}))
-    return step.calls(*calls)[-1]
+        mode = "if_changed" if len(run.plan["start"]) == 1 else "unless_ready"
+        return step.call(_start(step, mode, peer_urls=registered))
+    if action != "bootstrap":
+        return step.call(_start(step, "unless_ready"))
+    settings = {"": run.plan["initial_cluster"], "_STATE": "new", "_TOKEN": run.options["name"]}
+    file = first_start_file(run, {f"ETCD_INITIAL_CLUSTER{name}": one for name, one in settings.items()})
+    return step.call(_start(step, "unless_ready", live_files=[file]))
 
 
 @writes(EACH_HOST)
@@ -163,9 +159,9 @@ def _take_snapshot(step: Step, restart_call: Call) -> Result:
     """etcd 3.6 and 3.7 panic on some WAL entries of older versions, but replay only those after the last snapshot."""
     run, snapshot = step.run, step.run.move["snapshot"]
     # The unit deletes this file when the member is ready, so the setting applies to one start even after a kill.
-    setting = _first_start(run, {"ETCD_SNAPSHOT_COUNT": snapshot["snapshot_count"]})
+    setting = first_start_file(run, {"ETCD_SNAPSHOT_COUNT": snapshot["snapshot_count"]})
     read = Call("etcd_host_info", {**hosts.member_data(run), "raft_files": True}, required=False)
-    _written, result, found = step.calls(setting, restart_call, read)
+    _written, result, found = step.calls(Call("etcd_host_files", {"files": [setting]}), restart_call, read)
     for _attempt in range(_SNAPSHOT_RETRIES):
         if "host" in found and found["host"]["raft_files"]["snapshot_index"] >= snapshot["entry"]:
             return result
@@ -209,7 +205,7 @@ def join(step: Step) -> Result:
     if run.desired["is_foreign"]:
         identity = {"member_id": f"0x{added['member']['id']}", "cluster_id": f"0x{added['cluster_id']}"}
         return step.call(_rejoin(run, "joined", **identity))
-    return step.calls(_first_start(run, added["environment"]), _start(step, "always"))[-1]
+    return step.call(_start(step, "always", live_files=[first_start_file(run, added["environment"])]))
 
 
 @writes(MOVE_QUERY_HOST)

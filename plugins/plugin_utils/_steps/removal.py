@@ -12,7 +12,7 @@ from ...module_utils._core.role.removal import leaving_member
 from ...module_utils._core.role.state import Run
 from .._action import Result
 from .._scope import EACH_HOST, QUERY_HOST, reads, writes
-from .._step import Step
+from .._step import Call, Step
 from . import change, members
 
 
@@ -64,6 +64,6 @@ def decommission(step: Step) -> Result:
 @writes(EACH_HOST)
 def update_script(step: Step) -> Result:
     run = step.run
-    calls = change.script_calls(run) if run.maybe_observed and not is_leaving(run) else []
-    step.when(calls, "this host's etcdctl script has outdated endpoints")
-    return step.calls(*calls)[0]
+    files = change.script_files(run) if run.maybe_observed and not is_leaving(run) else []
+    step.when(files, "this host's etcdctl script has outdated endpoints")
+    return step.call(Call("etcd_host_files", {"files": files}))

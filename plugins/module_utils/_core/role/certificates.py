@@ -19,7 +19,6 @@ from .operations import CHECK
 from .state import Run, find_named, unique
 
 CA_BY_KIND = {"server": "ca", "peer": "peer-ca", "client": "ca"}
-TRUST_MARK = "QUORUM_ETCD_TRUST"
 _Urls = t.Literal["peer_urls", "client_urls"]
 # The results of etcd_ca_info and etcd_certificate_plan if the role does not manage TLS.
 NO_CA: Ca = {

@@ -14,7 +14,8 @@ import typing as t
 from ..config.architecture import architecture_environment
 from ..records.desired import File
 from ..records.discovery import Data
-from .certificates import CA_BY_KIND, TRUST_MARK, planned_certificates
+from ..tls.trust import TRUST_MARK
+from .certificates import CA_BY_KIND, planned_certificates
 from .desired import LEAF_FILES
 from .etcdctl import script_path
 from .pending import changed_parts, stages_certificates

@@ -11,8 +11,9 @@ import typing as t
 
 from ..records.cluster import Plan
 from ..state.versions import same_release
+from ..tls.trust import TRUST_MARK
 from .addresses import needs_address
-from .certificates import TRUST_MARK, keys_to_encrypt, planned_certificates
+from .certificates import keys_to_encrypt, planned_certificates
 from .group import needs_raft_files
 from .operations import ROTATE_CERTIFICATES
 from .rebuild import rebuilds_foreign
@@ -125,7 +126,10 @@ def needs_commit(run: Run) -> bool:
 
 
 def needs_enabling(run: Run) -> bool:
-    service = run.observed["service"]
+    """A bootstrap enables the unit of a member that was not running."""
+    service, moves = run.observed["service"], run.plan["plan"] if run.maybe_plan else []
+    if any(move["action"] == "bootstrap" for move in moves) and not run.observed["host"]["running"]:
+        return False
     has_unit = _is_configured(run) or (not run.check_mode and run.observed["host"]["running"])
     return bool(run.desired["deploys"] and has_unit and (not service["enabled"] or service["need_daemon_reload"]))
 
