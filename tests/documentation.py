@@ -119,6 +119,9 @@ def module_class(name: str) -> type | None:
 
 def argument_spec(name: str) -> Mapping[str, Any]:
     """The keyword arguments (`argument_spec`, `required_one_of`, ...) that a module gives to AnsibleModule."""
+    if not hasattr(_imported(name), "main"):
+        action = importlib.import_module(f"ansible_collections.{COLLECTION}.plugins.action.{name}")
+        return {"argument_spec": action.ARGUMENTS, "supports_check_mode": action.ActionModule._supports_check_mode}
     call = _construction(name)
     arguments = dict(call.kwargs)
     if len(call.args) > 1:

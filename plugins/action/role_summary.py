@@ -13,10 +13,12 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._scope import QUERY_HO
 from ansible_collections.quorum.etcd.plugins.plugin_utils._step import Step
 from ansible_collections.quorum.etcd.plugins.plugin_utils._steps.reports import summarize
 
+ARGUMENTS: dict[str, t.Any] = {}
+
 
 class ActionModule(Action):
     def execute(self, task_vars: dict[str, t.Any]) -> Result:
-        self.validate_argument_spec(argument_spec={})
+        self.validate_argument_spec(argument_spec=ARGUMENTS)
         if OPTIONS not in task_vars:
             raise AnsibleActionFail("This action works only in the role etcd_cluster.")
         step = Step(self, task_vars, reads(QUERY_HOST))

@@ -9,6 +9,8 @@ import typing as t
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
+ARGUMENTS: dict[str, t.Any] = {"text": {"type": "str", "required": True}}
+
 
 class ActionModule(ActionBase):  # type: ignore[misc]
     """Prints text verbatim. Modules, including debug, can only print JSON."""
@@ -18,7 +20,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         result = super().run(tmp, task_vars)
-        _valid, arguments = self.validate_argument_spec(argument_spec={"text": {"type": "str", "required": True}})
+        _valid, arguments = self.validate_argument_spec(argument_spec=ARGUMENTS)
         Display().display(arguments["text"].rstrip("\n"))
         result.update(changed=False)
         return result

@@ -22,9 +22,9 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Show whether the role manages clients
+- name: Show the host from which the role queries the cluster
   ansible.builtin.debug:
-    msg: "{{ lookup('quorum.etcd.role_value', 'has_clients') }}"
+    msg: "{{ lookup('quorum.etcd.role_value', 'query_host') }}"
 """
 
 RETURN = r"""

@@ -61,18 +61,3 @@ evaluated:
   returned: success
   sample: {host: n1.example.org, url: "https://n1.example.org:2379"}
 """
-
-from ansible.module_utils.basic import AnsibleModule
-
-
-def main() -> None:
-    """Only validate the arguments. The action plugin does the work on the controller."""
-    spec = {
-        "variables": {"type": "list", "elements": "str", "required": True},
-        "problems": {"type": "str", "required": True},
-    }
-    AnsibleModule(argument_spec=spec, supports_check_mode=True).exit_json(changed=False)
-
-
-if __name__ == "__main__":
-    main()

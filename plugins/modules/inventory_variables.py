@@ -65,19 +65,3 @@ text:
   returned: success
   sample: "# group_vars/etcd.yml\netcd_cluster_data_dir: /var/lib/etcd\n"
 """
-
-from ansible.module_utils.basic import AnsibleModule
-
-
-def main() -> None:
-    """The action plugin of the same name does the work on the controller. This only validates the arguments."""
-    spec = {
-        "directory": {"type": "str", "default": ""},
-        "groups": {"type": "dict", "default": {}},
-        "hosts": {"type": "dict", "default": {}},
-    }
-    AnsibleModule(argument_spec=spec, supports_check_mode=True).exit_json(changed=False)
-
-
-if __name__ == "__main__":
-    main()

@@ -71,21 +71,3 @@ evaluated:
   returned: success
   sample: {etcd_cluster__unit_mark: 5f1d2c0a9b3e4d67}
 """
-
-from ansible.module_utils.basic import AnsibleModule
-
-
-def main() -> None:
-    """The action plugin of the same name does the work on the controller. This only validates the arguments."""
-    spec = {
-        "entry_point": {"type": "str", "required": True},
-        "overrides": {"type": "dict", "default": {}},
-        "unreachable": {"type": "list", "elements": "str", "default": []},
-        "selected_address": {"type": "str", "default": ""},
-        "evaluate": {"type": "list", "elements": "str", "default": []},
-    }
-    AnsibleModule(argument_spec=spec, supports_check_mode=True).exit_json(changed=False)
-
-
-if __name__ == "__main__":
-    main()

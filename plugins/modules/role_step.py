@@ -54,15 +54,3 @@ ran_on:
   returned: if that is not the host of the task
   sample: etcd2
 """
-
-from ansible.module_utils.basic import AnsibleModule
-
-
-def main() -> None:
-    """The action plugin of the same name does the work."""
-    arguments = {"name": {"type": "str", "required": True}, "options": {"type": "dict", "default": {}}}
-    AnsibleModule(argument_spec=arguments, supports_check_mode=True).exit_json(changed=False)
-
-
-if __name__ == "__main__":
-    main()

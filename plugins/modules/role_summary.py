@@ -40,14 +40,3 @@ reported:
   returned: success
   sample: {}
 """
-
-from ansible.module_utils.basic import AnsibleModule
-
-
-def main() -> None:
-    """The action plugin of the same name does the work on the controller."""
-    AnsibleModule(argument_spec={}, supports_check_mode=True).exit_json(changed=False)
-
-
-if __name__ == "__main__":
-    main()

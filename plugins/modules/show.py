@@ -39,15 +39,3 @@ EXAMPLES = r"""
 
 RETURN = r"""
 """
-
-from ansible.module_utils.basic import AnsibleModule
-
-
-def main() -> None:
-    """Only validate the arguments. The action plugin does the work on the controller."""
-    module = AnsibleModule(argument_spec={"text": {"type": "str", "required": True}}, supports_check_mode=True)
-    module.exit_json(changed=False)
-
-
-if __name__ == "__main__":
-    main()

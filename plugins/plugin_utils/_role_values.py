@@ -22,6 +22,7 @@ VALUES: t.Mapping[str, t.Callable[[Run], t.Any]] = {
     "extra_environment": files.extra_environment,
     "has_clients": clients.has_clients,
     "keeps_certificates": adoption.keeps_certificates,
+    "lease_host": group.lease_host,
     "leased_hosts": lambda _run: _leases.hosts(),
     "migration_options": requests.migration_options,
     "moves": sequence.moves,
@@ -29,5 +30,7 @@ VALUES: t.Mapping[str, t.Callable[[Run], t.Any]] = {
     "plan_is_current": lambda run: deployment.is_first_plan_current(
         run, {host: held.previous_run for host in _leases.hosts() for held in [_leases.find(host)] if held}
     ),
+    "query_host": group.query_host,
     "remaining_moves": sequence.planned_moves,
+    "survivor_host": requests.survivor_host,
 }

@@ -176,6 +176,9 @@ def test_a_module_is_thin(path):
     """Documentation, arguments in, one call, JSON out: it uses `_module` alone and its main() has at most 40 lines."""
     assert {name for name in own_imports(path) if not may_import(name, {"_module"})} == set()
     functions = [node for node in ast.parse(path.read_text()).body if isinstance(node, ast.FunctionDef)]
+    if not functions:
+        assert (PLUGINS / "action" / path.name).exists()
+        return
     main = next(node for node in functions if node.name == "main")
     assert (main.end_lineno or 0) - main.lineno + 1 <= 40
 

@@ -12,6 +12,7 @@ import time
 import typing as t
 
 from ...module_utils._core.records.cluster import Status
+from ...module_utils._core.records.desired import File
 from ...module_utils._core.records.discovery import Data
 from ...module_utils._core.role import certificates, files, pending
 from ...module_utils._core.role.changes import history
@@ -114,7 +115,7 @@ def record(step: Step) -> Result:
     return dict(history(step.run))
 
 
-def _commit_calls(step: Step, *live_files: Data) -> list[Call]:
+def _commit_calls(step: Step, *live_files: File) -> list[Call]:
     """The remaining files need no restart, for example a unit whose [Unit] section has changed."""
     if pending.needs_commit(step.run):
         calls = [call(step, "committed", live_files=list(live_files))]
@@ -125,7 +126,7 @@ def _commit_calls(step: Step, *live_files: Data) -> list[Call]:
     return calls
 
 
-def script_files(run: Run) -> list[Data]:
+def script_files(run: Run) -> list[File]:
     """On a new host, check mode shows only the plan."""
     script = due_script(run) if run.options["is_deployed"] or not run.check_mode else None
     return [script] if script else []
