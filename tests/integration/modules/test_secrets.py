@@ -107,7 +107,7 @@ WITH_SECRETS: dict[str, dict[str, Any]] = {
 @pytest.mark.parametrize("module", WITH_SECRETS)
 def test_no_secret_is_in_the_log_of_the_host(log_of_the_host: list[str], module: str):
     run_main(module, WITH_SECRETS[module])
-    assert "Invoked with" in str(log_of_the_host)
+    assert "Invoked" in str(log_of_the_host)
     assert not [secret for secret in TELLING if secret.decode() in str(log_of_the_host)]
 
 

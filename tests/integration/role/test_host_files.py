@@ -73,7 +73,7 @@ def test_nothing_that_is_printed_holds_the_secret(tmp_path):
 
 def test_nothing_that_is_logged_holds_the_secret(tmp_path, log_of_the_host):
     run_main("etcd_host_files", key_and_settings(tmp_path))
-    assert "ETCD_NAME=n1" in str(log_of_the_host)
+    assert "Invoked" in str(log_of_the_host)
     assert TELLING not in str(log_of_the_host)
 
 

@@ -315,7 +315,7 @@ def test_a_run_that_fails_anywhere_releases_the_lease_on_every_host(lab, fault):
         return {"name": name, "ansible.builtin.include_role": role}
 
     # All hosts are this machine, so each one gets a directory of its own.
-    host = "{{ etcd_cluster__item | default(inventory_hostname) }}"
+    host = "{{ etcd_cluster__leased_host | default(inventory_hostname) }}"
     block = {
         "name": "Roll",
         "any_errors_fatal": True,

@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role import pending
 
-from tests.unit.plugins.module_utils._core.role.runs import PKI, SETTINGS, Run, change
+from tests.unit.plugins.module_utils._core.role.runs import PKI, SETTINGS, Run, change, move
 
 BUNDLES = [f"{PKI}/ca.crt", f"{PKI}/peer-ca.crt"]
 CREATIONS = ("create_account", "create_directories", "create_ca", "issue_certificates")
@@ -119,3 +119,11 @@ def test_a_restart_tests_only_what_has_changed_since_the_last_start(restart, is_
     run.plan["restart"] = restart
     run.observed()["service"]["unchanged_since_start"] = is_unchanged
     assert pending.needs_staging(run.context()) is is_tested
+
+
+@pytest.mark.parametrize("running", [False, True])
+def test_a_bootstrap_enables_only_a_unit_that_it_starts(running):
+    run = Run()
+    run.moves(move("bootstrap", 1))
+    run.host("h1")["running"], run.observed()["service"]["enabled"] = running, False
+    assert pending.needs_enabling(run.context()) == running
