@@ -22,6 +22,7 @@ THIRD_PARTY = re.compile(
     r"(Origin:|mapping from) \S*/site-packages/"
     # Molecule runs `ansible-config dump`, which loads these callbacks.
     r"|: (oneline|tree) has been deprecated"
+    r"|Use of strategy plugins not included in ansible.builtin"
 )
 """A warning counts as ours unless it matches. Add the text of a third party's warning that names no file."""
 DELIBERATE = re.compile(r"removed from (collection )?'?quorum\.etcd\b")

@@ -78,9 +78,7 @@ def test_a_play_in_which_every_host_would_make_the_whole_plan_is_refused(tmp_pat
     (tmp_path / "strategy_plugins/derived.py").write_text(
         "from ansible.plugins.strategy import free\nclass StrategyModule(free.StrategyModule): pass\n"
     )
-    # Ansible deprecates every third-party strategy.
-    quiet = {"ANSIBLE_DEPRECATION_WARNINGS": "false"}
-    ended = run([own_play(tmp_path, strategy=strategy), inventory(tmp_path), "--check"], tmp_path, quiet)
+    ended = run([own_play(tmp_path, strategy=strategy), inventory(tmp_path), "--check"], tmp_path)
     assert plans(ended) == []
     assert failures(ended)
     assert all(f"The play runs with strategy {strategy}" in message for message in failures(ended))
