@@ -54,6 +54,7 @@ ARGUMENTS = {
     "overrides": {"type": "dict", "default": {}},
     "unreachable": {"type": "list", "elements": "str", "default": []},
     "selected_address": {"type": "str", "default": ""},
+    "check_mode": {"type": "bool"},
     "evaluate": {"type": "list", "elements": "str", "default": []},
 }
 
@@ -153,7 +154,8 @@ class ActionModule(Action):
         parsed.values.update(role_controller.absolute_paths(parsed.values, controller))
         secrets = {name: self._variables.evaluate(name, parsed.values) for name in parser.SECRETS}
         options = t.cast(Options, {**_options(parsed), **facts})
-        options["desired"] = desired_state(options, arguments["entry_point"], self._task.check_mode)
+        check_mode = self._task.check_mode if arguments["check_mode"] is None else arguments["check_mode"]
+        options["desired"] = desired_state(options, arguments["entry_point"], check_mode)
         all_settings = options["desired"]["settings"] if scope.needs_all_hosts and not parsed.errors else {}
         for warning in parser.unknown_variables(map(str, self._task_vars)):
             Display().warning(warning)

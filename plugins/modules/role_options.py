@@ -44,6 +44,9 @@ options:
       - The default of C(etcd_cluster_address), once the host has been compared with the existing members.
     type: str
     default: ""
+  check_mode:
+    description: Whether the run is in check mode. Defaults to the task's mode.
+    type: bool
   evaluate:
     description:
       - Internal variables of the role to evaluate with the parsed values, if the entry point checks all variables.

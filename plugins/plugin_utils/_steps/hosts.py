@@ -180,4 +180,4 @@ def select_address(step: Step) -> Result:
     address = addresses.selected_address(run, resolved)
     step.require([address] if isinstance(address, Refusal) else [])
     args = {"entry_point": run.operation.name, "unreachable": run.unreachable, "selected_address": address}
-    return step.call(Call("role_options", args))
+    return step.call(Call("role_options", {**args, "check_mode": run.check_mode}))
