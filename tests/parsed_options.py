@@ -17,9 +17,9 @@ LOCAL_HOST = {"etcd_cluster_address": "127.0.0.1", "etcd_cluster_data_dir": "/va
 PARSE_OPTIONS = {
     "name": "Parse the options",
     "ansible.builtin.include_role": {"name": "quorum.etcd.etcd_cluster", "tasks_from": "phases/options.yml"},
-    "vars": {"etcd_cluster__entry_point": "status"},
+    "vars": {"etcd_cluster__entry_point": "maintain"},
 }
-"""A task that parses all variables. As `status`, it accepts temporary directories and hosts outside the group."""
+"""A task that parses all variables. As `maintain`, it accepts temporary directories and hosts outside the group."""
 
 
 def with_options(variables, entry_point="main"):

@@ -52,7 +52,7 @@ def sudo(tmp_path):
 
 def escalated_modules(folder):
     log = (folder / "sudo.log").read_text()
-    names = ("member_discovery_info", "etcd_ca_info", "openssl_privatekey", "member_certificates", "modules.file")
+    names = ("member_discovery_info", "etcd_ca_info", "ca_files", "member_certificates", "modules.file")
     return {name for name in names if name in log}
 
 

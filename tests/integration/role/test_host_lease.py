@@ -322,7 +322,7 @@ def test_a_run_that_fails_anywhere_releases_the_lease_on_every_host(lab, fault):
         "vars": {"etcd_cluster_group": "all", **LOCAL_HOST},
         "module_defaults": {"quorum.etcd.etcd_host_lease": {"directory": f"{lab.folder}/{host}"}},
         "block": [
-            {**PARSE_OPTIONS, "vars": {"etcd_cluster__entry_point": "maintain"}},
+            PARSE_OPTIONS,
             {"quorum.etcd.role_step": {"name": "hosts.inspect_briefly"}, "register": "etcd_cluster__observed"},
             part_of_the_role("lease"),
             fault(lab),

@@ -36,13 +36,13 @@ def play_until_reported(folder, arguments, word, unblock):
         return [event for event in events.result() if isinstance(event, TaskEnded)][-1]
 
 
-def test_a_download_reports_its_file(tmp_path):
+def test_a_download_reports_its_version(tmp_path):
     with serving(tmp_path / "mirror") as mirror:
         archive = mirror.add("3.6.16", b"content", "amd64")
         mirror.sends_archives.clear()
         options = {"version": "3.6.16", "architecture": "amd64", "mirror": mirror.url, "dest": str(tmp_path / "cache")}
         task = {"quorum.etcd.release_archive": options}
-        ended = run_until_reported(tmp_path, task, archive.name, mirror.sends_archives.set)
+        ended = run_until_reported(tmp_path, task, "3.6.16", mirror.sends_archives.set)
     assert (ended.outcome, (tmp_path / "cache" / archive.name).read_bytes()) == ("ok", b"content")
 
 
