@@ -7,6 +7,7 @@ All hosts are this machine. Their ssh, sudo and python are scripts that record h
 """
 
 import json
+import re
 import sys
 
 import pytest
@@ -21,7 +22,7 @@ pytestmark = pytest.mark.slow
 SCRIPTS = {
     "ssh": """export ROUTE="${@: -2:1} $(grep -oE '(Port|User)=\\S+' <<< "$*" | xargs)"; exec sh -c "${@: -1}" """,
     "sudo": 'export ROUTE="$ROUTE sudo ${@: -4:1}"; exec "${@: -3}"',
-    "python": f'echo "$ROUTE $0" >> "$(dirname "$0")/routes"; exec {sys.executable}',
+    "python": f'echo "$ROUTE $0" >> "${{0%/*}}/routes"; tee -a "${{0%/*}}/payloads" | {sys.executable}',
 }
 
 
@@ -71,5 +72,5 @@ def test_hosts_outside_the_limit_are_reached_with_their_own_variables(tmp_path, 
 def test_extra_variables_do_not_send_a_controller_step_to_a_host(tmp_path, templated):
     variables = {**templated, "ansible_connection": "ssh", "etcd_cluster_metrics_urls": "http://127.0.0.1:2381"}
     assert Controller(tmp_path).run("quorum.etcd.monitor", "-e", json.dumps(variables)).failures == []
-    # Only the discovery has run on the host.
-    assert (len(routes(tmp_path)), len(list((tmp_path / "etcd-monitoring").iterdir()))) == (1, 3)
+    on_host = set(re.findall(r"(?:ansible|plugins)\.modules\.(\w+)", (tmp_path / "payloads").read_text()))
+    assert (on_host, len(list((tmp_path / "etcd-monitoring").iterdir()))) == ({"member_discovery_info"}, 3)
