@@ -83,8 +83,6 @@ class Figure:
         return max(len(run.tasks) for run in self.role)
 
     def targets(self, row: Row) -> Iterator[Target]:
-        if row.ratio:
-            yield Target(row.name, row.ratio, self.ratio, "× the plain playbook")
         if row.tasks:
             yield Target(row.name, row.tasks, self.tasks, "tasks shown")
 
@@ -119,9 +117,12 @@ def compare(commit: str, rounds: int, only: Collection[str] = ()) -> list[Target
                 _add_rounds(SIZE, figures, 1)
     _print_table(SIZE, rounds, new)
     print(f"\n{commit:24}{'role, s':>9}{'checkout ÷ commit':>19}")
-    for row in rows:
-        print(f"{row.name:24}{_median(old[row].role):9.1f}{_median(new[row].role) / _median(old[row].role):19.2f}")
-    return []
+    ratios = {row: _median(new[row].role) / _median(old[row].role) for row in rows}
+    for row, ratio in ratios.items():
+        print(f"{row.name:24}{_median(old[row].role):9.1f}{ratio:19.2f}")
+    targets = [Target(row.name, row.ratio, ratio, f"× {commit}") for row, ratio in ratios.items() if row.ratio]
+    print_targets(targets)
+    return targets
 
 
 def _figures(size: int, rows: Sequence[Row], rounds: int) -> dict[Row, Figure]:
