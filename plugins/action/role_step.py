@@ -17,6 +17,8 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._scope import STEPS
 from ansible_collections.quorum.etcd.plugins.plugin_utils._step import End, Step
 from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import lease
 
+ARGUMENTS = {"name": {"type": "str", "required": True}, "options": {"type": "dict", "default": {}}}
+
 # Imported once by Ansible's main process, and not by the worker of each task.
 for _file in pkgutil.iter_modules(_steps.__path__):
     importlib.import_module(f"{_steps.__name__}.{_file.name}")
@@ -24,14 +26,15 @@ for _file in pkgutil.iter_modules(_steps.__path__):
 
 class ActionModule(Action):
     def execute(self, task_vars: dict[str, t.Any]) -> Result:
-        function, scope = STEPS[self._task.args["name"]]
+        _valid, arguments = self.validate_argument_spec(argument_spec=ARGUMENTS)
+        function, scope = STEPS[arguments["name"]]
         step = Step(self, task_vars, scope)
         try:
             if scope.renews_lease and not step.on_controller:
                 lease.renew(step)
             if scope.place.condition:
                 step.when(step.host == scope.place.host(step.run), scope.place.condition)
-            result = function(step, **self._task.args.get("options", {}))
+            result = function(step, **arguments["options"])
         except End as end:
             result = end.result
         except (Refused, EtcdError) as cause:

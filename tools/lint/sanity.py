@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs `ansible-test sanity` on the shipped files. Needs only a package index, and no Docker.
+"""Runs `ansible-test sanity` on the shipped files. Needs a package index, GitHub on ansible-core 2.22, and no Docker.
 
 Works around four behaviours of ansible-test:
 
