@@ -162,6 +162,18 @@ def test_a_default_host_among_the_endpoints_is_left_out(cluster: Cluster):
     assert info(endpoints) == (True, False)
 
 
+@pytest.mark.slow
+@pytest.mark.etcd(size=1, auth=True)
+def test_a_second_cluster_is_found_whichever_issues_the_token(cluster: Cluster):
+    with Cluster(1, auth=True) as other:
+        # The cluster with the shorter log waits for the entry of the other's token.
+        for number in range(50):
+            other.put(f"key{number}", "value")
+        for endpoints in list(itertools.permutations([*cluster.endpoints, *other.endpoints])) * 4:
+            run = ensure(cluster, cluster.members[0], endpoints=list(endpoints), request_timeout=2)
+            assert run.refusal == "cluster_id_mismatch", run
+
+
 # -- a copy of a member's data -----------------------------------------------------------------------------------------
 
 

@@ -12,6 +12,7 @@ import queue
 import threading
 import time
 import typing as t
+from contextlib import closing, suppress
 from dataclasses import replace
 
 from ..._client.auth.login import Login
@@ -48,6 +49,7 @@ class EndpointPool:
         self._login = _shared_login(connection)
         self._open: dict[str, Endpoint] = {}
         self._timed_out: set[str] = set()
+        self._separate_ids: dict[str, int] = {}
 
     @property
     def url_of(self) -> dict[int, str]:
@@ -88,6 +90,14 @@ class EndpointPool:
         from ..._client.net.peer_probe import members_at_peer_url  # pylint: disable=import-outside-toplevel
 
         return members_at_peer_url(url, self.connection, cluster_id, timeout)
+
+    def separate_cluster_id(self, url: str, timeout: float) -> int:
+        """The cluster ID that the endpoint gives after a login of its own, or 0. It is asked once."""
+        if url not in self._separate_ids:
+            self._separate_ids[url] = 0
+            with suppress(EtcdError), closing(self._opener(url, self.connection, None)) as endpoint:
+                self._separate_ids[url] = endpoint.status(timeout=timeout).cluster_id
+        return self._separate_ids[url]
 
     def has_timed_out(self, url: str) -> bool:
         return url in self._timed_out

@@ -35,6 +35,8 @@ _ERROR_PRIORITY = (
 # Client-side problems, which do not indicate whether the cluster has quorum.
 _CLIENT_ERRORS = (errors.AUTH_FAILED, errors.AUTH_REQUIRED, errors.PERMISSION_DENIED, errors.TRANSPORT_UNAVAILABLE)
 
+_TOKEN_ERRORS = (errors.INVALID_TOKEN, errors.AUTH_REQUIRED, errors.TIMEOUT, errors.REQUEST_TIMED_OUT)
+
 # If the membership changes during this many consecutive observations, the last one is returned.
 MAX_OBSERVATIONS = 3
 
@@ -205,7 +207,6 @@ def _build_cluster(pool: EndpointPool, query: StatusQuery, reader: _MemberListRe
         url: status.member_id for url, status in query.statuses.items() if status.cluster_id == listed.cluster_id
     }
     own = {status.member_id: status for status in query.statuses.values() if status.cluster_id == listed.cluster_id}
-    given = [query.statuses[url] for url in pool.given if url in query.statuses]
     ids = {member.member_id for member in members}
     advertised = {url for member in members for url in _client_urls(member)}
     cluster = Cluster(
@@ -217,7 +218,7 @@ def _build_cluster(pool: EndpointPool, query: StatusQuery, reader: _MemberListRe
         ),
         leader_id=_leader(reader, own),
         has_quorum=reader.confirmed is not None,
-        foreign_cluster_ids=tuple(sorted({status.cluster_id for status in given} - {listed.cluster_id})),
+        foreign_cluster_ids=tuple(sorted(_given_cluster_ids(pool, query) - {listed.cluster_id})),
         removed_ids=tuple(sorted(set(own) - ids)),
         authenticated=pool.connection.username is not None,
         duplicates=_duplicates(pool, query, listed),
@@ -231,6 +232,16 @@ def _build_cluster(pool: EndpointPool, query: StatusQuery, reader: _MemberListRe
         rival_leader_ids=_rival_leaders(pool, query, cluster),
         one_way_partitioned_ids=_one_way_partitioned(pool, cluster, reader.source) if cluster.has_quorum else (),
     )
+
+
+def _given_cluster_ids(pool: EndpointPool, query: StatusQuery) -> set[int]:
+    """The endpoints share a token, which a member of another cluster rejects or waits for."""
+    failed = [url for url in pool.given if url in query.errors and query.errors[url].code in _TOKEN_ERRORS]
+    limit = min(pool.connection.request_timeout, 2 * SHORT_TIMEOUT_SECONDS)
+    again = failed if pool.connection.username else []
+    separate = in_parallel(again, lambda url: pool.separate_cluster_id(url, limit), limit + SHORT_TIMEOUT_SECONDS)
+    shared = (query.statuses[url].cluster_id for url in pool.given if url in query.statuses)
+    return {*shared, *filter(None, separate.values())}
 
 
 def _duplicates(pool: EndpointPool, query: StatusQuery, listed: MemberList) -> tuple[Duplicate, ...]:
