@@ -177,6 +177,8 @@ releases:
   0.2.0:
     changes:
       bugfixes:
+      - Modules detect the endpoints of a second cluster also when authentication
+        is enabled.
       - all modules and playbooks that change a cluster or store a backup - refuse
         with ``split_brain`` if several processes run with one member ID, such as
         hosts that were started with etcd's defaults, or a cloned host. ``status``,
@@ -197,6 +199,8 @@ releases:
         and keeps a copy of the unit.
       - etcd_cluster role - ``check`` and ``status`` report a member that has no data,
         or that runs on deleted or replaced files. ``restart`` refuses it with ``data_lost``.
+      - etcd_cluster role - ``restore`` and ``recover`` treat a member that rejects
+        the login or the TLS handshake as running.
       - etcd_cluster role - a member that stops or restarts during discovery is no
         longer taken for a process without a unit, which caused a wrong ``managed_elsewhere``
         refusal.
@@ -222,6 +226,9 @@ releases:
         variables where Ansible loads them.
       - etcd_cluster role - in a container, inspecting a member that systemd is just
         starting no longer fails with ``Permission denied``.
+      - etcd_cluster role - no playbook changes or backs up a group whose hosts run
+        several clusters, or a cluster with another name (``cluster_name_mismatch``).
+        ``uninstall`` could wipe such hosts.
       - etcd_cluster role - on ansible-core 2.21 and 2.22, ``--limit`` works, a failure
         prints one error, and a run prints no deprecation warning.
       - etcd_cluster role - pipelining applies only to the role's own tasks, and no
@@ -250,6 +257,8 @@ releases:
         before anything is installed.
       - etcd_cluster role - verify that a restarted member runs with its new settings,
         and refuse a drop-in that overrides them with ``settings_overridden``.
+      - etcd_cluster role - when lost hosts return after a recovery or restore, the
+        new cluster is known as their successor.
       - etcd_cluster_info - a split cluster is no longer ``healthy``.
       - etcd_cluster_info, etcd_alarm - members are hashed one at a time, so that
         damaged databases cannot crash several at once. The comparison also works
@@ -315,6 +324,8 @@ releases:
         tool manages its systemd unit, and leaves that tool's files unchanged.
       - etcd_cluster role - ``restart`` does not test the configuration of a member
         that is unchanged since its start.
+      - etcd_cluster role - ``status`` and ``check`` show every cluster in the group,
+        with its hosts and revision.
       - etcd_cluster role - a failed task's message is its cause, and ``backup`` and
         ``maintain`` show differences only with ``--diff``.
       - etcd_cluster role - add ``etcd_cluster_network``, the subnet or interface
@@ -326,6 +337,8 @@ releases:
         the role cannot issue certificates.
       - etcd_cluster role - every member gets ``etcdctl.sh``, which runs etcdctl with
         its endpoints and certificates.
+      - etcd_cluster role - managed hosts record the cluster's name, its ID, the IDs
+        that it replaced and its retired CAs.
       - etcd_cluster role - next steps name role variables and playbook commands instead
         of module options, and on another tool's cluster only playbooks that work
         there. Modules name their own options.
@@ -353,11 +366,15 @@ releases:
       release_summary: Operates the clusters of other tools, manages clients, and
         adds timers and alerts. If you used an earlier version, read ``docs/reference/upgrade-notes.md``
         before you install it.
+      security_fixes:
+      - etcd_cluster role - an older copy of the CA directory no longer makes the
+        members trust a retired CA (``ca_stale``).
     fragments:
     - 0.2.0.yml
     - client-verification.yml
     - everyday-jobs.yml
     - existing-hosts.yml
+    - identification.yml
     - idle-joins.yml
     - internal-plugins.yml
     - lost-data.yml

@@ -22,6 +22,8 @@ options:
     choices:
       - another_learner
       - below_min_fault_tolerance
+      - ca_stale
+      - cluster_name_mismatch
       - corruption_passed
       - data_lost
       - learner_not_live

@@ -532,6 +532,13 @@ restore:
   elements: str
   returned: success
   sample: []
+rejection:
+  description: The error, in the form of RV(error), if the plan was made without the cluster because its members reject
+    the login or the TLS handshake. Otherwise V(null).
+  type: dict
+  returned: success
+  sample: {code: auth_failed}
+  version_added: 0.2.0
 deferred:
   description: The members outside O(limit) that would otherwise be restarted or upgraded.
   type: list

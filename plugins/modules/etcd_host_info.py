@@ -111,6 +111,11 @@ options:
     type: list
     elements: path
     default: []
+  history_file:
+    description:
+      - Path to the record of the cluster's name, IDs and CAs. See RV(history).
+    type: path
+    version_added: 0.2.0
   unfinished_file:
     description:
       - Path to a marker file that exists from the start of the host's configuration until its member is ready.
@@ -647,6 +652,72 @@ time:
   returned: success
   sample: 1767225600.25
   version_added: 0.2.0
+history:
+  description: What the host remembers about its cluster. V(null) without O(history_file).
+  type: dict
+  returned: success
+  version_added: 0.2.0
+  contains:
+    record:
+      description: The contents of O(history_file). V(null) if it does not exist or cannot be read.
+      type: dict
+      returned: success
+      contains:
+        name:
+          description: The name of the cluster.
+          type: str
+          returned: success
+          sample: orders
+        cluster_id:
+          description: The ID of the cluster.
+          type: str
+          returned: success
+          sample: cdf818194e3a8c32
+        replaced_ids:
+          description: The IDs of the clusters that it has replaced.
+          type: list
+          elements: str
+          returned: success
+          sample: []
+        trusted_cas:
+          description: The CAs in the bundles, each as the name of the bundle and the SHA-256 of its public key.
+          type: list
+          elements: str
+          returned: success
+          sample: []
+        incoming_cas:
+          description: The trusted CAs that an unfinished rotation has added.
+          type: list
+          elements: str
+          returned: success
+          sample: []
+        retired_cas:
+          description: The CAs that were trusted before.
+          type: list
+          elements: str
+          returned: success
+          sample: []
+    error:
+      description: The C(code), C(message) and C(next_step) if the record cannot be read, otherwise V(null).
+      type: dict
+      returned: success
+      sample: {code: record_unreadable}
+    unit_name:
+      description: The cluster name in the role's unit. V(null) without that unit.
+      type: str
+      returned: success
+      sample: orders
+    set_aside_ids:
+      description: The IDs of the clusters whose data a restore has replaced on this host.
+      type: list
+      elements: str
+      returned: success
+      sample: []
+    revision:
+      description: The revision in the database. V(null) if it cannot be read.
+      type: int
+      returned: success
+      sample: 42
 set_aside:
   description: The directories in which restores have kept the previous data.
   type: list

@@ -79,6 +79,11 @@ class Step:
         if found:
             self.fail("\n".join(map(str, found)))
 
+    def discard_changes(self) -> None:
+        """For a plan that is refused."""
+        self.changed = False
+        self._collected["diff"].clear()
+
     def fail(self, message: str) -> t.NoReturn:
         raise End({"failed": True, "msg": message})
 

@@ -4,6 +4,7 @@
 """The role's task files, and the names with which they refer to files, steps, values and state."""
 
 import inspect
+import itertools
 import re
 from pathlib import Path
 
@@ -11,6 +12,7 @@ import pytest
 import yaml
 from ansible_collections.quorum.etcd.plugins.action.role_step import STEPS
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import parser
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.operations import OPERATIONS
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.state import EXCLUDED_HOST, PREFIX, Run
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _scope
 from ansible_collections.quorum.etcd.plugins.plugin_utils._role_values import VALUES
@@ -97,6 +99,21 @@ def test_a_result_that_later_steps_need_is_never_replaced_by_a_skip(name):
 
 def test_every_declared_step_is_used():
     assert {task[STEP]["name"] for task in TASKS if STEP in task} == set(STEPS)
+
+
+def steps_of(name, parents=()):
+    for task in FILES[name]:
+        yield from [task[STEP]["name"]] if STEP in task else ()
+        for child in (one for one in included(task) if one not in parents):
+            yield from steps_of(child, (*parents, name))
+
+
+@pytest.mark.parametrize("name", [*(f"{one}.yml" for one in OPERATIONS), "phases/cancel_downgrade.yml"])
+def test_no_host_changes_before_the_cluster_is_identified(name):
+    early = itertools.takewhile(lambda step: step not in ("hosts.check", "identity.verify"), steps_of(name))
+    writing = {step for step in early if STEPS[step][1].writes and STEPS[step][1].place is not _scope.CONTROLLER}
+    # An inspection takes the lease, and needs the version of the binary.
+    assert {step for step in writing if not step.startswith("hosts.inspect")} <= {"lease.take", "restore.copy_binary"}
 
 
 def test_only_the_cleanup_writes_without_renewing_the_lease():

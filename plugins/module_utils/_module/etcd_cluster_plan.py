@@ -31,7 +31,7 @@ from .._operations.cluster.exceptions import Refused
 from .arguments import ACCEPT, CONNECTION, CONNECTION_TOGETHER, VERBATIM, connection_of
 from .etcd_module import EtcdModule
 from .identity_options import peer_urls_of
-from .results import Result, run_module
+from .results import Result, failure, run_module
 
 _STATES = ["absent", "empty", "data", "incomplete", "staged", "unreadable"]
 
@@ -276,6 +276,7 @@ def result_of(decision: Decision, hosts: tuple[Host, ...], due: t.Sequence[DueCe
         "changed": bool(deployment.moves or due),
         **(cluster_data(cluster) if cluster else {"cluster_id": None, "leader": None, "members": [], "quorum": None}),
         "healthy": cluster is not None and is_healthy_cluster(cluster),
+        "rejection": failure(decision.rejection)["error"] if decision.rejection else None,
         "connected": _connected(cluster) if cluster else [],
         "plan": [move_data(move) for move in deployment.moves],
         "sequence": [move_data(move) for move in deployment.sequence],

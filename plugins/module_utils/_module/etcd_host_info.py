@@ -24,6 +24,7 @@ from .._operations.cluster.exceptions import Refused
 from .._operations.discovery.host_files import read_text
 from .._operations.host.data_dir import has_wal, inspect_data_dir, is_in_use, set_aside, wal_directory
 from .._operations.host.file_facts import CertificateSpec, certificate_due, checksum, expiring, is_usable, text_of
+from .._operations.host.history import read_history
 from .._operations.host.host_files import access_of
 from .._operations.host.service import (
     DataPaths,
@@ -101,6 +102,7 @@ def main() -> None:
             "settings_file": {"type": "path"},
             "member_files": {"type": "list", "elements": "path", "default": [], **VERBATIM},
             "unfinished_file": {"type": "path"},
+            "history_file": {"type": "path"},
             "environment": {"type": "dict", "default": {}},
             "settings": {"type": "dict", "default": {}},
             "files": {"type": "list", "elements": "path", "default": [], **VERBATIM},
@@ -148,6 +150,7 @@ def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
             "release": release or None,
             "raft_files": _raft_files(params) if params["raft_files"] else None,
         },
+        "history": _history(params) if params["history_file"] else None,
         "service": {
             "known": service.is_known,
             "enabled": service.is_enabled,
@@ -179,6 +182,11 @@ def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
         "jobs": {job["name"]: _named_job(run, job["timer"], job["directory"]) for job in params["jobs"]},
         "expiring": [one for path in params["expiry_files"] for one in _expiring(params, path)],
     }
+
+
+def _history(params: t.Mapping[str, t.Any]) -> Result:
+    unit_file = f"/etc/systemd/system/{params['service']}.service"
+    return read_history(params["history_file"], unit_file, params["data_dir"], params["wal_dir"] or "")
 
 
 def _service(params: t.Mapping[str, t.Any], run: Runner) -> Service:

@@ -19,18 +19,25 @@ from ...module_utils._core.role.changes import history
 from ...module_utils._core.role.cluster_checks import healthy_voters
 from ...module_utils._core.role.etcdctl import due_script
 from ...module_utils._core.role.group import desired_members, query_host
+from ...module_utils._core.role.host_history import keeps_history
+from ...module_utils._core.role.rebuild import joining_members
 from ...module_utils._core.role.state import Run
 from .. import _leases
 from .._action import Result
 from .._scope import EACH_HOST, MOVE_HOST, reads, writes
 from .._step import Call, Step
-from . import lease
+from . import identity, lease
 
 _QUERY_RETRIES = 3
 
 
 def data_paths(run: Run) -> Data:
     return {"data_dir": run.options["data_dir"], "wal_dir": run.desired["custom_wal_dir"] or None}
+
+
+def member_data(run: Run) -> Data:
+    """The options with which etcd_host_info finds the member's data."""
+    return {"name": run.member_name, "peer_urls": run.options["peer_urls"], **data_paths(run)}
 
 
 def call(step: Step, state: str, **args: t.Any) -> Call:
@@ -126,6 +133,15 @@ def _commit_calls(step: Step, *live_files: File) -> list[Call]:
     return calls
 
 
+def _record_history(step: Step) -> None:
+    run = step.run
+    has_new_data = run.plan["bootstrap"] or run.plan["restore"] or run.member_name in joining_members(run)
+    if not keeps_history(run) or (has_new_data and run.check_mode):
+        return
+    host = (step.call(Call("etcd_host_info", member_data(run))) if has_new_data else run.observed)["host"]
+    identity.record(step, host["data_dir"]["cluster_id"])
+
+
 def script_files(run: Run) -> list[File]:
     """On a new host, check mode shows only the plan."""
     script = due_script(run) if run.options["is_deployed"] or not run.check_mode else None
@@ -135,6 +151,7 @@ def script_files(run: Run) -> list[File]:
 @writes(EACH_HOST)
 def commit(step: Step) -> Result:
     step.calls(*_commit_calls(step))
+    _record_history(step)
     return dict(history(step.run))
 
 
@@ -156,7 +173,9 @@ def finish(step: Step, release: bool = True) -> Result:
     """Commits the change, verifies the result, and releases the lease unless work follows. Returns the history."""
     step.when(step.run.maybe_plan, "the cluster could be planned", keep=step.run.history)
     run = step.run
-    step.calls(*_commit_calls(step, *script_files(run)), *_tls_calls(run))
+    step.calls(*_commit_calls(step, *script_files(run)))
+    _record_history(step)
+    step.calls(*_tls_calls(run))
     verifies = run.operation.deploys and run.plan["has_moves"] and step.host == query_host(run)
     verified = {"status": _verify_members(step)} if verifies else {}
     if release and not (run.operation.deploys and run.plan["needs_completion"]):

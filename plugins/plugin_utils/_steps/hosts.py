@@ -13,27 +13,23 @@ from ...module_utils._core.refusals.refusal import Refusal
 from ...module_utils._core.role import addresses, certificates, cluster_checks, files, jobs, pending
 from ...module_utils._core.role.deployment import host_differences
 from ...module_utils._core.role.group import first_host, needs_raft_files
+from ...module_utils._core.role.host_history import history_file
+from ...module_utils._core.role.identity import ca_problems, host_problems, verify
 from ...module_utils._core.role.operations import DEPLOY
 from ...module_utils._core.role.state import Run
 from ...module_utils._module.etcd_certificate_plan import plan_for_hosts
 from .. import _leases
 from .._action import Result
-from .._scope import CONTROLLER, EACH_HOST, reads, writes
+from .._scope import EACH_HOST, reads, writes
 from .._step import Call, Step
-from . import change, lease
+from . import change, identity, lease
 from .jobs import calendar_checks
-
-
-def member_data(run: Run) -> Data:
-    """The options with which etcd_host_info finds the member's data."""
-    options = run.options
-    return {"name": options["member_name"], "peer_urls": options["peer_urls"], **change.data_paths(run)}
 
 
 def _brief_inspection(run: Run) -> Data:
     options, desired = run.options, run.desired
     return {
-        **member_data(run),
+        **change.member_data(run),
         "client_urls": options["client_urls"],
         "service": options["service"],
         "supervisor": desired["supervisor"] if desired["is_foreign"] else None,
@@ -45,6 +41,8 @@ def _brief_inspection(run: Run) -> Data:
         "directories": files.auxiliary_directories(run),
         "read": desired["bundle_files"][:1],
         "trust_files": desired["trust_files"],
+        "history_file": history_file(run),
+        "unfinished_file": desired["unfinished_file"],
     }
 
 
@@ -57,7 +55,6 @@ def inspection(run: Run) -> Call:
         "packages": desired["packages"],
         "first_start_file": desired["first_start_file"],
         "settings_file": desired["settings_file"],
-        "unfinished_file": desired["unfinished_file"],
         "member_files": desired["member_files"],
         "replaced_settings": options["instance"].get("settings", {}),
         "settings": desired["settings"],
@@ -93,7 +90,7 @@ def inspect_briefly(step: Step) -> Result:
 def inspect_installation(step: Step) -> Result:
     """Without the certificates, which would need the CAs."""
     run, desired = step.run, step.run.desired
-    paths = {"settings_file": desired["settings_file"], "unfinished_file": desired["unfinished_file"]}
+    paths = {"settings_file": desired["settings_file"]}
     return _observe(
         step, Call("etcd_host_info", {**_brief_inspection(run), **paths, "files": files.inspected_files(run)})
     )
@@ -113,12 +110,6 @@ def renew_lease(_step: Step) -> Result:
     return {}
 
 
-@reads(CONTROLLER)
-def require_reachable(step: Step) -> Result:
-    step.require(cluster_checks.reachable_hosts(step.run))
-    return {}
-
-
 @reads(EACH_HOST)
 def require_tls(step: Step) -> Result:
     step.require(cluster_checks.tls_options(step.run))
@@ -131,7 +122,8 @@ def settings_problems(run: Run) -> list[str]:
 
 @reads(EACH_HOST)
 def check(step: Step, is_prepared: bool = False) -> Result:
-    """Plans the certificates and checks the prerequisites, unless the hosts must be prepared first."""
+    """Identifies the cluster. Then plans the certificates and checks the prerequisites, once the hosts are prepared."""
+    _identify(step)
     preparations = [] if is_prepared else pending.preparations(step.run)
     checked = {"preparations": preparations, "certificates": certificates.NO_CERTIFICATES, "differences": []}
     step.when(not preparations, "the hosts need no preparation", keep=checked)
@@ -142,7 +134,17 @@ def check(step: Step, is_prepared: bool = False) -> Result:
     if run.desired["manages_certificates"]:
         step.calls(*calendar_checks(run))
     step.require(cluster_checks.preflight(run, lambda: settings_problems(run)))
-    return {**checked, "differences": host_differences(run) if run.operation is DEPLOY else []}
+    return {**checked, "differences": host_differences(run, identity.read) if run.operation is DEPLOY else []}
+
+
+def _identify(step: Step) -> None:
+    """The first host reports the problem. On the others, the later checks would show only its consequences."""
+    first = step.run.of(first_host(step.run))
+    problems = [*host_problems(first), *(ca_problems(first, identity.read) if first.desired["manages_tls"] else ())]
+    if first is step.run:
+        identity.require(step, problems)
+    elif isinstance(verify(first, problems), Refusal):
+        step.when(False, "the group is the cluster that the run means")
 
 
 def _plan_certificates(step: Step) -> Result:

@@ -21,7 +21,7 @@ from .._action import Result
 from .._progress import INTERVAL_SECONDS, report
 from .._scope import EACH_HOST, MOVE_HOST, MOVE_QUERY_HOST, writes
 from .._step import Call, End, Step, tolerated
-from . import change, hosts, lease, packages
+from . import change, lease, packages
 
 _REACH_SECONDS = 10
 _SNAPSHOT_RETRIES = 30
@@ -160,7 +160,7 @@ def _take_snapshot(step: Step, restart_call: Call) -> Result:
     run, snapshot = step.run, step.run.move["snapshot"]
     # The unit deletes this file when the member is ready, so the setting applies to one start even after a kill.
     setting = first_start_file(run, {"ETCD_SNAPSHOT_COUNT": snapshot["snapshot_count"]})
-    read = Call("etcd_host_info", {**hosts.member_data(run), "raft_files": True}, required=False)
+    read = Call("etcd_host_info", {**change.member_data(run), "raft_files": True}, required=False)
     _written, result, found = step.calls(Call("etcd_host_files", {"files": [setting]}), restart_call, read)
     for _attempt in range(_SNAPSHOT_RETRIES):
         if "host" in found and found["host"]["raft_files"]["snapshot_index"] >= snapshot["entry"]:

@@ -11,7 +11,7 @@ from ...module_utils._core.role.host_checks import binary_version, disk_space
 from ...module_utils._core.role.installation import hold_command
 from ...module_utils._core.role.operations import DOWNGRADE
 from .._step import Call, Step
-from . import hosts
+from . import change
 
 
 def _manager(step: Step) -> str:
@@ -61,7 +61,7 @@ def install(step: Step) -> None:
 
 
 def check_binary(step: Step, binary: str) -> None:
-    found = step.call(Call("etcd_host_info", {**hosts.member_data(step.run), "program": binary}))
+    found = step.call(Call("etcd_host_info", {**change.member_data(step.run), "program": binary}))
     step.require(binary_version(step.run, binary, found["version"]))
 
 

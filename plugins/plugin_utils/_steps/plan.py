@@ -23,7 +23,7 @@ from .._action import Result
 from .._scope import CONTROLLER, EACH_HOST, QUERY_HOST, reads, writes
 from .._step import Call, End, Step
 from .._strategy import strategy_problems
-from . import clients
+from . import clients, identity
 from .change import handshakes_call
 
 _AFTER_CUT_OFF = ("needs_review", "needs_completion")
@@ -39,7 +39,7 @@ def _query(step: Step) -> Result:
     run, options = step.run, step.run.options
     step.require(strategy_problems(step.task))
     args = {"restore_token": token(run), "accept": options["accept"], "wait_timeout": options["wait_timeout"]}
-    return step.call(step.etcd("etcd_cluster_plan", **plan_request(run), **args))
+    return identity.query(step, step.etcd("etcd_cluster_plan", **plan_request(run), **args))
 
 
 @reads(QUERY_HOST)

@@ -18,9 +18,9 @@ from ...module_utils._core.health.consistency import not_compared, reason_not_to
 from ...module_utils._core.records.cluster import Membership, Status
 from ...module_utils._core.role import certificates, changes, cluster_checks
 from ...module_utils._core.role.client_checks import client_findings
-from ...module_utils._core.role.cluster_checks import cluster_status
 from ...module_utils._core.role.group import desired_members
 from ...module_utils._core.role.host_checks import dependent_findings
+from ...module_utils._core.role.identity_report import cluster_status, clusters_text
 from ...module_utils._core.role.operations import UNINSTALL
 from ...module_utils._core.role.rebuild import data_findings
 from ...module_utils._core.role.summary import known_state, summary, summary_text
@@ -44,6 +44,7 @@ def query(step: Step) -> Result:
 @reads(QUERY_HOST)
 def compare(step: Step) -> Result:
     """Compares the members with the group, and their data with each other."""
+    step.require(filter(None, [clusters_text(step.run)]))
     desired = desired_members(step.run)
     found = tolerated(step.call(_info(step, desired_members=desired)))
     if "concerns" not in found or found["quorum"]["voters"] < 2 or not step.run.options["check_hashes"]:
@@ -57,6 +58,8 @@ def compare(step: Step) -> Result:
 @reads(QUERY_HOST)
 def status(step: Step) -> Result:
     lease.warn(step)
+    if clusters_text(step.run):
+        return step.show(clusters_text(step.run))
     found = step.call(_info(step))
     # If authentication is impossible, the result still describes the endpoints.
     if "members" not in found and "endpoints" not in found:

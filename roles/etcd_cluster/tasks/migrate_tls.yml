@@ -20,6 +20,11 @@
       quorum.etcd.role_step: {name: hosts.inspect_briefly}
       register: etcd_cluster__observed
 
+    # The members may not serve TLS yet. Each stage's plan verifies who responds.
+    - name: Identify the cluster
+      quorum.etcd.role_step: {name: identity.verify, options: {queries: false}}
+      run_once: true
+
     - name: Query the current URLs
       quorum.etcd.role_step: {name: transition.query_urls}
       register: etcd_cluster__before_migration

@@ -16,6 +16,10 @@
       quorum.etcd.role_step: {name: hosts.inspect_installation}
       register: etcd_cluster__observed
 
+    - name: Identify the cluster
+      quorum.etcd.role_step: {name: identity.verify}
+      run_once: true
+
     - name: Check the confirmation and query the cluster
       quorum.etcd.role_step: {name: uninstall.query}
       register: etcd_cluster__status

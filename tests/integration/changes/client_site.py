@@ -86,7 +86,7 @@ class ClientSite:
     def start(self, playbook, *options, **variables):
         inventory = {
             "etcd": self._group(self.members),
-            "apps": self._group(CLIENT_HOSTS),
+            "apps": self._group(name for name in CLIENT_HOSTS if name in self._hosts),
             "all": {"vars": {**VARIABLES, **prefixed(backup_before_change=False, **self.variables)}},
         }
         (self.folder / "hosts.yml").write_text(yaml.safe_dump(inventory))

@@ -9,26 +9,29 @@ from contextlib import closing
 import pytest
 
 from tests.ansible_playbook import ROOT, PlaybookRun, TaskEnded, run
-from tests.integration.changes.deployment import NAMES, PREPARE, Deployment
+from tests.integration.changes.deployment import NAMES, PREPARE, Deployment, codes
 from tests.integration.site import hosts_with_systemd
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1800)]
 
-RELEASE = "aa3c181e"
+RELEASES = ("aa3c181e", "728388bf")
 WITHOUT_COMMENTS = """
 find /etc/etcd /etc/systemd/system -path '*etcd*' -printf '%p %u:%g %m\\n' -type f -exec grep -Hv '^#' {} + | sort
 """
+HISTORY = "/var/lib/quorum-etcd/etcd.history.json"
 OPEN_FILES = "grep 'open files' /proc/$(pgrep -x etcd)/limits"
 
 
-@pytest.fixture(scope="module")
-def earlier(tmp_path_factory):
+@pytest.fixture(scope="module", params=RELEASES)
+def earlier(request, tmp_path_factory):
     """The environment in which Ansible finds the earlier release."""
     collections = tmp_path_factory.mktemp("earlier")
     target = collections / "ansible_collections" / "quorum" / "etcd"
     target.mkdir(parents=True)
     parts = ("galaxy.yml", "meta", "playbooks", "plugins", "roles")
-    archive = subprocess.run(["git", "archive", RELEASE, *parts], cwd=ROOT, capture_output=True, check=True).stdout
+    archive = subprocess.run(
+        ["git", "archive", request.param, *parts], cwd=ROOT, capture_output=True, check=True
+    ).stdout
     subprocess.run(["tar", "--extract"], cwd=target, input=archive, check=True)
     # Its warnings cannot be fixed, so they go to a log that is not checked.
     return {"ANSIBLE_COLLECTIONS_PATH": str(collections), "ANSIBLE_LOG_PATH": str(collections / "ansible.log")}
@@ -42,29 +45,30 @@ def site(tmp_path_factory, earlier):
         deployment.shell(PREPARE)
         ended = run(deployment.arguments("deploy"), folder, earlier)
         assert {task.outcome for task in ended} == {"ok", "skipped"}
-        assert "quorum.etcd.role_step" not in {task.result["action"] for task in ended}
+        deployment.shell(f"test ! -e {HISTORY}")
         yield deployment
 
 
-def test_its_cluster_only_gets_the_etcdctl_script_and_new_comments(site):
+def test_its_cluster_is_taken_over_without_a_restart(site):
     assert site.failures("restart") == []
     before = site.shell(WITHOUT_COMMENTS), site.pids
+    assert codes(site.failures("uninstall", name="other", forget="other")) == {"cluster_name_mismatch"}
     assert site.failures("deploy") == []
-    site.shell("etcdctl.sh endpoint health")
+    site.shell(f"etcdctl.sh endpoint health && test -s {HISTORY}")
     assert not any(task.changed for task in site.run("deploy"))
     assert (site.shell(WITHOUT_COMMENTS), site.pids) == before
 
 
 @pytest.mark.parametrize(
-    ("module", "results", "limit"), [("member_change", 3, 10001), ("etcd_restart", 1, 10002)], ids=["staged", "rolling"]
+    ("name", "results", "limit"), [("Stage", 3, 10001), ("Restart", 1, 10002)], ids=["staged", "rolling"]
 )
-def test_its_killed_run_is_finished(site, earlier, module, results, limit):
+def test_its_killed_run_is_finished(site, earlier, name, results, limit):
     change = {"unit_settings": {"LimitNOFILE": limit}}
     with site.survives():
         with closing(iter(PlaybookRun(site.arguments("deploy", **change), site.folder, earlier))) as events:
             done = (event for event in events if isinstance(event, TaskEnded) and event.changed)
             for _ in range(results):
-                next(task for task in done if task.result["action"] == f"quorum.etcd.{module}")
+                next(task for task in done if f" : {name}" in task.name)
         assert any(site.shell("find /etc/etcd -name change.json").values())
         assert site.failures("deploy", **change) == []
         assert all(f" {limit} " in line for line in site.shell(OPEN_FILES).values())

@@ -15,6 +15,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
+from ..identity.clusters import Evidence, identify
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import Advice, advise
@@ -132,9 +133,9 @@ def assess(hosts: t.Sequence[SurvivingData], survivor: str = "") -> Assessment |
     named = next((host for host in with_data if host.name == survivor), None)
     if not with_data or (survivor and named is None):
         return _no_survivor(survivor, with_data)
-    clusters = {host.directory.cluster_id or 0 for host in with_data}
-    if named is None and len(clusters) > 1:
-        return _several_clusters(clusters, with_data)
+    clusters = identify(map(_evidence, with_data))
+    if named is None and clusters.others:
+        return clusters.refusal("Choose the host whose data to keep: " + terms.setting("survivor", "NAME"))
     cluster_id = (named or with_data[0]).directory.cluster_id
     same_cluster = [host for host in with_data if host.directory.cluster_id == cluster_id]
     # This host has the newest member list, so members that are missing from it were removed.
@@ -214,23 +215,15 @@ def _no_survivor(survivor: str, with_data: t.Sequence[SurvivingData]) -> Refusal
     )
 
 
-def _several_clusters(clusters: t.Collection[int], with_data: t.Sequence[SurvivingData]) -> Refusal:
-    details = "; ".join(
-        f"{hex_id(one) if one else 'unknown'}: "
-        + ", ".join(host.name for host in with_data if (host.directory.cluster_id or 0) == one)
-        for one in sorted(clusters)
-    )
-    return Refusal(
-        codes.CLUSTER_ID_MISMATCH,
-        f"the hosts have data from {len(clusters)} different clusters ({details})",
-        "Choose the host whose data to keep: " + terms.setting("survivor", "NAME"),
-    )
+def _evidence(host: SurvivingData) -> Evidence:
+    found = host.directory
+    cluster_id = hex_id(found.cluster_id) if found.cluster_id else "an unknown one"
+    return Evidence(host.name, cluster_id, host.is_running, found.revision)
 
 
 def _check_quorum_lost(cluster: Cluster | None, found: Assessment) -> Refusal | None:
-    """Refuses if quorum can return. Responding members count even if their hosts are unreachable."""
-    responding = {status.member_id for status in cluster.statuses} if cluster else set()
-    lost = [voter for voter in found.loss.unread if voter.member_id not in responding]
+    """Refuses if quorum can return. Running members count even if their hosts are unreachable."""
+    lost = [voter for voter in found.loss.unread if not (cluster and cluster.is_running(voter.member_id))]
     quorum = Quorum(len(found.loss.voters), len(found.loss.voters) - len(lost))
     if not quorum.holds:
         return None

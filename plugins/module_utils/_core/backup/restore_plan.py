@@ -104,7 +104,7 @@ def _check_split_brain(cluster: Cluster | None, hosts: t.Sequence[Host], source:
     ids = {host.data_dir.member_id for host in hosts}
     if cluster is None or cluster.cluster_id == source.cluster_id:
         return None
-    alive = [one for one in cluster.members if one.member_id not in ids and cluster.status_of(one.member_id)]
+    alive = [one for one in cluster.members if one.member_id not in ids and cluster.is_running(one.member_id)]
     if not alive:
         return None
     labels = ", ".join(member.label for member in alive)
@@ -130,7 +130,7 @@ def _check_overwrite(
     if with_data:
         has = "has" if len(with_data) == 1 else "have"
         return _confirmation_required(
-            f"{host_names(with_data)} still {has} the data of a cluster that does not respond", overrides
+            f"{host_names(with_data)} still {has} the data of a cluster that cannot be queried", overrides
         )
     lost = [host for host in others if host.has_lost_data]
     if lost:

@@ -104,6 +104,7 @@ def deploy(cluster: Cluster | None, hosts: t.Sequence[Host], overrides: Override
         or check_dirs_unchanged(hosts, overrides)
         or check_interrupted_restore(cluster, hosts)
         or check_data_present(cluster, hosts, overrides)
+        or check_single_cluster(cluster, hosts)
     )
     if refusal:
         return refusal
@@ -140,7 +141,7 @@ def _check_dual_scheme_support(cluster: Cluster | None) -> Refusal | None:
 def _plan_offline(hosts: t.Sequence[Host]) -> Verdict:
     if all(host.data_dir.is_vacant for host in hosts):
         return _plan_bootstrap(hosts)
-    return check_single_cluster(hosts) or _plan_resume(hosts)
+    return _plan_resume(hosts)
 
 
 def _plan_bootstrap(hosts: t.Sequence[Host]) -> Verdict:

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ..identity.clusters import Evidence, identify
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import Advice, advise
@@ -64,23 +65,14 @@ def check_cloned_data_dirs(hosts: t.Sequence[Host]) -> Refusal | None:
     return None
 
 
-def check_single_cluster(hosts: t.Sequence[Host]) -> Refusal | None:
-    """Refuses data from several clusters when no responding member identifies the intended one."""
-    by_id: dict[int, list[Host]] = {}
-    for host in hosts:
-        if host.data_dir.state == DATA:
-            by_id.setdefault(host.data_dir.cluster_id, []).append(host)
-    if len(by_id) < 2:
-        return None
-    details = "; ".join(
-        f"{hex_id(number)}: {host_names(group)}"
-        for number, group in sorted(by_id.items(), key=lambda pair: -len(pair[1]))
+def check_single_cluster(cluster: Cluster | None, hosts: t.Sequence[Host]) -> Refusal | None:
+    """Refuses several clusters. If one responds, the data of stopped hosts is compared with it later."""
+    found = identify(
+        Evidence(host.name, hex_id(host.data_dir.cluster_id), host.is_running)
+        for host in hosts
+        if host.data_dir.state == DATA and (cluster is None or host.is_running)
     )
-    return Refusal(
-        codes.CLUSTER_ID_MISMATCH,
-        f"the hosts have data from {len(by_id)} different clusters, and no member responds ({details})",
-        "Remove the other clusters' hosts from the group, or delete their data directories if they are not needed.",
-    )
+    return found.refusal("Remove the hosts of all but one from the group.") if found.others else None
 
 
 def check_dirs_unchanged(hosts: t.Sequence[Host], overrides: Overrides) -> Refusal | None:
@@ -154,11 +146,7 @@ def check_interrupted_restore(cluster: Cluster | None, hosts: t.Sequence[Host]) 
     return Refusal(
         codes.RESTORE_INTERRUPTED,
         "; ".join(f"on {host.name}, {host.data_dir.reason}" for host in staged),
-        advise(
-            "Finish it with the same snapshot ({}). After a recovery, that is the newest backup. Data from before "
-            "the restore is in member-before-restore-*.",
-            Advice("restore_from", terms.playbook("restore", restore_from="FILE")),
-        ),
+        terms.FINISH_RESTORE,
     )
 
 

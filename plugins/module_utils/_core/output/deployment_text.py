@@ -83,7 +83,9 @@ def _current_state(cluster: Cluster | None, hosts: t.Sequence[Host]) -> list[str
     if not found:
         return ["No member responds, and no host has etcd data."]
     held = ", ".join(host.name for host in found)
-    return [f"No member responds. Hosts with data of cluster {hex_id(found[0].data_dir.cluster_id)}: {held}"]
+    running = ", ".join(host.name for host in found if host.is_running)
+    state = f"etcd runs on {running}, but cannot be queried" if running else "No member responds"
+    return [f"{state}. Hosts with data of cluster {hex_id(found[0].data_dir.cluster_id)}: {held}"]
 
 
 def _moves(cluster: Cluster | None, deployment: Deployment, hosts: t.Sequence[Host]) -> list[str]:

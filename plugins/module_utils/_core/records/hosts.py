@@ -16,6 +16,7 @@ class DataDir(t.TypedDict):
     path: str
     state: str
     member_id: str | None
+    cluster_id: str | None
     reason: str | None
 
 
@@ -79,8 +80,27 @@ class Timer(t.TypedDict):
     working: bool
 
 
+class HistoryRecord(t.TypedDict):
+    name: str
+    cluster_id: str
+    replaced_ids: list[str]
+    trusted_cas: list[str]
+    incoming_cas: list[str]
+    retired_cas: list[str]
+
+
+class HostHistory(t.TypedDict):
+    record: HistoryRecord | None
+    # The refusal, if the record cannot be read.
+    error: Data | None
+    unit_name: str | None
+    set_aside_ids: list[str]
+    revision: int | None
+
+
 class Observed(t.TypedDict):
     host: Host
+    history: HostHistory
     service: Service
     trust: Trust | None
     system: Installed

@@ -35,6 +35,7 @@ ADDRESS_UNUSABLE = "address_unusable"
 NOT_A_LEARNER = "not_a_learner"
 MEMBER_NOT_FOUND = "member_not_found"
 CLUSTER_ID_MISMATCH = "cluster_id_mismatch"
+CLUSTER_NAME_MISMATCH = "cluster_name_mismatch"
 SPLIT_BRAIN = "split_brain"
 STALE_DATA = "stale_data"
 DATA_LOST = "data_lost"
@@ -44,6 +45,7 @@ WAL_DIR_CHANGED = "wal_dir_changed"
 UNTRUSTED_CERTIFICATE = "untrusted_certificate"
 UNUSABLE_CERTIFICATE = "unusable_certificate"
 CA_LOST = "ca_lost"
+CA_STALE = "ca_stale"
 WOULD_LOCK_OUT_CLIENTS = "would_lock_out_clients"
 ROOT_PASSWORD_UNKNOWN = "root_password_unknown"
 USER_NOT_FOUND = "user_not_found"
@@ -130,6 +132,7 @@ CODES: t.Mapping[str, CodeRule] = {
     NOT_A_LEARNER: CodeRule(acceptable=False),
     MEMBER_NOT_FOUND: CodeRule(acceptable=False),
     CLUSTER_ID_MISMATCH: CodeRule(acceptable=False),
+    CLUSTER_NAME_MISMATCH: CodeRule(acceptable=True),
     SPLIT_BRAIN: CodeRule(acceptable=False),
     NEEDS_ALL_HOSTS: CodeRule(acceptable=False),
     UNINSTALL_UNCONFIRMED: CodeRule(acceptable=False),
@@ -141,6 +144,7 @@ CODES: t.Mapping[str, CodeRule] = {
     UNTRUSTED_CERTIFICATE: CodeRule(acceptable=False),
     UNUSABLE_CERTIFICATE: CodeRule(acceptable=False),
     CA_LOST: CodeRule(acceptable=False),
+    CA_STALE: CodeRule(acceptable=True),
     WOULD_LOCK_OUT_CLIENTS: CodeRule(acceptable=True),
     ROOT_PASSWORD_UNKNOWN: CodeRule(acceptable=True),
     USER_NOT_FOUND: CodeRule(acceptable=False),
@@ -217,6 +221,9 @@ class Refusal(t.NamedTuple):
     brief: bool = False
     progress: Progress | None = None
 
+    def is_accepted(self, accept: t.Container[str]) -> bool:
+        return self.code in accept and self.code in ACCEPTABLE and not self.binding
+
     @property
     def retry_policy(self) -> str:
         if self.final:
@@ -236,7 +243,7 @@ def run_checks(checks: t.Iterable[Check], accept: t.Container[str]) -> Refusal |
         refusal = check()
         if refusal is None:
             continue
-        if refusal.code not in accept or refusal.binding or not CODES[refusal.code].acceptable:
+        if not refusal.is_accepted(accept):
             return refusal
         warnings.append(f"Accepted {refusal.code}: {refusal.message}.")
     return tuple(warnings)

@@ -98,6 +98,11 @@ RESTORE_QUORUM = advise(
     START,
     playbook("recover"),
 )
+FINISH_RESTORE = advise(
+    "Finish it with the same snapshot ({}). After a recovery, that is the newest backup. Data from before the restore "
+    "is in member-before-restore-*.",
+    Advice("restore_from", playbook("restore", restore_from="FILE")),
+)
 LOG_IN = Advice(
     "Set username and password to those of a user with the root role.",
     advise("Set {} to the password of etcd's user root.", option("password")),

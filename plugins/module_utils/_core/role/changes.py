@@ -19,6 +19,8 @@ from .pending import stages_certificates
 from .state import Run, label
 
 _JOINED = ("bootstrap", "restore", "add_learner", "add_voter", "promote")
+# Mentioned only if nothing else has changed.
+_MINOR = ("script", "history")
 # In the order of the summary.
 _WORDS = {
     "bootstrap": "Bootstrapped",
@@ -39,6 +41,7 @@ _WORDS = {
     "files": "Updated the files of",
     "install_script": "Installed the etcdctl script on",
     "script": "Updated the etcdctl script on",
+    "history": "Recorded the cluster's history on",
 }
 # The registered results that show a change on their own.
 _RESULTS: dict[str, t.Callable[[Run], Outcome | None]] = {
@@ -66,6 +69,8 @@ def history(run: Run) -> History:
     for one in run.everywhere:
         if one.change and one.change["changed_paths"] and is_new(run, one.change):
             found.append(["files", one.member_name])
+        if "history" in one.checked["differences"]:
+            found.append(["history", one.member_name])
         if due_script(one):
             found.append(["install_script" if lacks_script(one) else "script", one.member_name])
     return {"applied": applied(run) + found, "reported": run.history["reported"] if run.history else {}}
@@ -112,8 +117,8 @@ def _notable(run: Run) -> t.Iterator[tuple[str, str]]:
     joined = {name for action, name in recorded if action in _JOINED}
     explained = {name for action, name in recorded if action in ("upgrade", "downgrade", "renew", "trust")}
     implied = {"start": joined, "renew": joined, "trust": joined, "files": joined | explained, "install_script": joined}
-    if any(action != "script" for action, _name in recorded):
-        implied["script"] = set(run.host_of)
+    if any(action not in _MINOR for action, _name in recorded):
+        implied.update({action: set(run.host_of) for action in _MINOR})
     for action, name in recorded:
         if action in _WORDS and name not in implied.get(action, ()):
             yield "reboot" if (run.operation, action) == (REBOOT, "restart") else action, name

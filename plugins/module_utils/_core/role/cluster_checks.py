@@ -9,19 +9,16 @@ from __future__ import annotations
 
 import typing as t
 
-from ..health.concerns import split_concern
 from ..records.cluster import Member, Status
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import PLAYBOOK
-from ..refusals.duplicates import check_hosts_distinct
 from ..refusals.refusal import Refusal
 from . import limit
 from .certificates import keys_to_encrypt
 from .client_checks import unattended_clients
 from .group import first_host, query_host
 from .host_checks import client_certificate, host_preflight
-from .operations import ADOPT, CHECK, MIGRATE_TLS, REBOOT, REPLACE, RESTART, ROTATE_CERTIFICATES, STATUS
+from .operations import ADOPT, MIGRATE_TLS, REBOOT, REPLACE, RESTART, ROTATE_CERTIFICATES
 from .rebuild import check_same_host, mixed_group_steps, rebuilds_foreign
 from .state import Run, find_named, label
 
@@ -60,25 +57,7 @@ def monitoring_targets(run: Run) -> t.Iterator[str]:
         )
 
 
-def duplicated_member(run: Run) -> Refusal | None:
-    """Finds hosts that run as the same member. The cluster's endpoints may lead to only one of them."""
-    return check_hosts_distinct((host, result["host"]) for host, result in run.reachable.items())
-
-
-def cluster_status(run: Run) -> Status:
-    """The result of etcd_cluster_info, corrected by what the hosts show."""
-    status, duplicated = run.status, duplicated_member(run)
-    if duplicated is None or "concerns" not in status:
-        return status
-    found = split_concern(duplicated, PLAYBOOK)
-    others = [one for one in status["concerns"] if one["code"] != found.code]
-    return {**status, "healthy": False, "concerns": [{"code": found.code, "message": found.message}, *others]}
-
-
-def reachable_hosts(run: Run) -> t.Iterator[str | Refusal]:
-    duplicated = duplicated_member(run)
-    if duplicated and run.operation not in (STATUS, CHECK):
-        yield duplicated
+def reachable_hosts(run: Run) -> t.Iterator[str]:
     if not run.hosts:
         yield f"No host in the group {run.options['group']} is reachable. Check the network and Ansible's login."
     else:
@@ -87,8 +66,7 @@ def reachable_hosts(run: Run) -> t.Iterator[str | Refusal]:
 
 def preflight(run: Run, settings_problems: t.Callable[[], list[str]]) -> list[str | Refusal]:
     """The first host reports the problems of the cluster. Those of the hosts may only be their consequences."""
-    duplicated = duplicated_member(run)
-    problems: list[str | Refusal] = [duplicated] if duplicated else list(cluster_preflight(run))
+    problems = list(cluster_preflight(run))
     if problems:
         return problems if run.host == first_host(run) else []
     return list(host_preflight(run, settings_problems))

@@ -7,15 +7,37 @@
 
 from __future__ import annotations
 
+import enum
 import typing as t
 
 from ..records.options import Options
+
+
+class Guard(enum.Flag):
+    """What the identification requires of the group."""
+
+    NONE = 0
+    # No other cluster runs, and no member runs twice.
+    ONE_CLUSTER = enum.auto()
+    # No stopped host has the data of another cluster.
+    STOPPED_CLUSTERS = enum.auto()
+    # The hosts have the name that etcd_cluster_name sets, or its default if it is not set.
+    NAME = enum.auto()
+    DEFAULT_NAME = enum.auto()
+    # The members accept the login and the TLS handshake.
+    LOGIN = enum.auto()
+    # The controller's CAs are not older than those of the hosts.
+    CAS = enum.auto()
+    # The history of each host can be read.
+    HISTORY = enum.auto()
 
 
 class Operation(t.NamedTuple):
     """`name` is the entry point."""
 
     name: str
+    # The guards that do not stop it.
+    exempt: Guard = Guard.NONE
     # It only shows the cluster or a plan, as any operation does in check mode.
     is_preview: bool = False
     # It changes nothing on the members, so an etcd that discovery does not understand is only a warning.
@@ -52,10 +74,18 @@ class Operation(t.NamedTuple):
         return "deploy" if self.name == "main" else self.name
 
 
+# For an operation that changes nothing and stores no backup.
+_REPORTS_ONLY = ~Guard.NONE
+# For one that installs neither the CAs nor the name.
+_INSTALLS_NOTHING = Guard.CAS | Guard.DEFAULT_NAME
+# For one that also needs only the running members.
+_USES_API = _INSTALLS_NOTHING | Guard.STOPPED_CLUSTERS
+
 _DEPLOYMENT = Operation("", deploys=True, installs=True, manages_authentication=True)
 _REPORT = Operation("", only_reads=True, on_foreign=True, on_distribution=True)
 _RESTART = Operation(
     "",
+    exempt=_INSTALLS_NOTHING,
     on_foreign=True,
     stops_members=True,
     starts_members=True,
@@ -64,6 +94,8 @@ _RESTART = Operation(
     supports_limit=True,
 )
 _RESTORE = _DEPLOYMENT._replace(
+    # It keeps the data of every host.
+    exempt=Guard.STOPPED_CLUSTERS,
     on_foreign=True,
     stops_members=True,
     starts_members=True,
@@ -72,7 +104,7 @@ _RESTORE = _DEPLOYMENT._replace(
     manages_authentication=False,
     shows_certificates=True,
 )
-_VERSION_CHANGE = Operation("", installs=True, changes_version=True, manages_certificates=False)
+_VERSION_CHANGE = Operation("", exempt=Guard.CAS, installs=True, changes_version=True, manages_certificates=False)
 
 DEPLOY = _DEPLOYMENT._replace(
     name="main", adds_members=True, shows_certificates=True, plans_clients=True, supports_limit=True
@@ -83,20 +115,20 @@ MIGRATE_TLS = _DEPLOYMENT._replace(name="migrate_tls")
 REPLACE = _DEPLOYMENT._replace(
     name="replace", on_foreign=True, stops_members=True, starts_members=True, adds_members=True, plans_clients=True
 )
-STATUS = _REPORT._replace(name="status", is_preview=True)
-CHECK = _REPORT._replace(name="check")
-BACKUP = _REPORT._replace(name="backup")
-MONITOR = _REPORT._replace(name="monitor", on_distribution=False)
-MAINTAIN = Operation("maintain", on_foreign=True, on_distribution=True)
+STATUS = _REPORT._replace(name="status", exempt=_REPORTS_ONLY, is_preview=True)
+CHECK = _REPORT._replace(name="check", exempt=_REPORTS_ONLY)
+BACKUP = _REPORT._replace(name="backup", exempt=_USES_API | Guard.HISTORY)
+MONITOR = _REPORT._replace(name="monitor", exempt=_REPORTS_ONLY, on_distribution=False)
+MAINTAIN = Operation("maintain", exempt=_USES_API, on_foreign=True, on_distribution=True)
 RESTART = _RESTART._replace(name="restart")
 REBOOT = _RESTART._replace(name="reboot", on_distribution=True)
-REMOVE = Operation("remove", on_foreign=True, stops_members=True)
+REMOVE = Operation("remove", exempt=Guard.CAS | Guard.STOPPED_CLUSTERS, on_foreign=True, stops_members=True)
 RESTORE = _RESTORE._replace(name="restore")
 RECOVER = _RESTORE._replace(name="recover")
 UPGRADE = _VERSION_CHANGE._replace(name="upgrade", supports_limit=True)
 DOWNGRADE = _VERSION_CHANGE._replace(name="downgrade")
 ROTATE_CERTIFICATES = Operation("rotate_certificates")
-UNINSTALL = Operation("uninstall", manages_certificates=False)
+UNINSTALL = Operation("uninstall", exempt=Guard.CAS, manages_certificates=False)
 
 _ALL = (
     *(DEPLOY, PLAN, ADOPT, MIGRATE_TLS, REPLACE, STATUS, CHECK, BACKUP, MAINTAIN, REBOOT, MONITOR),

@@ -19,6 +19,7 @@ from ..refusals.refusal import Refusal
 from ..service.jobs import STATE_DIR
 from .etcdctl import script_path
 from .files import needrestart_file, uninstall_markers
+from .host_history import history_file
 from .state import Run
 
 # etcd is first, because a deployment that finds it installs nothing.
@@ -129,7 +130,10 @@ def binaries(run: Run) -> list[str]:
 
 def data_removal(run: Run) -> Data:
     """The options of host_cleanup. The data that a restore has set aside is kept, like a backup."""
-    return {"paths": [*run.desired["data_paths"], run.desired["snapshot_copy"]], "if_empty": run.desired["disks"]}
+    return {
+        "paths": [*run.desired["data_paths"], run.desired["snapshot_copy"], history_file(run)],
+        "if_empty": run.desired["disks"],
+    }
 
 
 def file_removal(run: Run) -> Data:
@@ -156,5 +160,5 @@ def file_removal(run: Run) -> Data:
         "units": [f"{options['service']}.service"] if options["is_deployed"] else [],
         "paths": paths if is_installed(run) else [],
         "if_empty": [desired["pki"], options["config_dir"]],
-        "kept": [*kept, *([] if options["wipe_stale_data"] else desired["disks"])],
+        "kept": [*kept, *([] if options["wipe_stale_data"] else [*desired["disks"], history_file(run)])],
     }

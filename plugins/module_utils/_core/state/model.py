@@ -13,6 +13,10 @@ from dataclasses import dataclass
 NOSPACE = "NOSPACE"
 CORRUPT = "CORRUPT"
 
+# The error codes with which a running member rejects a client.
+LOGIN_ERRORS = ("auth_failed", "auth_required", "permission_denied")
+REJECTIONS = (*LOGIN_ERRORS, "tls_error")
+
 
 def hex_id(number: int) -> str:
     """Formats a cluster or member ID like etcdctl: lower-case hexadecimal without prefix or padding."""
@@ -251,3 +255,8 @@ class Cluster:
 
     def status_error_of(self, member_id: int) -> StatusError | None:
         return next((error for error in self.status_errors if error.member_id == member_id), None)
+
+    def is_running(self, member_id: int) -> bool:
+        """Whether the member responds, if only with a rejection."""
+        error = self.status_error_of(member_id)
+        return self.status_of(member_id) is not None or (error is not None and error.code in REJECTIONS)

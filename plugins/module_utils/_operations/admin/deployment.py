@@ -16,8 +16,8 @@ from ..._client.errors import EtcdError
 from ..._client.net.addresses import parse_endpoint
 from ..._client.net.tcp import describe_connect_error, open_tcp
 from ..._core.deploy.deployment import BOOTSTRAP, Deployment, Verdict
-from ..._core.refusals.refusal import Refusal
-from ..._core.state.model import Cluster
+from ..._core.refusals.refusal import WOULD_REPLACE_DATA, Refusal
+from ..._core.state.model import REJECTIONS, Cluster
 from ..cluster.endpoint_pool import EndpointPool
 from ..cluster.exceptions import Refused
 from ..cluster.observe import observe
@@ -29,10 +29,14 @@ Planner = t.Callable[[t.Optional[Cluster]], Verdict]
 
 @dataclass(frozen=True)
 class Decision:
-    """A deployment plan and the cluster that it is based on, which is None if no member responds."""
+    """A deployment plan and the cluster that it is based on, which is None if no member responds.
+
+    `rejection` is the error of members that run, but reject the login or the TLS handshake.
+    """
 
     cluster: Cluster | None
     deployment: Deployment
+    rejection: EtcdError | None = None
 
 
 def decide(pool: EndpointPool, planner: Planner, wait_timeout: float, clock: Clock = time) -> Decision:
@@ -46,14 +50,15 @@ def decide(pool: EndpointPool, planner: Planner, wait_timeout: float, clock: Clo
             continue
         verdict = planner(cluster)
         if isinstance(verdict, Refusal):
-            # An error other than a timeout is more specific than the refusal, and will persist.
-            if error is not None and error.code != errors.TIMEOUT:
+            # An error other than a timeout is more specific than the refusal, and will persist. A restore
+            # can do without the cluster.
+            if error is not None and error.code != errors.TIMEOUT and verdict.code != WOULD_REPLACE_DATA:
                 raise error
             waiter.wait_out(verdict, cluster or UNKNOWN_CLUSTER)
             continue
         if error is not None and any(move.action == BOOTSTRAP for move in verdict.moves):
             raise _bootstrap_ruled_out(error)
-        return Decision(cluster, verdict)
+        return Decision(cluster, verdict, error if error is not None and error.code in REJECTIONS else None)
 
 
 def _try_observe(pool: EndpointPool) -> tuple[Cluster | None, EtcdError | None]:

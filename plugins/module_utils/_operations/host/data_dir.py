@@ -78,6 +78,14 @@ def has_wal(wal_dir: str) -> bool:
     return bool(_names(wal_dir, ".wal"))
 
 
+def wal_cluster_id(wal_dir: str) -> int:
+    """0 if the WAL cannot be read."""
+    try:
+        return _read_identity(wal_dir, _names(wal_dir, ".wal")).cluster_id
+    except OSError:
+        return 0
+
+
 def wal_directory(data_dir: str, wal_dir: str = "") -> str:
     """The WAL directory that results from `--data-dir` and `--wal-dir`."""
     return os.path.normpath(wal_dir or os.path.join(data_dir, "member", "wal"))

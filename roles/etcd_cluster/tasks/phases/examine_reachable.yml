@@ -5,6 +5,6 @@
   register: etcd_cluster__observed
   ignore_unreachable: true
 
-- name: Check that a host is reachable
-  quorum.etcd.role_step: {name: hosts.require_reachable}
+- name: Identify the cluster
+  quorum.etcd.role_step: {name: identity.verify}
   run_once: true

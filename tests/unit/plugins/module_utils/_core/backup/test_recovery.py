@@ -188,7 +188,7 @@ def test_two_clusters_require_a_named_survivor():
     hosts = [left("m1"), left("m2", 500, cluster_id=7)]
     found = refused(hosts)
     assert found.code == "cluster_id_mismatch"
-    assert "7: m2; c1: m1" in found.message
+    assert all(word in found.message for word in ("c1", "m1", "m2", "490"))
     assert verdict(hosts, "m1") == "recover m1"
 
 

@@ -89,7 +89,7 @@ def test_new_hosts_are_restored_without_confirmation():
     [
         (ALIVE, trio(member), "cluster c1 responds and has quorum"),
         (cluster(healthy("m1"), dead("m2"), dead("m3")), trio(member), "responds and has no quorum"),
-        (None, trio(member), "m1, m2, m3 still have the data of a cluster that does not respond"),
+        (None, trio(member), "m1, m2, m3 still have the data"),
         (None, [member("m1"), *trio(fresh)[1:]], "m1 still has the data of a cluster"),
         (None, trio(emptied), "m1, m2, m3 were members before, and the data may be on a disk that is not mounted"),
         (None, [emptied("m1"), *trio(fresh)[1:]], "m1 was a member before"),

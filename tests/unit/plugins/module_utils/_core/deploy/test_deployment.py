@@ -157,7 +157,7 @@ def test_hosts_of_two_clusters_are_refused():
     others = (with_data_of("m3", cluster_id=ANOTHER_CLUSTER), fresh("m4"))
     found = refusal(None, stopped("m1"), stopped("m2"), *others)
     assert found.code == "cluster_id_mismatch"
-    assert "c1: m1, m2; c2: m3" in found.message
+    assert all(word in found.message for word in ("c1", "m1, m2", "c2", "m3"))
 
 
 @pytest.mark.parametrize("consents", [NONE, Overrides(wipe_stale_data=True)])

@@ -54,6 +54,8 @@ DOCUMENTED = [
     (hosts.DataDir, "etcd_host_info.host.data_dir"),
     (hosts.Expiring, "etcd_host_info.expiring"),
     (hosts.Host, "etcd_host_info.host"),
+    (hosts.HistoryRecord, "etcd_host_info.history.record"),
+    (hosts.HostHistory, "etcd_host_info.history"),
     (hosts.Installed, "etcd_host_info.system"),
     (hosts.Observed, "etcd_host_info"),
     (hosts.Past, "etcd_host_info.host.past"),

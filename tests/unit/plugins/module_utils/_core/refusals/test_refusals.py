@@ -89,6 +89,8 @@ FROM_ELSEWHERE = {
     "settings_overridden",
     "unclaimed_data",
     "would_drop_settings",
+    "cluster_name_mismatch",
+    "ca_stale",
     "learner_stalled",
     "cluster_unsettled",
     "invalid_peer_url",

@@ -17,6 +17,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.certificate
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.desired import desired_state
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.etcdctl import script_text
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.files import inspected_directories, inspected_files
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.host_history import NO_RECORD
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.selection import discovered_variables
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.summary import known_state, summary
 
@@ -84,6 +85,7 @@ class Run:
             "signing": {"ca": "CA", "peer-ca": "PEER CA"},
             "bundles": {"ca": "BUNDLE", "peer-ca": "PEER BUNDLE"},
             "trust_mark": "abcd",
+            "certificates": {},
         }
         hosts = [{"name": f"n{number}", "due": False, "renews": False, "installs_ca": False} for number in (1, 2, 3)]
         self.certificates = {**NO_CERTIFICATES, "hosts": hosts}
@@ -110,6 +112,8 @@ class Run:
         self.observed(host).update(version=None, system={"user": False, "group": False, "not_held": []})
         self.observed(host)["files"][SETTINGS] = None
         self.host(host).update(running=False, release=None, data_dir={"state": "absent", "member_id": None})
+        self.host(host)["data_dir"]["cluster_id"] = None
+        self.observed(host)["history"].update(record=None, unit_name=None, revision=None)
 
     def discover(self, instance, *hosts, **explicit):
         """These hosts, or else all, have this instance of another tool."""
@@ -184,7 +188,8 @@ def _host(number, entry_point, check_mode, overrides):
         **overrides,
     }
     options["desired"] = desired_state(options, entry_point, check_mode)
-    data_dir = {"state": "data", "member_id": own["id"]}
+    data_dir = {"state": "data", "member_id": own["id"], "cluster_id": "c1"}
+    record = {**NO_RECORD, "name": options["name"], "cluster_id": "c1"}
     observed = {
         "host": {
             **own,
@@ -194,7 +199,10 @@ def _host(number, entry_point, check_mode, overrides):
             "changes": {},
             "data_dir": data_dir,
             "raft_files": None,
+            "past": {"unfinished": False},
         },
+        "history": {"record": record, "error": None, "unit_name": options["name"], "set_aside_ids": [], "revision": 9},
+        "contents": {},
         "version": "3.6.16",
         "system": {"user": True, "group": True, "not_held": []},
         "service": {

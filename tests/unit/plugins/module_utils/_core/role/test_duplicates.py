@@ -5,13 +5,8 @@
 
 from __future__ import annotations
 
-import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.cluster_checks import (
-    cluster_status,
-    duplicated_member,
-    preflight,
-    reachable_hosts,
-)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.identity import host_problems
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.identity_report import cluster_status
 
 from .runs import HOSTS, Run
 
@@ -19,8 +14,12 @@ DEFAULT = ("cdf818194e3a8c32", "8e9e05c52164694d")
 STATUS = {"healthy": True, "concerns": [{"code": "split_brain", "message": ""}, {"code": "lag", "message": ""}]}
 
 
-def running(*identities, entry_point="main"):
-    run = Run(entry_point)
+def duplicated_member(run):
+    return next((one.refusal for one in host_problems(run) if one.refusal.code == "split_brain"), None)
+
+
+def running(*identities):
+    run = Run()
     for host, (cluster_id, member_id) in zip(HOSTS, identities):
         run.host(host)["data_dir"].update(cluster_id=cluster_id, member_id=member_id)
     return run
@@ -42,19 +41,8 @@ def test_a_cluster_that_grew_from_the_defaults_gets_the_next_step_for_a_copy():
     assert alone != grown == copied
 
 
-def test_the_preflight_refuses_once():
-    run = running(DEFAULT, DEFAULT)
-    assert [[one.code for one in preflight(run.context(host), list)] for host in HOSTS] == [["split_brain"], [], []]
-
-
-@pytest.mark.parametrize("entry_point", ["backup", "maintain", "remove", "status", "check"])
-def test_only_reports_continue(entry_point):
-    found = [one.code for one in reachable_hosts(running(DEFAULT, DEFAULT, entry_point=entry_point).context())]
-    assert found == ([] if entry_point in ("status", "check") else ["split_brain"])
-
-
 def test_the_status_includes_what_the_hosts_show():
-    status = cluster_status(running(DEFAULT, DEFAULT).context(status=STATUS))
+    status = cluster_status(running(DEFAULT, DEFAULT, DEFAULT).context(status=STATUS))
     assert (status["healthy"], [one["code"] for one in status["concerns"]]) == (False, ["split_brain", "lag"])
     assert cluster_status(Run().context(status=STATUS)) == STATUS
-    assert cluster_status(running(DEFAULT, DEFAULT).context(status={"msg": "failed"})) == {"msg": "failed"}
+    assert cluster_status(running(DEFAULT, DEFAULT, DEFAULT).context(status={"msg": "failed"})) == {"msg": "failed"}

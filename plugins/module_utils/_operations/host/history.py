@@ -1,0 +1,60 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Reads a host's history record, and the evidence that hosts without one have."""
+
+from __future__ import annotations
+
+import glob
+import os
+import re
+import typing as t
+
+from ..._core.state.model import hex_id
+from ..cluster.exceptions import Refused
+from ..discovery.host_files import read_text
+from .data_dir import KEPT_INFIX, real_directories, wal_cluster_id
+from .offline import read_database
+from .stored_format import Fields, StoredFormat, field
+
+HISTORY = StoredFormat(
+    "history",
+    1,
+    if_newer="Use the release of quorum.etcd that wrote it.",
+    if_unreadable="Delete the file. The next deployment writes it again from the history of the other hosts.",
+)
+# Every release has written this line.
+_DESCRIPTION = re.compile(r"^Description=etcd, a member of the cluster (\S.*)$", re.MULTILINE)
+
+
+def read_history(record_file: str, unit_file: str, data_dir: str, wal_dir: str) -> dict[str, t.Any]:
+    record, error = None, None
+    try:
+        record = HISTORY.read(record_file, _parse)
+    except Refused as refused:
+        error = {name: getattr(refused.refusal, name) for name in ("code", "message", "next_step")}
+    described, database = _DESCRIPTION.search(read_text(unit_file)), read_database(data_dir)
+    return {
+        "record": record,
+        "error": error,
+        "unit_name": described[1] if described else None,
+        "set_aside_ids": _set_aside_ids(data_dir, wal_dir),
+        "revision": database.revision if database else None,
+    }
+
+
+def _parse(fields: Fields) -> dict[str, t.Any]:
+    lists = ("replaced_ids", "trusted_cas", "incoming_cas", "retired_cas")
+    return {
+        **{name: field(fields, name, str) for name in ("name", "cluster_id")},
+        **{name: [str(one) for one in field(fields, name, list)] for name in lists},
+    }
+
+
+def _set_aside_ids(data_dir: str, wal_dir: str) -> list[str]:
+    """The clusters whose data a restore has replaced on this host."""
+    member, wal = (glob.escape(path + KEPT_INFIX) + "*" for path in real_directories(data_dir, wal_dir))
+    logs = (*glob.glob(os.path.join(member, "wal")), *glob.glob(wal))
+    return sorted({hex_id(number) for number in map(wal_cluster_id, logs) if number})

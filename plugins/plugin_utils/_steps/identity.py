@@ -1,0 +1,73 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Identifies the cluster before a run acts on it, and records its history afterwards."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...module_utils._client.errors import PUBLIC_CODES, EtcdError
+from ...module_utils._core.refusals.refusal import Refusal
+from ...module_utils._core.role import cluster_checks, host_history, identity
+from ...module_utils._core.role.operations import Guard
+from ...module_utils._core.service.jobs import STATE_DIR
+from ...module_utils._core.tls.trust import Chain
+from ...module_utils._module.etcd_certificate_plan import read_chain
+from ...module_utils._operations.host.history import HISTORY
+from .._action import Result
+from .._scope import QUERY_HOST, reads
+from .._step import Call, End, Step, tolerated
+
+
+def read(host: str, file: str, text: str) -> Chain:
+    """A damaged file is no evidence. The plan of the certificates reports it."""
+    try:
+        return read_chain(host, file, text)
+    except EtcdError:
+        return ()
+
+
+def require(step: Step, problems: t.Iterable[identity.Problem]) -> None:
+    verdict = identity.verify(step.run, problems)
+    if not isinstance(verdict, Refusal):
+        for warning in verdict:
+            step.warn(warning)
+        return
+    step.discard_changes()
+    if verdict.code in PUBLIC_CODES:
+        raise EtcdError(verdict.code, verdict.message, next_step=verdict.next_step)
+    step.require([verdict])
+
+
+def query(step: Step, call: Call) -> Result:
+    """Makes a call that describes the cluster, and verifies who has responded."""
+    result = step.call(call._replace(required=False))
+    require(step, identity.response_problems(step.run, result))
+    if call.required and result.get("failed"):
+        raise End(result)
+    return tolerated(result)
+
+
+@reads(QUERY_HOST)
+def verify(step: Step, queries: bool = True) -> Result:
+    """For a run without a plan. Returns the state of the cluster."""
+    run = step.run
+    step.require(cluster_checks.reachable_hosts(run))
+    # It would only repeat the report.
+    if run.operation.exempt == ~Guard.NONE:
+        return {}
+    require(step, identity.host_problems(run))
+    # The rehearsal of an existing backup needs no cluster.
+    if not queries or run.desired["backup"]["src"]:
+        return {}
+    return query(step, step.etcd("etcd_cluster_info", expires_within_days=0)._replace(required=False))
+
+
+def record(step: Step, cluster_id: str | None) -> None:
+    due = host_history.due_record(step.run, cluster_id, read)
+    if due:
+        file = {"path": host_history.history_file(step.run), "content": HISTORY.encode(due)}
+        step.call(Call("etcd_host_files", {"directories": [{"path": STATE_DIR}], "files": [file]}))

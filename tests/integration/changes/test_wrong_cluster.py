@@ -1,0 +1,131 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs with the wrong hosts, password or CAs, on a cluster with TLS and authentication."""
+
+import json
+import shutil
+from contextlib import contextmanager
+
+import pytest
+
+from tests.integration.changes.client_site import ClientSite
+from tests.integration.changes.deployment import NAMES, codes
+from tests.integration.site import hosts_with_systemd
+from tests.next_steps import arguments_in
+
+pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1800)]
+
+PASSWORD = "first-secret"
+HISTORY = "/var/lib/quorum-etcd/etcd.history.json"
+STATE = f"pgrep -x etcd; cksum {HISTORY} /etc/etcd/pki/* /etc/systemd/system/etcd.service; ls /var/lib/etcd/*"
+MIXED = "cluster_id_mismatch"
+
+
+@pytest.fixture(scope="module")
+def site(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("site")
+    directories = {"ca_dir": str(folder / "ca"), "backup_dir": str(folder / "backups")}
+    with hosts_with_systemd(folder, *NAMES) as hosts:
+        site = ClientSite(folder, hosts, NAMES, {"name": "prod", "root_password": PASSWORD, **directories})
+        site.run("deploy")
+        yield site
+
+
+def etcdctl(site, name, arguments, password=PASSWORD):
+    tls = "--cacert ca.crt --cert client.crt --key client.key --command-timeout 60s --dial-timeout 60s"
+    return site.shell(
+        name, f"cd /etc/etcd/pki; etcdctl {tls} --endpoints {site.endpoints(name)} --user root:{password} {arguments}"
+    )
+
+
+def history(site, names=NAMES):
+    (text,) = {site.shell(name, f"cat {HISTORY}") for name in names}
+    return json.loads(text)
+
+
+@contextmanager
+def untouched(site):
+    def state():
+        return [site.shell(name, STATE) for name in NAMES], sorted(site.folder.glob("backups/*"))
+
+    before = state()
+    yield
+    assert state() == before
+
+
+def refused(site, code, playbook, **variables):
+    """Returns the next step."""
+    with untouched(site):
+        result = site.failure(playbook, **variables)
+    assert codes([result]) == {code}, result
+    return (result.get("refusal") or result["error"])["next_step"]
+
+
+@pytest.mark.follows("cluster_name_mismatch")
+def test_another_name_is_refused_unless_the_cluster_is_renamed(site):
+    wrong = {"name": "staging", "forget": "staging", "wipe_stale_data": True}
+    refused(site, "cluster_name_mismatch", "uninstall", **wrong)
+    for name in NAMES:
+        site.shell(name, f"rm {HISTORY}")
+    step = refused(site, "cluster_name_mismatch", "uninstall", **wrong)
+    pids = [site.shell(name, "pgrep -x etcd") for name in NAMES]
+    site.variables["name"] = "orders"
+    site.run("deploy", *arguments_in(step, "deploy"))
+    assert (history(site)["name"], [site.shell(name, "pgrep -x etcd") for name in NAMES]) == ("orders", pids)
+    assert site.changes("deploy") == []
+
+
+@pytest.mark.follows("ca_stale")
+def test_a_copy_of_the_cas_does_not_undo_a_rotation(site):
+    before = str(shutil.copytree(site.folder / "ca", site.folder / "before"))
+    site.run("rotate_certificates", rotate_ca=True, pause_rotation=True)
+    middle = str(shutil.copytree(site.folder / "ca", site.folder / "middle"))
+    refused(site, "ca_stale", "deploy", ca_dir=before)
+    site.run("rotate_certificates", rotate_ca=True)
+    refused(site, "ca_stale", "deploy", ca_dir=middle)
+    refused(site, "ca_stale", "rotate_certificates", ca_dir=middle)
+    assert len(history(site)["retired_cas"]) == 2
+    assert site.changes("deploy") == []
+
+
+def test_a_restore_does_not_take_a_rejected_login_for_a_dead_cluster(site):
+    site.run("backup")
+    (snapshot,) = site.folder.glob("backups/*.db")
+    etcdctl(site, "n1", "user passwd root --interactive=false <<END\nsecond-secret\nEND")
+    replaced, restore = history(site)["cluster_id"], {"restore_from": str(snapshot), "forget": site.variables["name"]}
+    step = refused(site, "auth_failed", "restore", backup_before_change=True, **restore)
+    site.run("backup", root_password="second-secret")
+    site.run("restore", *arguments_in(step), **restore)
+    assert history(site)["replaced_ids"] == [replaced]
+
+
+@pytest.mark.follows("cluster_id_mismatch")
+def test_hosts_that_return_after_a_recovery_join_the_successor(site):
+    def on_lost(command):
+        for name in ("n2", "n3"):
+            site.shell(name, command)
+
+    on_lost("systemctl stop etcd")
+    site.members = ["n1"]
+    site.run("recover", recover_from="n1")
+    etcdctl(site, "n1", "put written later")
+    on_lost("systemctl start --no-block etcd")
+    on_lost("timeout 120 systemctl start etcd")
+    site.members = ["n2", "n3", "n1"]
+    site.run("status")
+    assert all(history(site, [name])["cluster_id"] in site.output for name in NAMES)
+    site.failure("check")
+    refused(site, MIXED, "backup")
+    refused(site, MIXED, "uninstall", forget=site.variables["name"], wipe_stale_data=True)
+
+    # As after a recovery with an earlier release.
+    site.shell("n1", f"systemctl stop etcd; rm {HISTORY}")
+    step = refused(site, MIXED, "deploy", wipe_stale_data=True)
+    on_lost("systemctl stop etcd")
+    site.shell("n1", "systemctl start etcd")
+    replaced = history(site, ["n2"])["cluster_id"]
+    site.run("deploy", *arguments_in(step, "deploy"))
+    assert {etcdctl(site, name, "get written --print-value-only") for name in NAMES} == {"later"}
+    assert replaced in history(site)["replaced_ids"]
+    site.run("check")
