@@ -121,8 +121,8 @@ def ca_problems(run: Run, read: Reader) -> t.Iterator[Problem]:
     if reason:
         place = run.options["ca_dir"] if run.desired["private_ca"] else "the inventory"
         step = advise(
-            "Use the current CAs, from the controller or checkout of the last rotation; {} on the hosts lists them. To "
-            "undo that rotation on purpose, use {}.",
+            "Use the current CAs, from the controller or checkout that changed them last; {} on the hosts lists them. To "
+            "undo that change on purpose, use {}.",
             history_file(run),
             terms.accept(codes.CA_STALE),
         )
