@@ -121,7 +121,7 @@ def ca_problems(run: Run, read: Reader) -> t.Iterator[Problem]:
     if reason:
         place = run.options["ca_dir"] if run.desired["private_ca"] else "the inventory"
         step = advise(
-            "Use the current CAs, from the controller or checkout that changed them last; {} on the hosts lists them. To "
+            "Use the current CAs, from the controller that changed them last; {} on the hosts lists them. To "
             "undo that change on purpose, use {}.",
             history_file(run),
             terms.accept(codes.CA_STALE),
