@@ -38,6 +38,7 @@ options:
       - survivor_behind
       - unclaimed_data
       - version_bug
+      - would_affect_other_etcd
       - would_drop_settings
       - would_lock_out_clients
       - would_lose_quorum

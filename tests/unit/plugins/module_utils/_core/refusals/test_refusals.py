@@ -88,6 +88,7 @@ FROM_ELSEWHERE = {
     "not_understood",
     "settings_overridden",
     "unclaimed_data",
+    "would_affect_other_etcd",
     "would_drop_settings",
     "cluster_name_mismatch",
     "ca_stale",
