@@ -121,6 +121,16 @@ instances:
       elements: str
       returned: always
       sample: [/var/lib/etcd/member/snap/db]
+    started_by_role:
+      description: Whether the process was started from the role's unit, which may have been overwritten since.
+      type: bool
+      returned: always
+      sample: true
+    config_dir:
+      description: The directory of the settings file. Empty unless the role manages the unit.
+      type: str
+      returned: always
+      sample: /etc/etcd
     unit_binary:
       description: The program that the unit starts. Empty without a unit.
       type: str

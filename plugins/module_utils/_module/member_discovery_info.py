@@ -114,6 +114,8 @@ def _instance(instance: Instance, params: t.Mapping[str, t.Any], run: Runner, fi
         "problem": instance.problem,
         "image": instance.image,
         "unit_binary": instance.start.binary if instance.start else unit.program if unit and unit.is_managed else "",
+        "started_by_role": bool(instance.pid) and "QUORUM_ETCD_UNIT" in instance.launch.environment,
+        "config_dir": os.path.dirname("".join(unit.environment_files[:1])) if unit and unit.is_managed else "",
         "overrides": list(map(list, overrides_of(unit, files))) if unit else [],
         "trusted": {
             name: {"path": path, "text": certificates_only(read_text(path))}

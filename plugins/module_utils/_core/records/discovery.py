@@ -50,6 +50,10 @@ class Instance(t.TypedDict, total=False):
     # Each has a file, a variable, and its value or None if the file unsets it.
     overrides: list[tuple[str, str, str | None]]
     trusted: dict[str, Bundle]
+    # Also if another tool has overwritten the unit since.
+    started_by_role: bool
+    # Empty unless the role manages the unit.
+    config_dir: str
     # Only another tool's instance with known settings has the rest.
     peer_urls: list[str]
     binary: str
@@ -97,6 +101,7 @@ class Discovery(t.TypedDict, total=False):
 
     instances: list[Instance]
     unknown: list[Instance]
+    proxies: dict[str, list[str]]
     timers: list[str]
     backup_units: list[str]
     scripts: dict[str, str]

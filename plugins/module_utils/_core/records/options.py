@@ -120,6 +120,9 @@ class HostFacts(t.TypedDict):
     unit_binary: str
     # Those of the host's other etcd instances. An empty one is unknown.
     other_binaries: list[str]
+    # The host's other etcd instances, and the `binary_paths` of the units that run etcd without being members.
+    neighbors: list[Instance]
+    proxies: dict[str, list[str]]
     own: Instance
     detached: list[str]
     timers: list[str]
@@ -162,3 +165,5 @@ class Options(Variables, HostFacts):
     addressing: Addressing
     takeover: list[str]
     evaluated: dict[str, str]
+    # The fields of a Survey. Empty if the default CA and backup directories are the only candidates.
+    survey: Data
