@@ -76,9 +76,12 @@ def host_facts(found: Discovery, service: str, instance: Instance) -> HostFacts:
     units = (one for one in (*found.get("instances", ()), *found.get("unknown", ())) if is_unit(one, service))
     own = [one for one in units if one["managed"]]
     others = [one for one in found.get("instances", ()) if one["managed"] or not is_unused(one)]
+    neighbors = [one for one in (*others, *found.get("unknown", ())) if one not in (*own, instance)]
     others = [one for one in (*others, *found.get("unknown", ())) if not (one["image"] or one["distribution"])]
     return {
         "other_binaries": [one.get("binary") or one["unit_binary"] for one in others if one not in own],
+        "neighbors": neighbors,
+        "proxies": found.get("proxies", {}),
         "is_deployed": bool(own),
         "unit_binary": own[0]["unit_binary"] if own else "",
         "own": {"overrides": own[0]["overrides"], "trusted": own[0]["trusted"]} if own else {},
