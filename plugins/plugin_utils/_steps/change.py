@@ -26,7 +26,7 @@ from .. import _leases
 from .._action import Result
 from .._scope import EACH_HOST, MOVE_HOST, reads, writes
 from .._step import Call, Step
-from . import identity, lease
+from . import identity, jobs, lease
 
 _QUERY_RETRIES = 3
 
@@ -175,6 +175,7 @@ def finish(step: Step, release: bool = True) -> Result:
     run = step.run
     step.calls(*_commit_calls(step, *script_files(run)))
     _record_history(step)
+    jobs.correct_installed(step)
     step.calls(*_tls_calls(run))
     verifies = run.operation.deploys and run.plan["has_moves"] and step.host == query_host(run)
     verified = {"status": _verify_members(step)} if verifies else {}

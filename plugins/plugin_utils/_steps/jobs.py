@@ -10,6 +10,7 @@ from __future__ import annotations
 from ...module_utils._core.records.desired import Job
 from ...module_utils._core.role import jobs
 from ...module_utils._core.role.job_configs import textfile
+from ...module_utils._core.role.pending import changes_version
 from ...module_utils._core.role.state import Run
 from ...module_utils._core.service.jobs import METRICS
 from .._action import Result
@@ -45,17 +46,45 @@ def install(step: Step) -> Result:
     moved = [job for job in due if jobs.written_textfile(run, job) not in ("", textfile(run))]
     step.calls(*checks, *(removal_call(run, job) for job in moved), *(_files(run, job) for job in due))
     for job in due if not run.check_mode else ():
-        timer = {"name": f"{job['unit']}.timer", "state": "restarted", "enabled": True, "daemon_reload": True}
-        step.call(Call("ansible.legacy.systemd_service", timer))
+        _enable(step, job)
+        step.command("systemctl", "stop" if jobs.is_dormant(run, job) else "restart", f"{job['unit']}.timer")
     return {"jobs": [job["name"] for job in due], "time": run.observed["time"]}
+
+
+def _enable(step: Step, job: Job) -> None:
+    """Also deletes the links from any other unit, and reloads the unit files."""
+    step.command("systemctl", "reenable", f"{job['unit']}.timer")
+
+
+@writes(EACH_HOST)
+def correct(step: Step) -> Result:
+    step.when(step.run.maybe_observed and jobs.to_correct(step.run), "a timer on this host would start etcd")
+    correct_installed(step)
+    return {}
+
+
+def correct_installed(step: Step) -> None:
+    """Edits the installed jobs, which keep their schedules and options."""
+    for job, timer in jobs.to_correct(step.run):
+        step.call(Call("ansible.legacy.replace", jobs.timer_correction(job)))
+        if timer["enabled"]:
+            _enable(step, job)
+        else:
+            step.command("systemctl", "daemon-reload")
+    edit = jobs.rehearsal_correction(step.run, bool(step.run.maybe_plan) and changes_version(step.run))
+    if edit:
+        # The file has the root password.
+        with step.secret():
+            step.call(Call("ansible.legacy.replace", edit))
 
 
 @writes(EACH_HOST)
 def run_once(step: Step) -> Result:
     run = step.run
     installed = run.scheduled["jobs"] if run.scheduled and not run.check_mode else []
-    step.when(installed, "a job was installed on this host")
-    step.require(filter(None, [_failure(step, run.desired["jobs"][name]) for name in installed]))
+    due = [job for job in run.desired["jobs"].values() if job["name"] in installed and not jobs.is_dormant(run, job)]
+    step.when(due, "a job was installed on this host, and does not wait for a stopped member")
+    step.require(filter(None, [_failure(step, job) for job in due]))
     return {}
 
 

@@ -14,6 +14,9 @@
 - name: Take a backup
   ansible.builtin.import_tasks: phases/backup.yml
 
+- name: Correct the timers that would start etcd
+  quorum.etcd.role_step: {name: jobs.correct}
+
 - name: Update the timers of another tool's cluster
   ansible.builtin.include_tasks: phases/schedule.yml
   when: etcd_cluster__desired.managed_jobs | length > 0

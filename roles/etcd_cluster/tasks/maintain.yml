@@ -30,6 +30,9 @@
     - name: Release the lease
       ansible.builtin.import_tasks: phases/release.yml
 
+- name: Correct the timers that would start etcd
+  quorum.etcd.role_step: {name: jobs.correct}
+
 - name: Update the timers of another tool's cluster
   ansible.builtin.include_tasks: phases/schedule.yml
   when: etcd_cluster__desired.managed_jobs | length > 0

@@ -77,6 +77,8 @@ class Expiring(t.TypedDict):
 
 class Timer(t.TypedDict):
     active: bool
+    enabled: bool
+    starts_member: bool
     working: bool
 
 

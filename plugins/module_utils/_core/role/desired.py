@@ -63,7 +63,7 @@ def desired_state(parsed: t.Mapping[str, t.Any], entry_point: str, check_mode: b
         "manifest": "",
         "image": "",
         "member_files": [paths["settings_file"], paths["unit_file"], f"{paths['pki']}/server.crt"],
-        "backup": _backup(options, operation, paths["binary"]),
+        "backup": _backup(options, operation, _rehearsal_binary(options, operation, paths["binary"])),
     }
     if options["instance"] and operation is ops.ADOPT:
         desired["member_files"] += options["instance"]["files"]
@@ -208,6 +208,13 @@ def _settings(options: Options, paths: Paths, tls_settings: dict[str, str]) -> D
         settings.update({**tls_settings, "client-cert-auth": True, "peer-client-cert-auth": True})
     declared = flag_settings({**options, "wal_dir": options["wal_dir"] and paths["wal_dir"]})
     return {**settings, **PRESETS.get(options["preset"], {}), **(options["settings"] or {}), **declared}
+
+
+def _rehearsal_binary(options: Options, operation: ops.Operation, binary: str) -> str:
+    """The member's present binary, because a backup precedes the installation of another one."""
+    if operation is ops.BACKUP and "program_dir" in options["explicit"]:
+        return binary
+    return options["unit_binary"] or (options["instance"] or {}).get("binary") or binary
 
 
 def _backup(options: Options, operation: ops.Operation, binary: str) -> BackupOptions:

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ..discovery.launch import normal_path
 from ..records.desired import Installation
 from ..records.discovery import Data
 from ..records.options import HostFacts, Options, Variables
@@ -36,7 +37,7 @@ def installation_state(options: Options, target: str, binary: str) -> Installati
     family, source = family_of(options["system"] or {}), options["install_from"]
     packages = options["packages"] if source == "package" else []
     holds = packages and options["hold_packages"]
-    moves = target and options["version"] and source == "archive" and options["unit_binary"] not in ("", binary)
+    moves = target and normal_path(options["unit_binary"] or binary) != normal_path(binary)
     return {
         "packages": packages,
         "hold_command": list(family.hold) if holds else [],

@@ -103,11 +103,43 @@ def to_install(run: Run) -> list[Job]:
     return [job for job in _managed(run) if job["calendar"] and not _is_current(run, job)]
 
 
+def is_dormant(run: Run, job: Job) -> bool:
+    """Whether the timer waits for a stopped member. A deployment starts its members before it installs timers."""
+    follows_member = job["works_on_member"] and run.desired["unit"]
+    return bool(follows_member and run.desired["is_foreign"] and not run.observed["host"]["running"])
+
+
 def _is_current(run: Run, job: Job) -> bool:
     timer = timer_of(run, job)
-    if not (timer and timer["active"] and timer["working"]):
+    if not timer or timer["starts_member"]:
+        return False
+    if not (timer["enabled"] if is_dormant(run, job) else timer["active"] and timer["working"]):
         return False
     return run.observed["files"][job["config_file"]] == _checksum(config_text(run, job))
+
+
+def to_correct(run: Run) -> list[tuple[Job, Timer]]:
+    """The timers of earlier releases, which start etcd. This needs none of their variables."""
+    found = ((job, timer_of(run, job)) for job in run.desired["jobs"].values())
+    return [(job, timer) for job, timer in found if timer and timer["starts_member"]]
+
+
+def timer_correction(job: Job) -> Data:
+    """The options of ansible.builtin.replace that give a timer the dependencies of job.timer.j2."""
+    return {"path": job["timer_file"], "regexp": "^BindsTo=(.*)$", "replace": r"PartOf=\1\nStopWhenUnneeded=yes"}
+
+
+def rehearsal_correction(run: Run, is_switched: bool) -> Data | None:
+    """The options of ansible.builtin.replace that make a backup rehearse with its member's binary, if it rehearses.
+
+    A version change applies no other variable of a job. An interrupted one may have switched the member already.
+    """
+    job, desired = run.desired["jobs"][BACKUP], run.desired
+    is_installed = timer_of(run, job) and run.observed["files"][job["config_file"]]
+    if not (desired["version"] and is_installed) or (desired["former_binary"] and not is_switched):
+        return None
+    value = json.dumps(desired["binary"]).replace("\\", "\\\\")
+    return {"path": job["config_file"], "regexp": '(?<="rehearse_with": )"[^"]+"', "replace": value}
 
 
 def to_remove(run: Run) -> list[Job]:

@@ -15,6 +15,7 @@ import typing as t
 from ..._core.backup.backups import HostBackups, backup_seconds, from_status
 from ..._core.service.jobs import TIMER_STAMP
 from ..cluster.exceptions import Refused
+from ..discovery.host_files import read_text
 from .service import Runner, find_service
 from .stored_format import Fields, StoredFormat, field, warning_text
 
@@ -50,6 +51,9 @@ def find_schedule(run: Runner, timer_file: str, directory: str, stamp: str = TIM
     deadline = last_run.pop("deadline", began + backup_seconds(0) if began > ended else float("inf"))
     return {
         "active": timer.state == "active" and timer.is_enabled and not timer.needs_reload,
+        "enabled": timer.is_enabled,
+        # A run may have been interrupted between the correction of the file and its reload.
+        "starts_member": "\nBindsTo=" in read_text(timer_file) or (timer.needs_reload and bool(timer.shown("BindsTo"))),
         "late": time.time() > deadline,
         "working": any(map(last_run.get, ("newest", "succeeded_at", "skipped")))
         and not any(map(last_run.get, _ERRORS)),

@@ -8,6 +8,7 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import os
 import time
 import typing as t
@@ -40,7 +41,7 @@ _REPLACED = " (deleted)"
 # systemctl fetches all properties anyway, so those that only unchanged.py reads cost nothing.
 _PROPERTIES = (
     "LoadState,ActiveState,UnitFileState,MainPID,NeedDaemonReload,Type,FragmentPath,DropInPaths,ExecStart,Environment,"
-    "EnvironmentFiles,User,Group,SupplementaryGroups,ExecMainStartTimestamp,ExecMainStartTimestampMonotonic"
+    "EnvironmentFiles,User,Group,SupplementaryGroups,ExecMainStartTimestamp,ExecMainStartTimestampMonotonic,BindsTo"
 )
 
 # Linux's CAP_SYS_ADMIN (include/uapi/linux/capability.h).
@@ -121,6 +122,15 @@ def replaced_binary(pid: int) -> str:
             return "" if os.path.exists(path) and running.read() == _content(path) else path
     except FileNotFoundError:
         return ""
+
+
+def is_executed(path: str) -> bool:
+    """Whether a process runs the file that is at this path now."""
+    for pid in map(int, filter(str.isdecimal, os.listdir("/proc"))):
+        with contextlib.suppress(OSError):
+            if read_proc(pid, functools.partial(os.readlink, f"/proc/{pid}/exe")) == path:
+                return True
+    return False
 
 
 def open_binary(pid: int) -> t.BinaryIO:

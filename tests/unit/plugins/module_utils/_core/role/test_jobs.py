@@ -5,15 +5,16 @@
 
 import hashlib
 import json
+import re
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role import jobs
 from ansible_collections.quorum.etcd.plugins.module_utils._core.service.jobs import KINDS
 
 from .instances import instance
-from .runs import PKI, Run, summarized
+from .runs import PKI, ROLE, Run, summarized
 
-RUNNING = {"active": True, "working": True}
+RUNNING = {"active": True, "working": True, "enabled": True, "starts_member": False}
 ALL = {"backup_schedule": "daily", "maintain_schedule": "weekly", "textfile_dir": "/textfiles"}
 FILES = {"job_program": "program", "job_units": [{"name": name, "texts": ["unit", "timer"]} for name in KINDS]}
 
@@ -36,8 +37,8 @@ def work(run, **files):
 def test_a_job_is_installed_until_it_is_current_active_and_working():
     assert work(Run()) == work(installed(Run(**ALL))) == [[], []]
     assert work(Run(**ALL)) == work(installed(Run(**ALL)), job_program="newer") == [list(KINDS), []]
-    for fault in RUNNING:
-        assert work(installed(Run(**ALL), {**RUNNING, fault: False})) == [list(KINDS), []]
+    for fault in ("active", "working", "starts_member"):
+        assert work(installed(Run(**ALL), {**RUNNING, fault: not RUNNING[fault]})) == [list(KINDS), []]
 
 
 @pytest.mark.parametrize("entry_point", ["backup", "maintain"])
@@ -77,3 +78,49 @@ def test_the_summary_names_each_job_once():
     for own in run.of.values():
         own.update(scheduled={"changed": True, "jobs": ["backup", "metrics"]})
     assert len(summarized(run.context())["changes"]) == 2
+
+
+@pytest.mark.parametrize(("enabled", "due"), [(True, ["metrics"]), (False, ["backup", "metrics"])])
+def test_the_timer_of_a_stopped_member_only_has_to_be_enabled(enabled, due):
+    timer = {**RUNNING, "active": False, "working": False, "enabled": enabled}
+    run = installed(Run("backup").discover(instance(), **ALL), timer)
+    run.host()["running"] = False
+    assert work(run) == [due, []]
+
+
+def edited(text, edit):
+    return re.sub(edit["regexp"], edit["replace"], text, flags=re.M)
+
+
+def test_an_earlier_timer_gets_the_dependencies_of_the_template_without_its_variables():
+    run = installed(Run("backup").discover(instance()))
+    run.observed()["jobs"]["maintain"] = {**RUNNING, "starts_member": True}
+    ((job, _timer),) = jobs.to_correct(run.context())
+    template = (ROLE / "templates/job.timer.j2").read_text()
+    assert job["name"] == "maintain"
+    assert edited("BindsTo={{ member_unit }}.service\n", jobs.timer_correction(job)) in template
+    assert not re.search("(?m)^(BindsTo|Requires|Wants)=", template + (ROLE / "templates/job.service.j2").read_text())
+
+
+@pytest.mark.parametrize("rehearse", [True, False])
+@pytest.mark.parametrize("entry_point", ["upgrade", "downgrade"])
+def test_a_rehearsal_uses_the_members_binary_before_and_after_a_version_change(entry_point, rehearse):
+    options = {**ALL, "backup_rehearse": rehearse, f"{entry_point}_to": "3.7.3"}
+    old, new = (
+        installed(Run(entry_point, **options, program_dir=one)).context(**FILES) for one in ("/usr/bin", "/new")
+    )
+    before, after = (jobs.config_text(one, one.desired["jobs"]["backup"]) for one in (old, new))
+    assert new.desired["backup"]["rehearse_with"] == ("/usr/bin/etcd" if rehearse else "")
+    assert edited(before, jobs.rehearsal_correction(new, is_switched=True)) == after
+    assert jobs.rehearsal_correction(new, is_switched=False) is None
+    # An interrupted run has switched the member, but not the job.
+    assert edited(after, jobs.rehearsal_correction(old, is_switched=False)) == before
+
+
+def test_only_backup_rehearses_with_another_binary_than_the_members():
+    options = {"backup_rehearse": True, "program_dir": "/new"}
+    runs = (
+        Run("backup", explicit=list(options), **options),
+        Run("adopt", unit_binary="").discover(instance(), **options),
+    )
+    assert [run.context().desired["backup"]["rehearse_with"] for run in runs] == ["/new/etcd", "/opt/etcd"]
