@@ -40,6 +40,10 @@ options:
     description:
       - The separate WAL directory that belongs to O(data_dir).
     type: path
+  program:
+    description:
+      - An etcd binary. RV(instances[].binary_paths) has this path also if a unit reaches its directory by another name.
+    type: path
   pki_dir:
     description:
       - A directory whose C(ca.crt), C(client.crt) and C(client.key) are preferred if an instance accepts them.
@@ -136,6 +140,23 @@ instances:
       type: str
       returned: always
       sample: /usr/bin/etcd
+    binary_paths:
+      description: The files and symbolic links whose replacement would change its binary. Empty if they are unknown.
+      type: list
+      elements: str
+      returned: always
+      sample: [/opt/etcd-3.6/etcd, /usr/local/bin/etcd]
+    started_by:
+      description: For a stopped unit, the units whose start also starts it.
+      type: list
+      elements: str
+      returned: always
+      sample: [multi-user.target]
+proxies:
+  description: The C(binary_paths) of each unit that runs etcd but no member, such as a gRPC proxy.
+  type: dict
+  returned: success
+  sample: {etcd-proxy: [/usr/bin/etcd]}
 unknown:
   description: The units, pods and processes that may run a member, but whose settings cannot be determined. They have
     the keys of RV(instances), and the cause in C(problem).

@@ -19,6 +19,7 @@ from .._operations.clients.delivery import Client, Delivery
 from .._operations.clients.history import History
 from .._operations.clients.processes import running_processes
 from .._operations.host.host_files import HostFileProblem
+from .._operations.host.service import Runner
 from .arguments import VERBATIM
 from .etcd_host_files import diff_of
 from .results import Result
@@ -57,7 +58,7 @@ OPTIONS: dict[str, t.Any] = {
 }
 
 
-def deliver(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
+def deliver(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Result:
     """Raises EtcdError."""
     dest, files, secrets = params["dest"], params["files"], params["secrets"]
     for name in (name for name in (*files, *secrets) if "/" in name):
@@ -69,7 +70,7 @@ def deliver(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     try:
         found = {"installed": os.path.exists(f"{dest}/{ENVIRONMENT_FILE}"), **_certificate(params)}
         found.update(_processes(params))
-        delivery = Delivery(client)
+        delivery = Delivery(client, run)
         warning = "" if check_mode else _apply(delivery, params)
     except HostFileProblem as problem:
         cause, _dot, next_step = str(problem).rpartition(". ")

@@ -18,6 +18,7 @@ from .._core.discovery.overrides import overrides_of
 from .._core.discovery.supervisors import SYSTEMD
 from .._formats.pki.pem import certificates_only
 from .._formats.pki.x509 import InvalidCertificate, read_certificate
+from .._operations.discovery.binaries import binary_paths, instance_programs, unit_programs
 from .._operations.discovery.host_files import HostFiles, read_text
 from .._operations.discovery.observation import observe_host
 from .._operations.discovery.open_data import detached_files
@@ -29,6 +30,7 @@ from .._operations.host.local_address import is_local
 from .._operations.host.service import Runner, read_environment_file
 from .._operations.host.system_facts import describe_system
 from .._operations.lease import lease_file
+from .._operations.service.dependencies import STARTED_BY, follow
 from .arguments import VERBATIM
 from .commands import runner_of
 from .etcd_module import UnloggedModule
@@ -43,6 +45,7 @@ def main() -> None:
             "service": {"type": "str"},
             "data_dir": {"type": "path"},
             "wal_dir": {"type": "path"},
+            "program": {"type": "path"},
             "pki_dir": {"type": "path"},
             "settings_file": {"type": "path"},
             "urls": {"type": "dict"},
@@ -67,9 +70,22 @@ def discover(params: t.Mapping[str, t.Any], run: Runner) -> Result:
     if files.unparsed:
         return {"unparsed": files.unparsed}
     services = {service, *(one.name for one in instances if one.unit)} - {""}
+    aliases = [*filter(None, [params.get("program")]), *(unit.program for unit in host.units if unit.is_managed)]
+    others = (unit for unit in host.units if unit.name not in services and not unit.is_job)
+    proxies = {unit.name: binary_paths(unit_programs(unit, files), aliases) for unit in others}
+
+    def result(one: Instance) -> Result:
+        stopped = [f"{one.name}.service"] if one.unit and not one.is_running else []
+        return {
+            **_instance(one, params, run, files),
+            "binary_paths": binary_paths(instance_programs(one, files), aliases),
+            "started_by": sorted(follow(run, stopped, STARTED_BY)),
+        }
+
     return {
-        "instances": [_instance(one, params, run, files) for one in instances if not one.problem],
-        "unknown": [_instance(_described(one, params), params, run, files) for one in instances if one.problem],
+        "instances": [result(one) for one in instances if not one.problem],
+        "unknown": [result(_described(one, params)) for one in instances if one.problem],
+        "proxies": {name: paths for name, paths in proxies.items() if paths},
         "timers": sorted(timer for unit in host.units if not unit.is_managed for timer in unit.timers),
         "backup_units": foreign_job_units(services),
         "scripts": {name: find_script(name) for name in services},

@@ -9,9 +9,13 @@ from __future__ import annotations
 
 from ...module_utils._core.role.host_checks import binary_version, disk_space
 from ...module_utils._core.role.installation import hold_command
+from ...module_utils._core.role.neighbors import package_unit
 from ...module_utils._core.role.operations import DOWNGRADE
 from .._step import Call, Step
 from . import change
+
+# After any installation, needrestart may restart every service that has an outdated binary or library.
+_NO_NEEDRESTART = {"NEEDRESTART_SUSPEND": "1"}
 
 
 def _manager(step: Step) -> str:
@@ -44,18 +48,24 @@ def hold(step: Step) -> None:
 
 
 def install(step: Step) -> None:
-    run, manager = step.run, _manager(step)
+    run, manager, other = step.run, _manager(step), package_unit(step.run)
     # The package must not start a member with its own settings. The role's unit replaces the mask if it has this name.
-    if run.options["service"] != "etcd" or not run.observed["service"]["known"]:
+    if not other and (run.options["service"] != "etcd" or not run.observed["service"]["known"]):
         step.call(Call("ansible.legacy.systemd_service", {"name": "etcd.service", "masked": True}))
     # It fails if there is no hold.
     if run.desired["release_command"] and run.observed["version"]:
         step.command(*run.desired["release_command"], required=False)
     if manager == "apt":
-        step.call(_apt(step, update_cache=True, cache_valid_time=3600, policy_rc_d=101))
+        with step.environment(**_NO_NEEDRESTART):
+            step.call(_apt(step, update_cache=True, cache_valid_time=3600, policy_rc_d=101))
     else:
         args = {"name": run.options["packages"], "state": "present", "use": manager}
-        step.call(Call("ansible.legacy.package", args))
+        # rpm has no policy-rc.d. With this variable, systemctl ignores a script's request to start or stop a unit.
+        with step.environment(SYSTEMD_OFFLINE="1", **_NO_NEEDRESTART):
+            step.call(Call("ansible.legacy.package", args))
+    # A first installation enables the unit of that name.
+    if other and not other["enabled"]:
+        step.call(Call("ansible.legacy.systemd_service", {"name": "etcd.service", "enabled": False}))
     # apt releases the hold on a package that it changes.
     hold(step)
 
@@ -75,7 +85,9 @@ def download(step: Step) -> list[str]:
     directories += [{"path": desired["packages_dir"]}, {"path": desired["unpacked_dir"]}]
     config = {"path": desired["apt_config"], "content": f'Dir::Cache::archives "{desired["packages_dir"]}/";\n'}
     step.call(Call("etcd_host_files", {"directories": directories, "files": [config]}))
-    step.call(Call("ansible.legacy.apt", {"update_cache": True}))
+    # The module may install its own dependencies.
+    with step.environment(**_NO_NEEDRESTART):
+        step.call(Call("ansible.legacy.apt", {"update_cache": True}))
     flags = ["--download-only", "--yes", "--no-install-recommends", "install"]
     flags += ["--allow-change-held-packages"] if run.options["hold_packages"] else []
     flags += ["--allow-downgrades"] if run.operation is DOWNGRADE else []

@@ -7,6 +7,7 @@
 
 from __future__ import annotations
 
+from ...module_utils._core.role.neighbors import running_units
 from ...module_utils._core.role.pending import has_dependents
 from .._action import Result
 from .._scope import MOVE_HOST, writes
@@ -43,4 +44,12 @@ def after(step: Step) -> Result:
         gate(step, "running", run.member_name, stall_timeout=run.options["stall_timeout"]),
         *([service(run, "dependents_started")] if has_dependents(run) else []),
     )
+    for unit in running_units(run):
+        # This joins the start at boot, and waits until the unit is ready.
+        command = ("timeout", str(max(run.options["wait_timeout"], 1)), "systemctl", "start", unit)
+        if step.command(*command, required=False)["rc"]:
+            step.fail(
+                f"{unit} ran on {run.host} before the reboot, and has not returned. Another reboot could cost its "
+                f"cluster the quorum. Check journalctl --unit {unit}, and run the playbook for the remaining members."
+            )
     return {}

@@ -26,6 +26,7 @@ from etcd_testbed.docker import lab
 from etcd_testbed.docker.lab import Scenario
 from etcd_testbed.docker.ownership import LAB
 from tests.ansible_playbook import TaskEnded, run
+from tests.integration.changes.deployment import prefixed
 from tests.integration.testbed_docker.commands import printed_by
 
 OLD, NEW = "3.6.16", "3.7.3"
@@ -204,6 +205,36 @@ def test_a_release_that_cannot_be_staged_stops_before_any_restart(deployed):
 def test_packages_go_up_and_down(deployed):
     goes_up_and_down(deployed)
     restarts_a_program_that_was_replaced_by_hand(deployed)
+
+
+@pytest.mark.slow
+@pytest.mark.expensive
+@pytest.mark.timeout(1800)
+def test_two_clusters_on_one_package_change_their_versions_separately(deployed):
+    host, archive = deployed, archives.pack(deployed.folder, NEW)
+    rehearsed = prefixed(backup_schedule="2099-01-01", backup_rehearse=True)
+    second = prefixed(name="events", service="events", config_dir="/etc/events", data_dir="/var/lib/events")
+    second.update(prefixed(client_port=2381, peer_port=2382))
+    checksum = archive.with_name(f"{archive.name}.checksum").read_text()
+    released = prefixed(version=NEW, archive=str(archive), archive_checksum=checksum)
+    up, down = ({"release": f"={one}-*", **prefixed(upgrade_to=one, downgrade_to=one)} for one in (NEW, OLD))
+    rehearsal = "systemctl start etcd-backup && grep rehearse_with /etc/etcd/backup.conf | cut -d '\"' -f 4"
+    host.plays("deploy", **rehearsed)
+    host.plays("deploy", **second)
+    assert host.stops("upgrade", **up).startswith("Refused (would_affect_other_etcd)")
+
+    host.plays("upgrade", **released, **rehearsed)
+    assert (host.version, host.root(rehearsal)) == (NEW, "/usr/local/bin/etcd")
+    starts = host.starts
+    for playbook, variables in (("upgrade", up), ("downgrade", down)):
+        host.plays(playbook, **variables, **second)
+        assert (host.starts, host.root("systemctl is-enabled etcd")) == (starts, "enabled")
+
+    host.plays("downgrade", **down, **rehearsed)
+    assert (host.version, host.root(rehearsal)) == (OLD, "/usr/bin/etcd")
+    host.plays("upgrade", **up, etcd_cluster_accept="would_affect_other_etcd")
+    host.plays("upgrade", **up, **second)
+    assert NEW in host.root("etcdctl-events.sh endpoint status")
 
 
 @pytest.mark.follows("rollback_unsafe")

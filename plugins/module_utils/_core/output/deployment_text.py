@@ -109,7 +109,8 @@ def _settings(deployment: Deployment, hosts: t.Sequence[Host]) -> list[str]:
     affected = [host for host in hosts if host.name in started]
     changes = sorted(((one, host.name) for host in affected for one in host.changes), key=lambda pair: pair[0].flag)
     settings = ((f"~ {one.flag}: {one.old or _UNSET} -> {one.new or _UNSET}", name) for one, name in changes)
-    notes = ((note, host.name) for host in affected for note in host.notes)
+    started |= {move.name for move in deployment.moves if move.action in (BOOTSTRAP, TAKE_SNAPSHOT)}
+    notes = ((note, host.name) for host in hosts if host.name in started for note in host.notes)
     return [*_section("Settings that change:", settings, hosts), *_section("On the hosts:", notes, hosts)]
 
 

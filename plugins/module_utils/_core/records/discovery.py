@@ -47,6 +47,8 @@ class Instance(t.TypedDict, total=False):
     problem: str
     image: str
     unit_binary: str
+    binary_paths: list[str]
+    started_by: list[str]
     # Each has a file, a variable, and its value or None if the file unsets it.
     overrides: list[tuple[str, str, str | None]]
     trusted: dict[str, Bundle]

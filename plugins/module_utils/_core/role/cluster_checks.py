@@ -18,6 +18,7 @@ from .certificates import keys_to_encrypt
 from .client_checks import unattended_clients
 from .group import first_host, query_host
 from .host_checks import client_certificate, host_preflight
+from .neighbors import check_neighbors
 from .operations import ADOPT, MIGRATE_TLS, REBOOT, REPLACE, RESTART, ROTATE_CERTIFICATES
 from .rebuild import check_same_host, mixed_group_steps, rebuilds_foreign
 from .state import Run, find_named, label
@@ -110,6 +111,7 @@ def plan_scope(run: Run) -> t.Iterator[str | Refusal]:
     actions = {move["action"] for move in plan["plan"]}
     if plan["bootstrap"] and codes.UNCLAIMED_DATA not in run.options["accept"]:
         yield from _unclaimed_data(run)
+    yield from check_neighbors(run)
     yield from unattended_clients(run)
     yield from limit.check_client_urls(run)
     if run.second_pass and not plan["complete"]:

@@ -12,6 +12,7 @@ import re
 from ..config.sources import changed_settings
 from ..records.discovery import Data
 from ..records.hosts import Host
+from .neighbors import neighbor_notes
 from .operations import DOWNGRADE, MIGRATE_TLS, REBOOT, RECOVER, REPLACE, UPGRADE
 from .rebuild import rebuild_notes, usable_data
 from .state import Run, unique
@@ -63,7 +64,7 @@ def _with_notes(run: Run, host: Host) -> Data:
     own = run.of_member(host["name"])
     units = (*own.observed["service"]["dependents"], *own.options["instance"].get("companions", ()))
     stops = (f"~ {unit} stops with etcd, and is started again" for unit in units)
-    notes = [*rebuild_notes(run, host["name"]), *stops, *own.options["takeover"]]
+    notes = [*rebuild_notes(run, host["name"]), *stops, *neighbor_notes(own), *own.options["takeover"]]
     return {**host, "data_dir": usable_data(run, host), "notes": notes}
 
 

@@ -18,7 +18,9 @@ from ..._client.errors import PREFLIGHT_FAILED, RESTART_FAILED, EtcdError
 from ..._core.config.client_config import manifest_problem, with_flags
 from ..host.file_facts import text_of
 from ..host.host_files import Access, Difference, Directory, File, ensure_files
+from ..host.service import Runner
 from ..host.user_command import run_user_command
+from ..service.dependencies import sparing_etcd
 from ..service.static_pod import StaticPod
 
 # Exists from before the first file changes until the client has been reloaded.
@@ -47,8 +49,8 @@ class Client:
 class Delivery:
     """Observes the host when it is created. Raises EtcdError, HostFileProblem and OSError."""
 
-    def __init__(self, client: Client) -> None:
-        self._client = client
+    def __init__(self, client: Client, run: Runner) -> None:
+        self._client, self._run = client, run
         self._files = _files(client)
         self._marker = f"{client.directory}/{RELOAD_MARKER}"
         self._manifest, self._new_manifest = _manifests(client)
@@ -89,7 +91,7 @@ class Delivery:
 
     def _reload(self, seconds: float) -> str | None:
         if not self._manifest:
-            return run_user_command(self._client.reload_command, seconds, _IF_SLOW)
+            return run_user_command(sparing_etcd(self._run, self._client.reload_command), seconds, _IF_SLOW)
         pod = StaticPod(self._client.manifest)
         if self._manifest == self._new_manifest:
             pod.restart(seconds)

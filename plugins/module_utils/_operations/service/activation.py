@@ -24,6 +24,7 @@ from ..host.service import (
     command_line,
     environment,
     find_service,
+    is_executed,
     open_binary,
     read_environment_file,
     replaced_binary,
@@ -66,7 +67,8 @@ class Activation:
         if change.phase == STAGED:
             change.previous.settings = self._settings()
             binary = replaced_binary(service.pid)
-            if binary and binary not in change.staged and os.path.exists(binary):
+            # Another cluster that already runs the new binary may not start with the previous one.
+            if binary and binary not in change.staged and os.path.exists(binary) and not is_executed(binary):
                 with open_binary(service.pid) as running:
                     change.keep_binary(binary, running)
         has_new_binary = change.phase == STAGED and bool(change.previous.binary)
@@ -238,7 +240,8 @@ class Activation:
         binary = previous_path(change.previous.binary or change.program)
         if not os.path.exists(binary):
             # A new binary in another directory leaves the previous one in its place.
-            if "etcd" not in map(os.path.basename, change.previous.created):
+            has_moved = f"path={change.program} " not in find_service(self._run, self._unit).shown("ExecStart")
+            if not (has_moved or "etcd" in map(os.path.basename, change.previous.created)):
                 return ""
             binary = change.program
         # Only a rollback needs the database readers, which are slow to compile.

@@ -12,17 +12,15 @@ from __future__ import annotations
 
 import contextlib
 import os
-import typing as t
 
 from ..._client.errors import RESTART_FAILED, EtcdError
 from ..._core.service.jobs import STATE_DIR
 from ..discovery.schedule import is_role_file
 from ..host.service import Runner, find_service
 from ..host.stored_format import StoredFormat, field
+from .dependencies import STOPS, follow, show_units
 
 DIRECTORY = STATE_DIR
-# The reverse dependencies along which a stop propagates.
-_DEPENDENCIES = ("RequiredBy", "RequisiteOf", "BoundBy", "ConsistsOf", "PropagatesStopTo")
 _ACTIVE = ("active", "reloading")
 _FORMAT = StoredFormat(
     "record of dependent units",
@@ -38,16 +36,10 @@ def record_path(service: str) -> str:
 
 def active_dependents(run: Runner, service: str) -> list[str]:
     """Also those that depend on it through another unit."""
-    found: dict[str, dict[str, str]] = {}
-    pending = [f"{service}.service"]
-    while pending:
-        found.update(_show(run, pending))
-        named = {name for one in found.values() for key in _DEPENDENCIES for name in one.get(key, "").split()}
-        pending = sorted(named - set(found))
     return [
         name
-        for name, one in sorted(found.items())
-        if one.get("ActiveState") in _ACTIVE and name != f"{service}.service"
+        for name, one in sorted(follow(run, [f"{service}.service"], STOPS).items())
+        if one.get("ActiveState") in _ACTIVE
         # The role's timers start with their member.
         if not (name.endswith(".timer") and is_role_file(one["FragmentPath"]))
     ]
@@ -73,7 +65,7 @@ def record_dependents(run: Runner, service: str) -> list[str]:
 
 def stopped_dependents(run: Runner, service: str) -> list[str]:
     """The recorded units that are not active. One that was removed or masked since does not count. Raises Refused."""
-    found = _show(run, recorded_dependents(service)).items()
+    found = show_units(run, recorded_dependents(service)).items()
     return [name for name, one in found if one.get("LoadState") == "loaded" and one["ActiveState"] not in _ACTIVE]
 
 
@@ -87,7 +79,7 @@ def start_dependents(run: Runner, service: str, seconds: float) -> list[str]:
         return []
     stopped = stopped_dependents(run, service)
     # This also waits for the restarts that systemd has queued.
-    loaded = [name for name, one in _show(run, units).items() if one.get("LoadState") == "loaded"]
+    loaded = [name for name, one in show_units(run, units).items() if one.get("LoadState") == "loaded"]
     if loaded:
         run(["systemctl", "reset-failed", "--", *loaded])
         run(["timeout", f"{max(seconds, 0.1):g}", "systemctl", "start", "--", *loaded])
@@ -102,11 +94,3 @@ def start_dependents(run: Runner, service: str, seconds: float) -> list[str]:
     with contextlib.suppress(OSError):
         os.unlink(record_path(service))
     return stopped
-
-
-def _show(run: Runner, units: t.Sequence[str]) -> dict[str, dict[str, str]]:
-    """The properties of each unit; none without systemd."""
-    properties = ",".join(("LoadState", "ActiveState", "FragmentPath", *_DEPENDENCIES))
-    blocks = run(["systemctl", "show", f"--property={properties}", "--", *units])[1].split("\n\n") if units else []
-    found = [dict(line.partition("=")[::2] for line in block.splitlines()) for block in blocks]
-    return {**{name: {} for name in units}, **dict(zip(units, found))}

@@ -38,7 +38,7 @@ class Host:
             health_command=["test", "!", "-e", str(self.folder / "sick")],
             wait_timeout=1,
         )
-        return deliver({**params, **options}, check_mode)
+        return deliver({**params, **options}, lambda _command: (127, "", ""), check_mode)
 
     def fails(self, *arguments, **options):
         with pytest.raises(EtcdError) as raised:

@@ -182,6 +182,8 @@ def _host(number, entry_point, check_mode, overrides):
         "addressing": describe_addressing({}, entry_point, HostNetwork(None), "", ""),
         "adopted": {},
         "scripts": {"etcd": SCRIPT},
+        "neighbors": [],
+        "proxies": {},
         "own": {"overrides": [], "trusted": {}},
         **{name: [] for name in ("other_binaries", "timers", "backup_units", "takeover", "detached")},
         "evaluated": {f"{state.PREFIX}unit_mark": "1234"},
