@@ -787,6 +787,8 @@ backups:
   returned: success
   sample:
     active: true
+    enabled: true
+    starts_member: false
     late: false
     working: true
     error: null
@@ -797,6 +799,18 @@ backups:
       type: bool
       returned: always
       sample: true
+    enabled:
+      description: Whether the timer is enabled. It is active only while its member runs.
+      type: bool
+      returned: always
+      sample: true
+      version_added: 0.2.0
+    starts_member:
+      description: Whether starting the timer would start etcd, as with the timers of earlier releases.
+      type: bool
+      returned: always
+      sample: false
+      version_added: 0.2.0
     late:
       description: Whether a backup started but recorded no result within its timeout.
       type: bool
