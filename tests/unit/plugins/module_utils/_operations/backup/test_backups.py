@@ -102,6 +102,7 @@ def stamp(tmp_path: Path) -> str:
 def test_last_backup_result_is_reported(tmp_path: Path, stamp: str, state: str, error: str | None):
     write_last_run(str(tmp_path), error, NEWEST)
     found = find_schedule(lambda _command: (0, TIMER.format(state), ""), "etcd-backup.timer", str(tmp_path), stamp)
+    assert (found.pop("enabled"), found.pop("starts_member")) == (True, False)
     assert found == {"active": state == "active", "late": False, "working": not error, "error": error, "newest": NEWEST}
 
 
@@ -109,6 +110,7 @@ def test_a_backup_that_began_long_ago_and_left_no_result_is_late(tmp_path: Path,
     (tmp_path / LAST_RUN).write_text(json.dumps({"error": None, "newest": None}))
     os.utime(tmp_path / LAST_RUN, (YESTERDAY - 60, YESTERDAY - 60))
     found = find_schedule(lambda _command: (1, "", ""), "etcd-backup.timer", str(tmp_path), stamp)
+    assert (found.pop("enabled"), found.pop("starts_member")) == (False, False)
     assert found == {"active": False, "late": True, "working": False, "error": None, "newest": None}
 
 
@@ -116,3 +118,13 @@ def test_a_backup_that_began_long_ago_and_left_no_result_is_late(tmp_path: Path,
 def test_a_running_backup_is_late_only_after_its_deadline(tmp_path, stamp, seconds_left, late):
     write_last_run(str(tmp_path), None, NEWEST, deadline=int(time.time()) + seconds_left)
     assert find_schedule(lambda _command: (1, "", ""), "etcd-backup.timer", str(tmp_path), stamp)["late"] is late
+
+
+@pytest.mark.parametrize(
+    ("line", "needs_reload", "starts"), [("BindsTo", "no", True), ("PartOf", "yes", True), ("PartOf", "no", False)]
+)
+def test_a_timer_starts_its_member_until_the_corrected_file_is_loaded(tmp_path: Path, line, needs_reload, starts):
+    """In the last case, the dependency is that of a user's drop-in."""
+    timer, shown = tmp_path / "etcd-backup.timer", f"BindsTo=a.service\nNeedDaemonReload={needs_reload}"
+    timer.write_text(f"[Unit]\n{line}=a.service\n")
+    assert find_schedule(lambda _command: (0, shown, ""), str(timer), str(tmp_path))["starts_member"] is starts
