@@ -20,6 +20,7 @@ from ..service.jobs import STATE_DIR
 from .etcdctl import script_path
 from .files import needrestart_file, uninstall_markers
 from .host_history import history_file
+from .neighbors import must_keep
 from .state import Run
 
 # etcd is first, because a deployment that finds it installs nothing.
@@ -114,8 +115,8 @@ def takes_backup(run: Run) -> bool:
 
 
 def is_shared(run: Run, binary: str) -> bool:
-    """Whether another etcd on the host may use it. /bin is usually a link to /usr/bin."""
-    return any(not other or normal_path(binary) in (other, f"/usr{other}") for other in run.options["other_binaries"])
+    """Whether another etcd on the host may use it, or would be stopped by the removal of its package."""
+    return must_keep(run, binary)
 
 
 def owns_binaries(run: Run) -> bool:

@@ -59,9 +59,8 @@ def test_only_a_resumed_run_does_without_a_backup():
 @pytest.mark.parametrize(
     ("options", "owns"),
     [
-        ({"other_binaries": ["/opt/etcd"]}, True),
-        ({"other_binaries": ["/bin/etcd"]}, False),
-        ({"other_binaries": [""]}, False),
+        ({"proxies": {"proxy": ["/opt/etcd"]}}, True),
+        ({"proxies": {"proxy": ["/usr/bin/etcd"]}}, False),
         ({"install_from": "present"}, False),
         ({"unit_binary": "/usr/local/bin/etcd"}, False),
         ({"is_deployed": False}, False),
