@@ -230,6 +230,10 @@ def test_two_clusters_on_one_package_change_their_versions_separately(deployed):
         host.plays(playbook, **variables, **second)
         assert (host.starts, host.root("systemctl is-enabled etcd")) == (starts, "enabled")
 
+    host.plays("uninstall", **second, etcd_cluster_forget="events")
+    assert OLD in host.root("/usr/bin/etcd --version")
+    host.plays("deploy", **second)
+
     host.plays("downgrade", **down, **rehearsed)
     assert (host.version, host.root(rehearsal)) == (OLD, "/usr/bin/etcd")
     host.plays("upgrade", **up, etcd_cluster_accept="would_affect_other_etcd")
