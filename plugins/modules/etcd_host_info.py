@@ -179,6 +179,12 @@ options:
         description:
           - Path to the private key. Renewal is due if the certificate does not match it.
         type: path
+      key_type:
+        description:
+          - Renewal is due if the certificate has another type of key. Ignored with O(certificates[].given).
+        type: str
+        choices: [ECDSA, RSA]
+        version_added: 0.2.0
       ca:
         description:
           - A CA certificate in PEM format. Renewal is due if the certificate was issued by a different CA.

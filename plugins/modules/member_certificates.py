@@ -10,7 +10,7 @@ module: member_certificates
 short_description: "Internal: Issue keys and certificates from the private CAs"
 version_added: 0.2.0
 description:
-  - Creates a P-256 key and a certificate for each item of O(certificates), and returns them. It writes no file.
+  - Creates a key and a certificate for each item of O(certificates), and returns them. It writes no file.
   - Run it on the host that has the CA keys, with C(no_log), because the result contains private keys. The cause of a
     failure is also reported as a warning.
 requirements:
@@ -56,6 +56,11 @@ options:
         elements: str
         choices: [serverAuth, clientAuth]
         required: true
+      key_type:
+        description: ECDSA keys use the curve P-256, and RSA keys have 2048 bits.
+        type: str
+        choices: [ECDSA, RSA]
+        default: ECDSA
       ca_cert:
         description: The certificate of the CA.
         type: path

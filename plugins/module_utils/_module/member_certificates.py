@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
+from .._core.tls.key_types import ECDSA, KEY_TYPES
 from .._operations.tls.ca_key import UnusableKey
 from .._operations.tls.issuing import Request, Signer
 
@@ -25,6 +26,7 @@ OPTIONS: dict[str, t.Any] = {
             "common_name": {"type": "str", "default": ""},
             "names": {"type": "list", "elements": "str", "default": []},
             "usages": {"type": "list", "elements": "str", "choices": ["serverAuth", "clientAuth"], "required": True},
+            "key_type": {"type": "str", "choices": list(KEY_TYPES), "default": ECDSA},
             "ca_cert": {"type": "path", "required": True},
             "ca_key": {"type": "path", "required": True, "no_log": False},
         },
@@ -48,7 +50,9 @@ def issue_certificates(module: AnsibleModule) -> None:
 
 def _issue(params: t.Mapping[str, t.Any], one: t.Mapping[str, t.Any]) -> tuple[str, str]:
     signer = Signer(one["ca_cert"], one["ca_key"], params["ca_keys"].get(one["ca_key"]), params["passphrase"] or "")
-    request = Request(params["organization"], one["unit"], one["common_name"], one["names"], one["usages"])
+    request = Request(
+        params["organization"], one["unit"], one["common_name"], one["names"], one["usages"], one["key_type"]
+    )
     return signer.issue(request, params["days"])
 
 

@@ -11,8 +11,11 @@ import hashlib
 import typing as t
 from urllib.parse import urlsplit
 
+from ..config.environment import text_of
+from ..config.flags import flag_name
 from ..records.certificates import Ca, CertificatePlan, HostCertificates
 from ..records.discovery import Data
+from ..tls.key_types import ECDSA, required_key_type
 from .clients import certificates_to_issue
 from .host_certificates import key_pair
 from .operations import CHECK
@@ -59,6 +62,27 @@ def _subject_names(run: Run, kind: str) -> list[str]:
     return unique([*own, *in_urls, *run.options["certificate_names"]])
 
 
+def _desired_key_type(run: Run) -> str:
+    settings = {flag_name(name): value for name, value in run.desired["settings"].items()}
+    return required_key_type(text_of(settings.get("cipher-suites") or ""))
+
+
+def _outgoing_key_type(run: Run) -> str:
+    """The type that the member needs until it restarts, if its cipher suites are about to change."""
+    return required_key_type(run.observed["host"]["changes"].get("cipher-suites", [""])[0] or "")
+
+
+def _key_type(run: Run) -> str:
+    """For the server and peer certificates. The suites do not restrict the key of a client."""
+    desired, outgoing = _desired_key_type(run), _outgoing_key_type(run)
+    return ((outgoing or desired) if run.certificates_only else (desired or outgoing)) or ECDSA
+
+
+def keys_need_restart(run: Run) -> bool:
+    """Whether the running member could not serve TLS 1.2 with the keys that this run issues."""
+    return run.desired["private_ca"] and _outgoing_key_type(run) not in ("", _key_type(run))
+
+
 def certificate_requests(run: Run, for_clients: bool) -> list[Data]:
     """The certificates to issue. Those of a member have no common name, which etcd would treat as a user name."""
     if for_clients:
@@ -80,6 +104,7 @@ def _request(run: Run, kind: str) -> Data:
         "common_name": "",
         "names": _subject_names(run, kind),
         "usages": ["clientAuth"] if kind == "client" else ["serverAuth", "clientAuth"],
+        "key_type": ECDSA if kind == "client" else _key_type(run),
         "ca_cert": f"{run.options['ca_dir']}/{signer}.crt",
         "ca_key": f"{run.options['ca_dir']}/{signer}.key",
     }
@@ -92,11 +117,13 @@ def required_certificates(run: Run) -> list[Data]:
     given = keys = [""] * len(CA_BY_KIND)
     if run.desired["given_certificates"]:
         given, keys = run.given_certificates, run.given_keys
+    key_type = _desired_key_type(run)
     return [
         {
             "path": f"{run.desired['pki']}/{kind}.crt",
             "key": f"{run.desired['pki']}/{kind}.key",
             "names": _subject_names(run, kind),
+            **({"key_type": key_type} if key_type and kind != "client" else {}),
             "renew_before_days": run.options["renew_before_days"],
             "ca": run.ca["signing"].get(ca, ""),
             "given": certificate,

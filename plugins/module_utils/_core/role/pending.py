@@ -13,7 +13,7 @@ from ..records.cluster import Plan
 from ..state.versions import same_release
 from ..tls.trust import TRUST_MARK
 from .addresses import needs_address
-from .certificates import keys_to_encrypt, planned_certificates
+from .certificates import keys_need_restart, keys_to_encrypt, planned_certificates
 from .group import needs_raft_files
 from .operations import ROTATE_CERTIFICATES
 from .rebuild import rebuilds_foreign
@@ -136,7 +136,8 @@ def needs_enabling(run: Run) -> bool:
 
 def rolling_renewals(run: Run) -> list[str]:
     """The members that switch to new certificates one at a time. One that is down or isolated cannot verify them."""
-    rolling = run.certificate_plan["rolling"] if stages_certificates(run) else ()
+    rolling = run.certificate_plan["rolling"] if stages_certificates(run) else []
+    rolling = [name for name in rolling if not keys_need_restart(run.of_member(name))]
     # A rotation has waited for all members, including those that were unhealthy when it was planned.
     all_healthy = run.operation is ROTATE_CERTIFICATES
     return [name for name in rolling if all_healthy or name in run.plan["connected"]]
@@ -150,7 +151,7 @@ def unused_tls_files(run: Run) -> list[str]:
     host, planned = run.observed["host"], planned_certificates(run)
     if not (stages_certificates(run) and host["running"]):
         return []
-    if planned["renews"] and run.member_name not in rolling_renewals(run):
+    if planned["renews"] and run.member_name not in rolling_renewals(run) and not keys_need_restart(run):
         return [*run.desired["bundle_files"], *run.desired["leaf_files"]]
     return run.desired["bundle_files"] if planned["installs_ca"] and TRUST_MARK not in host["outdated"] else []
 

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Reasons to renew a certificate: it expires soon, it lacks a name, or its CA was replaced."""
+"""Reasons to renew a certificate: it expires soon, lacks a name or has the wrong key type, or its CA was replaced."""
 
 from __future__ import annotations
 
@@ -31,15 +31,17 @@ class IssuedCertificate:
     usages: frozenset[str] | None = None
     is_ca: bool = False
     common_name: str = ""
+    key_type: str = ""
 
 
 @dataclass(frozen=True)
 class Requirement:
-    """The required names, remaining validity and signing CA. If `ca` is None, any CA is accepted."""
+    """The required names, remaining validity, signing CA and key type. Without the last two, any is accepted."""
 
     names: tuple[str, ...] = ()
     renew_before_days: float = 30.0
     ca: Signed | None = None
+    key_type: str = ""
 
 
 CA_REPLACED = "the CA that signed it has been replaced"
@@ -62,6 +64,8 @@ def _reasons(issued: IssuedCertificate, required: Requirement, now: float) -> t.
     missing = sorted({comparable(name) for name in required.names} - issued.names)
     if missing:
         yield f"it does not cover {', '.join(missing)}"
+    if required.key_type not in ("", issued.key_type):
+        yield f"cipher-suites needs an {required.key_type} key"
 
 
 def reason_to_replace(has_given_certificate: bool, has_given_key: bool) -> str:

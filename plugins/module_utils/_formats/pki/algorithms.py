@@ -19,6 +19,7 @@ EXPLICIT_CURVE = "explicit elliptic curve parameters"
 # Object identifiers in hexadecimal DER.
 _EC, _RSA_PSS = "2a8648ce3d0201", "2a864886f70d01010a"
 _KEYS = {_RSA_PSS: "RSA-PSS", "2a8648ce380401": "DSA", "2b6571": "Ed448"}
+_KEY_TYPES = {_EC: "ECDSA", "2a864886f70d010101": "RSA"}
 _CURVES = {"2a8648ce3d030107": "", "2b81040022": "", "2b81040023": "", "2b81040021": "the curve P-224"}
 _SIGNATURES = {
     "2a864886f70d010104": "MD5",
@@ -30,6 +31,11 @@ _SIGNATURES = {
 }
 _SALT_LENGTH = 0xA2
 _DIGEST_LENGTHS = tuple(bytes((der.INTEGER, 1, length)) for length in (32, 48, 64))
+
+
+def key_type(identifier: bytes) -> str:
+    """ECDSA or RSA for the AlgorithmIdentifier of such a key, else empty."""
+    return _KEY_TYPES.get(der.values(identifier)[0][1].hex(), "")
 
 
 def unsupported_key(identifier: bytes) -> str:

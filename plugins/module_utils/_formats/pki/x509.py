@@ -17,7 +17,7 @@ import socket
 import typing as t
 from dataclasses import dataclass
 
-from .algorithms import unsupported_key, unsupported_signature
+from .algorithms import key_type, unsupported_key, unsupported_signature
 from .der import Value, split, values
 from .pem import PemError, certificates
 
@@ -81,6 +81,7 @@ class Certificate:
     unsupported_signature: str = ""
     public_key: str = ""
     defect: str = ""
+    key_type: str = ""
 
 
 def read_certificate(pem: bytes) -> Certificate:
@@ -119,6 +120,7 @@ def read_der(content: bytes) -> Certificate:
             unsupported_key=unsupported_key(values(fields[5][1])[0][1]),
             unsupported_signature=unsupported_signature(fields[1][1]),
             public_key=fields[5][1].hex(),
+            key_type=key_type(values(fields[5][1])[0][1]),
             defect=next(_defects(fields), ""),
         )
     except (IndexError, ValueError) as error:

@@ -31,6 +31,7 @@ class CertificateSpec:
     ca: str = ""
     given: str = ""
     given_key: str = ""
+    key_type: str = ""
 
 
 def checksum(path: str) -> str | None:
@@ -80,6 +81,7 @@ def issued(certificate: Certificate) -> IssuedCertificate:
         usages=certificate.usages,
         is_ca=certificate.is_ca,
         common_name=certificate.common_name,
+        key_type=certificate.key_type,
     )
 
 
@@ -122,7 +124,7 @@ def certificate_due(path: str, wanted: CertificateSpec, now: float) -> str:
         ca = signed(read_certificate(wanted.ca.encode("utf-8"))) if wanted.ca else None
     except InvalidCertificate as problem:
         return f"the signing CA cannot be read: {problem}"
-    required = Requirement(wanted.names, wanted.renew_before_days, ca)
+    required = Requirement(wanted.names, wanted.renew_before_days, ca, wanted.key_type)
     return reason_to_renew(issued(certificate), required, now) or _pair_problem(path, wanted.key)
 
 

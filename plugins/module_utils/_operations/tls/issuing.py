@@ -13,6 +13,7 @@ import ipaddress
 import typing as t
 
 from ..._core.tls.ca_directory import PASSPHRASE, CaKey, protection_of
+from ..._core.tls.key_types import ECDSA, RSA
 from .ca_key import PACKAGE, UnusableKey, missing_package, signing_problem
 
 # The clock of a host may be behind.
@@ -29,6 +30,7 @@ class Request(t.NamedTuple):
     common_name: str
     names: t.Sequence[str]
     usages: t.Sequence[str]
+    key_type: str = ECDSA
 
 
 def _part(name: str) -> t.Any:
@@ -45,7 +47,7 @@ class Signer:
 
     def issue(self, request: Request, days: int) -> tuple[str, str]:
         """A new key and its certificate, in PEM format."""
-        key = _new_key()
+        key = _new_key(request.key_type)
         builder = _builder(_subject(request), key, days).issuer_name(self._certificate.subject)
         return _key_text(key, ""), _sign(builder, [(self._identifier(), False), *_extensions(request)], self._key)
 
@@ -60,7 +62,7 @@ class Signer:
 
 
 def new_ca_key(passphrase: str) -> str:
-    return _key_text(_new_key(), passphrase)
+    return _key_text(_new_key(ECDSA), passphrase)
 
 
 def encrypted_key(path: str, passphrase: str) -> str:
@@ -74,7 +76,9 @@ def ca_certificate(key_path: str, passphrase: str, organization: str, common_nam
     return _sign(_builder(subject, key, days).issuer_name(subject), [(one, True) for one in extensions], key)
 
 
-def _new_key() -> t.Any:
+def _new_key(key_type: str) -> t.Any:
+    if key_type == RSA:
+        return _part("hazmat.primitives.asymmetric.rsa").generate_private_key(public_exponent=65537, key_size=2048)
     curves = _part("hazmat.primitives.asymmetric.ec")
     return curves.generate_private_key(curves.SECP256R1())
 
