@@ -3,15 +3,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Refuses a run that would interfere with another tool's etcd on the host."""
+"""Refuses a run that would interfere with another tool's etcd, or with another instance on the host."""
 
 from __future__ import annotations
 
 import typing as t
 
 from ..config.environment import is_on
-from ..discovery.instance import host_of, urls_of
-from ..discovery.launch import is_within, normal_path
+from ..discovery.launch import normal_path
 from ..discovery.origins import DISTRIBUTIONS
 from ..discovery.supervisors import NONE, STATIC_POD, SYSTEMD
 from ..records.discovery import Discovery, Instance
@@ -19,12 +18,14 @@ from ..records.options import Options, Variables
 from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal, run_checks
 from ..service.jobs import KINDS
-from ..service.listen_addresses import ListenAddress, bind_ip
 from .adoption import adoption_obstacles
 from .operations import ADOPT, OPERATIONS, REPLACE, UNINSTALL, Operation, operation_of
+from .references import installation_conflicts, shared_directories, shared_urls
 from .selection import describe, is_unconfigured, is_unit, is_unused
 from .takeover import check_losses, has_member, replaces_unit
 from .unknown import check_understood, unknown_warnings
+
+_REMOVE_ELSEWHERE = "Remove it with the tool that installed it. docs/guides/uninstall.md says how to remove the timers."
 
 
 def check_ownership(
@@ -36,17 +37,16 @@ def check_ownership(
     """
     desired, instance, operation = options["desired"], options["instance"], operation_of(options)
     instances, unknown = found.get("instances", ()), found.get("unknown", ())
-    checks: list[t.Callable[[], Refusal | None]] = [lambda: check_understood(options, unknown)]
+    checks: list[t.Callable[[], Refusal | None]] = [
+        lambda: check_understood(options, unknown),
+        lambda: _check_selection(options, instances),
+    ]
     if operation is UNINSTALL:
-        return checks[0]() or _check_uninstall(options, instances) or ()
+        return run_checks([*checks, lambda: _check_removable(options, instances)], ())
     if operation is ADOPT and instance:
         checks.append(lambda: _check_adoption(options, has_password))
     if desired["is_foreign"]:
         checks.append(lambda: _check_operation(instance, operation))
-    elif desired["deploys"] or not operation.on_foreign:
-        checks.append(lambda: _check_other_supervisors(options, instances))
-    if not instance and (operation.stops_members or operation is ADOPT):
-        checks.append(lambda: _check_unit_is_free(options, instances))
     if instance and not desired["is_foreign"]:
         checks += [lambda: _check_directories(options), lambda: _check_replaceable(options)]
     if replaces_unit(options):
@@ -54,53 +54,99 @@ def check_ownership(
     verdict = run_checks([*checks, lambda: _check_job_units(options)], options.get("accept", ()))
     if isinstance(verdict, Refusal):
         return verdict
-    return (*verdict, *unknown_warnings(options, unknown), *_warnings(options, instances))
+    return (*verdict, *unknown_warnings(options, unknown), *_warnings(options))
 
 
-def _warnings(options: Options, instances: t.Sequence[Instance]) -> t.Iterator[str]:
-    instance, operation = options["instance"], operation_of(options)
-    running = [describe(one) for one in instances if one["running"] and one["supervisor"]["kind"] != NONE]
-    uses_defaults = operation.on_foreign and operation is not REPLACE and not (instance or options["is_deployed"])
-    if running and uses_defaults:
-        yield (
-            f"No etcd on the host matches the inventory, so the role's defaults apply. It runs {'; '.join(running)}. "
-            "Check etcd_cluster_service, etcd_cluster_data_dir and the ports."
-        )
+def _warnings(options: Options) -> t.Iterator[str]:
     if options.get("clients") and options["desired"]["is_foreign"]:
         yield "etcd_cluster_clients is ignored while another tool manages the cluster. See quorum.etcd.adopt."
 
 
-def _check_unit_is_free(options: Options, instances: t.Sequence[Instance]) -> Refusal | None:
-    """Without an instance, the run would treat the unit of that name as the role's own."""
-    for other in (one for one in instances if is_unit(one, options.get("service", "")) and not one["managed"]):
-        if other["running"] or other["has_keys"] or not is_unconfigured(other):
+def _selected(options: Options, instances: t.Sequence[Instance]) -> Instance:
+    """Another tool's instance or the role's own member. Empty if the host has no member yet."""
+    own = (one for one in instances if one["managed"] and is_unit(one, options.get("service", "")))
+    return options["instance"] or next(own, Instance())
+
+
+def _check_selection(options: Options, instances: t.Sequence[Instance]) -> Refusal | None:
+    """No variable may lead to another instance than the selected one, whether it is set, saved or a default."""
+    selected, operation = _selected(options, instances), operation_of(options)
+    # A report needs no unit name to find the role's member if the host has no other etcd.
+    if (
+        operation.only_reads
+        and "service" not in options["explicit"]
+        and [one["managed"] for one in instances] == [True]
+    ):
+        return None
+    for other in (one for one in instances if one != selected):
+        names = ", ".join(f"etcd_cluster_{name}" for name in sorted(_references(options, selected, other)))
+        if names and other["distribution"] and not operation.on_distribution:
+            return _refuse_distribution(other, operation)
+        if names:
+            subject = (
+                describe(selected) if selected else f"the unit {options.get('service')} ({options.get('data_dir')})"
+            )
             return Refusal(
-                codes.MANAGED_ELSEWHERE,
-                f"{describe(other)} belongs to another tool, and does not match the inventory",
-                "Correct or unset etcd_cluster_data_dir and the ports, or set etcd_cluster_service to another unit.",
+                codes.DATA_DIR_CHANGED if operation is UNINSTALL and other["managed"] else codes.MANAGED_ELSEWHERE,
+                f"the run is about {subject}, but {names} would lead it to {describe(other)}",
+                _selection_advice(options, instances, other),
             )
     return None
 
 
-def _check_uninstall(options: Options, instances: t.Sequence[Instance]) -> Refusal | None:
-    """The unit and the data directory of the inventory must belong to the same member of the role."""
-    for one in (one for one in instances if one["managed"] or not is_unused(one)):
-        has_unit, has_data = (
-            is_unit(one, options["service"]),
-            one["settings"]["data-dir"] == normal_path(options["data_dir"]),
-        )
-        # An adoption may have left the previous unit, disabled.
-        is_live = one["managed"] or one["running"] or one["enabled"] or not options["is_deployed"]
-        is_meant = has_unit or (has_data and is_live) or (not options["is_deployed"] and _shares_port(options, one))
-        if is_meant and not one["managed"]:
-            step = "Remove it with the tool that installed it. docs/guides/uninstall.md says how to remove the timers."
-            return Refusal(codes.MANAGED_ELSEWHERE, f"{describe(one)} belongs to another tool", step)
-        if is_meant and not (has_unit and has_data):
-            message = (
-                f"the role has installed {describe(one)}, not the unit {options['service']} ({options['data_dir']})"
-            )
-            step = "Set etcd_cluster_service and etcd_cluster_data_dir to the values of the deployment."
-            return Refusal(codes.DATA_DIR_CHANGED, message, step)
+def _writes_unit(options: Options) -> bool:
+    return options["desired"]["deploys"] or not operation_of(options).on_foreign
+
+
+def _references(options: Options, selected: Instance, other: Instance) -> set[str]:
+    """The variables that lead to the other instance instead of the selected one."""
+    operation, kind = operation_of(options), other["supervisor"]["kind"]
+    if not selected and is_unit(other, options.get("service", "")):
+        # A host without a member may have the default member of a package.
+        is_at_risk = not is_unused(other) and (operation.stops_members or _writes_unit(options))
+        return {"service"} if is_at_risk or not is_unconfigured(other) else set()
+    directories = shared_directories(options, other)
+    found = directories - shared_directories(options, selected)
+    if kind == SYSTEMD and not (other["running"] or other["enabled"]):
+        # A deployment may take over the directories of a disabled unit.
+        is_protected = other["managed"] if selected else not (operation.installs or operation.only_reads)
+        return found if is_protected else set()
+    is_new = _writes_unit(options) and not options["is_deployed"]
+    # The listen addresses of a new member are exact, so its names need no guess.
+    found |= shared_urls(options, other, by_name=not is_new) - shared_urls(options, selected)
+    if _writes_unit(options):
+        return found | (directories & {"data_dir"}) | (installation_conflicts(options, other) if is_new else set())
+    # Variables alone can describe a process without a supervisor.
+    return found if selected or kind != NONE or other["distribution"] else set()
+
+
+def _selection_advice(options: Options, instances: t.Sequence[Instance], other: Instance) -> str:
+    supervisor, service = other["supervisor"], options.get("service", "")
+    second = (
+        "Each cluster on a host needs its own ports, etcd_cluster_data_dir and etcd_cluster_config_dir. For a second "
+        "one, list the hosts in another inventory directory, without the variables of the first."
+    )
+    is_named = any(is_unit(one, service) and not is_unused(one) for one in instances)
+    if options["instance"] or is_named:
+        return f"Correct or unset the directories and ports that do not belong to the selected etcd. {second}"
+    if other["managed"]:
+        return f"Set etcd_cluster_service to {supervisor['name']}, or disable that unit. {second}"
+    if operation_of(options) is UNINSTALL:
+        return _REMOVE_ELSEWHERE
+    if operation_of(options).on_foreign or operation_of(options) is ADOPT:
+        return f"To select that etcd, correct or unset etcd_cluster_service, the directories and the ports. {second}"
+    if supervisor["kind"] == SYSTEMD:
+        return f"Take it over with quorum.etcd.adopt, or stop and disable that unit. {second}"
+    return f"Change it with the tool that installed it. docs/guides/adopt.md lists the playbooks that work. {second}"
+
+
+def _check_removable(options: Options, instances: t.Sequence[Instance]) -> Refusal | None:
+    selected = _selected(options, instances)
+    if options["instance"] and not is_unused(selected):
+        return Refusal(codes.MANAGED_ELSEWHERE, f"{describe(selected)} belongs to another tool", _REMOVE_ELSEWHERE)
+    if selected.get("managed") and "data_dir" not in shared_directories(options, selected):
+        message = f"the role has installed {describe(selected)}, but etcd_cluster_data_dir is {options['data_dir']}"
+        return Refusal(codes.DATA_DIR_CHANGED, message, "Set etcd_cluster_data_dir to the value of the deployment.")
     return None
 
 
@@ -177,50 +223,6 @@ def _check_adoption(options: Options, has_password: bool) -> Refusal | None:
     problems = (*adoption_obstacles(options, has_password), *_start_problems(instance))
     subject = f"cannot adopt {describe(instance)}"
     return next((Refusal(codes.NOT_ADOPTABLE, f"{subject}: {cause}", step) for cause, step in problems), None)
-
-
-def _check_other_supervisors(options: Options, instances: t.Sequence[Instance]) -> Refusal | None:
-    """A stopped instance counts unless it is a disabled unit: it returns at the next boot."""
-    is_deployed = options["is_deployed"]
-    for other in instances:
-        is_off = other["supervisor"]["kind"] == SYSTEMD and not (other["running"] or other["enabled"])
-        if is_off or is_unit(other, options["service"]):
-            continue
-        ours, theirs = normal_path(options["data_dir"]), other["settings"]["data-dir"]
-        # The preflight checks the ports of a deployed member, and only when they change.
-        shares_port = not is_deployed and _shares_port(options, other)
-        if ours == theirs or shares_port or (not is_deployed and is_within(ours, theirs)):
-            if other["distribution"]:
-                return _refuse_distribution(other, operation_of(options))
-            return Refusal(
-                codes.MANAGED_ELSEWHERE,
-                f"{describe(other)} runs etcd on this host, and the unit {options['service']} would use the same "
-                f"{'ports' if shares_port and ours != theirs else 'data'}",
-                _other_supervisor_advice(other),
-            )
-    return None
-
-
-def _other_supervisor_advice(other: Instance) -> str:
-    second = "For a second cluster, set other ports and another etcd_cluster_data_dir."
-    if other["supervisor"]["kind"] != SYSTEMD:
-        return (
-            f"Change it with the tool that installed it. docs/guides/adopt.md lists the playbooks that work. {second}"
-        )
-    if other["managed"]:
-        return f"Set etcd_cluster_service to {other['supervisor']['name']}, or disable that unit. {second}"
-    return f"Take it over with quorum.etcd.adopt, or stop and disable that unit. {second}"
-
-
-def _shares_port(options: Options, other: Instance) -> bool:
-    def addresses(urls: list[str]) -> list[ListenAddress]:
-        pairs = ((bind_ip(host_of(url)), url.rpartition(":")[2]) for url in urls)
-        return [ListenAddress(ip, int(port)) for ip, port in pairs if ip and port.isdecimal()]
-
-    urls = urls_of(other["settings"])
-    ours = addresses(options["listen_peer_urls"] + options["listen_client_urls"])
-    theirs = addresses(urls["listen_peer_urls"] + urls["listen_client_urls"])
-    return any(one.overlaps(used) for one in ours for used in theirs)
 
 
 def _check_directories(options: Options) -> Refusal | None:

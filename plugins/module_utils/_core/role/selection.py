@@ -74,7 +74,7 @@ def _is_new_host(instance: Instance, entry_point: str) -> bool:
 def host_facts(found: Discovery, service: str, instance: Instance) -> HostFacts:
     """`found` is empty for an unreachable host."""
     units = (one for one in (*found.get("instances", ()), *found.get("unknown", ())) if is_unit(one, service))
-    own = [one for one in units if one["managed"]]
+    own = [one for one in units if one["managed"] and not instance]
     others = [one for one in found.get("instances", ()) if one["managed"] or not is_unused(one)]
     neighbors = [one for one in (*others, *found.get("unknown", ())) if one not in (*own, instance)]
     others = [one for one in (*others, *found.get("unknown", ())) if not (one["image"] or one["distribution"])]

@@ -85,8 +85,8 @@ def test_a_deployed_member_is_blocked_only_by_a_supervisor_of_its_data():
     assert beside(own, instance(flags={"data-dir": "/var/lib/etcd/data"}, supervisor=POD)) == "managed_elsewhere"
 
 
-def test_an_instance_that_no_variable_matches_is_reported():
-    assert len(beside(instance("kv"), entry_point="status")) == 1
+def test_an_instance_that_no_variable_matches_is_not_queried_with_the_defaults():
+    assert beside(instance("kv"), entry_point="status") == "managed_elsewhere"
 
 
 def test_clients_are_ignored_with_a_warning():
