@@ -24,8 +24,15 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role import addr
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.adopted_variables import adopted_variables
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.certificates import given_certificate_checks
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.desired import desired_state, discovery_query
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.directories import backup_warnings
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.installation import host_defaults
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.operations import ADOPT, MONITOR, OPERATIONS
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.operations import (
+    ADOPT,
+    BACKUP,
+    MONITOR,
+    OPERATIONS,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.overwritten import reclaim_unit
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.ownership import check_ownership, unclaimed_data
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.selection import (
     discovered_variables,
@@ -46,6 +53,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._action import IN_PLAY
 from ansible_collections.quorum.etcd.plugins.plugin_utils._compat import as_data
 from ansible_collections.quorum.etcd.plugins.plugin_utils._given_certificates import check_given
 from ansible_collections.quorum.etcd.plugins.plugin_utils._role_variables import DEFAULT_ADDRESS, RoleVariables
+from ansible_collections.quorum.etcd.plugins.plugin_utils._survey import default_directories, survey
 
 _UNIT_MARK = f"{PREFIX}unit_mark"
 _UNIT = f"{PREFIX}unmarked_unit"
@@ -101,7 +109,9 @@ class ActionModule(Action):
         needs_address = parsed.values.get("etcd_cluster_address") == PLACEHOLDER
         explicit = self._variables.explicit(self._task)
         query = discovery_query(_options(parsed), needs_address, entry_point, explicit)
-        found = self._discover(query, scope, entry_point)
+        found, warnings = reclaim_unit(self._discover(query, scope, entry_point), _options(parsed), entry_point)
+        for warning in warnings:
+            Display().warning(warning)
         instances = found.get("instances", [])
         instance = select_instance(instances, _options(parsed), explicit, entry_point, found.get("unknown", []))
         if isinstance(instance, Refusal):
@@ -178,6 +188,7 @@ class ActionModule(Action):
             Display().warning(warning)
         if scope.needs_all_hosts and not addresses.is_tentative(options["addressing"]):
             self._check_given_certificates(options)
+        options["survey"] = self._survey(options, parsed)
         return {
             **options,
             "takeover": takeover_notes(options, unit) if unit else [],
@@ -190,6 +201,15 @@ class ActionModule(Action):
             "ansible_facts": {} if EXCLUDED_HOST in self._task_vars else self._facts,
             "_ansible_verbose_override": True,
         }
+
+    def _survey(self, options: Options, parsed: parser.Parsed) -> dict[str, t.Any]:
+        if not default_directories(options):
+            return {}
+        found = survey(options, self._task_vars, self._derive(f"{PREFIX}inventory_paths", parsed))
+        is_backup = options["desired"]["entry_point"] == BACKUP.name
+        for warning in backup_warnings({**options, "survey": found}) if is_backup else ():
+            Display().warning(warning)
+        return found
 
     def _check_given_certificates(self, options: Options) -> None:
         if not (options["desired"]["given_certificates"] and options["desired"]["manages_certificates"]):

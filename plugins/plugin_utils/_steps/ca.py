@@ -11,9 +11,11 @@ import base64
 import posixpath
 import typing as t
 
+from ...module_utils._core.refusals.refusal import Refusal
 from ...module_utils._core.role import certificates, pending
 from ...module_utils._core.role.adoption import ca_imports
 from ...module_utils._core.role.clients import certificates_to_issue
+from ...module_utils._core.role.directories import check_ca_directory
 from ...module_utils._core.tls.ca_state import CAS
 from .._action import Result
 from .._scope import CA_HOST, CA_KEY_HOST, reads, writes
@@ -26,11 +28,21 @@ def read(step: Step) -> Result:
     step.when(run.desired["manages_tls"], "the role manages the certificates", keep=certificates.NO_CA)
     args: Result = {"former_paths": run.former_ca_dirs, "passphrase": run.ca_passphrase or None}
     if run.desired["private_ca"]:
+        _check_directory(step)
         args["path"] = options["ca_dir"]
     else:
         paths = {"ca": options["ca_cert"], "peer_ca": options["peer_ca_cert"]}
         args["bundles"] = {name: step.lookup("quorum.etcd.pem", path, kind="bundle") for name, path in paths.items()}
     return step.call(Call("etcd_ca_info", args))
+
+
+def _check_directory(step: Step) -> None:
+    verdict = check_ca_directory(step.run.options, step.run.options_of.values())
+    if isinstance(verdict, Refusal):
+        step.require([verdict])
+    else:
+        for warning in verdict:
+            step.warn(warning)
 
 
 def _access(step: Step, kind: str) -> Result:

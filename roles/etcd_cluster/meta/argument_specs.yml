@@ -287,7 +287,8 @@ argument_specs:
           - Absolute path of the private CAs on that host. Back it up, because new hosts and renewals need its keys.
           - The default is C(etcd-ca/<cluster name>) next to the inventory. There is no default without an inventory
             file, or if the group's hosts come from inventories in several directories.
-          - If the inventory is a directory that already contains C(etcd-ca/<cluster name>), that is the default.
+          - An existing directory with the CAs that the members trust is found however the inventory is given. If
+            another cluster has the same default, the name gets a suffix, as in C(etcd-ca/etcd@prod).
         type: str
         default: "{{ etcd_cluster__default_ca_dir if etcd_cluster__inventory_dirs | length == 1 else '' }}"
       etcd_cluster_ca_passphrase:

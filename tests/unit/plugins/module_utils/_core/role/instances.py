@@ -63,7 +63,7 @@ def instance(unit="etcd", flags=None, scheme="https", ports=(2379, 2380), **fiel
         "cas": cas(),
         "trusted": fields.get("cas", cas()),
         **dict.fromkeys(("running", "enabled", "has_keys"), True),
-        **dict.fromkeys(("managed", "authentication", "shares_wal_parent", "lacks_kubelet"), False),
+        **dict.fromkeys(("managed", "authentication", "shares_wal_parent", "lacks_kubelet", "started_by_role"), False),
         **dict.fromkeys(("distribution", "image", "password_file", "problem", "start_problem"), ""),
         **{name: [] for name in ("api_servers", "overriding_drop_ins", "companions", "overrides")},
         **{name: [] for name in ("directives", "losses", "unused", "drop_ins", "drop_in_keys")},
