@@ -34,6 +34,7 @@ from ..records.steps import (
     Uninstalled,
     Wiped,
 )
+from .directories import with_directories
 from .operations import ADOPT, Operation, operation_of
 
 T = t.TypeVar("T")
@@ -85,7 +86,7 @@ class Run:
     """What a run knows on one host. `of` gives the same for another host of the group."""
 
     # The registered results. Those named `maybe_` are None until their task has run.
-    options = _Required[Options]("desired")
+    host_options = _Required[Options]("desired", name="options")
     maybe_options = _Optional[Options]("desired", name="options")
     observed = _Required[Observed]("host")
     maybe_observed = _Optional[Observed]("host", name="observed")
@@ -203,6 +204,12 @@ class Run:
         """The state of the task's host once these results are registered."""
         return Run({**self._variables, **{PREFIX + name: one for name, one in results.items()}}, self._evaluate)
 
+    @cached_property
+    def options(self) -> Options:
+        """The options of the host, with the CA and backup directories that all hosts together identify."""
+        own = self.host_options
+        return with_directories(own, self.options_of.values()) if own.get("survey") else own
+
     @property
     def desired(self) -> Desired:
         return self.options["desired"]
@@ -234,7 +241,7 @@ class Run:
     @property
     def group(self) -> list[str]:
         """The inventory hostnames of the cluster's group."""
-        return list(self.groups.get(self.options["group"], ()))
+        return list(self.groups.get(self.host_options["group"], ()))
 
     @property
     def outside_limit(self) -> list[str]:
