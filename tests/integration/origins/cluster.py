@@ -26,6 +26,7 @@ from tests.ansible_playbook import run
 from tests.integration.origins.autobase import Autobase
 from tests.integration.origins.debian import Debian
 from tests.integration.origins.generated import Generated
+from tests.integration.origins.githubixx import Githubixx
 from tests.integration.origins.handmade import Handmade
 from tests.integration.origins.host import Host
 from tests.integration.origins.k3s import K3s
@@ -40,6 +41,7 @@ LAYOUTS = {
     "autobase": Autobase,
     "debian": Debian,
     "generated": Generated,
+    "githubixx": Githubixx,
     "handmade": Handmade,
     "k3s": K3s,
     "kubeadm": Kubeadm,

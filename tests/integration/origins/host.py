@@ -45,7 +45,7 @@ class Host:
         self._script.append(command)
 
     def add_user(self, name, home):
-        self.queue(f"useradd --system --user-group --home-dir {home} --shell /usr/sbin/nologin {name}")
+        self.queue(f"id {name} || useradd --system --user-group --home-dir {home} --shell /usr/sbin/nologin {name}")
 
     def directory(self, path, owner="root:root", mode="0755"):
         self.queue(f"mkdir -p {path}; chown {owner} {path}; chmod {mode} {path}")
