@@ -4,6 +4,7 @@ minor_changes:
   - etcd_cluster role - a new cluster gets CA and backup directories with a suffix, such as ``etcd-ca/etcd@prod``, if a
     sibling inventory or another etcd on the hosts would have the same ones.
 bugfixes:
+  - etcd_cluster role - ``status`` and ``check`` do not report another cluster's backup as the newest one.
   - etcd_cluster role - every playbook refuses ports, endpoints and directories that belong to another instance on the
     host than the selected one. ``backup`` and ``check`` could work on the wrong cluster.
   - etcd_cluster role - the default CA and backup directories are found whether the inventory is given as a file, a

@@ -28,8 +28,10 @@ for port in (2379, 2380):
 """
 
 
-def saved_variables(cluster):
-    return {path: path.read_text() for path in cluster.inventory.parent.glob("*_vars/*")}
+def adopted_state(cluster):
+    """The cluster ID and the saved variables. A restart has invalidated the token of the previous client."""
+    cluster.client = cluster.layout.client()
+    return cluster.cluster_id(), {path: path.read_text() for path in cluster.inventory.parent.glob("*_vars/*")}
 
 
 @pytest.mark.parametrize(
@@ -41,7 +43,7 @@ def test_adopt_again_after_the_previous_tool_has_run(tmp_path, name, size):
         variables = {"root_password": cluster.layout.password} if cluster.layout.password else {}
         variables |= {"accept": ["would_lose_quorum"]} if size == 1 else {}
         day_two.succeeds(cluster, "adopt", **variables)
-        before = cluster.cluster_id(), saved_variables(cluster)
+        before = adopted_state(cluster)
         for restarts in (False, True):
             for host in cluster.layout.hosts:
                 # The tools leave an unchanged binary in place.
@@ -51,12 +53,12 @@ def test_adopt_again_after_the_previous_tool_has_run(tmp_path, name, size):
                 host.apply()
             if restarts:
                 cluster.shell("node1", f"systemctl restart {cluster.layout.unit}")
-                cluster.wait_healthy()
+                cluster.wait_healthy(client=cluster.layout.client())
             starts = cluster.starts()
             day_two.succeeds(cluster, "adopt", **variables)
             assert restarts or cluster.starts() == starts
             assert day_two.changes(day_two.succeeds(cluster, "deploy", **variables)) == []
-            assert (cluster.cluster_id(), saved_variables(cluster)) == before
+            assert adopted_state(cluster) == before
 
 
 def served_key_types(cluster):

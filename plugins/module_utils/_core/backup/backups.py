@@ -12,6 +12,7 @@ import typing as t
 from ..refusals import terms
 from ..refusals.advice import PLAYBOOK, wording
 from ..refusals.refusal import FORMAT_TOO_NEW, RECORD_UNREADABLE
+from ..state.peer_urls import addresses
 from ..state.sizes import size_text
 
 _MIB = 1024 * 1024
@@ -100,10 +101,21 @@ def _format_time(taken_at: str) -> str:
 def backups_on(found: t.Mapping[str, t.Any]) -> t.Iterator[HostBackups]:
     """Extracts the backup status from an etcd_host_info result; empty without scheduled backups."""
     reported = found.get("backups")
+    if reported and _is_of_other_cluster(reported["newest"] or {}, found["host"]):
+        reported = {**reported, "newest": None, "rehearsed": None}
     if reported:
         # The timer stops with its member, and a stopped member is reported separately.
         is_on = reported["active"] or not found["host"]["running"]
         yield from_status(found["host"]["name"], reported)._replace(is_on=is_on, is_late=reported["late"])
+
+
+def _is_of_other_cluster(snapshot: t.Mapping[str, t.Any], host: t.Mapping[str, t.Any]) -> bool:
+    """Two clusters may share a directory. A restore keeps a member's address, and a move keeps its ID."""
+    members = snapshot.get("members") or ()
+    return bool(members) and not any(
+        one["id"] == host["data_dir"]["member_id"] or addresses(one["peer_urls"]) & addresses(host["peer_urls"])
+        for one in members
+    )
 
 
 def from_status(host: str, status: t.Mapping[str, t.Any]) -> HostBackups:

@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 import trustme
 from ansible_collections.quorum.etcd.plugins.filter.inventory_paths import inventory_paths
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.backups import backups_on
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.directories import (
     backup_warnings,
     check_ca_directory,
@@ -156,3 +157,14 @@ def test_a_restore_on_unknown_hosts_needs_the_variable_beside_a_sibling():
     assert verdict(run_with(entry_point="restore")) == "ambiguous_identity"
     run = run_with(entry_point="restore", ca_dir="/ca")
     assert (verdict(run), run.options["ca_dir"]) == (0, "/ca")
+
+
+@pytest.mark.parametrize(
+    ("saved", "counts"), [(member(1, id="b1"), True), (member(9, id="a1"), True), (member(9), False)]
+)
+def test_the_newest_backup_on_a_host_must_have_its_member(saved, counts):
+    newest = {"taken_at": "2026-01-01T00:00:00Z", "size": 1, "members": [saved]}
+    (found,) = backups_on(
+        {"host": Run().host(), "backups": {"active": True, "late": False, "error": None, "newest": newest}}
+    )
+    assert bool(found.taken_at) is counts
