@@ -94,3 +94,10 @@ def test_adopt_reclaims_a_member_that_the_role_has_started(entry_point, fields, 
     overwritten = instance(**{"started_by_role": True, **fields})
     found, warnings = reclaim_unit({"instances": [EVENTS, overwritten]}, {**DEFAULTS, **given}, entry_point)
     assert ([one["managed"] for one in found["instances"]], len(warnings)) == ([False, is_reclaimed], is_reclaimed)
+
+
+@pytest.mark.parametrize(
+    ("found", "code"), [(instance(), "managed_elsewhere"), (packaged(has_keys=False, **OFF), None)]
+)
+def test_uninstall_leaves_the_selected_unit_of_another_tool(found, code):
+    assert refusal("uninstall", [found], {}) == code
