@@ -37,6 +37,7 @@ options:
       - root_password_unknown
       - survivor_behind
       - unclaimed_data
+      - v2_keys
       - version_bug
       - would_affect_other_etcd
       - would_drop_settings

@@ -75,6 +75,7 @@ directory:
     last_term: 4
     snapshot_index: 1000
     torn: null
+    v2_keys: []
     members: &members
       - id: 8211f1d0f64f3269
         name: n1
@@ -162,6 +163,15 @@ directory:
       type: str
       returned: always
       sample: null
+    v2_keys:
+      description:
+        - Up to five keys of the v2 API, which no snapshot contains. V(null) if they cannot be read.
+        - A key that has expired or was deleted conditionally is listed until the member's next Raft snapshot.
+      type: list
+      elements: str
+      returned: always
+      sample: [/service/orders/leader]
+      version_added: 0.2.0
     members:
       description:
         - The member list from the latest Raft snapshot, with all changes up to RV(directory.known_commit) applied.

@@ -204,6 +204,9 @@ MESSAGES: dict[str, dict[str, Field]] = {
         "Path": Field(3, STRING),
         "Val": Field(4, STRING),
         "Dir": Field(5, BOOL),
+        "PrevValue": Field(6, BYTES),
+        "PrevIndex": Field(7, UINT64),
+        "Recursive": Field(12, BOOL),
     },
     # Raft snapshot files (server/etcdserver/api/snap/snappb/snap.proto, raftpb/raft.proto).
     "SnapshotFile": {"crc": Field(1, UINT64), "data": Field(2, BYTES)},

@@ -47,6 +47,7 @@ def describe_data_dir(params: t.Mapping[str, t.Any]) -> Result:
             "members_at_last_index": _members(found.members_at_last_index),
             "stored_members": _members(found.stored_members),
             "stored_removed": _ids(found.stored_removed),
+            "v2_keys": _texts(found.v2_keys),
             "users": _texts(found.users),
             "roles": _texts(found.roles),
             "alarms": None

@@ -72,6 +72,7 @@ def _remains(found: t.Mapping[str, t.Any]) -> SurvivingData:
             storage_version=directory.get("storage_version"),
             database_readable=bool(directory.get("database_readable")),
             torn=directory.get("torn") or "",
+            v2_keys=tuple(directory.get("v2_keys") or ()),
             damaged=tuple(directory.get("damaged") or ()),
             **{name: directory.get(name) for name in _FIGURES},
         ),

@@ -204,7 +204,7 @@ def check_v2_keys(request: UpgradeRequest, members: t.Sequence[Member]) -> Refus
         "While every member runs 3.5, set enable-v2: true and delete the keys (ETCDCTL_API=2 etcdctl rm "
         "--recursive). Then restart each member without enable-v2 and with snapshot-count: 1, write a few keys, and "
         "revert snapshot-count.",
-    )
+    )._replace(binding=True)
 
 
 def last_unreadable_index(crossing: UpgradeRequirements, files: RaftFiles) -> int:
@@ -367,7 +367,7 @@ def _finding(request: UpgradeRequest, check: MemberCheck, member: Member, accept
 
 
 def finding_of(host: str, name: str, found: Refusal | None, accept: t.Container[str]) -> Finding:
-    if found is None or (found.code in accept and CODES[found.code].acceptable):
+    if found is None or (found.code in accept and CODES[found.code].acceptable and not found.binding):
         return Finding(host, name)
     return Finding(host, name, BLOCKING, found.code)
 

@@ -55,10 +55,15 @@ def _row(host: SurvivingData) -> tuple[str, ...]:
 
 def _outcome(found: Assessment, survivor: str) -> list[str]:
     chosen = next((host for host in found.candidates if host.name == survivor), found.best)
+    keys = sorted({key for host in found.candidates for key in host.directory.v2_keys or ()})
+    v2 = [f"The new cluster has none of the v2 keys, such as {', '.join(keys)}."] if keys else []
     for host in (chosen, found.best):
         if host.has_database_only:
-            return [f"Only the database of {host.name} can be used. {database_loss(host.directory)}"]
-    return [_choice(found), _loss(found.loss, found.best.name)]
+            return [f"Only the database of {host.name} can be used. {database_loss(host.directory)}", *v2]
+    if chosen.position < found.best.position:
+        return [_choice(found), f"The writes that are not in the log of {chosen.name} are lost.", *v2]
+    outcome = "only the writes to v2 keys are lost" if keys else "no acknowledged write is lost"
+    return [_choice(found), _loss(found.loss, found.best.name, outcome), *v2]
 
 
 def _choice(found: Assessment) -> str:
@@ -68,15 +73,15 @@ def _choice(found: Assessment) -> str:
     return f"{subject} the most recent log: entry {index} of term {term}."
 
 
-def _loss(loss: Loss, survivor: str) -> str:
+def _loss(loss: Loss, survivor: str, outcome: str) -> str:
     quorum = loss.quorum
     rule = f"A write was acknowledged once {quorum.size} of {quorum.voters} voters had it in their logs."
     if not loss.unread:
-        return f"{rule} All of these logs are readable, so no acknowledged write is lost."
+        return f"{rule} All of these logs are readable, so {outcome}."
     unread = ", ".join(voter.label for voter in loss.unread)
     if loss.is_possible:
         return (
             f"{rule} The logs of {unread} cannot be read. Writes stored only there are lost: usually just the latest "
             f"ones, but more if {survivor} was disconnected or stopped earlier."
         )
-    return f"{rule} Only {len(loss.unread)} of these logs cannot be read ({unread}), so no acknowledged write is lost."
+    return f"{rule} Only {len(loss.unread)} of these logs cannot be read ({unread}), so {outcome}."

@@ -19,6 +19,7 @@ class DataDirectory:
     From the WAL and its latest snapshot: `term`, `vote` and `commit_index` are the raft hard state. `last_index` and
     `last_term` identify the last entry. `torn` describes a last record that was only partly written. `members` and
     `removed` are the membership known to this member; `members_at_last_index` assumes its whole log is committed.
+    `v2_keys` are the first few keys of v2 clients.
 
     From the database: `consistent_index` is the last applied entry. `stored_members` and `stored_removed` are the
     membership buckets, which etcd before 3.6 writes but never reads. Sizes are in bytes. `database_keys` and
@@ -59,6 +60,7 @@ class DataDirectory:
     database_keys: int | None = None
     damaged: tuple[str, ...] = ()
     database_readable: bool = False
+    v2_keys: tuple[str, ...] | None = None
 
     @property
     def known_commit(self) -> int | None:

@@ -55,6 +55,8 @@ class V2Request:
     index: int
     method: str
     path: str
+    is_conditional: bool = False
+    is_recursive: bool = False
 
 
 @dataclass(frozen=True)
@@ -249,7 +251,8 @@ class _Reader:
         request = v2_request(data)
         if request is not None:
             method, path = request.get("Method", ""), request.get("Path", "")
-            self._requests.append(V2Request(index, method, path))
+            is_conditional = bool(request.get("PrevValue") or request.get("PrevIndex"))
+            self._requests.append(V2Request(index, method, path, is_conditional, bool(request.get("Recursive"))))
             self._changes.extend(v2_attribute_change(index, method, path, request.get("Val", "")))
         else:
             self._changes.extend(attribute_change(index, data))

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Finds v2 store content that prevents etcd 3.6 and newer from starting.
+"""Finds the clients' keys in the v2 store, and content that prevents etcd 3.6 and newer from starting.
 
 3.6 accepts only the metadata that etcd itself kept in the v2 store up to 3.5: the members and the cluster version (etcd
 3.6.16 server/etcdserver/apply_v2.go, api/membership/storev2.go IsMetaStoreOnly; `etcdutl check v2store` of 3.5.34
@@ -15,6 +15,8 @@ from __future__ import annotations
 import json
 import re
 import typing as t
+
+from .raft_log import V2Request
 
 _CLUSTER_PREFIX, _KEYS_PREFIX, _AUTH_PREFIX = "/0", "/1", "/2"
 _ATTRIBUTES = re.compile("/0/members/[0-9A-Fa-f]{1,16}/attributes")
@@ -58,6 +60,34 @@ def custom_keys(store: bytes) -> t.Iterator[str]:
                 yield from _leaves(top)
     except (ValueError, LookupError, TypeError, AttributeError, RecursionError) as error:
         raise InvalidV2Store(f"the v2 store cannot be read ({type(error).__name__})") from error
+
+
+def client_keys(store: bytes, later: t.Iterable[V2Request]) -> list[str]:
+    """The keys that may exist after the `later` requests, including hidden ones. Raises InvalidV2Store.
+
+    The WAL has no results, so every write counts, and neither a conditional deletion nor an expiry does.
+    """
+    try:
+        paths = set(_values(json.loads(store)["Root"])) if store else set()
+    except (ValueError, LookupError, TypeError, AttributeError, RecursionError) as error:
+        raise InvalidV2Store(f"the v2 store cannot be read ({type(error).__name__})") from error
+    for request in later:
+        if request.method in ("PUT", "POST"):
+            # POST creates a key in the directory, and etcd selects its name.
+            paths.add(request.path if request.method == "PUT" else f"{request.path}/")
+        # etcd refuses to delete the root.
+        elif request.method == "DELETE" and not request.is_conditional and request.path != _KEYS_PREFIX:
+            paths.discard(request.path)
+            if request.is_recursive:
+                paths = {path for path in paths if not path.startswith(f"{request.path}/")}
+    return sorted(key_of(path) for path in paths if path.startswith(f"{_KEYS_PREFIX}/"))
+
+
+def _values(node: Node) -> t.Iterator[str]:
+    if node.get("Children") is None:
+        yield node["Path"]
+    for child in (node.get("Children") or {}).values():
+        yield from _values(child)
 
 
 def _leaves(node: Node) -> t.Iterator[str]:

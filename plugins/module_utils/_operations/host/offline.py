@@ -175,6 +175,7 @@ def _with_log(directory: DataDirectory, raft: Raft, content: DatabaseContent | N
         last_term=log.last_term,
         snapshot_index=log.snapshots[-1][1] if log.snapshots else 0,
         torn=log.torn,
+        v2_keys=raft.v2_keys,
     )
     try:
         start, before = _members_before(raft, content)

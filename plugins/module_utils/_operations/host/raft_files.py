@@ -19,7 +19,7 @@ from ..._core.state.hosts import RaftFiles
 from ..._formats.raft.raft_log import Damaged, RaftLog, read_wal, synced_beyond
 from ..._formats.raft.snapshot_file import SnapshotFile, named, read_snapshot
 from ..._formats.raft.stored_members import ATTRIBUTES
-from ..._formats.raft.v2_store import InvalidV2Store, custom_keys, is_custom, key_of, only_reads
+from ..._formats.raft.v2_store import InvalidV2Store, client_keys, custom_keys, is_custom, key_of, only_reads
 from ..._formats.wire_format import Malformed
 from .data_dir import wal_directory
 
@@ -56,6 +56,16 @@ class Raft(t.NamedTuple):
     snapshot: SnapshotFile | None
     is_unpurged: bool
 
+    @property
+    def v2_keys(self) -> tuple[str, ...] | None:
+        """The first few keys of v2 clients. None if they are unknown."""
+        snapshot = self.snapshot or SnapshotFile(0, 0, b"")
+        try:
+            keys = client_keys(snapshot.v2_store, (one for one in self.log.v2_requests if one.index > snapshot.index))
+        except InvalidV2Store:
+            return None
+        return tuple(keys[:_MAX_REPORTED_KEYS]) if keys or self.snapshot or self.is_unpurged else None
+
 
 class Unreadable(Exception):
     """The WAL or the snapshots cannot be read."""
@@ -72,6 +82,14 @@ def examine_raft_files(data_dir: str, wal_dir: str = "") -> RaftFiles:
         return _read_with_retries(data_dir, wal_dir, _summarize)
     except Unreadable as error:
         return RaftFiles(reason=str(error))
+
+
+def read_v2_keys(data_dir: str, wal_dir: str = "") -> tuple[str, ...] | None:
+    """Like `Raft.v2_keys`, but reads only the segments after the newest snapshot."""
+    try:
+        return _read_with_retries(data_dir, wal_dir, _read_recent).v2_keys
+    except Unreadable:
+        return None
 
 
 def _read_with_retries(data_dir: str, wal_dir: str, read: t.Callable[[list[_Segment], str], T]) -> T:
@@ -116,9 +134,13 @@ def _with_newest_snapshot(segments: list[_Segment], snap: str, log_after: t.Call
     return Raft(log_after(0), None, is_unpurged)
 
 
+def _read_recent(segments: list[_Segment], snap: str) -> Raft:
+    return _with_newest_snapshot(segments, snap, lambda index: _read(segments, index))
+
+
 def _summarize(segments: list[_Segment], snap: str) -> RaftFiles:
     """Raises OSError, Damaged and InvalidV2Store."""
-    raft = _with_newest_snapshot(segments, snap, lambda index: _read(segments, index))
+    raft = _read_recent(segments, snap)
     if raft.snapshot is None and not raft.is_unpurged:
         raise Damaged(f"no snapshot covers the entries before {segments[0].path}")
     log, snapshot = raft.log, raft.snapshot or SnapshotFile(0, 0, b"")

@@ -88,6 +88,7 @@ FROM_ELSEWHERE = {
     "not_understood",
     "settings_overridden",
     "unclaimed_data",
+    "v2_keys",
     "would_affect_other_etcd",
     "would_drop_settings",
     "cluster_name_mismatch",
