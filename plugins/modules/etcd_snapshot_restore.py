@@ -114,6 +114,14 @@ options:
       - V(0) keeps the snapshot's revision, so watchers may miss changes.
     type: int
     default: 1000000000
+  min_revision:
+    description:
+      - The new cluster starts at this revision if O(bump_revision) gives a lower one. Set it well above the revision of
+        the cluster that is replaced, which an earlier restore may have raised.
+      - It must be the same for all members. It changes neither the IDs nor a member that is already restored.
+    type: int
+    default: 0
+    version_added: 0.2.0
   replace:
     description:
       - Whether existing data in O(data_dir) and O(wal_dir) may be moved aside, to a name such as
@@ -253,6 +261,7 @@ def main() -> None:
             "release": {"type": "str", "context": {"form": "release"}},
             "state": {"type": "str", "choices": ["restored", "staged"], "default": "restored"},
             "bump_revision": {"type": "int", "default": REVISIONS_AHEAD},
+            "min_revision": {"type": "int", "default": 0},
             "replace": {"type": "bool", "default": False},
         },
         supports_check_mode=True,

@@ -10,6 +10,8 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass
 
+from ..module_utils._core.role.disposal import planned
+from ..module_utils._core.role.former_hosts import leaving_host
 from ..module_utils._core.role.group import lease_host, query_host
 from ..module_utils._core.role.requests import survivor_host
 from ..module_utils._core.role.state import Run
@@ -33,6 +35,8 @@ CA_HOST = Place(lambda run: run.desired["ca_host"] if run.desired["ca_is_remote"
 QUERY_HOST = Place(query_host)
 FIRST_HOST = Place(lease_host)
 SURVIVOR = Place(survivor_host)
+BACKUP_HOST = Place(lambda run: planned(run)["backup_host"] or query_host(run))
+LEAVING_HOST = Place(lambda run: leaving_host(run) or None)
 # The current items of loops.
 CLIENT = Place(lambda run: run.client["host"])
 CA_KEY_HOST = Place(lambda run: run.ca_import["host"])

@@ -30,6 +30,8 @@ class Call(t.NamedTuple):
     # Forces check mode. Nothing turns it off.
     check_mode: bool = False
     required: bool = True
+    # Another host than that of the step. The module can only read there.
+    host: str = ""
 
 
 class End(Exception):
@@ -92,12 +94,18 @@ class Step:
 
     show = staticmethod(show)
 
+    def extend_plan(self, text: str) -> None:
+        """Appends to the plan that a module has returned as its diff."""
+        for diff in self._collected["diff"][:1]:
+            diff["prepared"] += text
+
     def etcd(self, module: str, **args: t.Any) -> Call:
         """A call of a module that connects to the cluster."""
         return Call(module, {**connection(self.run, self.host), **args})
 
     def call(self, call: Call) -> Result:
-        return self._collect(self._execute(call, call.check_mode or not self.may_write), call.required)
+        only_reads = call.check_mode or bool(call.host) or not self.may_write
+        return self._collect(self._execute(call, only_reads), call.required)
 
     def calls(self, *calls: Call) -> list[Result]:
         """Fails with the first required call that fails."""
@@ -154,16 +162,19 @@ class Step:
         return {**{key: value for one in defaults for key, value in one.items()}, **given}
 
     def _execute(self, call: Call, check_mode: bool) -> Result:
-        target = (
-            self._action.controller if self.on_controller else self._action.target(self.host, self._place.is_ca_host)
-        )
+        if call.host:
+            target = self._action.target(call.host)
+        elif self.on_controller:
+            target = self._action.controller
+        else:
+            target = self._action.target(self.host, self._place.is_ca_host)
         host = target.variables["inventory_hostname"]
         with progress(lambda: f"{self.task.name}: in progress on {host}"):
             result = target.run(_full_name(call.module), self._arguments(call), check_mode)
         # Ansible attributes the result and its facts to the task's host.
         if target.connection is self._action._connection:
             self._facts.update(result.get("ansible_facts", {}))
-        else:
+        elif not call.host:
             self._notes["ran_on"] = host
         return result
 

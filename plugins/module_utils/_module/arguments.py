@@ -120,6 +120,7 @@ WAIT: dict[str, dict[str, t.Any]] = {
 # Minimum values. Ansible validates the types of options, but not their ranges.
 _AT_LEAST: dict[str, float] = {
     "bump_revision": 0,
+    "min_revision": 0,
     "request_timeout": 0.1,
     "wait_timeout": 0,
     "stall_timeout": 0,

@@ -52,11 +52,12 @@ def _restore(params: t.Mapping[str, t.Any], members: t.Mapping[str, tuple[str, .
     scratch = None if check_mode else nearest_existing(layout.data_dir)
     with open_snapshot(path, scratch, params.get("max_size"), bool(params.get("skip_hash_check"))) as snapshot:
         refusal = check_snapshot_version(path, snapshot.storage_version or snapshot.cluster_version, params["release"])
-        refusal = refusal or check_revision_bump(snapshot.revision or 0, bump)
+        increase = max(bump, params.get("min_revision", 0) - (snapshot.revision or 0))
+        refusal = refusal or check_revision_bump(snapshot.revision or 0, increase)
         if refusal:
             raise Refused(refusal)
         cluster = restored_cluster(members, params["initial_cluster_token"], snapshot.sha256, bump)
-        member = NewMember(snapshot, params["name"], cluster, bump)
+        member = NewMember(snapshot, params["name"], cluster, increase)
         wanted = RestoreRequest(member, layout, params["replace"], params.get("rehearse_with"))
         make = stage if params["state"] == "staged" else restore
         return _result(member, make(wanted, check_mode))

@@ -7,12 +7,17 @@
 
 from __future__ import annotations
 
+from ...module_utils._core.role import disposal
+from ...module_utils._core.role.operations import BACKUP
+from ...module_utils._core.state.versions import may_have_v2_keys
 from .._action import Result
-from .._scope import QUERY_HOST, writes
+from .._scope import BACKUP_HOST, writes
 from .._step import End, Step, tolerated
+from . import discard
+from .change import data_paths
 
 
-@writes(QUERY_HOST)
+@writes(BACKUP_HOST)
 def take(step: Step) -> Result:
     options, backup = step.run.options, step.run.desired["backup"]
     args = {
@@ -27,8 +32,30 @@ def take(step: Step) -> Result:
         "offsite_command": options["backup_offsite_command"],
         "offsite_timeout": options["backup_offsite_timeout"],
     }
-    result = step.call(step.etcd("etcd_backup", **args)._replace(required=False))
-    # A restore continues once the old data is saved. `check` reports a failed rehearsal or off-site copy.
-    if result.get("failed") and not (step.run.desired["restores"] and "snapshot" in result):
-        raise End(result)
+    result = step.call(step.etcd("etcd_backup", **{**args, **_source(step)})._replace(required=False))
+    if result.get("failed"):
+        _handle_failure(step, result)
+    if not backup["src"] and may_have_v2_keys(step.run.of(step.host).observed["version"]):
+        keys = disposal.v2_keys(step.run, {step.host: discard.read(step, step.host)})
+        if keys:
+            step.warn(f"Backups contain only v3 data. They leave out {keys}.")
     return tolerated(result)
+
+
+def _source(step: Step) -> Result:
+    """After `uninstall` has removed the binary, only the database can be used. A clean stop has committed it."""
+    run = step.run.of(step.host)
+    if not disposal.planned(run)["backup_host"]:
+        return {}
+    without_binary = {} if run.observed["version"] else {"database_only": True, "rehearse_with": None}
+    return {**data_paths(run), "program": run.desired["binary"], **without_binary}
+
+
+def _handle_failure(step: Step, result: Result) -> None:
+    """`check` reports a failed rehearsal or off-site copy."""
+    run, is_saved, refusal = step.run, "snapshot" in result, result.get("refusal", {})
+    if not disposal.may_continue(run, is_saved, refusal.get("code", "")):
+        if run.operation is not BACKUP:
+            step.warn("The backup has failed. To continue without one, use -e etcd_cluster_backup_before_change=false.")
+        raise End(result)
+    step.warn(result["msg"] if is_saved else disposal.missing_backup(run, disposal.planned(run), refusal["message"]))

@@ -21,7 +21,7 @@ from .._action import Result
 from .._progress import INTERVAL_SECONDS, report
 from .._scope import EACH_HOST, MOVE_HOST, MOVE_QUERY_HOST, writes
 from .._step import Call, End, Step, tolerated
-from . import change, lease, packages
+from . import change, discard, lease, packages
 
 _REACH_SECONDS = 10
 _SNAPSHOT_RETRIES = 30
@@ -187,6 +187,7 @@ def _rejoin(run: Run, state: str, **args: t.Any) -> Call:
 @writes(MOVE_HOST)
 def fence(step: Step) -> Result:
     """Without a WAL, another tool's settings could bootstrap a cluster as soon as the member is removed."""
+    discard.keep(step)
     return step.call(_rejoin(step.run, "fenced"))
 
 
@@ -267,6 +268,7 @@ def wipe(step: Step) -> Result:
         [] if run.desired["is_foreign"] else [Call("etcd_host_files", {"files": [run.desired["unfinished_marker"]]})]
     )
     step.calls(*stop_calls(run), *marker)
+    discard.keep(step)
     return {"deleted": step.remove(*run.desired["data_paths"])}
 
 

@@ -10,8 +10,9 @@ from __future__ import annotations
 import typing as t
 
 from ...filter.restore_token import restore_token
+from ...module_utils._core.records.disposal import Disposal
 from ...module_utils._core.records.steps import Planned
-from ...module_utils._core.role import deployment
+from ...module_utils._core.role import deployment, disposal, former_hosts, revision
 from ...module_utils._core.role.certificates import host_file_checks
 from ...module_utils._core.role.cluster_checks import plan_scope
 from ...module_utils._core.role.operations import DEPLOY, DOWNGRADE, PLAN
@@ -19,11 +20,15 @@ from ...module_utils._core.role.pending import has_quorum
 from ...module_utils._core.role.requests import plan_request
 from ...module_utils._core.role.state import Run
 from ...module_utils._core.rollout.limit import needs_all_hosts
+from ...module_utils._core.state.model import hex_id
+from ...module_utils._core.state.peer_urls import normalise
+from ...module_utils._formats.raft.bootstrap_files import BUMP, restored_cluster
+from ...module_utils._operations.backup.past_revisions import past_revisions
 from .._action import Result
 from .._scope import CONTROLLER, EACH_HOST, QUERY_HOST, reads, writes
 from .._step import Call, End, Step
 from .._strategy import strategy_problems
-from . import clients, identity
+from . import clients, discard, identity
 from .change import handshakes_call
 
 _AFTER_CUT_OFF = ("needs_review", "needs_completion")
@@ -33,6 +38,27 @@ def token(run: Run) -> str:
     if not run.desired["restores"]:
         return ""
     return restore_token(run.options["name"], run.options["restore_again"], run.hosts, run.snapshot["snapshot"])
+
+
+def _restored_id(run: Run) -> str:
+    members = {host["name"]: normalise(host["peer_urls"]) for host in run.hosts}
+    return hex_id(restored_cluster(members, token(run), run.snapshot["snapshot"]["sha256"]).cluster_id)
+
+
+def initial_revision(run: Run, planned: Disposal) -> int:
+    return revision.initial_revision(planned, run.snapshot["snapshot"]["revision"], _restored_id(run), BUMP)
+
+
+def _losses(step: Step, run: Run) -> Result:
+    """Adds the data that the moves discard to the plan. Only the hosts that lose data are read."""
+    hosts, restores = disposal.affected_hosts(run), run.plan["restore"]
+    planned = discard.assess(step, hosts, has_quorum(run.plan), _restored_id(run) if restores else "")
+    text = disposal.plan_text(planned) + former_hosts.plan_text(run)
+    if restores:
+        planned["revisions"] += past_revisions(run.options["backup_dir"], revision.controller_file(run))
+        text += revision.plan_text(planned, initial_revision(run, planned))
+    step.extend_plan(text)
+    return {"disposal": planned, "text": run.plan["text"] + text}
 
 
 def _query(step: Step) -> Result:
@@ -63,6 +89,7 @@ def cluster(step: Step, may_defer_checks: bool = True) -> Result:
             # The plan is the cause, and Ansible shows no diff for a failure.
             step.changed = False
             raise End({**end.result, **step.show(plan["text"])}) from None
+    plan.update(_losses(step, run))
     run = run.updated(plan={**plan, "changed": step.changed})
     return {**plan, **deployment.conditions(run), "is_cut_off": False, "is_checked": not is_deferred}
 
@@ -92,7 +119,7 @@ def check(step: Step) -> Result:
 
 
 def _check(step: Step, run: Run) -> None:
-    step.require(plan_scope(run))
+    step.require([*former_hosts.check_former(run), *plan_scope(run)])
     # Detects a lockout before any change. A cluster that does not respond is new, or is checked once it has started.
     if deployment.authenticates(run) and has_quorum(run.plan):
         result = step.call(clients.authentication(step))

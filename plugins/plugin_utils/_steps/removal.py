@@ -7,13 +7,14 @@
 
 from __future__ import annotations
 
+from ...module_utils._core.role import disposal
 from ...module_utils._core.role.cluster_checks import removed_member
 from ...module_utils._core.role.removal import leaving_member
 from ...module_utils._core.role.state import Run
 from .._action import Result
 from .._scope import EACH_HOST, QUERY_HOST, reads, writes
 from .._step import Call, Step
-from . import change, members
+from . import change, discard, members
 
 
 def is_leaving(run: Run) -> bool:
@@ -32,6 +33,14 @@ def check(step: Step) -> Result:
     result = step.call(members.waiting_call(step, "etcd_member", name=name, state="absent"))
     step.changed = False
     return result
+
+
+@reads(QUERY_HOST)
+def plan_wipe(step: Step) -> Result:
+    hosts = disposal.affected_hosts(step.run)
+    step.when(hosts, "the member's data is to be wiped")
+    planned = discard.assess(step, hosts, has_quorum=True)
+    return {**planned, **step.show(disposal.plan_text(planned))}
 
 
 @writes(EACH_HOST)

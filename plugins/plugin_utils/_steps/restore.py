@@ -9,14 +9,16 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from ...module_utils._core.role import host_checks
+from ...module_utils._core.role import disposal, host_checks, revision
 from ...module_utils._core.role.operations import BACKUP
 from ...module_utils._core.role.requests import recovery_hosts
 from ...module_utils._core.role.state import Run
+from ...module_utils._core.service.jobs import STATE_DIR
+from ...module_utils._operations.host.stored_format import replace_file
 from .._action import Result
 from .._scope import CONTROLLER, EACH_HOST, QUERY_HOST, SURVIVOR, reads, writes
 from .._step import Call, Step
-from . import members, plan
+from . import discard, members, plan
 from .change import data_paths
 
 
@@ -51,6 +53,7 @@ def _restore(run: Run, state: str, **args: object) -> Call:
         "initial_cluster": {host["name"]: host["peer_urls"] for host in run.hosts},
         "initial_cluster_token": plan.token(run),
         "release": run.observed["version"],
+        "min_revision": plan.initial_revision(run, run.plan["disposal"]),
         "replace": True,
     }
     return Call("etcd_snapshot_restore", {"state": state, **shared, **data_paths(run), **_limits(run), **args})
@@ -100,7 +103,24 @@ def activate(step: Step) -> Result:
     # The unit deletes the marker when the member is ready. Until then, another restore may finish an interrupted one.
     if not run.staged_data["was_in_place"]:
         step.call(Call("etcd_host_files", {"files": [run.desired["unfinished_marker"]]}))
-    return step.call(_restore(run, "restored"))
+    result = step.call(_restore(run, "restored"))
+    record = {"path": revision.host_file(run), "content": f"{result['revision']}\n"}
+    step.call(Call("etcd_host_files", {"directories": [{"path": STATE_DIR}], "files": [record]}))
+    return result
+
+
+@writes(CONTROLLER)
+def record_revision(step: Step) -> Result:
+    """All members are stopped, so a failure must not end the run."""
+    path = revision.controller_file(step.run)
+    step.when(path and step.may_write, "there is a backup directory")
+    try:
+        Path(path).parent.mkdir(0o700, parents=True, exist_ok=True)
+        replace_file(path, f"{step.run.activated['revision']}\n", 0o600)
+        step.changed = True
+    except OSError as error:
+        step.warn(f"Cannot write {path}: {error.strerror}. A later restore on other hosts may lower the revision.")
+    return {}
 
 
 @writes(EACH_HOST)
@@ -144,6 +164,12 @@ def plan_recovery(step: Step, after_stop: bool = False) -> Result:
             "Lost members have returned, and the cluster has quorum again. No data was replaced. Run the playbook "
             "again to start the members that it stopped."
         )
+    # A real run names the data in the plan of the new cluster, but must get any consent before its trial.
+    if result["action"] == "recover" and not after_stop:
+        planned = discard.assess(step, list(run.reachable), has_quorum=False)
+        text = disposal.plan_text(planned) if run.check_mode else ""
+        step.extend_plan(text)
+        result["text"] += text
     if not result["changed"]:
         result.update(
             step.show("The cluster has quorum and a healthy member on every reachable host. There is nothing to do.")

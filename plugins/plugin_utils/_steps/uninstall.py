@@ -8,15 +8,15 @@
 from __future__ import annotations
 
 from ...module_utils._core.discovery.units import ROLE_HEADER
-from ...module_utils._core.role import jobs, uninstall
+from ...module_utils._core.role import disposal, jobs, uninstall
 from ...module_utils._core.role.distributions import family_of, with_packages
 from ...module_utils._core.role.pending import needs_resuming
 from ...module_utils._core.service.jobs import STATE_DIR
 from .._action import Result
-from .._scope import CONTROLLER, EACH_HOST, QUERY_HOST, reads, writes
+from .._scope import EACH_HOST, QUERY_HOST, reads, writes
 from .._step import Call, Step
 from .._strategy import strategy_problems
-from . import change, members, reports
+from . import change, discard, members, reports
 from .jobs import removal_call
 
 _PACKAGED_BINARY = "/usr/bin/etcd"
@@ -37,10 +37,11 @@ def read_data(step: Step) -> Result:
     return step.call(Call("etcd_data_dir_info", change.data_paths(run)))
 
 
-@reads(CONTROLLER)
+@reads(QUERY_HOST)
 def check(step: Step) -> Result:
     step.require(uninstall.check_cluster(step.run))
-    return {"takes_backup": uninstall.takes_backup(step.run)}
+    planned = discard.assess(step, disposal.affected_hosts(step.run), step.run.status.get("has_quorum", False))
+    return {**planned, **step.show(disposal.plan_text(planned))}
 
 
 def _marker(path: str, text: str) -> Call:
@@ -64,6 +65,13 @@ def stop(step: Step) -> Result:
     step.when(run.options["is_deployed"], "this host has the role's unit")
     own = (job for job in run.desired["jobs"].values() if jobs.timer_of(run, job) or not job["conflicts"])
     step.calls(*(removal_call(run, job) for job in own), members.service(run, "disabled"))
+    return {}
+
+
+@writes(EACH_HOST)
+def set_aside(step: Step) -> Result:
+    step.when(disposal.kept_paths(disposal.planned(step.run), step.host), "no backup has this host's data")
+    discard.keep(step)
     return {}
 
 

@@ -23,6 +23,11 @@
       register: etcd_cluster__removal
       run_once: true
 
+    - name: Plan the wipe
+      quorum.etcd.role_step: {name: removal.plan_wipe}
+      register: etcd_cluster__disposal
+      run_once: true
+
     - name: Take the member off the clients
       ansible.builtin.include_tasks: moves/update_clients.yml
       when: etcd_cluster__has_clients and etcd_cluster__removal is not skipped
@@ -42,10 +47,6 @@
       quorum.etcd.role_step: {name: removal.decommission}
       register: etcd_cluster__wiped
 
-    - name: Remove the member's timers
-      quorum.etcd.role_step: {name: jobs.remove}
-      register: etcd_cluster__unscheduled
-
     - name: Update the endpoints of etcdctl.sh
       quorum.etcd.role_step: {name: removal.update_script}
 
@@ -62,6 +63,11 @@
     - name: Update the clients
       ansible.builtin.include_tasks: moves/update_clients.yml
       when: etcd_cluster__has_clients and not etcd_cluster__desired.check_mode
+
+    - name: Delete the secrets and timers on the host that leaves
+      quorum.etcd.role_step: {name: former_hosts.clean}
+      register: etcd_cluster__retired
+      run_once: true
   always:
     - name: Release the lease
       ansible.builtin.import_tasks: phases/release.yml

@@ -31,6 +31,11 @@
     - name: Set up authentication, the clients and the timers
       ansible.builtin.include_tasks: phases/complete.yml
       when: etcd_cluster__plan.needs_completion
+
+    - name: Delete the secrets and timers on the host that leaves
+      quorum.etcd.role_step: {name: former_hosts.clean}
+      register: etcd_cluster__retired
+      run_once: true
   always:
     - name: Release the lease
       ansible.builtin.import_tasks: phases/release.yml

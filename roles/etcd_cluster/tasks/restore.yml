@@ -24,9 +24,7 @@
 
     - name: Back up the current cluster
       ansible.builtin.include_tasks: phases/backup.yml
-      when:
-        - etcd_cluster__options.backup_before_change and not etcd_cluster__desired.check_mode
-        - etcd_cluster__plan.restore | length > 0 and etcd_cluster__plan.has_quorum
+      when: etcd_cluster__plan.disposal.takes_backup
 
     - name: Install the prerequisites and stage the files
       ansible.builtin.import_tasks: phases/stage.yml

@@ -31,18 +31,21 @@
 
     - name: Check that the group has all members
       quorum.etcd.role_step: {name: uninstall.check}
-      register: etcd_cluster__uninstall
+      register: etcd_cluster__disposal
       run_once: true
 
     - name: Back up the cluster before the change
       ansible.builtin.include_tasks: phases/backup.yml
-      when: etcd_cluster__uninstall.takes_backup
+      when: etcd_cluster__disposal.takes_backup
 
     - name: Record that the removal has begun
       quorum.etcd.role_step: {name: uninstall.begin}
 
     - name: Remove the timers and stop the member
       quorum.etcd.role_step: {name: uninstall.stop}
+
+    - name: Set aside the data that has no backup
+      quorum.etcd.role_step: {name: uninstall.set_aside}
 
     - name: Delete the files
       quorum.etcd.role_step: {name: uninstall.delete}

@@ -16,7 +16,7 @@ from ..refusals.refusal import Refusal
 from ..state import peer_urls, versions
 
 # Revisions are signed 64-bit integers. This leaves half of their range for writes.
-_MAX_REVISION = 2**62
+MAX_REVISION = 2**62
 
 
 def data_dir_not_empty(data_dir: str, description: str) -> Refusal:
@@ -73,12 +73,12 @@ def check_unique_addresses(initial_cluster: t.Mapping[str, tuple[str, ...]]) -> 
 
 
 def check_revision_bump(revision: int, bump: int) -> Refusal | None:
-    if not bump or revision + bump <= _MAX_REVISION:
+    if not bump or revision + bump <= MAX_REVISION:
         return None
     return Refusal(
         codes.REVISION_TOO_LARGE,
-        f"bump_revision {bump} would raise the revision {revision} above 2^62, and etcd fails when it overflows",
-        "Use a smaller bump_revision. It only has to exceed the number of writes since the snapshot.",
+        f"an increase of {bump} would raise the revision {revision} above 2^62, and etcd fails when it overflows",
+        "Use a smaller bump_revision or min_revision. They only have to cover the writes since the snapshot.",
     )
 
 

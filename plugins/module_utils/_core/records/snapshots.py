@@ -13,6 +13,7 @@ import typing as t
 class Snapshot(t.TypedDict):
     path: str
     size: int
+    sha256: str
     revision: int
 
 

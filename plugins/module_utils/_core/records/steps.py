@@ -13,6 +13,7 @@ from .certificates import CertificatePlan
 from .clients import ClientState
 from .cluster import Plan, Quorum, RaftSnapshot, Status
 from .discovery import Bundle, Data
+from .disposal import Disposal
 from .options import Variables
 
 
@@ -28,9 +29,15 @@ class Scheduled(Outcome):
     jobs: list[str]
 
 
+class GroupCertificates(CertificatePlan, total=False):
+    # The hosts that are planned as if they had no certificates, by member name. Each has the code, message and next
+    # step of the refusal that applies if it is still a member.
+    former: dict[str, list[str]]
+
+
 class Checked(t.TypedDict):
     preparations: list[str]
-    certificates: CertificatePlan
+    certificates: GroupCertificates
     differences: list[str]
 
 
@@ -51,6 +58,7 @@ class Conditions(t.TypedDict):
 
 class Planned(Plan, Conditions):
     is_checked: bool
+    disposal: Disposal
 
 
 class _Verified(t.TypedDict, total=False):
@@ -100,6 +108,14 @@ class Downloads(t.TypedDict):
 
 class Wiped(t.TypedDict):
     deleted: list[str]
+
+
+class Retired(t.TypedDict):
+    """The secrets and timers on the host of a removed member. `host` is empty if it could not be cleaned."""
+
+    host: str
+    deleted: list[str]
+    remaining: list[str]
 
 
 class Uninstalled(Outcome):

@@ -50,7 +50,8 @@ def needs_raft_files(run: Run) -> bool:
 
 def query_host(run: Run) -> str:
     """The host from which to query the cluster: preferably a running member, which has valid certificates."""
-    unusable = run.certificate_plan["unusable"] if run.maybe_checked else ()
+    plan = run.certificate_plan if run.maybe_checked else None
+    unusable = (*plan["unusable"], *plan.get("former", ())) if plan else ()
     leaving = run.options["member"] if run.operation is REMOVE else None
 
     def drawbacks(host: Host) -> tuple[bool, ...]:

@@ -12,12 +12,13 @@ import typing as t
 from ..discovery.pods import parked_path
 from ..tls.ca_state import SIGNING, TRUSTED
 from ..tls.expiry import expiring_on, expiry_lines
-from . import uninstall_summary
+from . import disposal, uninstall_summary
 from .changes import applied, is_new
 from .client_checks import client_notes
 from .clients import has_clients
 from .etcdctl import script_path
 from .installation import version_difference
+from .jobs import has_jobs
 from .operations import (
     ADOPT,
     BACKUP,
@@ -60,7 +61,25 @@ def _deploy(run: Run) -> Notes:
         yield from _disabled_units(run, added)
     elif any(action in ("promote", "remove") for action, _name in applied(run)) and not _only_rebuilds(run):
         yield _new_endpoints(run)
+    gone = [name for action, name in applied(run) if action == "remove" and name not in run.host_of]
+    yield from _secrets(run, gone)
     yield from map(_next, version_difference(run))
+
+
+def _secrets(run: Run, removed: t.Sequence[str]) -> Notes:
+    """What has become of the secrets on the hosts of these members."""
+    retired = run.retired if run.operation in (REMOVE, REPLACE) else None
+    if retired and retired["deleted"]:
+        yield _change(f"Deleted the role's secrets and timers on {retired['host']}.")
+    if retired and retired["remaining"]:
+        paths = ", ".join(retired["remaining"])
+        yield _next(f"These files remain on {retired['host']}, because something else may use them: {paths}.")
+    is_cleaned = retired and retired["host"]
+    if removed and not is_cleaned and (run.desired["manages_tls"] or any(map(has_jobs, run.everywhere))):
+        yield _next(
+            f"The role's secrets and timers remain on the host of {', '.join(removed)}. If that still exists, run "
+            "quorum.etcd.remove for the member while its host is in the group and reachable."
+        )
 
 
 def _only_rebuilds(run: Run) -> bool:
@@ -83,7 +102,8 @@ def _remaining_data(run: Run, names: t.Iterable[str]) -> Notes:
     """The copies that this run or an earlier restore has set aside on these members' hosts."""
     for host in (run.host_of[name] for name in names):
         restored = run.of(host).restored
-        paths = sorted({*run.reachable[host]["set_aside"], *(restored["kept"] if restored else ())})
+        wiped = () if run.check_mode else disposal.kept_paths(disposal.planned(run), host)
+        paths = sorted({*run.reachable[host]["set_aside"], *(restored["kept"] if restored else ()), *wiped})
         if paths:
             yield _next(f"Earlier data remains on {host} in {', '.join(paths)}. Delete it when it is no longer needed.")
 
@@ -92,14 +112,17 @@ def _removed_data(run: Run, name: str) -> Notes:
     """What `remove` has deleted on the member's host, and what it has left there."""
     own = run.of_member(name)
     host, options, observed, wiped = own.host, own.options, own.observed, own.wiped
+    is_kept = bool(disposal.kept_paths(disposal.planned(run), host))
     if wiped and wiped["deleted"]:
-        yield _change(f"Deleted the data of {name}: {', '.join(wiped['deleted'])} on {host}.")
+        yield _change(
+            f"{'Set aside' if is_kept else 'Deleted'} the data of {name}: {', '.join(wiped['deleted'])} on {host}."
+        )
     paths = data_location(options["desired"])
     has_data = observed["host"]["data_dir"]["state"] not in ("absent", "empty")
     if has_data and not options["wipe_stale_data"]:
         yield _next(f"The data of {name} remains on {host} in {paths}. To delete it, set etcd_cluster_wipe_stale_data.")
     elif has_data and run.check_mode:
-        yield _next(f"A real run deletes the data of {name}: {paths} on {host}.")
+        yield _next(f"A real run {'sets aside' if is_kept else 'deletes'} the data of {name}: {paths} on {host}.")
     yield from _remaining_data(run, [name])
     if observed["backups"]:
         yield _next(f"The scheduled backups of {name} remain on {host} in {options['backup_host_dir']}.")
@@ -119,6 +142,8 @@ def _restore(run: Run) -> Notes:
             f"The cluster {restored['cluster_id']} was restored from {run.options['restore_from']}, which ends at "
             f"revision {restored['snapshot_revision']}."
         )
+        if disposal.planned(run)["takes_backup"] and not is_new(run, run.maybe_backup_run):
+            yield _change(disposal.missing_backup(run, disposal.planned(run), "the backup has failed"))
         yield from _remaining_data(run, run.host_of)
     else:
         yield _next(
@@ -156,6 +181,7 @@ def _remove(run: Run) -> Notes:
     yield from _removed_data(run, name) if name in run.host_of else ()
     if run.check_mode:
         return
+    yield from _secrets(run, [name] if is_removed else [])
     if desired and desired["is_foreign"]:
         pod = f" Its manifest is now {parked_path(desired['manifest'])}." if desired["manifest"] else ""
         yield _next(
@@ -246,6 +272,8 @@ def preview_notes(run: Run) -> list[str]:
 
 def notes(run: Run) -> Notes:
     yield from _BY_OPERATION.get(run.operation, lambda _run: ())(run)
+    if run.operation.restores or run.operation is UNINSTALL:
+        yield from map(_change, disposal.warnings(run, disposal.planned(run)))
     if run.excluded and run.plan["deferred"] and not run.operation.selects_members:
         yield _next(f"The change is pending on {', '.join(run.plan['deferred'])}. Run the playbook without --limit.")
     if is_new(run, run.maybe_backup_run) and not run.desired["backup"]["src"]:

@@ -10,11 +10,12 @@ from __future__ import annotations
 import typing as t
 from functools import cached_property
 
-from ..records.certificates import Ca, CertificatePlan, HostCertificates, Issued
+from ..records.certificates import Ca, HostCertificates, Issued
 from ..records.clients import Update
 from ..records.cluster import Added, Member, MemberIdentity, Membership, Plan, RaftSnapshot, Status
 from ..records.desired import Desired
 from ..records.discovery import Data
+from ..records.disposal import Disposal
 from ..records.hosts import Change, Host, Observed
 from ..records.options import Options
 from ..records.snapshots import Backup, DataDirInfo, Recovery, Restored
@@ -24,10 +25,12 @@ from ..records.steps import (
     Checked,
     ClientStates,
     Downloads,
+    GroupCertificates,
     History,
     Migration,
     Outcome,
     Planned,
+    Retired,
     Saved,
     Scheduled,
     Turn,
@@ -108,6 +111,9 @@ class Run:
     restart = _Optional[Membership]("version")
     removal = _Required[Membership]("members", shared=True)
     wiped = _Optional[Wiped]("deleted")
+    retired = _Optional[Retired]("remaining", shared=True)
+    # Only `remove` and `uninstall` register it. The other operations have it in their plan.
+    disposal = _Optional[Disposal]("fates", shared=True)
     uninstalled = _Optional[Uninstalled]("remaining")
     backup_run = _Required[Backup](shared=True)
     snapshot = _Required[Backup]("snapshot", shared=True)
@@ -227,7 +233,7 @@ class Run:
         return self.options["member_name"]
 
     @property
-    def certificate_plan(self) -> CertificatePlan:
+    def certificate_plan(self) -> GroupCertificates:
         return self.checked["certificates"]
 
     @property
@@ -242,6 +248,12 @@ class Run:
     def group(self) -> list[str]:
         """The inventory hostnames of the cluster's group."""
         return list(self.groups.get(self.host_options["group"], ()))
+
+    @property
+    def other_hosts(self) -> list[str]:
+        """The inventory's hosts outside the group. A run with --limit must not connect to them."""
+        hosts, group = () if "ansible_limit" in self._variables else self.groups.get("all", ()), self.group
+        return [host for host in hosts if host not in group]
 
     @property
     def outside_limit(self) -> list[str]:

@@ -21,6 +21,7 @@ from .etcdctl import script_path
 from .files import needrestart_file, uninstall_markers
 from .host_history import history_file
 from .neighbors import must_keep
+from .revision import host_file
 from .state import Run
 
 # etcd is first, because a deployment that finds it installs nothing.
@@ -130,7 +131,7 @@ def binaries(run: Run) -> list[str]:
 
 
 def data_removal(run: Run) -> Data:
-    """The options of host_cleanup. The data that a restore has set aside is kept, like a backup."""
+    """The options of host_cleanup. The data that was set aside is kept, like a backup."""
     return {
         "paths": [*run.desired["data_paths"], run.desired["snapshot_copy"], history_file(run)],
         "if_empty": run.desired["disks"],
@@ -143,6 +144,7 @@ def file_removal(run: Run) -> Data:
     paths = [
         *filter(None, [script_path(run)]),
         needrestart_file(run),
+        host_file(run),
         *desired["leaf_files"],
         *desired["bundle_files"],
         f"{STATE_DIR}/{options['service']}.dependents.json",

@@ -10,6 +10,7 @@ from __future__ import annotations
 import typing as t
 
 from .clients import client_targets
+from .disposal import kept_paths, planned
 from .state import Run
 from .uninstall import is_installed
 
@@ -30,7 +31,8 @@ def _removed(run: Run) -> t.Iterator[str]:
     if result and result["packages"]:
         yield f"Removed the packages {', '.join(result['packages'])}"
     if result and result["wiped"]:
-        yield f"Deleted the data in {', '.join(run.desired['disks'])}"
+        kept = ", ".join(kept_paths(planned(run), run.host))
+        yield f"Set the data aside as {kept}" if kept else f"Deleted the data in {', '.join(run.desired['disks'])}"
 
 
 def removed(run: Run) -> list[str]:

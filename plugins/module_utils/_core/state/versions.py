@@ -282,3 +282,8 @@ def affected(rule: VersionRule, versions: t.Iterable[str]) -> tuple[str, ...]:
     """The distinct versions that the rule affects, as given, oldest first."""
     known = {text: version for text, version in ((text, parse(text)) for text in versions) if version is not None}
     return tuple(text for text in sorted(known, key=lambda text: (known[text], text)) if rule.affects(known[text]))
+
+
+def may_have_v2_keys(version: str | None) -> bool:
+    """etcd 3.6 does not start with them. An unknown version may be older."""
+    return (minor_of(version or "") or (0, 0)) < (3, 6)

@@ -104,8 +104,12 @@ def _with_database(
 
 def read_database(data_dir: str) -> DatabaseContent | None:
     """The content of a member's database, or None if it is unreadable."""
+    return read_database_file(database_path(data_dir))
+
+
+def read_database_file(path: str) -> DatabaseContent | None:
     try:
-        with _open_database(database_path(data_dir)) as (read_at, _size, in_use):
+        with _open_database(path) as (read_at, _size, in_use):
             return _stable_content(read_at, in_use)
     except (OSError, InvalidDatabase):
         return None

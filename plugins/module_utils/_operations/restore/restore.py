@@ -27,6 +27,7 @@ from ..._formats.raft.write_ahead_log import HEAD_BYTES, InvalidWalHeader, ident
 from ..cluster.exceptions import Refused
 from ..host.data_dir import KEPT_INFIX, STAGED_SUFFIX, inspect_data_dir, is_locked
 from ..host.host_files import sync_directory
+from ..host.offline import read_database_file
 from .paths import Layout, nearest_existing
 from .rehearsal import rehearse
 from .writer import WAL_SEGMENT_BYTES, NewMember, write_member
@@ -107,8 +108,11 @@ def _require_stopped(layout: Layout) -> None:
 def _is_staged(wanted: RestoreRequest) -> bool:
     """Whether the new data is complete. Its database may already be in place, but only once the old WAL is gone."""
     layout = wanted.layout
-    is_half_placed = os.path.exists(layout.database) and not os.path.exists(layout.wal)
-    if not is_half_placed and not os.path.isdir(layout.member + STAGED_SUFFIX):
+    staged = layout.member + STAGED_SUFFIX
+    is_half_placed = not os.path.isdir(staged) and not os.path.exists(layout.wal)
+    content = read_database_file(layout.database if is_half_placed else os.path.join(staged, "snap", "db"))
+    # The IDs do not depend on min_revision, so an earlier run may have staged another revision.
+    if content is None or content.revision != wanted.member.revision:
         return False
     try:
         with open(os.path.join(layout.staged_wal, WAL_NAME), "rb") as file:

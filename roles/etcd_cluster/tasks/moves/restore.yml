@@ -12,3 +12,7 @@
 - name: Activate the restored data and keep the old data
   quorum.etcd.role_step: {name: restore.activate}
   register: etcd_cluster__restored
+
+- name: Record the new revision on the controller
+  quorum.etcd.role_step: {name: restore.record_revision}
+  run_once: true

@@ -108,7 +108,6 @@ FROM_ELSEWHERE = {
     "root_password_unknown",
     "user_not_found",
     "role_not_found",
-    "v2_keys",
     "members_not_stored",
     "member_marked_removed",
     "run_in_progress",

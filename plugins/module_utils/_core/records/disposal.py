@@ -1,0 +1,39 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""What a run knows about the data that it discards."""
+
+from __future__ import annotations
+
+import typing as t
+
+
+class MemberData(t.TypedDict):
+    """The result of member_data. There are no `directories` if the host has no data."""
+
+    directories: list[str]
+    cluster_id: str | None
+    member_id: str | None
+    # The members that the database lists.
+    member_ids: list[str]
+    revision: int | None
+    compacted_revision: int | None
+    size: int | None
+    v2_keys: list[str] | None
+    past_revisions: list[int]
+
+
+class Disposal(t.TypedDict):
+    """The dictionaries are keyed by inventory hostname."""
+
+    found: dict[str, MemberData]
+    fates: dict[str, str]
+    # For the directories that are set aside.
+    suffix: str
+    takes_backup: bool
+    # The host whose data directory is backed up. Empty if a running member sends the snapshot.
+    backup_host: str
+    # The revisions that the running members and the controller know.
+    revisions: list[int]

@@ -1,0 +1,39 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""member_data: describes a member's data, and sets it aside."""
+
+from __future__ import annotations
+
+from ansible.module_utils.basic import AnsibleModule
+
+from .._operations.backup.past_revisions import past_revisions
+from .._operations.host.member_data import describe_data, keep_data, revisions_set_aside
+
+
+def main() -> None:
+    module = AnsibleModule(
+        argument_spec={
+            "data_dir": {"type": "path", "required": True},
+            "wal_dir": {"type": "path"},
+            "backup_dir": {"type": "path"},
+            "revision_file": {"type": "path"},
+            "keep_as": {"type": "str"},
+        },
+        supports_check_mode=True,
+    )
+    params = module.params
+    data_dir, wal_dir = params["data_dir"], params["wal_dir"] or ""
+    if not params["keep_as"]:
+        past = [*revisions_set_aside(data_dir), *past_revisions(params["backup_dir"], params["revision_file"])]
+        module.exit_json(changed=False, data={**describe_data(data_dir, wal_dir), "past_revisions": past})
+    try:
+        kept = keep_data(data_dir, wal_dir, params["keep_as"], module.check_mode)
+    except OSError as error:
+        module.fail_json(
+            msg=f"Cannot set aside the data in {data_dir}, so it was not deleted: {error}. Correct that or move the "
+            "data away, then run this again."
+        )
+    module.exit_json(changed=bool(kept), kept=kept, diff={"before": "", "after": "".join(f"{one}\n" for one in kept)})

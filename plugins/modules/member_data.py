@@ -1,0 +1,73 @@
+#!/usr/bin/python
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: member_data
+short_description: "Internal: Describe a member's data, or set it aside"
+version_added: 0.2.0
+description:
+  - This module is private to the role P(quorum.etcd.etcd_cluster#role), and can change in any release.
+author:
+  - The quorum.etcd founders (@quorum-etcd)
+extends_documentation_fragment:
+  - quorum.etcd._attributes
+attributes:
+  check_mode:
+    support: full
+  diff_mode:
+    support: full
+  idempotent:
+    support: full
+options:
+  data_dir:
+    description: The member's data directory.
+    type: path
+    required: true
+  wal_dir:
+    description: The separate WAL directory, if any.
+    type: path
+  backup_dir:
+    description: A directory with backups, whose revisions are returned.
+    type: path
+  revision_file:
+    description: The file with the initial revision of the last restore.
+    type: path
+  keep_as:
+    description: Link the files into directories with this suffix, so that they survive the deletion of the originals.
+    type: str
+"""
+
+EXAMPLES = r"""
+- name: Set the data aside
+  quorum.etcd.member_data:
+    data_dir: /var/lib/etcd/data
+    keep_as: -before-wipe-20261218T020000Z
+"""
+
+RETURN = r"""
+data:
+  description: The directories, IDs, revisions, database size and first v2 keys. Unreadable values are V(null).
+  type: dict
+  returned: unless O(keep_as) is set
+  sample: {directories: [/var/lib/etcd/data/member], cluster_id: cdf818194e3a8c32, revision: 980}
+kept:
+  description: The new directories.
+  type: list
+  elements: str
+  returned: when O(keep_as) is set
+  sample: [/var/lib/etcd/data/member-before-wipe-20261218T020000Z]
+"""
+
+from ansible_collections.quorum.etcd.plugins.module_utils._module import member_data
+
+
+def main() -> None:
+    member_data.main()
+
+
+if __name__ == "__main__":
+    main()

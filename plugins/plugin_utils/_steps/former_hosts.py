@@ -1,0 +1,93 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Cleans the host of a removed member, and lets one return that still has its old certificates."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible.errors import AnsibleError
+
+from ...module_utils._core.records.discovery import Data, Discovery
+from ...module_utils._core.refusals.advice import PLAYBOOK, wording
+from ...module_utils._core.refusals.refusal import CA_LOST, UNTRUSTED_CERTIFICATE
+from ...module_utils._core.role import former_hosts, jobs
+from ...module_utils._core.role.group import query_host
+from ...module_utils._core.role.state import Run
+from ...module_utils._module.etcd_certificate_plan import plan_for_hosts
+from ...module_utils._operations.cluster.exceptions import Refused
+from ...module_utils._operations.service.staged_files import previous_path, staged_path
+from .._action import Result
+from .._scope import LEAVING_HOST, writes
+from .._step import Call, End, Step
+from .change import data_paths
+
+_NOT_CLEANED: Result = {"host": "", "deleted": [], "remaining": []}
+
+
+@writes(LEAVING_HOST)
+def clean(step: Step) -> Result:
+    step.when(not step.on_controller, "a host of the inventory leaves the cluster", keep=_NOT_CLEANED)
+    if step.host in step.run.reachable:
+        return _clean(step, step.run.of(step.host))
+    # A replaced host is often dead, and may have lost its connection variables together with its group.
+    try:
+        return _clean(step, step.run.of(query_host(step.run)))
+    except (AnsibleError, End) as error:
+        cause = error.result.get("msg") if isinstance(error, End) else error
+        step.warn(f"Cannot delete the secrets and timers on {step.host}: {cause}")
+        return _NOT_CLEANED
+
+
+def _clean(step: Step, run: Run) -> Result:
+    """`run` has the paths."""
+    found = t.cast(Discovery, step.call(Call("member_discovery_info", {"service": run.options["service"]})))
+    own, data = former_hosts.own_instance(run, found), step.call(Call("member_data", data_paths(run)))["data"]
+    if not former_hosts.has_left(run, step.host, own, data):
+        return _NOT_CLEANED
+    files, kept = former_hosts.tls_files(run, step.host, found)
+    timers = [jobs.removal(run, job) for job in former_hosts.own_jobs(run, step.host, found)]
+    # An interrupted change has left copies of the keys.
+    copies = [copy(path) for path in files for copy in (staged_path, previous_path)]
+    # Without its keys, an enabled member would fail at every boot.
+    member = [f"{run.options['service']}.service"] if own else []
+    args = {
+        "units": [*(unit for one in timers for unit in one["units"]), *member],
+        "paths": [*(path for one in timers for path in one["paths"]), *copies, *files],
+        "kept": kept,
+    }
+    result = step.call(Call("host_cleanup", args))
+    if run.check_mode and result["deleted"]:
+        step.show(f"Would delete the role's secrets and timers on {step.host}.")
+    return {"host": step.host, "deleted": result["deleted"], "remaining": result["remaining"]}
+
+
+def plan_certificates(run: Run, request: Data) -> Result:
+    """Hosts whose certificates alone prevent a plan get new ones, if `former_hosts.check_former` agrees later."""
+    hosts, now = request["hosts"], request["hosts"][0]["time"]
+    try:
+        return plan_for_hosts(request, now)
+    except Refused:
+        refusals = {one["host"]["name"]: _distrust({**request, "hosts": [one]}, now) for one in hosts}
+        former = {name: refusal for name, refusal in refusals.items() if refusal}
+        if not former_hosts.may_be_former(run, former):
+            raise
+        hosts = [former_hosts.without_certificates(one) if one["host"]["name"] in former else one for one in hosts]
+        plan = plan_for_hosts({**request, "hosts": hosts}, now)
+        # These certificates would be replaced before the cluster is queried.
+        if plan["unusable"]:
+            raise
+        return {**plan, "former": former}
+
+
+def _distrust(request: Data, now: float) -> list[str]:
+    try:
+        plan_for_hosts(request, now)
+    except Refused as refused:
+        refusal = refused.refusal
+        if refusal.code in (CA_LOST, UNTRUSTED_CERTIFICATE):
+            return [refusal.code, refusal.message, wording(refusal.next_step, PLAYBOOK)]
+    return []
