@@ -17,12 +17,11 @@ from ...module_utils._core.role.host_history import history_file
 from ...module_utils._core.role.identity import ca_problems, host_problems, verify
 from ...module_utils._core.role.operations import DEPLOY
 from ...module_utils._core.role.state import Run
-from ...module_utils._module.etcd_certificate_plan import plan_for_hosts
 from .. import _leases
 from .._action import Result
 from .._scope import EACH_HOST, reads, writes
 from .._step import Call, Step
-from . import change, identity, lease
+from . import change, former_hosts, identity, lease
 from .jobs import calendar_checks
 
 
@@ -159,7 +158,7 @@ def _plan_certificates(step: Step) -> Result:
         "keep_old_ca": run.options["keep_old_ca"],
         "pause": run.options["pause_rotation"],
     }
-    plan = plan_for_hosts(request, hosts[0]["time"])
+    plan = former_hosts.plan_certificates(run, request)
     for warning in plan.pop("warnings"):
         step.warn(warning)
     return plan

@@ -17,7 +17,7 @@ from ..records.hosts import Timer
 from ..records.options import Options
 from ..service.jobs import BACKUP, KINDS, METRICS, STATE_DIR, TIMER_STAMP
 from .job_configs import CONFIGS
-from .operations import REMOVE, Operation
+from .operations import Operation
 from .state import Run
 
 
@@ -143,10 +143,6 @@ def rehearsal_correction(run: Run, is_switched: bool) -> Data | None:
 
 
 def to_remove(run: Run) -> list[Job]:
-    if run.operation is REMOVE:
-        # The other timers stop with the member's unit.
-        jobs = run.desired["jobs"].values() if run.member_name == run.options["member"] else ()
-        return [job for job in jobs if timer_of(run, job) and not (job["works_on_member"] and run.desired["unit"])]
     return [job for job in _managed(run) if timer_of(run, job) and not job["calendar"]]
 
 

@@ -57,10 +57,6 @@ def test_a_removal_deletes_the_textfile_and_keeps_the_backups():
     assert "/backups" not in paths
 
 
-def test_a_removed_member_loses_the_timer_that_does_not_stop_with_it():
-    assert [work(installed(Run("remove", member=name)))[1] for name in ("n1", "n2")] == [["metrics"], []]
-
-
 def test_the_timer_of_another_tool_is_not_inspected():
     taken = [f"/etc/systemd/system/etcd-{name}.timer" for name in ("backup", "metrics")]
     found = jobs.inspection(Run(backup_units=taken).context())
