@@ -335,3 +335,9 @@ def test_only_a_readable_database_is_offered(readable):
 
 def test_the_text_reports_a_torn_tail():
     assert "byte 4096" in words([left("m1", torn="byte 4096")])
+
+
+@pytest.mark.parametrize(("index", "keys", "is_lossless"), [(100, (), True), (99, (), False), (100, ("/a",), False)])
+def test_the_text_rules_out_a_loss_only_if_there_is_none(index, keys, is_lossless):
+    text = recovery_text([left("m1", index, v2_keys=keys), left("m2", 100)], [], "m1")
+    assert ("no acknowledged write is lost" in " ".join(text.split())) == is_lossless

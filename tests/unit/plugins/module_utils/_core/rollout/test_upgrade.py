@@ -409,6 +409,13 @@ def test_v2_keys_on_any_host_block_the_whole_upgrade():
     assert verdict(observed, "3.5.35", files(None, RaftFiles(v2_keys=("/foo",)), None)) == "m2 m3 m1"
 
 
+def test_v2_keys_cannot_be_accepted():
+    held = files(RaftFiles(), RaftFiles(v2_keys=("/foo",)), RaftFiles())
+    found = upgrade(FIVE, held, "3.6.16", accept=("v2_keys",))
+    assert found.code == "v2_keys"
+    assert found == upgrade(FIVE, held, "3.6.16")
+
+
 def test_check_table_fits_80_columns():
     observed, hosts = SIX, files(OF_3_5, RaftFiles(), RaftFiles())
     found = upgrade(observed, hosts, "3.7.3", takes_snapshots=True)

@@ -127,6 +127,7 @@ def test_members_are_derived_from_the_wal(disk):
         database_size=disk.database({3: [FIRST, SECOND]}).used * 4096,
         database_in_use=disk.database({3: [FIRST, SECOND]}).used * 4096,
         database_keys=201,
+        v2_keys=(),
         database_readable=True,
     )
 
