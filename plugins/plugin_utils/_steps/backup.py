@@ -53,9 +53,9 @@ def _source(step: Step) -> Result:
 
 def _handle_failure(step: Step, result: Result) -> None:
     """`check` reports a failed rehearsal or off-site copy."""
-    run, is_saved, refusal = step.run, "snapshot" in result, result.get("refusal", {})
-    if not disposal.may_continue(run, is_saved, refusal.get("code", "")):
+    run, is_saved, message = step.run, "snapshot" in result, result.get("msg", "")
+    if not disposal.may_continue(run, is_saved, result.get("refusal", {}).get("code", "")):
         if run.operation is not BACKUP:
             step.warn("The backup has failed. To continue without one, use -e etcd_cluster_backup_before_change=false.")
         raise End(result)
-    step.warn(result["msg"] if is_saved else disposal.missing_backup(run, disposal.planned(run), refusal["message"]))
+    step.warn(message if is_saved else disposal.missing_backup(run, disposal.planned(run), message.rstrip(".")))

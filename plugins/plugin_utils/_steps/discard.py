@@ -23,10 +23,10 @@ def read(step: Step, host: str) -> MemberData:
     return t.cast(MemberData, step.call(Call("member_data", args, host=host))["data"])
 
 
-def assess(step: Step, hosts: t.Sequence[str], has_quorum: bool, new_cluster_id: str = "") -> Disposal:
+def assess(step: Step, hosts: t.Sequence[str], responds: bool, new_cluster_id: str = "") -> Disposal:
     """Decides what happens to the data of these hosts, and refuses if that needs consent."""
     found = {host: read(step, host) for host in hosts}
-    live = _live(step) if hosts and has_quorum else None
+    live = _live(step) if hosts and responds else None
     result = disposal.decide(step.run, found, live, time.strftime("%Y%m%dT%H%M%SZ", time.gmtime()), new_cluster_id)
     for refusal in disposal.check_consent(step.run, result):
         step.changed = False

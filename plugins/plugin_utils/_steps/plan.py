@@ -52,7 +52,7 @@ def initial_revision(run: Run, planned: Disposal) -> int:
 def _losses(step: Step, run: Run) -> Result:
     """Adds the data that the moves discard to the plan. Only the hosts that lose data are read."""
     hosts, restores = disposal.affected_hosts(run), run.plan["restore"]
-    planned = discard.assess(step, hosts, has_quorum(run.plan), _restored_id(run) if restores else "")
+    planned = discard.assess(step, hosts, bool(run.plan["cluster_id"]), _restored_id(run) if restores else "")
     text = disposal.plan_text(planned) + former_hosts.plan_text(run)
     if restores:
         planned["revisions"] += past_revisions(run.options["backup_dir"], revision.controller_file(run))

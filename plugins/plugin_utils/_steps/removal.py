@@ -39,7 +39,7 @@ def check(step: Step) -> Result:
 def plan_wipe(step: Step) -> Result:
     hosts = disposal.affected_hosts(step.run)
     step.when(hosts, "the member's data is to be wiped")
-    planned = discard.assess(step, hosts, has_quorum=True)
+    planned = discard.assess(step, hosts, responds=True)
     return {**planned, **step.show(disposal.plan_text(planned))}
 
 

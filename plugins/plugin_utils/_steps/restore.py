@@ -166,7 +166,7 @@ def plan_recovery(step: Step, after_stop: bool = False) -> Result:
         )
     # A real run names the data in the plan of the new cluster, but must get any consent before its trial.
     if result["action"] == "recover" and not after_stop:
-        planned = discard.assess(step, list(run.reachable), has_quorum=False)
+        planned = discard.assess(step, list(run.reachable), responds=False)
         text = disposal.plan_text(planned) if run.check_mode else ""
         step.extend_plan(text)
         result["text"] += text

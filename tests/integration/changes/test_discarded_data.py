@@ -21,6 +21,13 @@ from tests.next_steps import arguments_in, step_of
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.several_releases, pytest.mark.timeout(900)]
 
 DATA = "/var/lib/etcd/data"
+DAMAGE = f"""
+until grep -q damaged {DATA}/member/snap/db; do sleep 0.1; done
+for offset in $(grep -aboE '(damaged)+' {DATA}/member/snap/db | cut -d: -f1); do
+    dd if=/dev/zero of={DATA}/member/snap/db bs=1 seek=$((offset - 8)) count=8 conv=notrunc
+done
+"""
+FAULTS = {"stopped": "systemctl stop etcd", "damaged": DAMAGE}
 
 
 @pytest.fixture(scope="module")
@@ -92,10 +99,11 @@ def test_an_older_snapshot_raises_the_revision_also_after_kills(site):
     assert compaction_seen_after(site, seen) == 2_000_000_002
 
 
-def test_a_stopped_cluster_is_kept_and_reported_instead_of_a_backup(site):
-    seen, before = put(site, "stopped"), backups(site)
-    site.shell("systemctl stop etcd")
-    summary = succeeds(site, "restore", **restoring(site, "monday", restore_again="1"))[-1]["summary"]
+@pytest.mark.parametrize("fault", FAULTS)
+def test_a_cluster_that_cannot_be_backed_up_is_kept_and_reported(site, fault):
+    seen, before = put(site, fault * 200), backups(site)
+    site.shell(FAULTS[fault])
+    summary = succeeds(site, "restore", **restoring(site, "monday", restore_again=fault))[-1]["summary"]
     assert compaction_seen_after(site, seen)
     assert backups(site) == before
     assert any("not backed up" in line and DATA in line for line in summary["changes"])
@@ -115,7 +123,9 @@ def test_the_revision_rises_if_the_replaced_data_is_gone(site, lost):
 def test_v2_keys_are_lost_only_with_consent(site):
     put_v2(site)
     pids = site.pids
-    assert "/old" in str([one.get("warnings") for one in succeeds(site, "backup")])
+    warnings = str([one.get("warnings") for one in succeeds(site, "backup")])
+    assert "/old" in warnings
+    assert "v2 API" in warnings
     assert codes(site.failures("restore", **restoring(site, "tuesday"))) == {"v2_keys"}
     assert codes(site.failures("uninstall", forget="etcd", wipe_stale_data=True)) == {"v2_keys"}
     assert site.pids == pids

@@ -5,8 +5,8 @@
 # Do not use this from other collections or standalone plugins/modules!
 """Reads the HTTP endpoints on etcd's client port that need neither a token nor quorum.
 
-These are /version, /health, /readyz and /metrics (etcd server/embed/etcd.go, etcdserver/api/etcdhttp). They do not
-depend on the API transport.
+These are /version, /health, /readyz, /metrics and /v2/keys (etcd server/embed/etcd.go, etcdserver/api/etcdhttp). They
+do not depend on the API transport.
 """
 
 from __future__ import annotations
@@ -87,6 +87,13 @@ def fetch_process_metrics(url: str, connection: Connection, timeout: float) -> R
         found[_STARTED].value if _STARTED in found else None,
         (found[_ALLOCATIONS].value,) if _ALLOCATIONS in found else (),
     )
+
+
+def lists_v2_keys(url: str, connection: Connection, timeout: float) -> bool:
+    """Whether the member serves the v2 API, and shows keys to a guest. Raises EtcdError."""
+    with _HttpSession(url, connection, timeout) as session:
+        # Not parsed, because a long list is truncated.
+        return b'"nodes":[{' in session.read("/v2/keys/")
 
 
 def _version(versions: dict[str, t.Any], name: str) -> str:

@@ -22,6 +22,7 @@ from ..refusals.refusal import Refusal
 from ..state.sizes import size_text
 from . import uninstall
 from .operations import REMOVE, RESTORE, UNINSTALL
+from .pending import has_quorum
 from .state import Run
 
 REPLICA, BACKED_UP, WAIVED, SET_ASIDE, REPLACED = "replica", "backed_up", "waived", "set_aside", "replaced"
@@ -126,7 +127,10 @@ def planned(run: Run) -> Disposal:
 
 def may_continue(run: Run, is_saved: bool, code: str) -> bool:
     """After a failed backup. A restore keeps the old data, and is the remedy for a damaged cluster."""
-    return run.operation.restores and (is_saved or code in (codes.SNAPSHOT_DAMAGED, codes.NO_QUORUM))
+    if run.operation is not RESTORE:
+        return False
+    # In a plan, members with an alarm do not count towards quorum.
+    return is_saved or code in (codes.SNAPSHOT_DAMAGED, codes.NO_QUORUM) or not has_quorum(run.plan)
 
 
 def v2_keys(run: Run, found: Found) -> str:

@@ -18,11 +18,13 @@ from concurrent.futures import Future, ThreadPoolExecutor
 
 from ..._client import errors, rpcs
 from ..._client.errors import EtcdError
+from ..._client.gateway.http_endpoints import lists_v2_keys
 from ..._client.transport import failure
 from ..._core.backup.snapshot_refusals import check_disk_space, no_intact_copy, unusable_path
 from ..._core.backup.snapshots import Snapshot, Source, snapshot_sources
 from ..._core.refusals.refusal import Refusal
 from ..._core.state.model import Cluster, Member, hex_id
+from ..._core.state.versions import may_have_v2_keys
 from ..cluster.endpoint_pool import EndpointPool
 from ..cluster.exceptions import Refused
 from ..cluster.observe import observe
@@ -129,11 +131,20 @@ def _take(pool: EndpointPool, cluster: Cluster, sources: t.Sequence[Source], tar
                     f"The snapshot is verified but has no hash, because HashKV failed on {source.member.label} "
                     f"({error.code}): {error}. Check that member's health and log."
                 )
-        warnings += filter(None, (source.warning,))
+        warnings += filter(None, (source.warning, _v2_warning(pool, cluster, endpoint)))
         return SnapshotResult(cluster, snapshot, seconds, tuple(warnings), tuple(member.name for member in damaged))
     if damaged:
         raise Refused(no_intact_copy("; ".join(warnings)))
     raise failures[0]
+
+
+def _v2_warning(pool: EndpointPool, cluster: Cluster, endpoint: Endpoint) -> str:
+    # The port may serve only gRPC.
+    with contextlib.suppress(EtcdError):
+        is_old = any(map(may_have_v2_keys, cluster.versions))
+        if is_old and lists_v2_keys(endpoint.url, pool.connection, pool.connection.request_timeout):
+            return "The cluster has v2 keys, which are not in the snapshot. Export them through the v2 API."
+    return ""
 
 
 def _sync_and_verify(target: _Target, checksum: str) -> Snapshot:
