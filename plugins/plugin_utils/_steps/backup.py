@@ -47,8 +47,11 @@ def _source(step: Step) -> Result:
     run = step.run.of(step.host)
     if not disposal.planned(run)["backup_host"]:
         return {}
-    without_binary = {} if run.observed["version"] else {"database_only": True, "rehearse_with": None}
-    return {**data_paths(run), "program": run.desired["binary"], **without_binary}
+    source = {**data_paths(run), "program": run.desired["binary"]}
+    if not run.observed["version"]:
+        return {**source, "database_only": True, "rehearse_with": None}
+    # The module copies a running member's data only with a rehearsal.
+    return {**source, "rehearse_with": source["program"]} if run.observed["host"]["running"] else source
 
 
 def _handle_failure(step: Step, result: Result) -> None:

@@ -74,3 +74,11 @@ def test_a_host_that_missed_its_removal_and_a_ca_rotation_rejoins(site):
     assert site.failures("deploy", wipe_stale_data=True) == []
     assert site.failures("check") == []
     assert site.shell(f"ls {DATA}", ["n2"]) == {"n2": "member"}
+
+
+def test_a_dead_host_outside_the_group_is_only_reported(site):
+    site.containers["n3"].kill()
+    group(site, "n1", "n2")
+    tasks = site.run("remove", member="n3")
+    assert [task.result for task in tasks if task.outcome not in ("ok", "skipped")] == []
+    assert any("secrets" in step for step in tasks[-1].result["summary"]["next_steps"])

@@ -155,3 +155,13 @@ def test_restore_and_remove_report_the_data_that_they_delete_and_leave(tmp_path)
         assert any(kept in step for step in wiped["next_steps"])
         assert cluster.shell("node3", f"ls -d {member}*") == kept
         assert summary(day_two.succeeds(cluster, "remove", member="node3", wipe_stale_data=True))["changes"] == []
+
+
+def test_data_that_cannot_be_identified_is_set_aside(tmp_path):
+    with origin("debian", tmp_path) as cluster:
+        files = "{data}/member/wal/*.wal {data}/member/snap/db"
+        damage(cluster, "node1", f"systemctl stop {{unit}}; {OVERWRITE.format(files)}")
+        checksums = f"cd {cluster.layout.data_dir}/member{{}} && cksum wal/*.wal snap/db"
+        before = cluster.shell("node1", checksums.format(""))
+        day_two.rebuild(cluster, "node1")
+        assert cluster.shell("node1", checksums.format("-before-wipe-*")) == before

@@ -93,7 +93,7 @@ def _fate(run: Run, data: MemberData, old: Found, live: Live | None) -> str:
     if not run.options["backup_before_change"]:
         return WAIVED
     # Without quorum, the member that sends the snapshot may lack writes that a stopped one has.
-    is_complete = not run.status.get("members") and data["cluster_id"] and data["revision"]
+    is_complete = _is_stopping(run) and data["cluster_id"] and data["revision"]
     return BACKED_UP if live or is_complete or _is_wiping(run) else SET_ASIDE
 
 
@@ -106,15 +106,20 @@ def _is_replica(data: MemberData, live: Live) -> bool:
     return not live.member_ids.isdisjoint(data["member_ids"])
 
 
+def _is_stopping(run: Run) -> bool:
+    """Whether an earlier `uninstall` has stopped the cluster, apart from members that can no longer accept writes."""
+    return not (run.status.get("has_quorum") or any(map(uninstall.has_unsaved_data, run.everywhere)))
+
+
 def _is_wiping(run: Run) -> bool:
     """Whether an interrupted `uninstall` has begun to delete the data, which it does after all of it is saved."""
     has_marker = any(one.observed["files"][one.desired["wiped_file"]] for one in run.everywhere)
-    return has_marker and not any(map(uninstall.has_unsaved_data, run.everywhere))
+    return has_marker and _is_stopping(run)
 
 
 def _backup_host(run: Run, due: Found) -> str:
     """The earlier `uninstall` that has stopped the cluster may have taken no backup, or one before the last writes."""
-    if run.status.get("members") or _is_wiping(run):
+    if not _is_stopping(run) or _is_wiping(run):
         return ""
     return max(due, key=lambda host: due[host]["revision"] or 0, default="")
 

@@ -79,10 +79,20 @@ def test_a_wipe_deletes_only_replicas(operation, found, live, fate):
         (uninstalling(backup_before_change=False), data(cluster_id="c2"), LIVE, [WAIVED, SET_ASIDE], (False, "")),
         (uninstalling(backup_before_change=False), data(cluster_id="c2"), None, [SET_ASIDE] * 2, (False, "")),
         (uninstalling("uninstalled"), data(revision=91), None, [BACKED_UP] * 2, (True, "h2")),
+        (uninstalling("uninstalled", responds=True), data(), None, [BACKED_UP] * 2, (True, "h1")),
         (uninstalling("uninstalled"), data(revision=None), None, [BACKED_UP, SET_ASIDE], (True, "h1")),
         (uninstalling("uninstalled", "wiped"), data(revision=None), None, [BACKED_UP] * 2, (False, "")),
     ],
-    ids=["quorum", "no quorum", "waived", "two clusters", "later wipe", "damaged", "interrupted wipe"],
+    ids=[
+        "quorum",
+        "no quorum",
+        "waived",
+        "two clusters",
+        "later wipe",
+        "interrupted stop",
+        "damaged",
+        "interrupted wipe",
+    ],
 )
 def test_uninstall_saves_what_it_wipes(run, second, live, fates, backup):
     planned = decide(run, data(), second, live=live)
