@@ -197,10 +197,25 @@ releases:
       - etcd_cluster role - ``adopt`` keeps all unit directives, environment variables,
         certificate lifetimes and the backup schedule, refuses what it would lose,
         and keeps a copy of the unit.
+      - etcd_cluster role - ``adopt`` restores the role's unit if the previous tool
+        has overwritten it without a restart.
       - etcd_cluster role - ``check`` and ``status`` report a member that has no data,
         or that runs on deleted or replaced files. ``restart`` refuses it with ``data_lost``.
+      - etcd_cluster role - ``restore`` and ``recover`` start above the revision of
+        the cluster that they replace.
       - etcd_cluster role - ``restore`` and ``recover`` treat a member that rejects
         the login or the TLS handshake as running.
+      - etcd_cluster role - ``restore`` warns if it cannot back up a cluster without
+        quorum, and continues if all databases are damaged.
+      - etcd_cluster role - ``restore``, ``recover`` and ``uninstall`` lose v2 keys
+        only if ``v2_keys`` is accepted.
+      - etcd_cluster role - ``status`` and ``check`` do not report another cluster's
+        backup as the newest one.
+      - etcd_cluster role - ``upgrade`` and ``downgrade`` refuse to replace a binary
+        that another etcd on the host uses (``would_affect_other_etcd``), and a rollback
+        keeps a binary that another process runs.
+      - etcd_cluster role - a client's ``systemctl`` reload command no longer starts
+        a stopped etcd on its host.
       - etcd_cluster role - a member that stops or restarts during discovery is no
         longer taken for a process without a unit, which caused a wrong ``managed_elsewhere``
         refusal.
@@ -210,6 +225,8 @@ releases:
       - etcd_cluster role - a package installation no longer leaves the link ``etcd.service.replaced``.
       - etcd_cluster role - a replacement on the same host no longer asks you to update
         the clients.
+      - etcd_cluster role - a wipe sets aside data that may be the only copy, and
+        a wipe after an earlier ``uninstall`` takes a backup.
       - etcd_cluster role - accept an inline ``!vault`` password or passphrase with
         ``roles`` on ansible-core 2.18.
       - etcd_cluster role - connection variables that depend on ``inventory_hostname``
@@ -221,11 +238,16 @@ releases:
       - etcd_cluster role - do not write file contents to the journal of a host.
       - etcd_cluster role - every entry point obeys the keyword ``check_mode`` as
         it does ``--check``. ``uninstall`` removed packages in such a play.
+      - etcd_cluster role - every playbook refuses ports, endpoints and directories
+        that belong to another instance on the host than the selected one. ``backup``
+        and ``check`` could work on the wrong cluster.
       - etcd_cluster role - if the hosts are listed in a subdirectory of the inventory,
         store backups and monitoring files beside the inventory, and save adopted
         variables where Ansible loads them.
       - etcd_cluster role - in a container, inspecting a member that systemd is just
         starting no longer fails with ``Permission denied``.
+      - etcd_cluster role - installing or removing packages no longer masks, enables
+        or stops the ``etcd.service`` of another cluster, and does not run needrestart.
       - etcd_cluster role - no playbook changes or backs up a group whose hosts run
         several clusters, or a cluster with another name (``cluster_name_mismatch``).
         ``uninstall`` could wipe such hosts.
@@ -240,6 +262,9 @@ releases:
         as ``mitogen_free``.
       - etcd_cluster role - refuse with ``not_understood`` instead of replacing a
         unit whose settings cannot be read.
+      - etcd_cluster role - server and peer certificates get RSA keys if ``cipher-suites``
+        allows no others. ECDSA keys locked out TLS 1.2 clients, and ``deploy`` now
+        replaces them without a restart.
       - etcd_cluster role - set ``ETCD_UNSUPPORTED_ARCH`` where etcd needs it.
       - etcd_cluster role - spaces after commas in list settings such as ``cipher-suites``
         no longer reach etcd.
@@ -247,6 +272,14 @@ releases:
         stopped.
       - etcd_cluster role - store new CAs beside an inventory that is a directory.
         Existing ones inside it stay in use.
+      - etcd_cluster role - the backup and maintenance timers no longer start a stopped
+        etcd. Installed timers are corrected without a restart, also by runs that
+        do not set their schedule.
+      - etcd_cluster role - the backup before a change is rehearsed with the member's
+        present binary, and the backup timer follows a version change to another directory.
+      - etcd_cluster role - the default CA and backup directories are found whether
+        the inventory is given as a file, a directory or a link.
+      - etcd_cluster role - the host of a removed member can rejoin after a CA rotation.
       - etcd_cluster role - the summary lists the data that ``remove`` deletes, the
         backups that the retention deletes, and the data that remains on the hosts.
       - etcd_cluster role - timers keep working after a distribution upgrade removes
@@ -276,6 +309,9 @@ releases:
       - etcd_member, etcd_gate, etcd_restart, etcd_cluster role - a member that catches
         up by snapshot becomes ready although no client writes. In your own join playbook,
         start etcd with ``no_block``.
+      - etcd_recovery_plan - do not report that no write is lost if there are v2 keys,
+        or if the survivor is behind.
+      - etcd_snapshot, etcd_backup - warn that v2 keys are left out.
       - modules - if ``ETCDCTL_PASSWORD`` is set, the whole value of ``ETCDCTL_USER``
         is the user name, as in etcdctl.
       - modules - if members advertise only wildcard or loopback client URLs, refusals
@@ -326,8 +362,13 @@ releases:
         that is unchanged since its start.
       - etcd_cluster role - ``status`` and ``check`` show every cluster in the group,
         with its hosts and revision.
+      - etcd_cluster role - ``upgrade`` and ``downgrade`` move a member to another
+        ``etcd_cluster_program_dir`` with every installation source.
       - etcd_cluster role - a failed task's message is its cause, and ``backup`` and
         ``maintain`` show differences only with ``--diff``.
+      - etcd_cluster role - a new cluster gets CA and backup directories with a suffix,
+        such as ``etcd-ca/etcd@prod``, if a sibling inventory or another etcd on the
+        hosts would have the same ones.
       - etcd_cluster role - add ``etcd_cluster_network``, the subnet or interface
         on which new members get their address.
       - etcd_cluster role - add ``etcd_cluster_sandbox``, and allow ``Install``, ``EnvironmentFile``
@@ -344,20 +385,30 @@ releases:
         there. Modules name their own options.
       - etcd_cluster role - operate members that systemd starts through a script,
         a launcher or ``docker run``.
+      - etcd_cluster role - plans name the other etcd instances that a run starts
+        or stops. ``reboot`` waits for their units, and refuses to cost their cluster
+        its quorum.
       - etcd_cluster role - runs fewer tasks, and ``-v`` shows why each one ran or
         was skipped. Some task names have changed.
       - etcd_cluster role - the new playbook ``uninstall`` removes a cluster from
         its hosts.
+      - etcd_cluster role - the plan names the host, directory, cluster ID, revision
+        and size of the data that a run discards.
       - etcd_cluster role - with ``etcd_cluster_textfile_dir``, the hosts export metrics
         about certificates, backups, maintenance and alarms. The alert rules and the
         dashboard use them.
+      - etcd_data_dir_info - return ``v2_keys``.
+      - etcd_host_info - ``certificates[].key_type`` makes a certificate with another
+        type of key due for renewal.
       - etcd_host_info - ``service.unchanged_since_start`` reports whether a restart
         would start what is already running.
+      - etcd_host_info - return ``enabled`` and ``starts_member`` for each timer.
       - etcd_host_info - return ``set_aside``, the directories in which restores have
         kept the previous data.
       - etcd_host_info - return the host's ``time``.
       - etcd_member - return a learner's progress in ``refusal.progress`` when its
         promotion is refused.
+      - etcd_snapshot_restore - add the option ``min_revision``.
       - member_service - ``state=enabled`` enables a unit, and reloads systemd if
         necessary.
       - plugins - the short description of each building block of the role starts
@@ -367,21 +418,26 @@ releases:
         adds timers and alerts. If you used an earlier version, read ``docs/reference/upgrade-notes.md``
         before you install it.
       security_fixes:
+      - etcd_cluster role - ``remove`` and ``replace`` delete the role's private keys,
+        timers and copies of the root password on the host that leaves.
       - etcd_cluster role - an older copy of the CA directory no longer makes the
         members trust a retired CA (``ca_stale``).
     fragments:
     - 0.2.0.yml
     - client-verification.yml
+    - discarded-data.yml
     - everyday-jobs.yml
     - existing-hosts.yml
     - identification.yml
     - idle-joins.yml
+    - instance-selection.yml
     - internal-plugins.yml
     - lost-data.yml
     - member-identity.yml
     - member-network.yml
     - next-steps.yml
     - role-steps.yml
+    - side-effects.yml
     - step-scopes.yml
     modules:
     - description: 'Internal: Create private CAs, or encrypt their keys'
@@ -410,6 +466,9 @@ releases:
       namespace: ''
     - description: 'Internal: Issue keys and certificates from the private CAs'
       name: member_certificates
+      namespace: ''
+    - description: 'Internal: Describe a member''s data, or set it aside'
+      name: member_data
       namespace: ''
     - description: 'Internal: Discover the etcd instances on a host'
       name: member_discovery_info
@@ -454,4 +513,4 @@ releases:
           role'
         name: role_value
         namespace: null
-    release_date: '2026-12-28'
+    release_date: '2026-12-29'

@@ -662,6 +662,7 @@ history:
   description: What the host remembers about its cluster. V(null) without O(history_file).
   type: dict
   returned: success
+  sample: {record: null, error: null, unit_name: orders, set_aside_ids: [], revision: 42}
   version_added: 0.2.0
   contains:
     record:

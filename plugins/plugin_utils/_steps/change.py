@@ -135,7 +135,8 @@ def _commit_calls(step: Step, *live_files: File) -> list[Call]:
 
 def _record_history(step: Step) -> None:
     run = step.run
-    has_new_data = run.plan["bootstrap"] or run.plan["restore"] or run.member_name in joining_members(run)
+    plan = run.maybe_plan
+    has_new_data = plan and (plan["bootstrap"] or plan["restore"] or run.member_name in joining_members(run))
     if not keeps_history(run) or (has_new_data and run.check_mode):
         return
     host = (step.call(Call("etcd_host_info", member_data(run))) if has_new_data else run.observed)["host"]

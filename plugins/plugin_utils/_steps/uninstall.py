@@ -16,7 +16,7 @@ from .._action import Result
 from .._scope import EACH_HOST, QUERY_HOST, reads, writes
 from .._step import Call, Step
 from .._strategy import strategy_problems
-from . import change, discard, members, reports
+from . import change, discard, identity, members, reports
 from .jobs import removal_call
 
 _PACKAGED_BINARY = "/usr/bin/etcd"
@@ -56,6 +56,7 @@ def begin(step: Step) -> Result:
     step.when(uninstall.is_installed(run), "the role has installed a member on this host")
     if needs_resuming(run):
         step.call(change.call(step, "absent"))
+    identity.record(step, run.observed["host"]["data_dir"]["cluster_id"])
     return step.call(_marker(run.desired["uninstalled_file"], "quorum.etcd.uninstall has run on this host."))
 
 

@@ -25,6 +25,7 @@ argument_specs:
         description:
           - Cluster name. It must be unique in the inventory, because clusters with the same name share their CAs.
           - It is the C(--initial-cluster-token) of a new cluster, and part of the default O(etcd_cluster_ca_dir).
+          - The hosts remember it, and a run with another name is refused.
         type: str
         default: etcd
       etcd_cluster_member_name:
@@ -114,6 +115,7 @@ argument_specs:
           - Whether to wipe data directories that belong to no current member, or those of all members in C(uninstall).
           - Set it for one run, with C(--extra-vars). A deployment wipes nothing while no member responds, because the
             member list is needed to identify stale data.
+          - Data that may be the only copy is backed up or set aside first.
         type: bool
         default: false
       etcd_cluster_forget:
@@ -416,6 +418,7 @@ argument_specs:
         description:
           - Whether to take a backup before an upgrade, downgrade, restore, CA rotation or C(uninstall).
           - It is saved in O(etcd_cluster_backup_dir). If it fails, nothing is changed.
+          - A restore of a cluster that has no quorum or is damaged only warns, and keeps the old data on the hosts.
         type: bool
         default: true
       etcd_cluster_backup_schedule:

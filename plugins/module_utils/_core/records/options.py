@@ -118,8 +118,6 @@ class HostFacts(t.TypedDict):
 
     is_deployed: bool
     unit_binary: str
-    # Those of the host's other etcd instances. An empty one is unknown.
-    other_binaries: list[str]
     # The host's other etcd instances, and the `binary_paths` of the units that run etcd without being members.
     neighbors: list[Instance]
     proxies: dict[str, list[str]]

@@ -15,6 +15,7 @@ from ..records.hosts import HistoryRecord
 from ..service.jobs import STATE_DIR
 from ..state.hosts import ABSENT, EMPTY
 from ..tls.ca_state import Reader
+from .operations import UNINSTALL
 from .state import Run
 
 NO_RECORD = HistoryRecord(name="", cluster_id="", replaced_ids=[], trusted_cas=[], incoming_cas=[], retired_cas=[])
@@ -96,8 +97,9 @@ def host_cas(run: Run, read: Reader) -> list[HostCas]:
 
 
 def keeps_history(run: Run) -> bool:
-    """Only a run that installs the inventory's name and CAs may record them."""
-    return run.desired["manages_certificates"]
+    """A run records the name and the CAs that it installs. Data that outlives its unit needs the name too."""
+    leaves_data = run.operation is UNINSTALL and not run.options["wipe_stale_data"]
+    return run.desired["manages_certificates"] or leaves_data
 
 
 def due_record(run: Run, cluster_id: str | None, read: Reader) -> HistoryRecord | None:
@@ -105,7 +107,7 @@ def due_record(run: Run, cluster_id: str | None, read: Reader) -> HistoryRecord 
     if not (cluster_id and keeps_history(run)):
         return None
     cas = _ca_history(_valid_record(run))
-    if run.desired["manages_tls"]:
+    if run.desired["manages_tls"] and run.desired["manages_certificates"]:
         cas = next_history(read_directory(run.ca["certificates"], read), host_cas(run, read))
     record = HistoryRecord(
         name=run.options["name"],

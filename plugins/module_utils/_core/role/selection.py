@@ -77,9 +77,7 @@ def host_facts(found: Discovery, service: str, instance: Instance) -> HostFacts:
     own = [one for one in units if one["managed"] and not instance]
     others = [one for one in found.get("instances", ()) if one["managed"] or not is_unused(one)]
     neighbors = [one for one in (*others, *found.get("unknown", ())) if one not in (*own, instance)]
-    others = [one for one in (*others, *found.get("unknown", ())) if not (one["image"] or one["distribution"])]
     return {
-        "other_binaries": [one.get("binary") or one["unit_binary"] for one in others if one not in own],
         "neighbors": neighbors,
         "proxies": found.get("proxies", {}),
         "is_deployed": bool(own),

@@ -185,7 +185,7 @@ def _host(number, entry_point, check_mode, overrides):
         "neighbors": [],
         "proxies": {},
         "own": {"overrides": [], "trusted": {}},
-        **{name: [] for name in ("other_binaries", "timers", "backup_units", "takeover", "detached")},
+        **{name: [] for name in ("timers", "backup_units", "takeover", "detached")},
         "evaluated": {f"{state.PREFIX}unit_mark": "1234"},
         **overrides,
     }

@@ -6,6 +6,7 @@
 import itertools
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.changes import changes, history
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.host_history import due_record
 
 from .instances import instance
@@ -88,6 +89,21 @@ def test_a_reused_host_does_not_bring_its_past():
     run = place(Run(), "h3", "c2", running=False, replaced=["c3"])
     record(run)
     assert recorded(run, "replaced_ids") == []
+
+
+def test_the_data_of_an_uninstalled_cluster_keeps_its_name():
+    first, second = without_records(Run("uninstall")), Run("uninstall", name="staging", is_deployed=False)
+    record(first)
+    for host in HOSTS:
+        second.observed(host)["history"] = {**first.observed(host)["history"], "unit_name": None}
+    assert refusal(second) == "cluster_name_mismatch"
+
+
+def test_a_run_that_only_writes_the_record_reports_a_change():
+    run = Run()
+    run.of["h2"]["checked"]["differences"] = ["history"]
+    (change,) = changes(run.context(history=history(run.context())))
+    assert "n2" in change
 
 
 def test_another_tools_hosts_get_no_record():
