@@ -100,6 +100,7 @@ def test_a_killed_wipe_is_finished_and_spares_another_cluster(site):
             pass
     assert site.failures("uninstall", **wipe) == []
     site.shell("test ! -e /var/lib/etcd/data && test ! -e /etc/etcd && systemctl restart events")
+    site.shell("test ! -e /var/lib/quorum-etcd/etcd.history.json")
     assert site.failures("deploy") == []
     assert (value(site), value(site, "etcdctl-events.sh")) == ({""}, {"other"})
-    assert set(site.shell("ls /var/lib/quorum-etcd").values()) == {""}
+    assert set(site.shell("ls /var/lib/quorum-etcd").values()) == {"etcd.history.json\nevents.history.json"}

@@ -113,8 +113,8 @@ def test_hosts_that_return_after_a_recovery_join_the_successor(site):
     on_lost("systemctl start --no-block etcd")
     on_lost("timeout 120 systemctl start etcd")
     site.members = ["n2", "n3", "n1"]
-    site.run("status")
-    assert all(history(site, [name])["cluster_id"] in site.output for name in NAMES)
+    shown = json.dumps(site.run("status")[-1].result)
+    assert all(history(site, [name])["cluster_id"] in shown for name in NAMES)
     site.failure("check")
     refused(site, MIXED, "backup")
     refused(site, MIXED, "uninstall", forget=site.variables["name"], wipe_stale_data=True)
@@ -129,3 +129,20 @@ def test_hosts_that_return_after_a_recovery_join_the_successor(site):
     assert {etcdctl(site, name, "get written --print-value-only") for name in NAMES} == {"later"}
     assert replaced in history(site)["replaced_ids"]
     site.run("check")
+
+
+def test_a_host_that_has_formed_its_own_cluster_is_shown_and_joins_again(site):
+    site.members = list(NAMES)
+    etcdctl(site, "n2", "put written before")
+    alone = f"ETCD_INITIAL_CLUSTER=n1={site.endpoints('n1').replace(':2379', ':2380')} ETCD_INITIAL_CLUSTER_STATE=new"
+    site.shell("n1", "systemctl stop etcd; rm -r /var/lib/etcd/data/member")
+    site.shell("n1", f"printf '%s\\n' {alone} > /etc/etcd/first_start.env; timeout 120 systemctl start etcd")
+    (status,) = json.loads(etcdctl(site, "n1", "endpoint status --write-out json 2>/dev/null"))
+    shown = json.dumps(site.run("status")[-1].result)
+    assert history(site)["cluster_id"] in shown
+    assert f"{status['Status']['header']['cluster_id']:x}" in shown
+    step = refused(site, MIXED, "restart")
+    site.shell("n1", "systemctl stop etcd")
+    site.run("deploy", *arguments_in(step, "deploy"))
+    assert etcdctl(site, "n1", "get written --print-value-only") == "before"
+    site.shell("n1", "test -d /var/lib/etcd/data/member-before-wipe-*")

@@ -24,6 +24,9 @@ def is_restore_unfinished(found: Identification) -> bool:
 
 
 def separation(run: Run, found: Identification) -> Text:
+    strangers = [one for one in found.clusters if one.names and run.options.get("name") not in one.names]
+    if any(one.is_running for one in strangers) and len(strangers) < len(found.clusters):
+        return f"Remove {', '.join(one.labels for one in strangers)} from the group {run.options['group']}."
     current, is_successor = found.current, all(map(found.successor_of, found.others))
     if current is None or not (found.runs_only_current or is_successor):
         return advise(

@@ -215,3 +215,9 @@ def warnings(observed: Cluster, goal: Goal) -> tuple[str, ...]:
     found = plan(observed, goal)
     assert not isinstance(found, Refusal), found
     return tuple(wording(one, MODULE) for one in found.warnings)
+
+
+def rejecting(observed: Cluster, code: str) -> Cluster:
+    """The members that do not respond return this error instead."""
+    errors = tuple(StatusError(one.member_id, code, "rejects the client") for one in observed.status_errors)
+    return replace(observed, status_errors=errors)

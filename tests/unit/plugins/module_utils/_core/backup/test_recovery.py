@@ -24,7 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model impo
 
 from tests.next_steps import playbook_step
 
-from ..clusters import CLUSTER_ID, cluster, dead, healthy, id_of, leaderless, learner
+from ..clusters import CLUSTER_ID, cluster, dead, healthy, id_of, leaderless, learner, rejecting
 
 THREE, FOUR, FIVE = (tuple(healthy(f"m{number}").record for number in range(1, size + 1)) for size in (3, 4, 5))
 WITH_LEARNER = (*THREE, learner("m4").record)
@@ -93,6 +93,12 @@ def test_refusal_points_to_the_logs_if_all_members_run():
 def test_responding_members_count_despite_unreachable_hosts():
     observed = cluster(leaderless("m1"), leaderless("m2"), dead("m3"))
     assert verdict([left("m1")], observed=observed) == "quorum_can_return"
+    assert verdict([left("m1")], "m1", observed=observed) == "quorum_can_return"
+
+
+@pytest.mark.parametrize("code", ["tls_error", "auth_failed"])
+def test_members_that_reject_us_are_not_lost(code):
+    observed = rejecting(cluster(leaderless("m1"), dead("m2"), dead("m3")), code)
     assert verdict([left("m1")], "m1", observed=observed) == "quorum_can_return"
 
 

@@ -31,7 +31,16 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts impo
 )
 
 from tests.next_steps import playbook_step
-from tests.unit.plugins.module_utils._core.clusters import CLUSTER_ID, cluster, dead, healthy, id_of, url, voters
+from tests.unit.plugins.module_utils._core.clusters import (
+    CLUSTER_ID,
+    cluster,
+    dead,
+    healthy,
+    id_of,
+    rejecting,
+    url,
+    voters,
+)
 
 RESTORED = 0xAB
 SOURCE = Source("/backups/monday.db", RESTORED, "3.6.0")
@@ -157,6 +166,12 @@ def test_snapshot_with_authentication_requires_the_password():
     source = SOURCE._replace(has_authentication=True)
     assert verdict(None, *trio(fresh), source=source) == "root_password_unknown"
     assert verdict(None, *trio(fresh), source=source, has_password=True) == ALL
+
+
+@pytest.mark.parametrize("code", ["tls_error", "auth_failed"])
+def test_a_member_outside_the_group_that_rejects_us_is_running(code):
+    observed = rejecting(cluster(healthy("m1"), healthy("m2"), dead("m3")), code)
+    assert verdict(observed, member("m1"), member("m2"), consents=NAMED) == "split_brain"
 
 
 def test_running_members_outside_the_group_are_refused():

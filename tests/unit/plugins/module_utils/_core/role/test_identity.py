@@ -154,6 +154,11 @@ def test_a_stopped_host_of_another_cluster_can_only_be_ignored_or_reused(entry_p
     assert refusal(place(Run(entry_point, wipe_stale_data=True), "h3", "c2", "prod", running=False)) == code
 
 
+def test_no_wipe_is_offered_for_a_running_cluster_with_another_name():
+    step = problems(place(Run(), "h3", "c2", "prod"))[0].refusal.next_step
+    assert ("h3" in step, "wipe_stale_data" in step) == (True, False)
+
+
 def test_a_wiped_host_is_free_for_any_cluster():
     assert refusal(lose_data(place(Run(), "h3", "c2", "prod", replaced=["c1"]), "h3", unfinished=True)) is None
 
