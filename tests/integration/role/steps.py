@@ -15,16 +15,18 @@ def play_of_steps(cluster, folder, steps, variables):
         "ansible_connection": "local",
         "etcd_cluster_address": "127.0.0.1",
         "etcd_cluster_tls": False,
-        "etcd_cluster_peer_urls": [member.peer_url],
-        "etcd_cluster_client_urls": [member.client_url],
-        # The cluster already has its own ports.
+        "etcd_cluster_peer_urls": ["http://127.0.0.1:1"],
+        "etcd_cluster_client_urls": ["http://127.0.0.1:2"],
         "etcd_cluster_listen_peer_urls": ["http://127.0.0.1:1"],
         "etcd_cluster_listen_client_urls": ["http://127.0.0.1:2"],
+        "urls": {"peer_urls": [member.peer_url], "client_urls": [member.client_url]},
         "etcd_cluster_data_dir": "/var/lib/etcd-of-nobody/data",
         **variables,
     }
     tasks = [
         {"import_role": PARSE_OPTIONS["ansible.builtin.include_role"], "vars": {"etcd_cluster__entry_point": "main"}},
+        # The option check refuses the URLs of an etcd that the role has not installed.
+        {"set_fact": {"etcd_cluster__options": "{{ etcd_cluster__options | combine(urls) }}"}},
         {"quorum.etcd.role_step": {"name": "hosts.inspect_briefly"}, "register": "etcd_cluster__observed"},
         *({"name": name, "quorum.etcd.role_step": {"name": name}} for name in steps),
     ]

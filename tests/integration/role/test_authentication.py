@@ -8,7 +8,7 @@ from tests.ansible_playbook import run
 from tests.integration.role.steps import play_of_steps
 
 PASSWORD = "sesame-of-the-role"
-PLAN = {"plan": [], "bootstrap": [], "is_checked": False, "quorum": {"healthy": 1, "size": 1}}
+PLAN = {"members": [], "plan": [], "bootstrap": [], "is_checked": False, "quorum": {"healthy": 1, "size": 1}}
 
 
 def played(cluster, folder, *steps, accept=()):
@@ -16,6 +16,7 @@ def played(cluster, folder, *steps, accept=()):
         "etcd_cluster_root_password": PASSWORD,
         "etcd_cluster_accept": list(accept),
         "etcd_cluster__plan": PLAN,
+        "etcd_cluster__checked": {"certificates": {"unusable": []}},
     }
     return [event for event in run(play_of_steps(cluster, folder, steps, variables), folder) if event.name in steps]
 
