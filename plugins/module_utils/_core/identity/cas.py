@@ -92,17 +92,6 @@ def stale_reasons(directory: Directory, hosts: t.Sequence[HostCas]) -> t.Iterato
             yield f"the old CAs still sign there, but {host.host} has certificates from the new ones"
         elif (host.history.incoming & host.trusted) - ours - retired:
             yield f"{host.host} trusts the new CAs of a rotation that has not begun there"
-        elif _has_extended(directory, host):
-            yield f"{host.host} has one of them with an extended validity"
-
-
-def _has_extended(directory: Directory, host: HostCas) -> bool:
-    for path, chain in directory.items():
-        for installed in host.files[f"{_name(path)}.crt"]:
-            expiries = [one.not_after for one in chain if one.has_key_of(installed)]
-            if expiries and max(expiries) < installed.not_after:
-                return True
-    return False
 
 
 def _has_switched(directory: Directory, host: HostCas) -> bool:

@@ -23,8 +23,7 @@ STAGES = {
 def read(_host, _file, text):
     if text.startswith("by "):
         return (Signed("member", "CA", signing_key=text[3:], declares_ca=False),)
-    words, _, expiry = text.partition(" until ")
-    return tuple(Signed("CA", "CA", word, public_key=word, not_after=int(expiry or 5)) for word in words.split())
+    return tuple(Signed("CA", "CA", key=word, public_key=word) for word in text.split())
 
 
 def set_directory(run, stage):

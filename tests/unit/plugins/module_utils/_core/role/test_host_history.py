@@ -42,13 +42,6 @@ def test_a_ca_is_retired_even_if_the_run_was_killed_before_the_record():
     assert refusal(run) == "ca_stale"
 
 
-@pytest.mark.parametrize(("expiry", "code"), [(4, "ca_stale"), (6, None)])
-def test_a_ca_may_be_extended_but_a_copy_from_before_is_stale(expiry, code):
-    run = rotate(Run(), "before")
-    run.ca["certificates"]["peer-ca"] += f" until {expiry}"
-    assert refusal(run) == code
-
-
 def test_a_lost_bundle_retires_nothing():
     run = rotate(Run(), "before")
     for host in HOSTS:
