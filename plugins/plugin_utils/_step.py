@@ -95,8 +95,8 @@ class Step:
     show = staticmethod(show)
 
     def extend_plan(self, text: str) -> None:
-        """Appends to the plan that a module has returned as its diff."""
-        for diff in self._collected["diff"][:1]:
+        """Appends to the plan that a module has returned as its diff. An empty plan has none."""
+        for diff in [one for one in self._collected["diff"] if "prepared" in one][:1]:
             diff["prepared"] += text
 
     def etcd(self, module: str, **args: t.Any) -> Call:

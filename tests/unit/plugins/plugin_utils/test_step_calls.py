@@ -91,6 +91,16 @@ def test_a_failed_run_cleans_up_unless_it_has_lost_its_lease(renewal, removes):
     assert _leases.hosts() == []
 
 
+@pytest.mark.parametrize("has_moves", [False, True])
+def test_only_the_diff_of_a_plan_is_extended(has_moves):
+    other = {"before": "off", "after": "on"}
+    plan = {"changed": has_moves, "diff": {"prepared": "a"}}
+    step = Recorder(Run().context(), plan=plan, authentication={"changed": True, "diff": dict(other)})
+    step.calls(Call("plan", {}), Call("authentication", {}))
+    step.extend_plan("b")
+    assert step.result({})["diff"] == ([{"prepared": "ab"}, other] if has_moves else other)
+
+
 def test_a_read_only_run_releases_no_other_runs_lease():
     step = Recorder(Run("plan").context(), etcd_host_lease={"holder": {"run_id": "another"}})
     lease.take(step)
