@@ -133,7 +133,9 @@ matrix: environment ## Run the unit tests on each available ansible-core and Pyt
 	@.venv/bin/python -m tools.matrix $(PAIR)
 
 .PHONY: lint
+# reuse skips only the ignored directories that have a file when it starts.
 lint: environment ## Run ansible-test sanity, ansible-lint, ruff, mypy, and the package and docs checks [GATE=name]
+	@mkdir -p .ansible && touch .ansible/.keep
 	@.venv/bin/python -m tools.lint $(GATE)
 
 .PHONY: bench

@@ -60,8 +60,10 @@ def holding_secrets(folder: Path) -> list[str]:
 
 
 @pytest.mark.slow
-def test_no_secret_is_in_a_command_line_or_in_a_file_that_is_left(tmp_path: Path, tmp_path_factory):
+def test_no_secret_is_in_a_command_line_or_in_a_file_that_is_left(tmp_path_factory):
     """Among the files is the log of Ansible with all that it prints at its most talkative."""
+    # Ansible creates a socket in TMPDIR, whose path must be short.
+    tmp_path = tmp_path_factory.mktemp("secrets")
     mine = {"owner": getpass.getuser(), "group": grp.getgrgid(os.getegid()).gr_name}
     key = str(tmp_path / "peer.key")
     unreachable = {"endpoints": [f"http://{servers.free_address()}"], "username": "operator"}
