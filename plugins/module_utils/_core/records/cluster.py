@@ -39,6 +39,13 @@ class Concern(t.TypedDict):
     message: str
 
 
+class FindingData(Concern):
+    severity: str
+    member: str | None
+    evidence: list[str]
+    next_step: str
+
+
 class RaftSnapshot(t.TypedDict):
     name: str
     entry: int

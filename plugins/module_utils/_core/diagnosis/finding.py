@@ -1,0 +1,58 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""A problem of a cluster, with its evidence and its next step."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..records.cluster import FindingData
+from ..refusals.advice import Text, wording
+
+FAILURE = "failure"
+WARNING = "warning"
+
+# These are transient or may be intended. Any other code is a failure, so that monitoring does not miss a new one.
+WARNINGS = frozenset(
+    (
+        *("learner_waiting", "even_size", "duplicate_name", "member_unlisted", "version_skew", "downgrade"),
+        *("version_bug", "fragmented", "lag", "data_not_compared", "job_skipped", "drift", "drift_unknown"),
+        *("slow_disk", "slow_peer", "leader_changes", "clock_skew", "disk_low", "member_restarted"),
+    )
+)
+
+
+class Finding(t.NamedTuple):
+    """`message` and `next_step` are sentences. `member` is empty unless the finding concerns exactly one."""
+
+    code: str
+    message: str
+    next_step: Text = ""
+    member: str = ""
+    evidence: tuple[str, ...] = ()
+
+    @property
+    def severity(self) -> str:
+        return WARNING if self.code in WARNINGS else FAILURE
+
+    def text(self, context: str) -> str:
+        return f"{self.message} {wording(self.next_step, context)}".rstrip()
+
+    def data(self, context: str) -> FindingData:
+        return {
+            "code": self.code,
+            "severity": self.severity,
+            "member": self.member or None,
+            "message": self.message,
+            "evidence": list(self.evidence),
+            "next_step": wording(self.next_step, context),
+        }
+
+
+def finding_of(data: t.Mapping[str, t.Any]) -> Finding:
+    """From an item of a module's `findings` or `concerns`."""
+    evidence = tuple(data.get("evidence", ()))
+    return Finding(data["code"], data["message"], data.get("next_step", ""), data.get("member") or "", evidence)
