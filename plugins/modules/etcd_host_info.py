@@ -561,6 +561,12 @@ service:
       type: bool
       returned: always
       sample: true
+    masked:
+      description: Whether the unit is masked, so that systemd does not start it.
+      type: bool
+      returned: always
+      sample: false
+      version_added: 0.2.0
     enabled:
       description: Whether the unit starts at boot.
       type: bool
@@ -613,6 +619,54 @@ service:
       type: dict
       returned: always
       sample: {}
+disks:
+  description: The file system of the database, then that of the WAL if it is another one. Sizes are in bytes.
+  type: list
+  elements: dict
+  returned: success
+  sample: [{path: /var/lib/etcd, size: 10737418240, free: 8589934592, free_inodes: 655000, read_only: false}]
+  version_added: 0.2.0
+  contains:
+    path:
+      description: The data or WAL directory. If it does not exist, its nearest parent is measured.
+      type: str
+      returned: always
+      sample: /var/lib/etcd
+    size:
+      description: The size of the file system. V(null) if it reports none.
+      type: int
+      returned: always
+      sample: 10737418240
+    free:
+      description: The space that the owner of the database can use. V(null) if the file system reports no size.
+      type: int
+      returned: always
+      sample: 8589934592
+    free_inodes:
+      description: The number of free inodes. V(null) if the file system does not count them.
+      type: int
+      returned: always
+      sample: 655000
+    read_only:
+      description: Whether the file system is mounted read-only.
+      type: bool
+      returned: always
+      sample: false
+    database_size:
+      description: The space that the database occupies. V(null) for the separate file system of the WAL.
+      type: int
+      returned: always
+      sample: 20480
+    leftovers:
+      description: The sizes of the database copies of running or failed defragmentations, by path.
+      type: dict
+      returned: always
+      sample: {/var/lib/etcd/member/snap/db.tmp.1804289383: 8388608}
+    wal_spare:
+      description: The space that etcd has allocated for its next WAL file. V(null) if the WAL is elsewhere.
+      type: int
+      returned: always
+      sample: 64000000
 trust:
   description: The certificates in each of O(trust_files), and their digest. V(null) without that option.
   type: dict

@@ -23,6 +23,7 @@ from .._formats.pki.pem import certificates_only
 from .._operations.cluster.exceptions import Refused
 from .._operations.discovery.host_files import read_text
 from .._operations.host.data_dir import has_wal, inspect_data_dir, is_in_use, set_aside, wal_directory
+from .._operations.host.disks import find_disks
 from .._operations.host.file_facts import CertificateSpec, certificate_due, checksum, expiring, is_usable, text_of
 from .._operations.host.history import read_history
 from .._operations.host.host_files import access_of
@@ -154,6 +155,7 @@ def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
         "history": _history(params) if params["history_file"] else None,
         "service": {
             "known": service.is_known,
+            "masked": service.shown("LoadState") == "masked" or service.shown("UnitFileState").startswith("masked"),
             "enabled": service.is_enabled,
             "state": service.state,
             "need_daemon_reload": service.needs_reload,
@@ -162,6 +164,7 @@ def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
             "marks": marker_variables(pid) if pid else {},
             **_dependents(params, run),
         },
+        "disks": find_disks(params["data_dir"], params["wal_dir"] or ""),
         "trust": {"bundles": bundles, "mark": marks[TRUST_MARK]} if bundles else None,
         "system": {
             "user": bool(params["system_user"]) and has_user(params["system_user"]),

@@ -45,12 +45,26 @@ class Host(t.TypedDict):
 
 class Service(t.TypedDict):
     known: bool
+    masked: bool
     enabled: bool
     need_daemon_reload: bool
     dependents: list[str]
     dependents_recorded: bool
     marks: dict[str, str]
     unchanged_since_start: bool
+
+
+class Disk(t.TypedDict):
+    path: str
+    size: int | None
+    free: int | None
+    free_inodes: int | None
+    read_only: bool
+    # None if the database is on another file system.
+    database_size: int | None
+    leftovers: dict[str, int]
+    # None if the WAL is on another file system.
+    wal_spare: int | None
 
 
 class Trust(t.TypedDict):
@@ -104,6 +118,7 @@ class Observed(t.TypedDict):
     host: Host
     history: HostHistory
     service: Service
+    disks: list[Disk]
     trust: Trust | None
     system: Installed
     version: str | None

@@ -52,6 +52,7 @@ DOCUMENTED = [
     (hosts.Certificate, "etcd_host_info.certificates"),
     (hosts.Change, "member_change"),
     (hosts.DataDir, "etcd_host_info.host.data_dir"),
+    (hosts.Disk, "etcd_host_info.disks"),
     (hosts.Expiring, "etcd_host_info.expiring"),
     (hosts.Host, "etcd_host_info.host"),
     (hosts.HistoryRecord, "etcd_host_info.history.record"),

@@ -205,10 +205,12 @@ def _host(number, entry_point, check_mode, overrides):
         },
         "history": {"record": record, "error": None, "unit_name": options["name"], "set_aside_ids": [], "revision": 9},
         "contents": {},
+        "disks": [],
         "version": "3.6.16",
         "system": {"user": True, "group": True, "not_held": []},
         "service": {
             "known": True,
+            "masked": False,
             "unchanged_since_start": True,
             "enabled": True,
             "need_daemon_reload": False,
