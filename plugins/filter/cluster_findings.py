@@ -113,7 +113,8 @@ def cluster_findings(
     """See DOCUMENTATION. Raises AnsibleFilterError for invalid input."""
     # Imported lazily, because an Ansible worker that uses one filter loads all filters in the collection.
     from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.backups import backup_summary, backups_on
-    from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import Concern, known_faults
+    from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.finding import finding_of
+    from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import known_faults
     from ansible_collections.quorum.etcd.plugins.module_utils._core.health.findings import HealthInputs, findings_of
     from ansible_collections.quorum.etcd.plugins.module_utils._core.health.job_findings import job_concerns
     from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.expiry import expiring_on
@@ -127,7 +128,7 @@ def cluster_findings(
         found = findings_of(
             HealthInputs(
                 concerns=(
-                    *(Concern(one["code"], one["message"]) for one in cluster.get("concerns", ())),
+                    *map(finding_of, cluster.get("concerns", ())),
                     *(one for host in hosts for one in job_concerns(host)),
                     *known_faults([one.get("version") or "" for one in cluster.get("members", ())]),
                 ),

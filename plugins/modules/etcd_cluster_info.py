@@ -358,10 +358,55 @@ concerns:
       returned: always
       sample: even_size
     message:
-      description: A description of the problem.
+      description: A description of the problem, followed by the next step.
       type: str
       returned: always
       sample: 4 voters tolerate no more failures than 3 would.
+findings:
+  description: The problems in RV(concerns), in the same order, with their parts as separate values.
+  type: list
+  elements: dict
+  returned: success
+  version_added: 0.2.0
+  sample:
+    - code: lag
+      severity: warning
+      member: n3
+      message: n3 is 1200 raft entries behind the leader.
+      evidence: ["raft term 4, index 47011"]
+      next_step: Wait for it to catch up. If it does not, check its disk and its network.
+  contains:
+    code:
+      description: See RV(concerns[].code).
+      type: str
+      returned: always
+      sample: lag
+    severity:
+      description: V(failure) if the problem needs action, or V(warning) if it is transient or may be intended.
+      type: str
+      returned: always
+      sample: warning
+    member:
+      description: The member's name, or its ID if it has none. V(null) unless exactly one member is affected.
+      type: str
+      returned: always
+      sample: n3
+    message:
+      description: A description of the problem.
+      type: str
+      returned: always
+      sample: n3 is 1200 raft entries behind the leader.
+    evidence:
+      description: The observed values, apart from those in the message.
+      type: list
+      elements: str
+      returned: always
+      sample: ["raft term 4, index 47011"]
+    next_step:
+      description: What to do about the problem.
+      type: str
+      returned: always
+      sample: Wait for it to catch up. If it does not, check its disk and its network.
 initial_cluster:
   description: The member list in the format of C(ETCD_INITIAL_CLUSTER).
   type: str

@@ -13,6 +13,10 @@ import typing as t
 from .._core.refusals.advice import CONTEXT_VARIABLE, CONTEXTS, MODULE, worded
 
 
-def in_context(data: t.Any) -> t.Any:
+def advice_context() -> str:
     context = os.environ.get(CONTEXT_VARIABLE, MODULE)
-    return worded(data, context if context in CONTEXTS else MODULE)
+    return context if context in CONTEXTS else MODULE
+
+
+def in_context(data: t.Any) -> t.Any:
+    return worded(data, advice_context())

@@ -9,8 +9,9 @@ from __future__ import annotations
 
 import typing as t
 
+from .._core.diagnosis.finding import Finding
 from .._core.health import consistency
-from .._core.health.concerns import Concern, concerns
+from .._core.health.concerns import concerns
 from .._core.member.join import EXISTING, initial_cluster, initial_cluster_names
 from .._core.output.report import cluster_data, member_status_data, sorted_members
 from .._core.state.model import Cluster, hex_id
@@ -21,6 +22,7 @@ from .._operations.cluster.keyspace import KeyspaceComparison, compare_keyspaces
 from .._operations.cluster.observe import observe
 from .._operations.cluster.unauthenticated import with_metrics
 from .._operations.tls.expiring import expiring_certificates
+from .advice_context import advice_context
 from .arguments import CONNECTION, CONNECTION_TOGETHER, connection_of
 from .etcd_module import EtcdModule
 from .results import Result, run_module
@@ -68,21 +70,23 @@ def describe_cluster(params: t.Mapping[str, t.Any]) -> Result:
     }
 
 
-def _cluster_state(cluster: Cluster, found: t.Sequence[Concern]) -> Result:
+def _cluster_state(cluster: Cluster, found: t.Sequence[Finding]) -> Result:
+    context = advice_context()
     return {
         **cluster_data(cluster),
         "members": [member_status_data(cluster, member) for member in sorted_members(cluster)],
         "has_quorum": cluster.has_quorum,
         **versions_data(cluster),
         "healthy": is_healthy_cluster(cluster),
-        "concerns": [{"code": concern.code, "message": concern.message} for concern in found],
-        "warnings": [concern.message for concern in found],
+        "concerns": [{"code": concern.code, "message": concern.text(context)} for concern in found],
+        "findings": [concern.data(context) for concern in found],
+        "warnings": [concern.text(context) for concern in found],
         "initial_cluster": initial_cluster(cluster, initial_cluster_names(cluster)),
         "initial_cluster_state": EXISTING,
     }
 
 
-def _hash_concerns(cluster: Cluster, comparison: KeyspaceComparison) -> list[Concern]:
+def _hash_concerns(cluster: Cluster, comparison: KeyspaceComparison) -> list[Finding]:
     labels = {member.member_id: member.label for member in cluster.members}
 
     def label(number: int) -> str:

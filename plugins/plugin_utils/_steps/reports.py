@@ -9,13 +9,13 @@ from __future__ import annotations
 
 import json
 import typing as t
-from dataclasses import asdict
 
 from ...filter.cluster_findings import cluster_findings
 from ...filter.prometheus_targets import prometheus_targets
 from ...filter.status_table import status_table
 from ...module_utils._core.health.consistency import not_compared, reason_not_to_hash
 from ...module_utils._core.records.cluster import Membership, Status
+from ...module_utils._core.refusals.advice import PLAYBOOK
 from ...module_utils._core.role import certificates, changes, cluster_checks
 from ...module_utils._core.role.client_checks import client_findings
 from ...module_utils._core.role.group import desired_members
@@ -51,7 +51,8 @@ def compare(step: Step) -> Result:
         return found
     reason = reason_not_to_hash(t.cast(Status, found))
     if reason:
-        return {**found, "concerns": [*found["concerns"], asdict(not_compared(reason))]}
+        data = not_compared(reason).data(PLAYBOOK)
+        return {**found, **{key: [*found[key], data] for key in ("concerns", "findings")}}
     return tolerated(step.call(_info(step, desired_members=desired, hash=True)))
 
 

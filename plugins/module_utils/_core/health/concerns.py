@@ -8,13 +8,25 @@
 from __future__ import annotations
 
 import typing as t
-from dataclasses import dataclass
 
-from ..refusals.advice import MODULE, wording
+from ..diagnosis.finding import Finding
+from ..refusals import terms
+from ..refusals.advice import Advice, Text, advise
 from ..refusals.duplicates import check_endpoints_distinct
 from ..refusals.refusal import Refusal
-from ..state.model import Cluster, hex_id
-from ..state.quorum import ALARMED, LAG_LIMIT, alarms_of, diagnosis, has_unreachable_live_voters, lag_of, quorum_of
+from ..state.model import NOSPACE, REJECTIONS, Cluster, Member, Status, hex_id
+from ..state.quorum import (
+    ALARMED,
+    FOREIGN,
+    LAG_LIMIT,
+    LAGGING,
+    NOT_FOLLOWING,
+    alarms_of,
+    diagnosis,
+    has_unreachable_live_voters,
+    lag_of,
+    quorum_of,
+)
 from ..state.version_skew import describe_skew, minor_text
 from ..state.versions import CRITICAL_BUGS, affected
 from ..tls.expiry import Expiring, expiry_lines
@@ -24,130 +36,197 @@ QUOTA_LIMIT_PERCENT = 90
 # A smaller database is not worth defragmenting, however much of it is free.
 FRAGMENTED_BYTES = 100 * 1024 * 1024
 
+_REPAIR_MEMBERS = "Repair the unhealthy members before you stop any other."
+_CATCH_UP = "Wait for it to catch up. If it does not, check its disk and its network."
+_COMPARE = "Compare the members' hashes ({}). That keeps the alarm, and names the member to remove."
+_RENEW = "Renew it, or run quorum.etcd.rotate_certificates if the role has issued it."
+_FREE_SPACE = Advice("etcd_alarm with state: absent, compact: true", terms.playbook("maintain"))
 
-@dataclass(frozen=True)
-class Concern:
-    code: str
-    message: str
 
-
-def concerns(cluster: Cluster, expiring: t.Iterable[Expiring] = ()) -> tuple[Concern, ...]:
+def concerns(cluster: Cluster, expiring: t.Iterable[Expiring] = ()) -> tuple[Finding, ...]:
     """All concerns, most severe first, followed by expiring certificates."""
     found = tuple(concern for find in _FINDERS for concern in find(cluster))
-    return (*found, *(Concern("certificate_expires", line) for line in expiry_lines(expiring)))
+    renew = Advice(_RENEW, foreign="Renew it with the tool that manages the cluster.")
+    return (*found, *(Finding("certificate_expires", line, renew) for line in expiry_lines(expiring)))
 
 
-def split_concern(refusal: Refusal, context: str = MODULE) -> Concern:
-    return Concern(refusal.code, f"The cluster is split: {refusal.message}. {wording(refusal.next_step, context)}")
+def split_concern(refusal: Refusal) -> Finding:
+    return Finding(refusal.code, f"The cluster is split: {refusal.message}.", refusal.next_step)
 
 
-def known_faults(versions: t.Sequence[str]) -> t.Iterator[Concern]:
+def known_faults(versions: t.Sequence[str]) -> t.Iterator[Finding]:
     """The faults for which an upgrade to these versions would be refused."""
     for rule in CRITICAL_BUGS:
         found = ", ".join(affected(rule, versions))
         if found:
-            yield Concern("version_bug", f"On etcd {found} {rule.summary}. Upgrade to {rule.fixed_versions} or newer.")
+            upgrade = advise("Upgrade to {} or newer ({}).", rule.fixed_versions, terms.upgrade())
+            yield Finding("version_bug", f"On etcd {found} {rule.summary}.", upgrade)
 
 
-def _identity(cluster: Cluster) -> t.Iterator[Concern]:
+def name_of(cluster: Cluster, member_id: int) -> str:
+    """The ID stands for a member that has no name yet, or has been removed."""
+    member = cluster.member(member_id)
+    return member.name if member and member.name else hex_id(member_id)
+
+
+def _identity(cluster: Cluster) -> t.Iterator[Finding]:
     if cluster.foreign_cluster_ids:
         ids = ", ".join(hex_id(number) for number in cluster.foreign_cluster_ids)
-        yield Concern(
+        yield Finding(
             "cluster_id_mismatch",
             f"Some endpoints belong to other clusters ({ids}), not to {hex_id(cluster.cluster_id)}.",
+            advise("List only the members of one cluster in {}.", Advice("endpoints", "the inventory group")),
         )
     if cluster.rival_leader_ids:
         ids = ", ".join(hex_id(number) for number in cluster.rival_leader_ids)
-        yield Concern("split_brain", f"The cluster is split; both halves accept writes. Their leaders are {ids}.")
+        yield Finding(
+            "split_brain",
+            f"The cluster is split; both halves accept writes. Their leaders are {ids}.",
+            "Back up both halves, and stop the one whose writes you can give up. Its members can join the other with "
+            "empty data directories.",
+        )
     duplicated = check_endpoints_distinct(cluster)
     if duplicated:
         yield split_concern(duplicated)
-    for number in cluster.removed_ids:
-        yield Concern(
+    for number in map(hex_id, cluster.removed_ids):
+        yield Finding(
             "removed_member_answers",
-            f"The removed member {hex_id(number)} still responds. Stop it and delete its data directory.",
+            f"The removed member {number} still responds.",
+            "Stop it and delete its data directory.",
+            number,
         )
 
 
-def _quorum(cluster: Cluster) -> t.Iterator[Concern]:
+def _quorum(cluster: Cluster) -> t.Iterator[Finding]:
     quorum = quorum_of(cluster)
+    unhealthy = ", ".join(voter.label for voter in cluster.voters if diagnosis(cluster, voter))
+    evidence = (f"unhealthy voters: {unhealthy or 'none'}",)
     if not cluster.has_quorum or not cluster.leader_id:
-        yield Concern("no_quorum", "The cluster has no quorum: writes fail, and the member list may be stale.")
+        message = "The cluster has no quorum: writes fail, and the member list may be stale."
+        yield Finding("no_quorum", message, terms.RESTORE_QUORUM, evidence=evidence)
+    elif has_unreachable_live_voters(cluster):
+        message = f"Only {quorum}; the members that cannot be reached from here may still form the quorum."
+        yield Finding("too_few_healthy", message, "Check the network to their client URLs.", evidence=evidence)
     elif not quorum.holds:
-        hint = (
-            "; the members that cannot be reached from here may still form the quorum"
-            if has_unreachable_live_voters(cluster)
-            else ""
-        )
-        yield Concern("too_few_healthy", f"Only {quorum}{hint}.")
+        yield Finding("too_few_healthy", f"Only {quorum}.", _REPAIR_MEMBERS, evidence=evidence)
     elif quorum.fault_tolerance == 0 and quorum.voters > 2:
-        yield Concern("no_fault_tolerance", f"One more failure stops all writes: {quorum}.")
+        message = f"One more failure stops all writes: {quorum}."
+        yield Finding("no_fault_tolerance", message, _REPAIR_MEMBERS, evidence=evidence)
     if quorum.voters % 2 == 0:
-        yield Concern("even_size", f"{quorum.voters} voters tolerate no more failures than {quorum.voters - 1} would.")
+        yield Finding(
+            "even_size",
+            f"{quorum.voters} voters tolerate no more failures than {quorum.voters - 1} would.",
+            advise("Add a member ({}).", terms.ADD_MEMBER),
+        )
 
 
-def _members(cluster: Cluster) -> t.Iterator[Concern]:
+def _members(cluster: Cluster) -> t.Iterator[Finding]:
     for member in cluster.members:
         found = diagnosis(cluster, member)
         if not member.is_started:
-            yield Concern(
-                "member_unstarted", f"The {member.label} is registered, but has not started. Start it or remove it."
+            yield Finding(
+                "member_unstarted",
+                f"The {member.label} is registered, but has not started.",
+                advise("Start it ({}), or remove it ({}).", terms.managed(terms.START), terms.removal(member)),
+                hex_id(member.member_id),
             )
         elif found and found.kind != ALARMED:
-            yield Concern("member_unhealthy", f"{member.label} {found.description}.")
+            message, remedy = f"{member.label} {found.description}.", _remedy(cluster, member, found.kind)
+            yield Finding("member_unhealthy", message, remedy, member.name, _position(cluster, member.member_id))
         elif member.is_learner:
-            yield Concern(
+            yield Finding(
                 "learner_waiting",
                 f"{member.label} is a learner, which does not count towards quorum until it is promoted.",
+                advise("Promote it ({}), or remove it ({}).", terms.promotion(member), terms.removal(member)),
+                member.name,
+                _position(cluster, member.member_id),
             )
     names = [member.name for member in cluster.members if member.is_started]
     for name in sorted({name for name in names if names.count(name) > 1}):
-        yield Concern(
+        namesakes = (member for member in cluster.members if member.name == name)
+        yield Finding(
             "duplicate_name",
             f"{names.count(name)} members are named {name}; etcd allows that, but they cannot be selected by name.",
+            "Select them by ID, or restart each with a name of its own.",
+            evidence=tuple(f"{hex_id(one.member_id)} at {', '.join(one.peer_urls)}" for one in namesakes),
         )
 
 
-def _alarms(cluster: Cluster) -> t.Iterator[Concern]:
+def _remedy(cluster: Cluster, member: Member, kind: str) -> Text:
+    """What can be said without evidence from the member's host."""
+    if kind == LAGGING:
+        return _CATCH_UP
+    if kind == FOREIGN:
+        return "Stop the other cluster's etcd at its client URL, and start the member with its own data."
+    if kind == NOT_FOLLOWING:
+        return "Check that the other members run, and that the peer URLs can be reached in both directions."
+    error = cluster.status_error_of(member.member_id)
+    if error and error.code in REJECTIONS:
+        return "Check its certificates, and the credentials that were sent to it."
+    return advise("If it is stopped, start it ({}). Otherwise, check its log and the network to it.", terms.START)
+
+
+def _position(cluster: Cluster, member_id: int) -> tuple[str, ...]:
+    status = cluster.status_of(member_id)
+    return (f"raft term {status.raft_term}, index {status.raft_index}",) if status else ()
+
+
+def _sizes(cluster: Cluster, status: Status) -> str:
+    name, quota = name_of(cluster, status.member_id), status.db_size_quota or "unknown"
+    return f"{name}: database {status.db_size} bytes, in use {status.db_size_in_use}, quota {quota}"
+
+
+def _alarms(cluster: Cluster) -> t.Iterator[Finding]:
     alarms = alarms_of(cluster)
     for kind in sorted({alarm.kind for alarm in alarms}):
-        members = ((cluster.member(alarm.member_id), alarm) for alarm in alarms if alarm.kind == kind)
-        names = ", ".join(sorted(member.label if member else hex_id(alarm.member_id) for member, alarm in members))
-        yield Concern(
-            "alarm",
-            f"The {kind} alarm is active on {names} and blocks writes. Run quorum.etcd.maintain.",
-        )
+        ids = {alarm.member_id for alarm in alarms if alarm.kind == kind}
+        names = sorted(name_of(cluster, number) for number in ids)
+        message = f"The {kind} alarm is active on {', '.join(names)} and blocks writes."
+        member = names[0] if len(names) == 1 else ""
+        if kind == NOSPACE:
+            sizes = tuple(_sizes(cluster, status) for status in cluster.statuses if status.member_id in ids)
+            yield Finding("alarm", message, advise("Free space and disarm it ({}).", _FREE_SPACE), member, sizes)
+        else:
+            # The alarm is no proof against its member: a leader with the wrong data raises it for the others.
+            yield Finding("alarm", message, advise(_COMPARE, terms.DISARM), member)
 
 
-def _versions(cluster: Cluster) -> t.Iterator[Concern]:
+def _versions(cluster: Cluster) -> t.Iterator[Finding]:
     skew = describe_skew(cluster)
+    finish = (
+        advise("Complete the downgrade ({}), or cancel it ({}).", terms.COMPLETE_DOWNGRADE, terms.CANCEL_DOWNGRADE)
+        if cluster.downgrade_target
+        else advise("Upgrade the older members ({}).", terms.upgrade())
+    )
     if skew:
-        yield Concern("version_skew", f"The members run different etcd versions: {skew}.")
+        yield Finding("version_skew", f"The members run different etcd versions: {skew}.", finish)
     if cluster.downgrade_target:
-        yield Concern(
+        yield Finding(
             "downgrade",
             f"A downgrade to {minor_text(cluster.downgrade_target)} is in progress. No member can join until it ends.",
+            finish,
         )
 
 
-def _databases(cluster: Cluster) -> t.Iterator[Concern]:
+def _databases(cluster: Cluster) -> t.Iterator[Finding]:
     for status in cluster.statuses:
-        member = cluster.member(status.member_id)
-        label = member.label if member else hex_id(status.member_id)
+        name, lag = name_of(cluster, status.member_id), lag_of(cluster, status)
         if status.db_size_quota > 0 and 100 * status.db_size >= QUOTA_LIMIT_PERCENT * status.db_size_quota:
-            yield Concern(
-                "quota", f"{label} uses {100 * status.db_size // status.db_size_quota}% of its database quota."
-            )
+            message = f"{name} uses {100 * status.db_size // status.db_size_quota}% of its database quota."
+            yield Finding("quota", message, advise("Free space ({}).", _FREE_SPACE), name, (_sizes(cluster, status),))
         if status.db_size >= FRAGMENTED_BYTES and status.db_size_in_use < status.db_size // 2:
-            yield Concern(
+            yield Finding(
                 "fragmented",
-                f"{label}'s database is {status.db_size} bytes, of which {status.db_size_in_use} are in use.",
+                f"{name}'s database is {status.db_size} bytes, of which {status.db_size_in_use} are in use.",
+                advise("Defragment it ({}).", Advice("etcd_defrag", terms.playbook("maintain"))),
+                name,
             )
-        if LAG_LIMIT // 5 < lag_of(cluster, status) <= LAG_LIMIT:
-            yield Concern("lag", f"{label} is {lag_of(cluster, status)} raft entries behind the leader.")
+        if LAG_LIMIT // 5 < lag <= LAG_LIMIT:
+            message = f"{name} is {lag} raft entries behind the leader."
+            yield Finding("lag", message, _CATCH_UP, name, _position(cluster, status.member_id))
 
 
-_FINDERS: tuple[t.Callable[[Cluster], t.Iterator[Concern]], ...] = (
+_FINDERS: tuple[t.Callable[[Cluster], t.Iterator[Finding]], ...] = (
     _identity,
     _quorum,
     _alarms,

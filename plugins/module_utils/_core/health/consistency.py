@@ -10,10 +10,10 @@ from __future__ import annotations
 import typing as t
 from collections import Counter
 
+from ..diagnosis.finding import Finding
 from ..records.cluster import Status
 from ..refusals import terms
-from ..refusals.advice import PLAYBOOK, wording
-from .concerns import Concern
+from ..refusals.advice import Text, advise
 
 
 def reason_not_to_hash(status: Status) -> str:
@@ -24,35 +24,30 @@ def reason_not_to_hash(status: Status) -> str:
     return ""
 
 
-def not_compared(reason: str) -> Concern:
-    return Concern("data_not_compared", f"The members' data was not compared: {reason}.")
+def not_compared(reason: str, next_step: Text = "Run this again when all members are healthy.") -> Finding:
+    return Finding("data_not_compared", f"The members' data was not compared: {reason}.", next_step)
 
 
-def hash_failed(name: str, error: str) -> Concern:
-    return Concern(
+def hash_failed(name: str, error: str) -> Finding:
+    return Finding(
         "hash_failed",
-        f"{name} failed while it hashed its database, so no further member was asked: {error}. Check its log. If it "
-        f"has crashed, its database is damaged: run {wording(terms.rebuild(name), PLAYBOOK)}.",
+        f"{name} failed while it hashed its database, so no further member was asked: {error}.",
+        advise("Check its log. If it has crashed, its database is damaged: rebuild it ({}).", terms.rebuild(name)),
+        name,
     )
 
 
-def differences(hashes: t.Sequence[tuple[str, int]], revision: int, voters: int) -> t.Iterator[Concern]:
+def differences(hashes: t.Sequence[tuple[str, int]], revision: int, voters: int) -> t.Iterator[Finding]:
     """`hashes` are pairs of a member and its hash, over the same range of revisions."""
     counts = Counter(value for _name, value in hashes)
     if len(counts) < 2:
         return
     common, count = counts.most_common(1)[0]
+    evidence = tuple(f"{name} has the hash {value}" for name, value in sorted(hashes))
     if 2 * count <= voters:
-        listed = ", ".join(f"{name} has {value}" for name, value in sorted(hashes))
-        yield Concern(
-            "data_differs",
-            f"The members' data differs at revision {revision}, and no hash has a majority: {listed}. Compare their "
-            "keys, or restore a backup.",
-        )
+        message = f"The members' data differs at revision {revision}, and no hash has a majority."
+        yield Finding("data_differs", message, "Compare their keys, or restore a backup.", evidence=evidence)
         return
     for name in sorted(name for name, value in hashes if value != common):
-        yield Concern(
-            "data_differs",
-            f"The data of {name} differs from that of the majority at revision {revision}. Run "
-            f"{wording(terms.rebuild(name), PLAYBOOK)}.",
-        )
+        message = f"The data of {name} differs from that of the majority at revision {revision}."
+        yield Finding("data_differs", message, advise("Rebuild it ({}).", terms.rebuild(name)), name, evidence)

@@ -14,27 +14,11 @@ import typing as t
 from dataclasses import dataclass
 
 from ..backup.backups import HostBackups, backup_problems
+from ..diagnosis.finding import WARNINGS, Finding
 from ..refusals import terms
 from ..refusals.advice import FOREIGN, PLAYBOOK, Advice, Text, advise, wording
 from ..state.steps import ADD_LEARNER, ADD_VOTER, REMOVE, UPDATE_PEER_URLS
 from ..tls.expiry import Expiring, expiry_lines
-from .concerns import Concern
-
-# Concerns that are transient or may be intended.
-_WARNINGS = frozenset(
-    (
-        "learner_waiting",
-        "even_size",
-        "duplicate_name",
-        "version_skew",
-        "downgrade",
-        "fragmented",
-        "lag",
-        "version_bug",
-        "data_not_compared",
-        "job_skipped",
-    )
-)
 
 # Differences from the inventory group, keyed by the action that fixes them. Concerns cover the other actions.
 _NOT_A_MEMBER = advise(
@@ -66,7 +50,7 @@ class HealthInputs:
     blocked: the reason why the cluster cannot be made to match its inventory group.
     """
 
-    concerns: tuple[Concern, ...] = ()
+    concerns: tuple[Finding, ...] = ()
     differences: tuple[tuple[str, str], ...] = ()
     expiring: tuple[Expiring, ...] = ()
     backups: tuple[HostBackups, ...] = ()
@@ -86,11 +70,12 @@ class Findings:
 
 def findings_of(inputs: HealthInputs) -> Findings:
     """All distinct messages, most severe first."""
+    context = FOREIGN if inputs.is_foreign else PLAYBOOK
     query_error = [f"The cluster cannot be queried: {inputs.query_error}"] if inputs.query_error else []
     hosts = [f"The host {name} cannot be reached." for name in inputs.unreachable]
     member_failures = [
         *query_error,
-        *(one.message for one in inputs.concerns if one.code not in _WARNINGS),
+        *(one.text(context) for one in inputs.concerns if one.code not in WARNINGS),
         *hosts,
         *(text for action, text in _differences(inputs) if action not in _ALLOWED),
     ]
@@ -100,7 +85,7 @@ def findings_of(inputs: HealthInputs) -> Findings:
     failures = [*member_failures, *inputs.handshakes, *expiry_lines(inputs.expiring), *backup_problems(inputs.backups)]
     failures += inputs.clients
     warnings = [
-        *(one.message for one in inputs.concerns if one.code in _WARNINGS),
+        *(one.text(context) for one in inputs.concerns if one.code in WARNINGS),
         *(text for action, text in _differences(inputs) if action in _ALLOWED),
     ]
     return Findings(tuple(dict.fromkeys(failures)), tuple(dict.fromkeys(warnings)))

@@ -9,8 +9,8 @@ from __future__ import annotations
 
 import typing as t
 
+from ..diagnosis.finding import Finding
 from ..service.jobs import KINDS, METRICS
-from .concerns import Concern
 
 Status = t.Mapping[str, t.Any]
 
@@ -24,18 +24,18 @@ def is_overdue(status: Status) -> bool:
     return bool(status["late"] or skipped_for > _LONGEST_SKIP_SECONDS)
 
 
-def job_concerns(found: Status) -> t.Iterator[Concern]:
+def job_concerns(found: Status) -> t.Iterator[Finding]:
     """From a result of etcd_host_info."""
     for name, status in (item for item in found.get("jobs", {}).items() if item[1]):
         subject = f"{KINDS[name].title} on {found['host']['name']}"
         again = f"To repeat it, run systemctl start {status['unit']} on its host."
         if status["error"]:
-            yield Concern("job_failed", f"The last {subject} failed: {status['error']} {again}")
+            yield Finding("job_failed", f"The last {subject} failed: {status['error']} {again}")
         # The maintenance timer stops with its member, and a stopped member is reported separately.
         elif not status["active"] and (found["host"]["running"] or name == METRICS):
-            yield Concern("job_inactive", f"The timer of the {subject} is not active. Run its playbook again.")
+            yield Finding("job_inactive", f"The timer of the {subject} is not active. Run its playbook again.")
         elif is_overdue(status):
             cause = f"see journalctl --unit {status['unit']}." if status["late"] else status["skipped"]
-            yield Concern("job_overdue", f"The {subject} is overdue: {cause} {again}")
+            yield Finding("job_overdue", f"The {subject} is overdue: {cause} {again}")
         elif status.get("skipped"):
-            yield Concern("job_skipped", f"The last {subject} was skipped: {status['skipped']} {again}")
+            yield Finding("job_skipped", f"The last {subject} was skipped: {status['skipped']} {again}")

@@ -65,6 +65,7 @@ class Status(Membership):
     healthy: bool
     has_quorum: bool
     concerns: list[Concern]
+    findings: list[FindingData]
     plan: list[Move]
 
 

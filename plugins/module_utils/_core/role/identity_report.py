@@ -28,7 +28,7 @@ def _context(run: Run) -> str:
 
 def _text(run: Run, refusal: Refusal) -> str:
     if refusal.code == codes.SPLIT_BRAIN:
-        return split_concern(refusal, _context(run)).message
+        return split_concern(refusal).text(_context(run))
     return f"{refusal.code}: {refusal.message}. {wording(refusal.next_step, _context(run))}"
 
 

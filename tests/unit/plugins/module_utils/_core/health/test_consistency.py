@@ -17,7 +17,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.health.findings 
 )
 def test_only_a_majority_of_the_voters_names_a_member(hashes, voters, named):
     found = consistency.differences([(f"n{number}", int(one)) for number, one in enumerate(hashes, 1)], 9, voters)
-    assert [re.findall(r"member=(\w+)", one.message) for one in found] == named
+    assert [re.findall(r"member=(\w+)", one.text("playbook")) for one in found] == named
 
 
 def test_hashing_needs_a_member_to_spare():
@@ -28,5 +28,5 @@ def test_hashing_needs_a_member_to_spare():
 def test_a_crash_is_a_failure_and_a_known_fault_is_a_warning():
     crash, warnings = consistency.hash_failed("n1", "EOF"), [consistency.not_compared("busy"), *known_faults(["3.7.0"])]
     found = findings_of(HealthInputs((crash, *warnings)))
-    assert (found.failures, len(found.warnings)) == ((crash.message,), 2)
+    assert (found.failures, len(found.warnings)) == ((crash.text("playbook"),), 2)
     assert list(known_faults(["3.7.3", ""])) == []

@@ -6,7 +6,8 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import Concern, concerns
+from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.finding import Finding
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import concerns
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.findings import (
     Findings,
     HealthInputs,
@@ -59,7 +60,7 @@ def test_certificate_expiry_is_the_last_concern():
 
 
 def test_unknown_concern_is_a_failure():
-    assert findings_of(HealthInputs(concerns=(Concern("new", "Something is wrong."),))).failures == (
+    assert findings_of(HealthInputs(concerns=(Finding("new", "Something is wrong."),))).failures == (
         "Something is wrong.",
     )
 

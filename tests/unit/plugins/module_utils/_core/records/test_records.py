@@ -39,6 +39,7 @@ DOCUMENTED = [
     (clients.ClientState, "client_files"),
     (cluster.Added, "etcd_member"),
     (cluster.Concern, "etcd_cluster_info.concerns"),
+    (cluster.FindingData, "etcd_cluster_info.findings"),
     (cluster.Member, "etcd_cluster_info.members"),
     (cluster.Member, "etcd_member.members"),
     (cluster.Membership, "etcd_member"),
