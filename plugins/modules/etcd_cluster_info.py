@@ -15,6 +15,7 @@ description:
   - The module also works if the cluster has lost quorum, and reports this in RV(has_quorum).
   - If authentication is enabled, the member list requires a login, which is impossible without a quorum. In this case,
     the module refuses with V(no_quorum) and returns the unauthenticated status of each endpoint in RV(endpoints).
+  - If there is a quorum, it compares the members' revisions, which finds a member that has skipped or repeated writes.
   - With O(desired_members), it also returns a safe plan from the current to the desired membership.
 author:
   - The quorum.etcd founders (@quorum-etcd)
@@ -29,6 +30,7 @@ options:
       - Whether to compare the keyspace hashes of all voting members at the same revision. This makes each of them read
         its entire database, which crashes a member whose database is damaged. They are therefore asked one at a time,
         until one fails.
+      - Writes through a member wait while it hashes, which can take several seconds per GiB.
       - Requires the V(root) role if authentication is enabled. Not supported with O(transport=gateway) on etcd 3.4.
     type: bool
     default: false
@@ -351,9 +353,9 @@ concerns:
       description:
         - One of V(cluster_id_mismatch), V(split_brain), V(removed_member_answers), V(no_quorum), V(too_few_healthy),
           V(no_fault_tolerance), V(even_size), V(alarm), V(member_unstarted), V(member_unhealthy), V(learner_waiting),
-          V(duplicate_name), V(version_skew), V(downgrade), V(quota), V(fragmented), V(lag) and
-          V(certificate_expires).
-        - With O(hash=true), also V(data_differs), V(hash_failed) and V(data_not_compared).
+          V(duplicate_name), V(version_skew), V(downgrade), V(quota), V(fragmented), V(lag), V(certificate_expires),
+          V(data_differs) and V(data_not_compared).
+        - With O(hash=true), also V(hash_failed).
       type: str
       returned: always
       sample: even_size
@@ -363,7 +365,10 @@ concerns:
       returned: always
       sample: 4 voters tolerate no more failures than 3 would.
 findings:
-  description: The problems in RV(concerns), in the same order, with their parts as separate values.
+  description:
+    - The problems in RV(concerns), in the same order, with their parts as separate values.
+    - They are followed by those in etcd's metrics, which cover the time since each member started and are not shown as
+      warnings.
   type: list
   elements: dict
   returned: success
@@ -377,7 +382,7 @@ findings:
       next_step: Wait for it to catch up. If it does not, check its disk and its network.
   contains:
     code:
-      description: See RV(concerns[].code).
+      description: One of RV(concerns[].code), or V(slow_disk), V(slow_peer) or V(leader_changes).
       type: str
       returned: always
       sample: lag
@@ -433,7 +438,7 @@ hash:
       returned: always
       sample: 40312
     consistent:
-      description: Whether all hashes are equal. V(null) if fewer than two members could be compared.
+      description: Whether the hashes and the revisions agree. V(null) if fewer than two members could be compared.
       type: bool
       returned: always
       sample: true

@@ -170,7 +170,7 @@ snapshot:
     hash:
       description:
         - etcd's keyspace hash (HashKV) at this revision. V(null) if the member did not return it, and for databases
-          above 256 MiB, because a member applies no entries while it calculates the hash.
+          above 256 MiB or 150,000 key revisions, because a member applies no entries while it calculates the hash.
       type: int
       returned: always
       sample: 2938743234

@@ -394,6 +394,7 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
         (-1, "It must be a whole number of bytes, 0 or more"),
         ("100M", "with a full unit"),
     ],
+    "etcd_cluster_check_hashes": [("maybe", "It must be auto, true or false")],
     "etcd_cluster_compact": [("maybe", NO_BOOLEAN)],
     "etcd_cluster_rotate_ca": [("maybe", NO_BOOLEAN)],
     "etcd_cluster_upgrade_take_snapshots": [("maybe", NO_BOOLEAN)],

@@ -32,6 +32,9 @@ role etcd_cluster variable etcd_cluster_upgrade_to: &target_version
   default: "{{ etcd_cluster_version }}"
   reason: Still required, unless the new variable is set.
 role etcd_cluster variable etcd_cluster_downgrade_to: *target_version
+role etcd_cluster variable etcd_cluster_check_hashes:
+  default: auto
+  reason: Hashing a large database stopped writes for seconds. A small one is still hashed, and `true` hashes any.
 role etcd_cluster variable ansible_pipelining:
   default: null
   reason: A role default also applied to the user's own tasks, and overrode ansible.cfg. The role now enables pipelining

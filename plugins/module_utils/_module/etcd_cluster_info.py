@@ -7,11 +7,13 @@
 
 from __future__ import annotations
 
+import time
 import typing as t
 
 from .._core.diagnosis.finding import Finding
 from .._core.health import consistency
-from .._core.health.concerns import concerns
+from .._core.health.concerns import concerns, name_of
+from .._core.health.performance import performance_findings
 from .._core.member.join import EXISTING, initial_cluster, initial_cluster_names
 from .._core.output.report import cluster_data, member_status_data, sorted_members
 from .._core.state.model import Cluster, hex_id
@@ -20,6 +22,7 @@ from .._core.state.version_skew import versions_data
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.keyspace import KeyspaceComparison, compare_keyspaces
 from .._operations.cluster.observe import observe
+from .._operations.cluster.revisions import compare_revisions
 from .._operations.cluster.unauthenticated import with_metrics
 from .._operations.tls.expiring import expiring_certificates
 from .advice_context import advice_context
@@ -59,13 +62,16 @@ def describe_cluster(params: t.Mapping[str, t.Any]) -> Result:
     connection = connection_of(params)
     with EndpointPool(connection) as pool:
         cluster = with_metrics(pool, observe(pool))
+        revisions = compare_revisions(pool, cluster)
         comparison = compare_keyspaces(pool, cluster) if params["hash"] else None
     expiring = expiring_certificates(connection, cluster, params["expires_within_days"])
-    found = [*(_hash_concerns(cluster, comparison) if comparison else ()), *concerns(cluster, expiring)]
+    known = {(one.code, one.member) for one in revisions}
+    hashes = _hash_concerns(cluster, comparison) if comparison else ()
+    found = [*revisions, *(one for one in hashes if (one.code, one.member) not in known), *concerns(cluster, expiring)]
     return {
         "changed": False,
         **_cluster_state(cluster, found),
-        **({} if comparison is None else {"hash": _hash_data(comparison)}),
+        **({} if comparison is None else {"hash": _hash_data(comparison, revisions)}),
         **({} if wanted is None else _plan_membership(cluster, wanted)),
     }
 
@@ -79,7 +85,7 @@ def _cluster_state(cluster: Cluster, found: t.Sequence[Finding]) -> Result:
         **versions_data(cluster),
         "healthy": is_healthy_cluster(cluster),
         "concerns": [{"code": concern.code, "message": concern.text(context)} for concern in found],
-        "findings": [concern.data(context) for concern in found],
+        "findings": [one.data(context) for one in (*found, *performance_findings(cluster, time.time()))],
         "warnings": [concern.text(context) for concern in found],
         "initial_cluster": initial_cluster(cluster, initial_cluster_names(cluster)),
         "initial_cluster_state": EXISTING,
@@ -87,24 +93,20 @@ def _cluster_state(cluster: Cluster, found: t.Sequence[Finding]) -> Result:
 
 
 def _hash_concerns(cluster: Cluster, comparison: KeyspaceComparison) -> list[Finding]:
-    labels = {member.member_id: member.label for member in cluster.members}
-
-    def label(number: int) -> str:
-        return labels.get(number, hex_id(number))
-
     if comparison.broken:
-        return [consistency.hash_failed(label(number), error) for number, error in comparison.broken.items()]
+        return [consistency.hash_failed(name_of(cluster, number), error) for number, error in comparison.broken.items()]
     if not comparison.is_complete:
         errors = (error.message for error in comparison.failures.values())
         return [consistency.not_compared(next(errors, "the members were at different revisions in each attempt"))]
-    hashes = [(label(one.member_id), one.hash) for one in comparison.hashes]
-    return list(consistency.differences(hashes, comparison.revision, len(cluster.voters)))
+    hashes = {one.member_id: one.hash for one in comparison.hashes}
+    return list(consistency.hash_differences(cluster, hashes, comparison.revision))
 
 
-def _hash_data(comparison: KeyspaceComparison) -> Result:
+def _hash_data(comparison: KeyspaceComparison, revisions: t.Sequence[Finding]) -> Result:
+    """The hashes end at the lowest revision, so they are equal if a member has lost only the latest writes."""
     return {
         "revision": comparison.revision,
-        "consistent": comparison.is_consistent,
+        "consistent": all(one.code != "data_differs" for one in revisions) and comparison.is_consistent,
         "hashes": {hex_id(one.member_id): one.hash for one in comparison.hashes},
         "errors": {hex_id(number): error.message for number, error in comparison.failures.items()},
     }

@@ -13,12 +13,9 @@ import typing as t
 from ...filter.cluster_findings import cluster_findings
 from ...filter.prometheus_targets import prometheus_targets
 from ...filter.status_table import status_table
-from ...module_utils._core.health.consistency import not_compared, reason_not_to_hash
-from ...module_utils._core.records.cluster import Membership, Status
-from ...module_utils._core.refusals.advice import PLAYBOOK
+from ...module_utils._core.records.cluster import Membership
 from ...module_utils._core.role import certificates, changes, cluster_checks
 from ...module_utils._core.role.client_checks import client_findings
-from ...module_utils._core.role.group import desired_members
 from ...module_utils._core.role.host_checks import dependent_findings
 from ...module_utils._core.role.identity_report import cluster_status, clusters_text
 from ...module_utils._core.role.operations import UNINSTALL
@@ -28,7 +25,7 @@ from .. import _leases
 from .._action import Result
 from .._scope import CONTROLLER, EACH_HOST, QUERY_HOST, reads, writes
 from .._step import Call, End, Step, tolerated
-from . import change, lease, members
+from . import change, comparison, lease, members
 
 
 def _info(step: Step, **args: object) -> Call:
@@ -45,15 +42,7 @@ def query(step: Step) -> Result:
 def compare(step: Step) -> Result:
     """Compares the members with the group, and their data with each other."""
     step.require(filter(None, [clusters_text(step.run)]))
-    desired = desired_members(step.run)
-    found = tolerated(step.call(_info(step, desired_members=desired)))
-    if "concerns" not in found or found["quorum"]["voters"] < 2 or not step.run.options["check_hashes"]:
-        return found
-    reason = reason_not_to_hash(t.cast(Status, found))
-    if reason:
-        data = not_compared(reason).data(PLAYBOOK)
-        return {**found, **{key: [*found[key], data] for key in ("concerns", "findings")}}
-    return tolerated(step.call(_info(step, desired_members=desired, hash=True)))
+    return comparison.compared(step)
 
 
 @reads(QUERY_HOST)

@@ -33,7 +33,7 @@ etcd_cluster_after_reboot_tasks: ""
 etcd_cluster_reboot_options: {}
 
 # check
-etcd_cluster_check_hashes: true
+etcd_cluster_check_hashes: auto
 
 # Maintenance
 etcd_cluster_maintain_schedule: ""

@@ -573,9 +573,10 @@ argument_specs:
       <<: *options
       etcd_cluster_check_hashes:
         description:
-          - Whether to compare the members' key-value hashes. Each member reads its whole database for that.
-        type: bool
-        default: true
+          - Whether to compare the members' key-value hashes. Writes through a member wait while it hashes. V(auto)
+            hashes up to 16 MiB, V(true) any size, at several seconds per GiB, and V(false) compares only the revisions.
+        type: raw
+        default: auto
         version_added: 0.2.0
 
   backup:

@@ -20,8 +20,8 @@ pytestmark = [pytest.mark.etcd(size=3), pytest.mark.parametrize("version", oldes
 
 
 def concerns(cluster):
-    found = run_main("etcd_cluster_info", {**cluster.connection, "hash": True})["concerns"]
-    return {one["code"]: one["message"] for one in found if one["code"].startswith(("data_", "hash_"))}
+    found = run_main("etcd_cluster_info", {**cluster.connection, "hash": True})["findings"]
+    return {one["code"]: one["member"] for one in found if one["code"].startswith(("data_", "hash_"))}
 
 
 def change_a_value(cluster, member):
@@ -42,9 +42,9 @@ def test_a_changed_value_names_its_member_also_at_the_compacted_revision(cluster
     assert concerns(cluster) == {}
     wrong = cluster.followers[0]
     change_a_value(cluster, wrong)
-    assert f"etcd_cluster_member={wrong.name}" in concerns(cluster)["data_differs"]
+    assert concerns(cluster)["data_differs"] == wrong.name
     compact(cluster, cluster.revision())
-    assert f"etcd_cluster_member={wrong.name}" in concerns(cluster)["data_differs"]
+    assert concerns(cluster)["data_differs"] == wrong.name
 
 
 def test_writes_deletions_and_compactions_cause_no_false_alarm(cluster):
@@ -75,7 +75,6 @@ def test_at_most_one_damaged_member_crashes_and_it_is_named(cluster):
         zero_sector_of_a_leaf(member, offset=16)
     found = concerns(cluster)
     assert "hash_failed" in found, found
-    message = found["hash_failed"]
-    named = [member for member in cluster.members if f"etcd_cluster_member={member.name}" in message]
+    named = [member for member in cluster.members if member.name == found["hash_failed"]]
     assert len(named) == 1
     assert all(member.status() for member in cluster.members if member not in named)

@@ -16,8 +16,8 @@ import re
 import time
 import typing as t
 
-from ..._core.state.model import EndpointHealth, EndpointMetrics, Reading
-from ..._formats.prometheus_text import samples
+from ..._core.state.model import EndpointHealth, EndpointMetrics, Histogram, Reading
+from ..._formats.prometheus_text import Sample, samples
 from .. import errors
 from ..net.addresses import parse_endpoint
 from ..net.open_socket import open_connection
@@ -41,6 +41,11 @@ _KNOWN_PEERS = "etcd_network_known_peers"
 _SERVER_ID = "etcd_server_id"
 _STARTED = "process_start_time_seconds"
 _ALLOCATIONS = "go_memstats_mallocs_total"
+_FSYNCS = "etcd_disk_wal_fsync_duration_seconds_bucket"
+_COMMITS = "etcd_disk_backend_commit_duration_seconds_bucket"
+_ROUND_TRIPS = "etcd_network_peer_round_trip_time_seconds_bucket"
+_LEADERS = "etcd_server_leader_changes_seen_total"
+_BUCKET_BOUND = re.compile(r"\+Inf|[0-9]+(\.[0-9]+)?(e[+-]?[0-9]+)?")
 # etcd reports these until the leader has set the cluster version (etcdhttp/version.go).
 _UNDECIDED = ("not_decided", "unknown")
 
@@ -68,13 +73,31 @@ def fetch_metrics(url: str, connection: Connection, timeout: float) -> EndpointM
     """Reads the metrics that a member's status lacks, within `timeout` seconds. Raises EtcdError."""
     with _HttpSession(url, connection, timeout) as session:
         cluster_version = _version(session.json("/version"), "etcdcluster")
-        found = samples(session.read("/metrics"), (_FEATURE, _QUOTA))
-    features = [sample for sample in found if sample.name == _FEATURE]
+        content = session.read("/metrics")
+    names = (_FEATURE, _QUOTA, _FSYNCS, _COMMITS, _ROUND_TRIPS, _LEADERS, _STARTED)
+    found = [one for one in samples(content, names) if 0 <= one.value < 1 << 63]
+    features = [one for one in found if one.name == _FEATURE]
+    numbers = {one.name: int(one.value) for one in found}
+    round_trips = _histograms(found, _ROUND_TRIPS)
     return EndpointMetrics(
         cluster_version=cluster_version,
-        quota=next((int(one.value) for one in found if one.name == _QUOTA and 0 <= one.value < 1 << 63), 0),
+        quota=numbers.get(_QUOTA, 0),
         feature_gates=tuple(sorted(one.label("name") for one in features if one.value)) if features else None,
+        fsyncs=_histograms(found, _FSYNCS).get("", ()),
+        commits=_histograms(found, _COMMITS).get("", ()),
+        round_trips=tuple(round_trips.items()),
+        leaders_seen=numbers.get(_LEADERS, 0),
+        started_at=numbers.get(_STARTED, 0),
     )
+
+
+def _histograms(found: t.Sequence[Sample], name: str) -> dict[str, Histogram]:
+    """By peer ID, which is empty for a metric of the member itself."""
+    buckets: dict[str, list[tuple[float, int]]] = {}
+    for one in found:
+        if one.name == name and _BUCKET_BOUND.fullmatch(one.label("le")):
+            buckets.setdefault(one.label("To"), []).append((float(one.label("le")), int(one.value)))
+    return {peer: tuple(some) for peer, some in buckets.items()}
 
 
 def fetch_process_metrics(url: str, connection: Connection, timeout: float) -> Reading:

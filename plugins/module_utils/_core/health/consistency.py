@@ -3,29 +3,30 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Evaluates the members' key-value hashes."""
+"""Whether the members have the same data, from their revisions and their key-value hashes."""
 
 from __future__ import annotations
 
+import itertools
 import typing as t
-from collections import Counter
 
 from ..diagnosis.finding import Finding
-from ..records.cluster import Status
 from ..refusals import terms
 from ..refusals.advice import Text, advise
+from ..state.model import Cluster, Status
+from .concerns import name_of
 
-
-def reason_not_to_hash(status: Status) -> str:
-    """Hashing crashes a member whose database is damaged, so the cluster must be able to lose one."""
-    quorum = status["quorum"]
-    if not (quorum and status["has_quorum"]) or quorum["healthy"] <= quorum["size"]:
-        return "the cluster cannot spare a member, and hashing crashes one whose database is damaged"
-    return ""
+# Consecutive status responses, by member ID.
+Readings = t.Mapping[int, t.Sequence[Status]]
+Pair = t.Tuple[int, int]
 
 
 def not_compared(reason: str, next_step: Text = "Run this again when all members are healthy.") -> Finding:
-    return Finding("data_not_compared", f"The members' data was not compared: {reason}.", next_step)
+    return Finding("data_not_compared", f"The members' keys and values were not compared: {reason}.", next_step)
+
+
+def revision_unread(name: str, error: str) -> Finding:
+    return Finding("data_not_compared", f"The revision of {name} was not compared: {error}.", "Run this again.", name)
 
 
 def hash_failed(name: str, error: str) -> Finding:
@@ -37,17 +38,98 @@ def hash_failed(name: str, error: str) -> Finding:
     )
 
 
-def differences(hashes: t.Sequence[tuple[str, int]], revision: int, voters: int) -> t.Iterator[Finding]:
-    """`hashes` are pairs of a member and its hash, over the same range of revisions."""
-    counts = Counter(value for _name, value in hashes)
-    if len(counts) < 2:
-        return
-    common, count = counts.most_common(1)[0]
-    evidence = tuple(f"{name} has the hash {value}" for name, value in sorted(hashes))
-    if 2 * count <= voters:
-        message = f"The members' data differs at revision {revision}, and no hash has a majority."
-        yield Finding("data_differs", message, "Compare their keys, or restore a backup.", evidence=evidence)
-        return
-    for name in sorted(name for name, value in hashes if value != common):
+def members_to_read(cluster: Cluster) -> list[int]:
+    """The members that are known to share one raft log, unless the observation shows that their revisions agree."""
+    if not cluster.has_quorum or cluster.is_split:
+        return []
+    # The applied index is 0 before etcd 3.4.
+    statuses = [one for one in cluster.statuses if one.leader_id == cluster.leader_id and one.raft_applied_index]
+    positions = {(one.raft_applied_index, one.revision) for one in statuses}
+    return [one.member_id for one in statuses] if len(positions) > 1 else []
+
+
+def revision_conflicts(readings: Readings) -> set[Pair]:
+    """The pairs in which the first member has made fewer revisions than the second from the same raft entries."""
+    return {(low, high) for low, high in itertools.permutations(readings, 2) if _lacks(readings[low], readings[high])}
+
+
+def _lacks(low: t.Sequence[Status], high: t.Sequence[Status]) -> bool:
+    """Compares bounds that hold under any load or lag, because a status is not atomic.
+
+    etcd reads the revision before the indexes (server/etcdserver/api/v3rpc/maintenance.go Status). A revision therefore
+    includes no entry after the commit index of its response, and every entry up to the applied index of the previous
+    response. An entry adds at most one revision.
+    """
+    return any(
+        after.revision + max(other.raft_index - before.raft_applied_index, 0) < other.revision
+        for before, after in zip(low, low[1:])
+        for other in high
+    )
+
+
+def revision_differences(cluster: Cluster, readings: Readings) -> t.Iterator[Finding]:
+    conflicts = revision_conflicts(readings)
+    values = {
+        number: f"revision {some[-1].revision} at applied index {some[-1].raft_applied_index}"
+        for number, some in readings.items()
+    }
+    evidence, minority = _evidence(cluster, values), _minority(cluster, readings, conflicts)
+    if conflicts and not minority:
+        yield _undecided("The members have different revisions after the same raft entries", evidence)
+    for number in minority:
+        name = name_of(cluster, number)
+        if any(low == number and high not in minority for low, high in conflicts):
+            message = f"{name} has lost writes: after the same raft entries, its revision is below the majority's."
+            yield Finding("data_differs", message, advise("Rebuild it ({}).", terms.rebuild(name)), name, evidence)
+        else:
+            yield Finding(
+                "data_differs",
+                f"The revision of {name} is above the majority's after the same raft entries: it has applied writes "
+                "twice, or the others have lost some.",
+                advise(
+                    "Save its data (etcdctl snapshot save), and compare the keys. If the others lack writes, restore "
+                    "that snapshot. Otherwise, rebuild it ({}).",
+                    terms.rebuild(name),
+                ),
+                name,
+                evidence,
+            )
+
+
+def hash_differences(cluster: Cluster, hashes: t.Mapping[int, int], revision: int) -> t.Iterator[Finding]:
+    """`hashes` are by member ID, and cover the same range of revisions."""
+    conflicts = {(one, other) for one, other in itertools.combinations(hashes, 2) if hashes[one] != hashes[other]}
+    evidence = _evidence(cluster, {number: f"hash {value}" for number, value in hashes.items()})
+    minority = _minority(cluster, hashes, conflicts)
+    if conflicts and not minority:
+        yield _undecided(f"The members' data differs at revision {revision}", evidence)
+    for name in (name_of(cluster, number) for number in minority):
         message = f"The data of {name} differs from that of the majority at revision {revision}."
         yield Finding("data_differs", message, advise("Rebuild it ({}).", terms.rebuild(name)), name, evidence)
+
+
+def _minority(cluster: Cluster, compared: t.Collection[int], conflicts: t.Collection[Pair]) -> list[int]:
+    """The members that differ from a majority of all voters. It is empty if no such majority agrees."""
+
+    def differ(one: int, other: int) -> bool:
+        return (one, other) in conflicts or (other, one) in conflicts
+
+    voters = [voter.member_id for voter in cluster.voters if voter.member_id in compared]
+    half = len(cluster.voters) // 2
+    majority = [one for one in voters if sum(not differ(one, other) for other in voters) > half]
+    if len(majority) <= half or any(differ(*pair) for pair in itertools.combinations(majority, 2)):
+        return []
+    found = (one for one in compared if any(differ(one, other) for other in majority))
+    return sorted(found, key=lambda number: name_of(cluster, number))
+
+
+def _evidence(cluster: Cluster, values: t.Mapping[int, str]) -> tuple[str, ...]:
+    return tuple(sorted(f"{name_of(cluster, number)}: {value}" for number, value in values.items()))
+
+
+def _undecided(what: str, evidence: tuple[str, ...]) -> Finding:
+    next_step = advise(
+        "Compare their keys. Then restore a backup, or a snapshot of the member with the right data ({}).",
+        terms.playbook("restore", restore_from="FILE"),
+    )
+    return Finding("data_differs", f"{what}, and no majority is known to agree.", next_step, evidence=evidence)

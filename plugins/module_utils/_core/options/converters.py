@@ -60,6 +60,13 @@ def boolean(value: t.Any) -> bool:
     return word in TRUE
 
 
+def boolean_or_auto(value: t.Any) -> bool | None:
+    word = lower_case(value)
+    if word not in {*TRUE, *FALSE, "auto"}:
+        raise ConversionError("It must be auto, true or false.")
+    return None if word == "auto" else word in TRUE
+
+
 def integer(value: t.Any) -> int:
     match = _INTEGER.fullmatch(text(value))
     if not match:

@@ -97,7 +97,7 @@ _DECLARED = (
     Variable("remove_unlisted", boolean),
     Variable("wipe_stale_data", boolean, use=Use.REMOVE | Use.REPLACE),
     Variable("compact", boolean, use=Use.MAINTAIN),
-    Variable("check_hashes", boolean, use=Use.CHECK),
+    Variable("check_hashes", types.boolean_or_auto, use=Use.CHECK),
     Variable("downgrade_cancel", boolean),
     Variable("rotate_authorities", boolean, replaced_by="rotate_ca"),
     Variable("rotate_ca", boolean),

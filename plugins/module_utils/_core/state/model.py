@@ -104,15 +104,25 @@ class EndpointHealth(t.NamedTuple):
     query_error: str = ""
 
 
+# Each bucket's upper bound in seconds, and the number of events up to it.
+Histogram = t.Tuple[t.Tuple[float, int], ...]
+
+
 class EndpointMetrics(t.NamedTuple):
     """Values from a member's unauthenticated endpoints that its status lacks.
 
     `quota` is in bytes, 0 if unknown. `feature_gates` lists the enabled gates; None before 3.6, which has none.
+    `round_trips` is by hexadecimal peer ID. The counts begin at `started_at`, in seconds since the epoch.
     """
 
     cluster_version: str = ""
     quota: int = 0
     feature_gates: tuple[str, ...] | None = None
+    fsyncs: Histogram = ()
+    commits: Histogram = ()
+    round_trips: tuple[tuple[str, Histogram], ...] = ()
+    leaders_seen: int = 0
+    started_at: int = 0
 
 
 class FeatureGates(t.NamedTuple):
@@ -194,7 +204,7 @@ class Cluster:
     live_learner_ids: learners that replicated a raft entry written during the liveness check.
     one_way_partitioned_ids: voting members that follow the leader but whose own requests do not reach it.
     removed_ids: members that respond but are no longer in the member list.
-    cluster_version, feature_gates: empty unless requested. The version has the form 3.6.0.
+    cluster_version, feature_gates, metrics (by member ID): empty unless requested. The version has the form 3.6.0.
     """
 
     cluster_id: int
@@ -216,6 +226,7 @@ class Cluster:
     authenticated: bool = False
     cluster_version: str = ""
     feature_gates: tuple[FeatureGates, ...] = ()
+    metrics: tuple[tuple[int, EndpointMetrics], ...] = ()
 
     @property
     def is_split(self) -> bool:

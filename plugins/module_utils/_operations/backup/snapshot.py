@@ -35,9 +35,10 @@ from .verification import CHECKSUM_BYTES, DamagedDatabase, path_error, verify_co
 if t.TYPE_CHECKING:
     from ..._client.endpoint import Endpoint
 
-# A member applies no entries while it hashes its keys, about one second per GiB (server/storage/mvcc kvstore.go
-# hashByRev locks the read transaction, which blocks commits).
+# A member applies no entries while it hashes its keys (server/storage/mvcc kvstore.go hashByRev locks the read
+# transaction, which blocks commits). Each limit is about 0.1 s, because the snapshot has just filled the page cache.
 _MAX_HASHED_BYTES = 256 * 1024 * 1024
+_MAX_HASHED_KEYS = 150_000
 # These do not indicate a fault: the revision was compacted, or the gateway has no HashKV (before etcd 3.5.2).
 _HASH_UNAVAILABLE = (errors.COMPACTED_REVISION, errors.UNIMPLEMENTED, errors.TRANSPORT_UNAVAILABLE)
 
@@ -239,7 +240,7 @@ def _write(descriptor: int, content: bytes) -> None:
 
 def _hash(endpoint: Endpoint, snapshot: Snapshot) -> int | None:
     """etcd's hash of the keys; None if the database is large or was compacted meanwhile. Raises EtcdError."""
-    if snapshot.size > _MAX_HASHED_BYTES:
+    if snapshot.size > _MAX_HASHED_BYTES or (snapshot.keys or 0) > _MAX_HASHED_KEYS:
         return None
     found = endpoint.hash_kv(snapshot.revision or 0)
     # etcd reports -1 before the first compaction.

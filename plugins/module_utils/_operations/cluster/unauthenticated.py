@@ -50,7 +50,7 @@ def _health(url: str, connection: Connection, timeout: float) -> EndpointHealth:
 
 
 def with_metrics(pool: EndpointPool, cluster: Cluster) -> Cluster:
-    """Adds the cluster version and each responding member's quota and feature gates, where available.
+    """Adds the cluster version and each responding member's quota, feature gates and metrics, where available.
 
     Takes at most one request timeout.
     """
@@ -69,6 +69,7 @@ def with_metrics(pool: EndpointPool, cluster: Cluster) -> Cluster:
         cluster,
         cluster_version=next((by_member[one].cluster_version for one in ranked if by_member[one].cluster_version), ""),
         statuses=tuple(_with_quota(status, by_member.get(status.member_id)) for status in cluster.statuses),
+        metrics=tuple(by_member.items()),
         feature_gates=tuple(
             FeatureGates(member_id, metrics.feature_gates)
             for member_id, metrics in by_member.items()

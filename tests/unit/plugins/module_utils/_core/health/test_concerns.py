@@ -9,6 +9,8 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import concerns
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import CONTEXTS
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Alarm
 
 from tests.unit.plugins.module_utils._core.clusters import (
     alarmed,
@@ -72,6 +74,22 @@ def test_healthy_cluster_has_no_concerns(observed):
 )
 def test_concern_codes(observed, expected):
     assert codes(observed) == expected
+    assert all(one.data(context)["next_step"] for one in concerns(observed) for context in CONTEXTS)
+
+
+def test_the_next_step_depends_on_the_cause():
+    whole, down = cluster(*voters(5)), cluster(*voters(5, 1))
+    states = [
+        down,
+        replace(down, status_errors=(down.status_errors[0]._replace(code="tls_error"),)),
+        with_status(whole, "m5", cluster_id=0xBAD),
+        with_status(whole, "m5", leader_id=0),
+        cluster(*voters(4), lagging("m5", 5001)),
+        *(replace(whole, alarms=(Alarm(id_of("m5"), kind),)) for kind in ("NOSPACE", "CORRUPT")),
+    ]
+    found = [one for observed in states for one in concerns(observed)]
+    assert {one.member for one in found} == {"m5"}
+    assert len({one.next_step for one in found}) == len(states)
 
 
 def test_quorum_with_unreachable_members():

@@ -1,32 +1,106 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What `check` concludes from hashes and versions."""
+"""What `check` concludes from revisions, hashes and versions."""
 
-import re
+import itertools
+from dataclasses import replace
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health import consistency
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import known_faults
-from ansible_collections.quorum.etcd.plugins.module_utils._core.health.findings import HealthInputs, findings_of
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.hashing import MAX_HASHED_BYTES, reason_not_to_hash
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Status
+from hypothesis import given
+from hypothesis import strategies as st
+
+from tests.unit.plugins.module_utils._core.clusters import cluster, id_of, learner, voters
+
+
+def by_member(values):
+    return {id_of(f"m{number}"): value for number, value in enumerate(values, 1)}
+
+
+def status(revision, applied=50, committed=None):
+    return Status(1, 1, "3.7.3", revision=revision, raft_applied_index=applied, raft_index=committed or applied)
+
+
+def idle(*revisions):
+    return by_member([status(revision)] * 2 for revision in revisions)
 
 
 @pytest.mark.parametrize(
-    ("hashes", "voters", "named"),
-    [("111", 3, []), ("121", 3, [["n2"]]), ("21131", 5, [["n1"], ["n4"]]), ("123", 3, [[]]), ("112", 5, [[]])],
+    ("values", "size", "named"),
+    [
+        ("111", 3, []),
+        ("121", 3, ["m2"]),
+        ("12232", 5, ["m1", "m4"]),
+        ("123", 3, [""]),
+        ("112", 5, [""]),
+        ("1122", 4, [""]),
+    ],
 )
-def test_only_a_majority_of_the_voters_names_a_member(hashes, voters, named):
-    found = consistency.differences([(f"n{number}", int(one)) for number, one in enumerate(hashes, 1)], 9, voters)
-    assert [re.findall(r"member=(\w+)", one.text("playbook")) for one in found] == named
+def test_only_a_majority_of_the_voters_names_a_member(values, size, named):
+    observed, numbers = cluster(*voters(size)), [int(one) for one in values]
+    assert [one.member for one in consistency.hash_differences(observed, by_member(numbers), 9)] == named
+    assert [one.member for one in consistency.revision_differences(observed, idle(*numbers))] == named
 
 
-def test_hashing_needs_a_member_to_spare():
-    statuses = ({"has_quorum": True, "quorum": {"healthy": healthy, "size": 2}} for healthy in (2, 3))
-    assert [bool(consistency.reason_not_to_hash(one)) for one in statuses] == [True, False]
+def test_a_learner_is_compared_but_has_no_vote():
+    found = consistency.revision_differences(cluster(*voters(3), learner("m4")), idle(6, 46, 46, 6))
+    assert [one.member for one in found] == ["m1", "m4"]
+
+
+def test_a_member_that_lags_too_much_to_take_a_side_makes_no_majority():
+    readings = by_member([[status(6)] * 2, [status(46)] * 2, [status(1, 2, 50)] * 2])
+    assert [one.member for one in consistency.revision_differences(cluster(*voters(3)), readings)] == [""]
+
+
+@pytest.mark.parametrize(("revisions", "is_saved"), [((6, 46, 46), False), ((46, 6, 6), True)])
+def test_a_member_that_may_have_the_only_copy_of_a_write_is_saved_first(revisions, is_saved):
+    (found,) = consistency.revision_differences(cluster(*voters(3)), idle(*revisions))
+    assert ("snapshot save" in found.text("playbook")) == is_saved
+
+
+def test_one_lost_write_is_found_without_a_common_index():
+    assert consistency.revision_conflicts({1: [status(45)] * 2, 2: [status(946, 950)] * 2}) == {(1, 2)}
+
+
+MOMENTS = st.lists(st.integers(1, 20), min_size=9, max_size=9).map(sorted)
+
+
+@given(st.lists(st.integers(0, 1), min_size=21, max_size=21), MOMENTS, MOMENTS, st.integers(0, 20))
+def test_no_timing_makes_equal_members_differ(writes, first, second, stale):
+    """Each field is read at another moment. The applied index is stale during an entry, and after a snapshot."""
+    revisions = list(itertools.accumulate(writes))
+
+    def read(at):
+        return [status(revisions[at[n]], max(at[n + 2] - stale, 0), at[n + 1]) for n in (0, 3, 6)]
+
+    assert consistency.revision_conflicts({1: read(first), 2: read(second)}) == set()
+
+
+def test_only_members_of_one_log_are_read_and_only_if_they_might_differ():
+    observed = cluster(*voters(3))
+    assert consistency.members_to_read(observed) == []
+    first, second, third = (replace(one, raft_applied_index=9) for one in observed.statuses)
+    observed = replace(observed, statuses=(first, replace(second, revision=777), replace(third, leader_id=0)))
+    assert consistency.members_to_read(observed) == [first.member_id, second.member_id]
+    assert consistency.members_to_read(replace(observed, has_quorum=False)) == []
+    assert consistency.members_to_read(replace(observed, rival_leader_ids=(1, 2))) == []
+
+
+@pytest.mark.parametrize(
+    ("healthy", "excess", "is_required", "hashes"),
+    [(3, 0, False, True), (3, 1, False, False), (3, 1, True, True), (2, 0, True, False)],
+)
+def test_hashing_needs_a_member_to_spare_and_a_small_database(healthy, excess, is_required, hashes):
+    found = {"has_quorum": True, "quorum": {"healthy": healthy, "size": 2}}
+    assert (reason_not_to_hash(found, MAX_HASHED_BYTES + excess, is_required) is None) == hashes
 
 
 def test_a_crash_is_a_failure_and_a_known_fault_is_a_warning():
-    crash, warnings = consistency.hash_failed("n1", "EOF"), [consistency.not_compared("busy"), *known_faults(["3.7.0"])]
-    found = findings_of(HealthInputs((crash, *warnings)))
-    assert (found.failures, len(found.warnings)) == ((crash.text("playbook"),), 2)
+    warnings = [consistency.not_compared("busy"), consistency.revision_unread("n1", "EOF"), *known_faults(["3.7.0"])]
+    assert [one.severity for one in warnings] == ["warning"] * 3
+    assert consistency.hash_failed("n1", "EOF").severity == "failure"
     assert list(known_faults(["3.7.3", ""])) == []

@@ -191,8 +191,9 @@ def test_a_directory_is_not_replaced(taking, tmp_path):
         taking({}, path=tmp_path)
 
 
-def test_a_large_database_is_not_hashed(taking, monkeypatch):
-    monkeypatch.setattr(snapshot, "_MAX_HASHED_BYTES", 100)
+@pytest.mark.parametrize("limit", ["_MAX_HASHED_BYTES", "_MAX_HASHED_KEYS"])
+def test_a_large_database_is_not_hashed(taking, monkeypatch, limit):
+    monkeypatch.setattr(snapshot, limit, 0)
     assert taking({}).snapshot.hash is None
 
 

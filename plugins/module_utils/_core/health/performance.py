@@ -1,0 +1,108 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Slow disks, slow peers and frequent elections, from etcd's metrics.
+
+The metrics count from the start of each process. A finding therefore needs both a number and a share of slow events.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..diagnosis.finding import Finding
+from ..refusals.advice import Advice, advise
+from ..state.model import Cluster, EndpointMetrics, Histogram, hex_id
+from .concerns import name_of
+
+
+class _Limit(t.NamedTuple):
+    """It is reached when so many events, and this share of all, took longer than `seconds`, a bound of a bucket."""
+
+    seconds: float
+    events: int
+    share: float
+
+
+# A disk that stalls, and one that is always slow.
+_FSYNC = (_Limit(0.128, 10, 0.01), _Limit(0.032, 50, 0.5))
+_COMMIT = (_Limit(0.256, 10, 0.01),)
+# etcd records two smoothed round-trip times for each peer every 30 seconds. Its default heartbeat interval is 0.1 s.
+_ROUND_TRIP = (_Limit(0.1024, 2, 0.25),)
+_LEADER_CHANGES, _LEADER_CHANGES_PER_HOUR = 4, 1
+
+_TIMEOUTS = Advice(
+    "raise heartbeat-interval and election-timeout",
+    "set etcd_cluster_preset to wan, and run quorum.etcd.deploy",
+    "raise heartbeat-interval and election-timeout",
+)
+
+
+def performance_findings(cluster: Cluster, now: float) -> list[Finding]:
+    """`now` is in seconds since the epoch."""
+    named = ((name_of(cluster, number), metrics) for number, metrics in cluster.metrics if cluster.member(number))
+    members = sorted(named, key=lambda pair: pair[0])
+    return [*_disks(members), *_peers(cluster, members), *_elections(members, now)]
+
+
+def _excess(events: str, histogram: Histogram, limits: t.Sequence[_Limit]) -> str:
+    """The figures for the first limit that is reached, if any."""
+    total = max((count for _bound, count in histogram), default=0)
+    for limit in limits:
+        slow = total - min((count for bound, count in histogram if bound >= limit.seconds), default=total)
+        if slow >= max(limit.events, limit.share * total):
+            return f"{slow} of {total} {events} took over {limit.seconds * 1000:.0f} ms"
+    return ""
+
+
+def _disks(members: t.Sequence[tuple[str, EndpointMetrics]]) -> t.Iterator[Finding]:
+    for name, metrics in members:
+        found = (_excess("WAL fsyncs", metrics.fsyncs, _FSYNC), _excess("backend commits", metrics.commits, _COMMIT))
+        if any(found):
+            yield Finding(
+                "slow_disk",
+                f"The disk of {name} has delayed writes since the member started.",
+                "Move other workloads off that disk, or give etcd a faster one.",
+                name,
+                tuple(filter(None, found)),
+            )
+
+
+def _peers(cluster: Cluster, members: t.Sequence[tuple[str, EndpointMetrics]]) -> t.Iterator[Finding]:
+    # The metrics also keep removed members.
+    peers = {hex_id(member.member_id): member.name for member in cluster.members if member.is_started}
+    links = {
+        (name, peers[peer]): _excess(f"round trips from {name} to {peers[peer]}", histogram, _ROUND_TRIP)
+        for name, metrics in members
+        for peer, histogram in metrics.round_trips
+        if peer in peers
+    }
+    slow = sorted(link for link, excess in links.items() if excess)
+    if slow:
+        common = set(slow[0]).intersection(*slow)
+        member = common.pop() if len(common) == 1 else ""
+        yield Finding(
+            "slow_peer",
+            f"Round trips between {f'{member} and its peers' if member else 'members'} have been slow.",
+            advise("Check the network and the load of the hosts. If they are far apart, {}.", _TIMEOUTS),
+            member,
+            tuple(links[link] for link in slow),
+        )
+
+
+def _elections(members: t.Sequence[tuple[str, EndpointMetrics]], now: float) -> t.Iterator[Finding]:
+    evidence = []
+    for name, metrics in members:
+        # The first leader that a process sees is no change.
+        changes, minutes = metrics.leaders_seen - 1, max((now - metrics.started_at) / 60, 1)
+        if changes >= max(_LEADER_CHANGES, _LEADER_CHANGES_PER_HOUR * minutes / 60):
+            evidence.append(f"{name} has seen {changes} changes in {minutes:.0f} min")
+    if evidence:
+        yield Finding(
+            "leader_changes",
+            "The leader has changed often, and each election pauses writes.",
+            advise("Unless maintenance explains it, check the disks and the network. On slow links, {}.", _TIMEOUTS),
+            evidence=tuple(evidence),
+        )
