@@ -15,7 +15,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils import _leases, _steps
 from ansible_collections.quorum.etcd.plugins.plugin_utils._action import Action, Result
 from ansible_collections.quorum.etcd.plugins.plugin_utils._scope import STEPS
 from ansible_collections.quorum.etcd.plugins.plugin_utils._step import End, Step
-from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import lease
+from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import diagnosis, lease
 
 ARGUMENTS = {"name": {"type": "str", "required": True}, "options": {"type": "dict", "default": {}}}
 
@@ -41,4 +41,5 @@ class ActionModule(Action):
             result = {"failed": True, **failure(cause)}
         if result.get("failed") and not self._task.ignore_errors:
             _leases.update(step.host, has_failed=True)
+            result = diagnosis.explain(step, arguments["name"], result)
         return step.result(result)

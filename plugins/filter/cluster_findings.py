@@ -95,9 +95,6 @@ import typing as t
 
 from ansible.errors import AnsibleFilterError
 
-if t.TYPE_CHECKING:
-    from ansible_collections.quorum.etcd.plugins.module_utils._core.health.findings import Findings
-
 Found = t.Mapping[str, t.Any]
 
 
@@ -112,55 +109,26 @@ def cluster_findings(
 ) -> dict[str, t.Any]:
     """See DOCUMENTATION. Raises AnsibleFilterError for invalid input."""
     # Imported lazily, because an Ansible worker that uses one filter loads all filters in the collection.
-    from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.backups import backup_summary, backups_on
-    from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.finding import finding_of
-    from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import known_faults
-    from ansible_collections.quorum.etcd.plugins.module_utils._core.health.findings import HealthInputs, findings_of
-    from ansible_collections.quorum.etcd.plugins.module_utils._core.health.job_findings import job_concerns
-    from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.expiry import expiring_on
-    from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.job_status import (
-        controller_backups,
-    )
+    from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.diagnose import diagnose
+    from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.finding import FAILURE, WARNING
+    from ansible_collections.quorum.etcd.plugins.module_utils._core.output.status_text import check_text
+    from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import FOREIGN, PLAYBOOK
+    from ansible_collections.quorum.etcd.plugins.plugin_utils._observation import from_results
 
+    context = FOREIGN if foreign else PLAYBOOK
     try:
-        answered = "concerns" in cluster
-        backups = (*(one for host in hosts for one in backups_on(host)), *controller_backups(backup_dir))
-        found = findings_of(
-            HealthInputs(
-                concerns=(
-                    *map(finding_of, cluster.get("concerns", ())),
-                    *(one for host in hosts for one in job_concerns(host)),
-                    *known_faults([one.get("version") or "" for one in cluster.get("members", ())]),
-                ),
-                differences=tuple((one["action"], _label(one["member"])) for one in cluster.get("plan", ())),
-                expiring=tuple(one for host in hosts for one in expiring_on(host)),
-                backups=backups,
-                unreachable=tuple(unreachable),
-                handshakes=tuple(one["error"]["message"] + "." for one in handshakes if "error" in one),
-                clients=tuple(clients),
-                is_foreign=bool(foreign),
-                query_error="" if answered else cluster["msg"],
-                blocked=(cluster.get("refusal") or {}).get("message", "") if answered else "",
-            )
-        )
+        fields = {"unreachable": dict.fromkeys(unreachable, ""), "handshakes": handshakes, "context": context}
+        seen = from_results(cluster, hosts, backup_dir, clients, **fields)
+        found = diagnose(seen).findings
     except (AttributeError, KeyError, TypeError) as error:
         raise AnsibleFilterError(
             f"cluster_findings received invalid input ({error}). Pass the results of the quorum.etcd modules."
         ) from error
     return {
-        "failures": list(found.failures),
-        "warnings": list(found.warnings),
-        "text": _text(found, backup_summary(backups)),
+        "failures": [one.text(context) for one in found if one.severity == FAILURE],
+        "warnings": [one.text(context) for one in found if one.severity == WARNING],
+        "text": check_text(seen, found),
     }
-
-
-def _label(member: Found) -> str:
-    return member["name"] or member["id"] or " ".join(member["peer_urls"])
-
-
-def _text(found: Findings, summary: t.Sequence[str]) -> str:
-    lines = [*(f"FAILURE: {one}" for one in found.failures), *(f"WARNING: {one}" for one in found.warnings)]
-    return "\n".join([*(lines or ["All is well."]), *summary])
 
 
 class FilterModule:

@@ -111,6 +111,51 @@ options:
     type: list
     elements: path
     default: []
+  evidence:
+    description:
+      - What to examine for RV(evidence).
+    type: dict
+    version_added: 0.2.0
+    suboptions:
+      unit:
+        description: The systemd unit whose journal is read.
+        type: str
+        default: ""
+      manifest:
+        description: The manifest of the static pod whose log is read.
+        type: str
+        default: ""
+      log_files:
+        description: The files to which etcd logs.
+        type: list
+        elements: str
+        default: []
+      listen_urls:
+        description: The peer URLs on which the member is to listen.
+        type: list
+        elements: str
+        default: []
+      probe_urls:
+        description: The peer URLs of the other members, to which the module connects.
+        type: list
+        elements: str
+        default: []
+      probe_files:
+        description: The paths C(certificate), C(key) and C(ca_cert) for these connections.
+        type: dict
+        default: {}
+      timeout:
+        description: Seconds to wait for these connections.
+        type: float
+        default: 2.0
+      certificates:
+        description: The certificate files, each with the path of its key or V(null).
+        type: dict
+        default: {}
+      clients_beside:
+        description: A file beside which the client certificates of other tools are read too.
+        type: str
+        default: ""
   history_file:
     description:
       - Path to the record of the cluster's name, IDs and CAs. See RV(history).
@@ -706,6 +751,14 @@ version:
   type: str
   returned: success
   sample: 3.5.16
+evidence:
+  description:
+    - The input of the role's diagnosis, such as the last fatal log line, recent crashes, certificate dates and
+      unreachable peer ports. Its keys are not a stable interface. V(null) without O(evidence).
+  type: dict
+  returned: success
+  sample: {pid: 0, exit_reason: "walpb: crc mismatch", crashes: []}
+  version_added: 0.2.0
 time:
   description: The host's time, in seconds since the epoch.
   type: float

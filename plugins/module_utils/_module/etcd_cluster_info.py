@@ -16,6 +16,7 @@ from .._core.health.concerns import concerns, name_of
 from .._core.health.performance import performance_findings
 from .._core.member.join import EXISTING, initial_cluster, initial_cluster_names
 from .._core.output.report import cluster_data, member_status_data, sorted_members
+from .._core.refusals.advice import MODULE
 from .._core.state.model import Cluster, hex_id
 from .._core.state.quorum import is_healthy_cluster
 from .._core.state.version_skew import versions_data
@@ -86,7 +87,8 @@ def _cluster_state(cluster: Cluster, found: t.Sequence[Finding]) -> Result:
         "healthy": is_healthy_cluster(cluster),
         "concerns": [{"code": concern.code, "message": concern.text(context)} for concern in found],
         "findings": [one.data(context) for one in (*found, *performance_findings(cluster, time.time()))],
-        "warnings": [concern.text(context) for concern in found],
+        # The role reports them itself.
+        "warnings": [concern.text(context) for concern in found if context == MODULE],
         "initial_cluster": initial_cluster(cluster, initial_cluster_names(cluster)),
         "initial_cluster_state": EXISTING,
     }

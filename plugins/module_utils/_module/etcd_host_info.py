@@ -76,6 +76,17 @@ _JOB = {
     "timer": {"type": "path", "required": True},
     "directory": {"type": "path", "required": True},
 }
+_EVIDENCE = {
+    "unit": {"type": "str", "default": ""},
+    "manifest": {"type": "str", "default": ""},
+    "log_files": {"type": "list", "elements": "str", "default": []},
+    "listen_urls": {"type": "list", "elements": "str", "default": []},
+    "probe_urls": {"type": "list", "elements": "str", "default": []},
+    "probe_files": {"type": "dict", "default": {}},
+    "timeout": {"type": "float", "default": 2.0},
+    "certificates": {"type": "dict", "default": {}},
+    "clients_beside": {"type": "str", "default": ""},
+}
 CERTIFICATES: dict[str, t.Any] = {
     "type": "list",
     "elements": "dict",
@@ -117,6 +128,7 @@ def main() -> None:
             "expires_within_days": {"type": "float", "default": 30.0},
             "backup_timer": {"type": "path"},
             "backup_dir": {"type": "path", "default": "/var/backups/etcd"},
+            "evidence": {"type": "dict", "options": _EVIDENCE},
             "jobs": {"type": "list", "elements": "dict", "default": [], "options": _JOB},
         },
         supports_check_mode=True,
@@ -126,7 +138,7 @@ def main() -> None:
 
 def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
     """Returns the state of the host."""
-    service = _service(params, run)
+    began, service = time.time(), _service(params, run)
     # The environment of another tool's process says nothing about the role's settings.
     pid = 0 if params["supervisor"] else service.pid
     # A unit that has started a container may have no process of its own.
@@ -185,7 +197,15 @@ def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
         "backups": _job(run, params["backup_timer"], params["backup_dir"]) if params["backup_timer"] else None,
         "jobs": {job["name"]: _named_job(run, job["timer"], job["directory"]) for job in params["jobs"]},
         "expiring": [one for path in params["expiry_files"] for one in _expiring(params, path)],
+        "evidence": _evidence(params, run, service, began) if params["evidence"] else None,
     }
+
+
+def _evidence(params: t.Mapping[str, t.Any], run: Runner, service: Service, began: float) -> Result:
+    # Only a diagnosis needs it.
+    from .._operations.evidence.collect import collect_evidence  # pylint: disable=import-outside-toplevel
+
+    return dict(collect_evidence(run, params["evidence"], service, params["data_dir"], params["wal_dir"] or "", began))
 
 
 def _history(params: t.Mapping[str, t.Any]) -> Result:

@@ -194,4 +194,5 @@ def _verify_members(step: Step) -> Result:
             break
         time.sleep(1)
     step.require(healthy_voters(step.run, t.cast(Status, status)))
+    identity.warn_of_concerns(step, status)
     return status

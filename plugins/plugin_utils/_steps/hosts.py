@@ -15,17 +15,17 @@ from ...module_utils._core.role.deployment import host_differences
 from ...module_utils._core.role.group import first_host, needs_raft_files
 from ...module_utils._core.role.host_history import history_file
 from ...module_utils._core.role.identity import ca_problems, host_problems, verify
-from ...module_utils._core.role.operations import DEPLOY
+from ...module_utils._core.role.operations import CHECK, DEPLOY, STATUS
 from ...module_utils._core.role.state import Run
 from .. import _leases
 from .._action import Result
 from .._scope import EACH_HOST, reads, writes
 from .._step import Call, Step
-from . import change, former_hosts, identity, lease
+from . import change, evidence, former_hosts, identity, lease
 from .jobs import calendar_checks
 
 
-def _brief_inspection(run: Run) -> Data:
+def brief_inspection(run: Run) -> Data:
     options, desired = run.options, run.desired
     return {
         **change.member_data(run),
@@ -48,7 +48,7 @@ def _brief_inspection(run: Run) -> Data:
 def inspection(run: Run) -> Call:
     options, desired = run.options, run.desired
     args = {
-        **_brief_inspection(run),
+        **brief_inspection(run),
         "system_user": options["system_user"],
         "system_group": options["system_group"],
         "packages": desired["packages"],
@@ -71,7 +71,7 @@ def _observe(step: Step, call: Call) -> Result:
     """A run that holds the lease on the first host takes it here too."""
     if _leases.hosts():
         lease.take(step)
-    return step.call(call)
+    return evidence.inspect(step, call) if step.run.operation in (STATUS, CHECK) else step.call(call)
 
 
 @writes(EACH_HOST)
@@ -82,7 +82,7 @@ def inspect(step: Step) -> Result:
 @writes(EACH_HOST)
 def inspect_briefly(step: Step) -> Result:
     """For the playbooks that must work during an outage."""
-    return _observe(step, Call("etcd_host_info", _brief_inspection(step.run)))
+    return _observe(step, Call("etcd_host_info", brief_inspection(step.run)))
 
 
 @writes(EACH_HOST)
@@ -91,7 +91,7 @@ def inspect_installation(step: Step) -> Result:
     run, desired = step.run, step.run.desired
     paths = {"settings_file": desired["settings_file"]}
     return _observe(
-        step, Call("etcd_host_info", {**_brief_inspection(run), **paths, "files": files.inspected_files(run)})
+        step, Call("etcd_host_info", {**brief_inspection(run), **paths, "files": files.inspected_files(run)})
     )
 
 

@@ -42,12 +42,18 @@ def require(step: Step, problems: t.Iterable[identity.Problem]) -> None:
     step.require([verdict])
 
 
+def warn_of_concerns(step: Step, result: Result) -> None:
+    for concern in result.get("concerns", ()):
+        step.warn(concern["message"])
+
+
 def query(step: Step, call: Call) -> Result:
     """Makes a call that describes the cluster, and verifies who has responded."""
     result = step.call(call._replace(required=False))
     require(step, identity.response_problems(step.run, result))
     if call.required and result.get("failed"):
         raise End(result)
+    warn_of_concerns(step, result)
     return tolerated(result)
 
 
@@ -55,10 +61,10 @@ def query(step: Step, call: Call) -> Result:
 def verify(step: Step, queries: bool = True) -> Result:
     """For a run without a plan. Returns the state of the cluster."""
     run = step.run
-    step.require(cluster_checks.reachable_hosts(run))
     # It would only repeat the report.
-    if run.operation.exempt == ~Guard.NONE:
+    if run.operation.exempt == ~Guard.NONE and run.hosts:
         return {}
+    step.require(cluster_checks.reachable_hosts(run))
     require(step, identity.host_problems(run))
     # The rehearsal of an existing backup needs no cluster.
     if not queries or run.desired["backup"]["src"]:

@@ -10,21 +10,17 @@ from __future__ import annotations
 import json
 import typing as t
 
-from ...filter.cluster_findings import cluster_findings
 from ...filter.prometheus_targets import prometheus_targets
 from ...filter.status_table import status_table
 from ...module_utils._core.records.cluster import Membership
 from ...module_utils._core.role import certificates, changes, cluster_checks
-from ...module_utils._core.role.client_checks import client_findings
-from ...module_utils._core.role.host_checks import dependent_findings
-from ...module_utils._core.role.identity_report import cluster_status, clusters_text
+from ...module_utils._core.role.identity_report import clusters_text
 from ...module_utils._core.role.operations import UNINSTALL
-from ...module_utils._core.role.rebuild import data_findings
 from ...module_utils._core.role.summary import known_state, summary, summary_text
 from .. import _leases
 from .._action import Result
 from .._scope import CONTROLLER, EACH_HOST, QUERY_HOST, reads, writes
-from .._step import Call, End, Step, tolerated
+from .._step import Call, Step, tolerated
 from . import change, comparison, lease, members
 
 
@@ -41,22 +37,8 @@ def query(step: Step) -> Result:
 @reads(QUERY_HOST)
 def compare(step: Step) -> Result:
     """Compares the members with the group, and their data with each other."""
-    step.require(filter(None, [clusters_text(step.run)]))
+    step.when(not clusters_text(step.run), "the group has one cluster")
     return comparison.compared(step)
-
-
-@reads(QUERY_HOST)
-def status(step: Step) -> Result:
-    lease.warn(step)
-    if clusters_text(step.run):
-        return step.show(clusters_text(step.run))
-    found = step.call(_info(step))
-    # If authentication is impossible, the result still describes the endpoints.
-    if "members" not in found and "endpoints" not in found:
-        raise End(found)
-    run = step.run.updated(status=tolerated(found))
-    hosts, backup_dir = list(run.reachable.values()), run.options.get("backup_dir", "")
-    return {**run.status, **step.show(status_table(cluster_status(run), hosts, backup_dir, data_findings(run)))}
 
 
 @reads(EACH_HOST)
@@ -65,22 +47,6 @@ def try_handshakes(step: Step) -> Result:
     handshakes = certificates.handshakes(run) if run.options["tls"] else []
     step.when(handshakes, "this host has a healthy member that uses TLS")
     return tolerated(step.call(change.handshakes_call(run, handshakes)._replace(required=False)))
-
-
-@reads(CONTROLLER)
-def findings(step: Step) -> Result:
-    run = step.run
-    found = cluster_findings(
-        cluster_status(run),
-        list(run.reachable.values()),
-        [host for host in run.group if host not in run.reachable],
-        [one.handshakes for one in run.everywhere if one.handshakes],
-        run.options.get("backup_dir", ""),
-        [*data_findings(run), *client_findings(run), *dependent_findings(run)],
-        foreign=any(one.desired["is_foreign"] for one in run.everywhere),
-    )
-    step.require([found["text"]] if found["failures"] else [])
-    return step.show(found["text"])
 
 
 @writes(CONTROLLER)

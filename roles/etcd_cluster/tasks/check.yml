@@ -30,5 +30,6 @@
   run_once: true
 
 - name: Report whether the cluster needs attention
-  quorum.etcd.role_step: {name: reports.findings}
+  quorum.etcd.role_step: {name: diagnosis.check}
+  register: etcd_cluster_diagnosis
   run_once: true

@@ -9,6 +9,6 @@
   ansible.builtin.import_tasks: phases/examine_reachable.yml
 
 - name: Show the members
-  quorum.etcd.role_step: {name: reports.status}
-  register: etcd_cluster__status
+  quorum.etcd.role_step: {name: diagnosis.status}
+  register: etcd_cluster_diagnosis
   run_once: true

@@ -17,8 +17,9 @@ from ..endpoint import Connection
 from ..grpc.http2 import CLIENT_PREFACE, is_server_preface
 from . import tls
 from .addresses import Address, parse_endpoint
-from .tcp import TIMED_OUT, error_text, open_tcp, remaining
+from .tcp import TIMED_OUT, describe_connect_error, error_text, open_tcp, remaining
 
+NO_RESPONSE = "it did not respond in time"
 _REQUEST = b"GET /version HTTP/1.0\r\n\r\n"
 
 
@@ -34,6 +35,8 @@ class HandshakeResult:
     certificate: Certificate | None = None
     problem: str = ""
     untrusted: str = ""
+    # No TCP connection was made, so `problem` says nothing about the certificates.
+    is_unreachable: bool = False
 
 
 def probe_tls(
@@ -80,7 +83,11 @@ def _attempt(
         context = tls.client_context(connection)
         if http2:
             context.set_alpn_protocols(["h2"])
-        with open_tcp(address.host, address.port, deadline, own_listener) as plain:
+        try:
+            plain = open_tcp(address.host, address.port, deadline, own_listener)
+        except OSError as error:
+            return HandshakeResult(url, problem=describe_connect_error(error, address.port), is_unreachable=True)
+        with plain:
             plain.settimeout(remaining(deadline))
             with tls.handshake(plain, address, context) as tls_sock:
                 certificate = _served(tls_sock)
@@ -97,7 +104,7 @@ def _attempt(
     except ssl.SSLCertVerificationError as error:
         return HandshakeResult(url, certificate, untrusted=tls.explain(error, connection)[0])
     except TIMED_OUT:
-        return HandshakeResult(url, certificate, "it did not respond in time")
+        return HandshakeResult(url, certificate, NO_RESPONSE)
     except InvalidCertificate as error:
         return HandshakeResult(url, certificate, str(error))
     except OSError as error:

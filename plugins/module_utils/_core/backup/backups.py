@@ -9,8 +9,9 @@ from __future__ import annotations
 
 import typing as t
 
+from ..diagnosis.finding import Finding
 from ..refusals import terms
-from ..refusals.advice import PLAYBOOK, wording
+from ..refusals.advice import advise
 from ..refusals.refusal import FORMAT_TOO_NEW, RECORD_UNREADABLE
 from ..state.peer_urls import addresses
 from ..state.sizes import size_text
@@ -47,32 +48,32 @@ class HostBackups(t.NamedTuple):
     damaged_members: tuple[str, ...] = ()
 
 
-def backup_problems(found: t.Iterable[HostBackups]) -> tuple[str, ...]:
-    """The problems that need attention."""
-    return tuple(problem for one in found for problem in (_problem(one), *_other_problems(one)) if problem)
+def backup_findings(found: t.Iterable[HostBackups]) -> t.Iterator[Finding]:
+    """An error includes its next step."""
+    for one in found:
+        yield from _last_run(one)
+        if one.rehearsal_error:
+            message = f"The last restore rehearsal of a backup on {one.host} failed: {one.rehearsal_error}"
+            yield Finding("rehearsal_failed", message)
+        if one.offsite_error:
+            yield Finding("offsite_failed", f"The last off-site copy from {one.host} failed: {one.offsite_error}")
+        for member in one.damaged_members:
+            message = f"The last backup on {one.host} found the database of {member} damaged."
+            yield Finding("data_damaged", message, advise("Run {}.", terms.rebuild(member)), member)
 
 
-def _other_problems(one: HostBackups) -> t.Iterator[str]:
-    if one.rehearsal_error:
-        yield f"The last restore rehearsal of a backup on {one.host} failed: {one.rehearsal_error}"
-    if one.offsite_error:
-        yield f"The last off-site copy from {one.host} failed: {one.offsite_error}"
-    for member in one.damaged_members:
-        command = wording(terms.rebuild(member), PLAYBOOK)
-        yield f"The last backup on {one.host} found the database of {member} damaged. Run {command}."
-
-
-def _problem(one: HostBackups) -> str:
+def _last_run(one: HostBackups) -> t.Iterator[Finding]:
     if one.error.startswith((FORMAT_TOO_NEW, RECORD_UNREADABLE)):
-        return f"The result of the last backup on {one.host} is unknown: {one.error}"
-    if one.error:
-        return f"The last backup on {one.host} failed: {one.error}"
-    if not one.is_on:
-        return f"The backup timer on {one.host} is not active. Run the playbook that scheduled it again."
-    if one.is_late:
+        yield Finding("job_failed", f"The result of the last backup on {one.host} is unknown: {one.error}")
+    elif one.error:
+        yield Finding("job_failed", f"The last backup on {one.host} failed: {one.error}")
+    elif not one.is_on:
+        message = f"The backup timer on {one.host} is not active."
+        yield Finding("job_inactive", message, "Run the playbook that scheduled it again.", one.host)
+    elif one.is_late:
         newest = f"from {_format_time(one.taken_at)}" if one.taken_at else "missing"
-        return f"A backup on {one.host} is overdue; the newest is {newest}. Check the backup service's log."
-    return ""
+        message = f"A backup on {one.host} is overdue; the newest is {newest}."
+        yield Finding("job_overdue", message, "Check the backup service's log.", one.host)
 
 
 def newest_backup(found: t.Iterable[HostBackups]) -> str:

@@ -27,15 +27,18 @@ def is_overdue(status: Status) -> bool:
 def job_concerns(found: Status) -> t.Iterator[Finding]:
     """From a result of etcd_host_info."""
     for name, status in (item for item in found.get("jobs", {}).items() if item[1]):
-        subject = f"{KINDS[name].title} on {found['host']['name']}"
+        member = found["host"]["name"]
+        subject = f"{KINDS[name].title} on {member}"
         again = f"To repeat it, run systemctl start {status['unit']} on its host."
         if status["error"]:
-            yield Finding("job_failed", f"The last {subject} failed: {status['error']} {again}")
+            yield Finding("job_failed", f"The last {subject} failed: {status['error']}", again, member)
         # The maintenance timer stops with its member, and a stopped member is reported separately.
         elif not status["active"] and (found["host"]["running"] or name == METRICS):
-            yield Finding("job_inactive", f"The timer of the {subject} is not active. Run its playbook again.")
+            yield Finding(
+                "job_inactive", f"The timer of the {subject} is not active.", "Run its playbook again.", member
+            )
         elif is_overdue(status):
             cause = f"see journalctl --unit {status['unit']}." if status["late"] else status["skipped"]
-            yield Finding("job_overdue", f"The {subject} is overdue: {cause} {again}")
+            yield Finding("job_overdue", f"The {subject} is overdue: {cause}", again, member)
         elif status.get("skipped"):
-            yield Finding("job_skipped", f"The last {subject} was skipped: {status['skipped']} {again}")
+            yield Finding("job_skipped", f"The last {subject} was skipped: {status['skipped']}", again, member)

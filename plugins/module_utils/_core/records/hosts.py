@@ -10,6 +10,7 @@ from __future__ import annotations
 import typing as t
 
 from .discovery import Data
+from .evidence import Evidence
 
 
 class DataDir(t.TypedDict):
@@ -45,6 +46,7 @@ class Host(t.TypedDict):
 
 class Service(t.TypedDict):
     known: bool
+    state: str
     masked: bool
     enabled: bool
     need_daemon_reload: bool
@@ -131,8 +133,10 @@ class Observed(t.TypedDict):
     expiring: list[Expiring]
     backups: Timer | None
     jobs: Data
-    # The host's clock, which the step adds.
+    evidence: Evidence | None
     time: float
+    # The step adds the controller's clock before and after an inspection with evidence.
+    requested: list[float]
 
 
 class Change(t.TypedDict):

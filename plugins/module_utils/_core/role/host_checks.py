@@ -12,6 +12,7 @@ import typing as t
 
 from ..config.architecture import UNSUPPORTED_ARCH
 from ..config.environment import environment_of
+from ..diagnosis.finding import Finding
 from ..records.options import Options
 from ..records.snapshots import Directory, Restored
 from ..refusals import refusal as codes
@@ -30,6 +31,7 @@ _WAL_BYTES = 2 * 64_000_000
 _DISK_FULL = re.compile("No space left|Errno 28|enough free space|(Failed to|Could not) replace")
 # The role's file for the first start overrides these, and a member with data ignores them.
 _NEVER_IN_EFFECT = ("ETCD_INITIAL_CLUSTER", "ETCD_INITIAL_CLUSTER_TOKEN")
+_NAME_CLIENT_CERTIFICATE = "If the hosts have one, set etcd_cluster_host_client_cert and etcd_cluster_host_client_key."
 _VERSION_REMEDIES = {
     "package": "Set etcd_cluster_packages to the packages of that version.",
     "present": "Install that version there, or set etcd_cluster_install_from so that the role installs it.",
@@ -38,10 +40,7 @@ _VERSION_REMEDIES = {
 
 def client_certificate(host: str, options: Options) -> t.Iterator[str]:
     if options["desired"]["lacks_client_certificate"]:
-        yield (
-            f"etcd requires a client certificate, and no valid one was found on {host}. Renew it if it has expired, or "
-            "set etcd_cluster_host_client_cert and etcd_cluster_host_client_key to files on the hosts."
-        )
+        yield f"etcd requires a client certificate, and no valid one was found on {host}. {_NAME_CLIENT_CERTIFICATE}"
 
 
 def host_preflight(run: Run, settings_problems: t.Callable[[], list[str]]) -> t.Iterator[str | Refusal]:
@@ -104,11 +103,24 @@ def _foreign_files(run: Run) -> t.Iterator[str]:
         yield f"There is no etcd at {run.desired['binary']} on {run.host}. Set etcd_cluster_program_dir."
 
 
-def dependent_findings(run: Run) -> list[str]:
-    """The findings of `check` about units that an interrupted or failed run may have left stopped."""
+def credential_findings(run: Run) -> list[Finding]:
+    """One host with a client certificate is enough to query the cluster."""
+    if not all(one.desired["lacks_client_certificate"] for one in run.everywhere):
+        return []
+    message = "etcd requires a client certificate, and no valid one was found on the hosts."
+    return [Finding("client_certificate_missing", message, _NAME_CLIENT_CERTIFICATE)]
+
+
+def dependent_findings(run: Run) -> list[Finding]:
+    """The units that an interrupted or failed run may have left stopped."""
     return [
-        f"A run has stopped etcd on {host}, and has not verified that {', '.join(found['service']['dependents'])} "
-        "started again. Unless it is still in progress, run quorum.etcd.maintain, which starts them."
+        Finding(
+            "dependents_stopped",
+            f"A run has stopped etcd on {host}, and has not verified that {', '.join(found['service']['dependents'])} "
+            "started again.",
+            "Unless it is still in progress, run quorum.etcd.maintain, which starts them.",
+            found["host"]["name"],
+        )
         for host, found in run.reachable.items()
         if found["service"]["dependents_recorded"]
     ]

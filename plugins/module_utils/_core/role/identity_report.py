@@ -9,27 +9,27 @@ from __future__ import annotations
 
 import textwrap
 
+from ..diagnosis.finding import Finding
 from ..health.concerns import split_concern
-from ..records.cluster import Status
 from ..refusals import refusal as codes
-from ..refusals.advice import FOREIGN, PLAYBOOK, wording
+from ..refusals.advice import FOREIGN, PLAYBOOK
 from ..refusals.refusal import Refusal
 from .host_history import identification
-from .identity import host_problems, response_problems
+from .identity import Response, host_problems, response_problems
 from .operations import Guard
-from .state import Run
+from .state import Run, is_foreign
 
 _COLUMNS = 80
 
 
-def _context(run: Run) -> str:
-    return FOREIGN if any(one.desired["is_foreign"] for one in run.everywhere) else PLAYBOOK
+def context_of(run: Run) -> str:
+    return FOREIGN if any(is_foreign(one.options) for one in run.everywhere) else PLAYBOOK
 
 
-def _text(run: Run, refusal: Refusal) -> str:
+def _finding(refusal: Refusal) -> Finding:
     if refusal.code == codes.SPLIT_BRAIN:
-        return split_concern(refusal).text(_context(run))
-    return f"{refusal.code}: {refusal.message}. {wording(refusal.next_step, _context(run))}"
+        return split_concern(refusal)
+    return Finding(refusal.code, f"{refusal.code}: {refusal.message}.", refusal.next_step)
 
 
 def clusters_text(run: Run) -> str:
@@ -41,20 +41,14 @@ def clusters_text(run: Run) -> str:
     lines += [*map(found.describe, found.clusters), ""]
     for one in host_problems(run):
         is_listed = one.refusal.code == codes.CLUSTER_ID_MISMATCH
-        text = _text(run, one.refusal._replace(message="they share no writes") if is_listed else one.refusal)
-        lines += textwrap.wrap(f"! {text}", _COLUMNS, subsequent_indent="  ", break_on_hyphens=False)
+        finding = _finding(one.refusal._replace(message="they share no writes") if is_listed else one.refusal)
+        lines += textwrap.wrap(
+            f"! {finding.text(context_of(run))}", _COLUMNS, subsequent_indent="  ", break_on_hyphens=False
+        )
     return "\n".join([*lines, ""])
 
 
-def cluster_status(run: Run) -> Status:
-    """The result of etcd_cluster_info, corrected by what the hosts show."""
-    status = run.status
-    problems = [
-        one for one in (*host_problems(run), *response_problems(run, status)) if one.guard != Guard.DEFAULT_NAME
-    ]
-    if not problems or "concerns" not in status:
-        return status
-    found = {one.refusal.code for one in problems}
-    concerns = [one for one in status["concerns"] if one["code"] not in found]
-    concerns[:0] = [{"code": one.refusal.code, "message": _text(run, one.refusal)} for one in problems]
-    return {**status, "healthy": False, "concerns": concerns}
+def identity_findings(run: Run, response: Response) -> list[Finding]:
+    """A rejected query is reported as such."""
+    problems = (*host_problems(run), *response_problems(run, response))
+    return [_finding(one.refusal) for one in problems if one.guard not in (Guard.DEFAULT_NAME, Guard.LOGIN)]

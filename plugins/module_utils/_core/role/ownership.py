@@ -201,6 +201,11 @@ def _check_operation(instance: Instance, operation: Operation) -> Refusal | None
     return next((Refusal(codes.MANAGED_ELSEWHERE, f"{subject}: {cause}", step) for cause, step in problems), None)
 
 
+def is_operable(instance: Instance) -> bool:
+    """Whether the playbooks would start this member of another tool."""
+    return not (instance["distribution"] or any(_start_problems(instance)))
+
+
 def _start_problems(instance: Instance) -> t.Iterator[tuple[str, str]]:
     now, later = instance["settings"], instance["next_settings"] or instance["settings"]
     if instance["supervisor"]["kind"] == NONE:

@@ -13,13 +13,11 @@ from ..discovery.instance import urls_of
 from ..records.desired import Desired
 from ..records.hosts import DataDir, Host
 from ..refusals import refusal as codes
-from ..refusals import terms
-from ..refusals.advice import PLAYBOOK, wording
 from ..refusals.refusal import Refusal
-from ..state.hosts import ABSENT, EMPTY, INCOMPLETE
+from ..state.hosts import INCOMPLETE
 from ..state.peer_urls import addresses
 from .operations import REPLACE
-from .state import Run, find_named
+from .state import Run
 
 
 def rebuilds_foreign(run: Run) -> bool:
@@ -37,21 +35,6 @@ def usable_data(run: Run, host: Host) -> DataDir:
         return host["data_dir"]
     reason = f"etcd is running on files that were deleted, moved or replaced: {', '.join(detached)}"
     return {**host["data_dir"], "state": INCOMPLETE, "reason": reason}
-
-
-def data_findings(run: Run) -> list[str]:
-    """For `check` and `status`: the members that could not start again. etcd reports a running one as healthy."""
-    found = []
-    for host in run.hosts:
-        own, data = run.of_member(host["name"]).options, usable_data(run, host)
-        is_known = own["is_deployed"] or own["desired"]["is_foreign"]
-        is_member = find_named(run.status.get("members", ()), host["name"])
-        if is_known and is_member and data["state"] in (ABSENT, EMPTY, INCOMPLETE):
-            found.append(
-                f"{host['name']} has lost its data: {data['reason'] or data['path'] + ' is empty'}. Mount its disk, "
-                f"or rebuild the member ({wording(terms.rebuild(host['name']), PLAYBOOK)})."
-            )
-    return found
 
 
 def check_same_host(run: Run) -> t.Iterator[Refusal]:

@@ -7,6 +7,7 @@
 
 from __future__ import annotations
 
+import itertools
 import re
 import typing as t
 
@@ -22,7 +23,7 @@ _COMPLAINT_LEVELS = (*_FATAL_LEVELS, "dpanic", "error", "warn")
 _FATAL = re.compile(
     r"panic: |fatal error: |runtime(/cgo)?: (failed to create|pthread_create failed)|failed to verify flags"
     r"|(etcdmain: )?error verifying flags|flag provided but not defined|flag needs an argument"
-    r"|invalid (boolean )?value .* for "
+    r"|invalid (boolean )?value .* for |.*member has been permanently removed"
 )
 # Logged during a normal start or shutdown.
 _ROUTINE = re.compile(
@@ -36,6 +37,8 @@ _ROUTINE_CALLERS = ("embed/", "etcdmain/config.go", "flags/")
 
 _NOT_STARTED = r"(Assertion|Dependency) failed for |Condition check resulted in |.* skipped.* condition check"
 _NEW_ATTEMPT = re.compile(rf"Starting .*\.\.\.$|{_NOT_STARTED}")
+_STARTED = "Started "
+_STOP = re.compile(r"Stopping .*\.\.\.$")
 _FROM_SYSTEMD = re.compile(r"\S+\.service:|Start(ing|ed) |Stopp(ing|ed) ")
 _ERROR_EXIT = "Main process exited, code=exited, status=1/"
 # The most specific reason comes first.
@@ -68,19 +71,32 @@ class _Entry(t.NamedTuple):
 
 def failure_cause(lines: t.Sequence[str]) -> str:
     """The line that explains why the latest start failed; empty if there is none."""
-    previous: list[_Entry] = []
-    latest: list[_Entry] = []
-    for entry in _entries(lines):
-        if not entry.level and _NEW_ATTEMPT.match(entry.text):
-            previous, latest = latest, []
-        latest.append(entry)
+    latest = _last_attempts(lines)[1]
+    return exit_reason(lines) or next((entry.text for entry in reversed(latest) if entry.is_complaint), "")
+
+
+def exit_reason(lines: t.Sequence[str]) -> str:
+    """The line that explains why the latest process has ended; empty if it runs, or was stopped on request."""
+    previous, latest = _last_attempts(lines)
     # In a restart loop, the latest attempt may not have failed yet.
     is_retry = any("Scheduled restart job" in entry.text for entry in previous)
-    return (
-        _exit_reason(latest)
-        or (_exit_reason(previous) if is_retry else "")
-        or next((entry.text for entry in reversed(latest) if entry.is_complaint), "")
-    )
+    running = list(itertools.takewhile(lambda entry: not _STOP.match(entry.text), latest))
+    has_recovered = len(running) < len(latest) and any(entry.text.startswith(_STARTED) for entry in running)
+    return _exit_reason(running) or (_exit_reason(previous) if is_retry and not has_recovered else "")
+
+
+def _last_attempts(lines: t.Sequence[str]) -> tuple[list[_Entry], list[_Entry]]:
+    previous: list[_Entry] = []
+    latest: list[_Entry] = []
+    is_starting = False
+    for entry in _entries(lines):
+        if not entry.level and (_NEW_ATTEMPT.match(entry.text) or entry.text.startswith(_STARTED)):
+            # A unit of the type `simple` is only ever reported as started.
+            if not (is_starting and entry.text.startswith(_STARTED)):
+                previous, latest = latest, []
+            is_starting = entry.text.startswith("Starting ")
+        latest.append(entry)
+    return previous, latest
 
 
 def complaints(lines: t.Sequence[str]) -> list[str]:

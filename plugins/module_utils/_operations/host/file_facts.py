@@ -106,7 +106,7 @@ def is_usable(path: str, key: str, now: float) -> bool:
             certificate = read_certificate(file.read())
     except (OSError, InvalidCertificate):
         return False
-    return certificate.not_after > now and not _pair_problem(path, key)
+    return certificate.not_after > now and not pair_problem(path, key)
 
 
 def certificate_due(path: str, wanted: CertificateSpec, now: float) -> str:
@@ -125,10 +125,10 @@ def certificate_due(path: str, wanted: CertificateSpec, now: float) -> str:
     except InvalidCertificate as problem:
         return f"the signing CA cannot be read: {problem}"
     required = Requirement(wanted.names, wanted.renew_before_days, ca, wanted.key_type)
-    return reason_to_renew(issued(certificate), required, now) or _pair_problem(path, wanted.key)
+    return reason_to_renew(issued(certificate), required, now) or pair_problem(path, wanted.key)
 
 
-def _pair_problem(path: str, key: str) -> str:
+def pair_problem(path: str, key: str) -> str:
     """Why etcd cannot load a certificate with its key, for example after a run was killed between the two files."""
     if not key:
         return ""

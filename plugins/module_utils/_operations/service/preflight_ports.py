@@ -57,9 +57,9 @@ def _bind_problem(address: ListenAddress, service_pid: t.Callable[[], int]) -> s
 
 def _held_only_by(service_pid: t.Callable[[], int], address: ListenAddress) -> bool:
     """Ignores sockets that close during the inspection: the service may restart faster than systemd responds."""
-    holders = dict(_listeners(address))
+    holders = dict(listeners(address))
     others = holders.keys() - {name for pid in with_servers(service_pid()) for name in _sockets_of(pid, holders)}
-    return bool(holders) and others.isdisjoint(dict(_listeners(address)))
+    return bool(holders) and others.isdisjoint(dict(listeners(address)))
 
 
 def _sockets_of(pid: int, holders: t.Mapping[str, int]) -> set[str]:
@@ -74,7 +74,7 @@ def _sockets_of(pid: int, holders: t.Mapping[str, int]) -> set[str]:
         return set()
 
 
-def _listeners(address: ListenAddress) -> t.Iterator[tuple[str, int]]:
+def listeners(address: ListenAddress) -> t.Iterator[tuple[str, int]]:
     """The listening sockets that overlap the address, as named in /proc/PID/fd, with their users."""
     for table in filter(os.path.exists, ("/proc/net/tcp", "/proc/net/tcp6")):
         with open(table, encoding="ascii") as file:

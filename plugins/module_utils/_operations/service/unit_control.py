@@ -10,8 +10,8 @@ from __future__ import annotations
 import time
 
 from ..._client.errors import RESTART_FAILED, EtcdError
-from ..._core.refusals import terms
-from ..._core.refusals.advice import advise
+from ..._core.diagnosis.exits import exit_of
+from ..._core.refusals.advice import joined
 from ..._core.service.etcd_log import failure_cause
 from ..host.service import Runner, find_service
 
@@ -52,14 +52,8 @@ def run_job(run: Runner, verb: str, unit: str, seconds: float, since: float) -> 
         return
     log = log_since(run, unit, since)
     cause = failure_cause(log) or errors.strip() or f"the unit is not active, and systemctl exited with {code}"
-    next_step = _REMOVED if any("permanently removed" in line for line in log) else journal
+    next_step = joined(" ", (exit_of(cause).remedy, journal))
     raise EtcdError(RESTART_FAILED, f"{verb} {unit}: {cause.rstrip('.')}", next_step=next_step)
-
-
-_REMOVED = advise(
-    "This member was removed from a cluster that runs on other hosts. Set {} to client URLs of that cluster.",
-    terms.option("endpoints"),
-)
 
 
 def log_since(run: Runner, unit: str, since: float) -> list[str]:

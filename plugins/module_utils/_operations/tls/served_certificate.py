@@ -122,6 +122,8 @@ def _own_listener(target: Address, listen_urls: t.Iterable[str], resolved: str) 
 
 
 def _problem(served: HandshakeResult, path: str, fingerprint: str) -> str:
+    if served.is_unreachable:
+        return f"{served.url} cannot be reached: {served.problem}"
     if served.untrusted:
         return f"{served.url} serves a certificate that cannot be used: {served.untrusted}"
     if served.problem:

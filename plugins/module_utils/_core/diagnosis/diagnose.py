@@ -1,0 +1,109 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The diagnosis: from an observation to findings, with causes before their symptoms."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..backup.backups import backup_findings
+from ..health.concerns import known_faults
+from ..health.job_findings import job_concerns
+from ..state.model import LOGIN_ERRORS
+from . import network
+from .certificates import expiring_certificates, unusable_certificates
+from .finding import FAILURE, Finding, finding_of
+from .members import member_findings
+from .membership import blocked_membership, membership_findings
+from .observation import Observation
+
+# These say only that a member does not work.
+_OF_MEMBER = ("member_unhealthy", "member_unstarted", "removed_member_answers", "not_a_member", "peer_urls_differ")
+# These state the effect on the cluster. Their own next steps are guesses.
+_OF_CLUSTER = ("no_quorum", "too_few_healthy", "no_fault_tolerance", "query_failed")
+# These affect connections, and so other members than their own.
+_BETWEEN_HOSTS = ("peer_unreachable", "tls_error", "certificate_expired", "certificate_unusable")
+# A member can have these while it runs, and be unhealthy for another reason.
+_LATENT = ("member_crashing", "out_of_memory", "disk_full", "unit_masked")
+_FOLLOWS = "Resolve the findings above."
+
+
+class Diagnosis(t.NamedTuple):
+    """`findings` begins with the failures. `causes` are those of them that can keep a member from working."""
+
+    findings: tuple[Finding, ...]
+    causes: tuple[Finding, ...]
+
+
+def diagnose(seen: Observation) -> Diagnosis:
+    of_hosts = list(_host_findings(seen))
+    running = [host.name for host in seen.hosts if host.is_running and not host.evidence["exit_reason"]]
+    causes = [
+        one for one in of_hosts if one.severity == FAILURE and not (one.code in _LATENT and one.member in running)
+    ]
+    found = [*seen.identity, *of_hosts, *_symptoms(seen, causes)]
+    # Any other failure already explains the difference.
+    found += () if any(one.severity == FAILURE for one in found) else blocked_membership(seen)
+    found += () if any(one.code in _BETWEEN_HOSTS for one in causes) else _handshakes(seen)
+    found += [
+        *expiring_certificates(seen),
+        *(one for result in seen.results for one in job_concerns(result)),
+        *backup_findings(seen.backups),
+        *seen.others,
+        *known_faults([one.get("version") or "" for one in seen.cluster.get("members", ())]),
+    ]
+    return Diagnosis(tuple(sorted(dict.fromkeys(found), key=lambda one: one.severity != FAILURE)), tuple(causes))
+
+
+def _host_findings(seen: Observation) -> t.Iterator[Finding]:
+    members, repairs = member_findings(seen)
+    for host, name in seen.unreachable.items():
+        step = repairs.unreachable(name) if name else ""
+        yield Finding("host_unreachable", f"The host {host} cannot be reached.", step, name)
+    certificates = list(unusable_certificates(seen))
+    yield from certificates
+    # The files say more than etcd's log.
+    yield from (one for one in members if one.code not in [other.code for other in certificates])
+    down = [host.name for host in (*repairs.lost, *repairs.blocked) if not seen.responds(host)]
+    yield from network.blocked_ports(seen, down)
+    yield from () if certificates else network.failed_handshakes(seen, down)
+    yield from network.clock_skew(seen)
+
+
+def _symptoms(seen: Observation, causes: t.Sequence[Finding]) -> t.Iterator[Finding]:
+    """What the cluster itself reports, as far as the causes do not say it better."""
+    explained = {one.member for one in causes if one.member}
+    members = (seen.member_of(host) for host in seen.hosts if host.name in explained)
+    explained.update(label for member in members if member for label in (member["id"], member["name"]))
+    affects_others = any(not seen.has_quorum or one.code in _BETWEEN_HOSTS for one in causes)
+    logs = {host.name: host.evidence["complaints"][-1:] for host in seen.hosts}
+    for one in (*_reported(seen), *membership_findings(seen)):
+        if one.code in [other.code for other in seen.identity] or (one.code in _OF_MEMBER and one.member in explained):
+            continue
+        if one.code == "member_unhealthy" and one.member in logs:
+            yield from () if affects_others else [one._replace(evidence=(*one.evidence, *logs[one.member]))]
+        elif one.code in _OF_CLUSTER and causes and seen.hosts:
+            yield one._replace(next_step=_FOLLOWS)
+        else:
+            yield one
+
+
+def _reported(seen: Observation) -> t.Iterator[Finding]:
+    cluster = seen.cluster
+    if "concerns" in cluster:
+        yield from map(finding_of, cluster.get("findings", cluster["concerns"]))
+        return
+    reason = cluster.get("refusal") or cluster.get("error")
+    if reason:
+        code = reason["code"] if reason["code"] in ("no_quorum", *LOGIN_ERRORS) else "query_failed"
+        yield Finding(code, f"The cluster cannot be queried: {reason['message']}.", reason["next_step"])
+    else:
+        yield Finding("query_failed", f"The cluster cannot be queried: {cluster['msg']}")
+
+
+def _handshakes(seen: Observation) -> t.Iterator[Finding]:
+    for error in (one["error"] for one in seen.handshakes if "error" in one):
+        yield Finding("tls_error", f"{error['message']}.", network.TLS_STEP if seen.hosts else "")

@@ -1,0 +1,119 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The known reasons for which etcd exits, by the line that it or systemd logs."""
+
+from __future__ import annotations
+
+import re
+import typing as t
+
+from ..refusals import terms
+from ..refusals.advice import Text, advise
+
+
+class Exit(t.NamedTuple):
+    """`remedy` must precede the next start. Without one, the member cannot start again with its data."""
+
+    code: str
+    pattern: str
+    summary: str
+    remedy: Text = ""
+
+
+REMOVED = Exit(
+    "member_removed",
+    "permanently removed",
+    "it was removed from the cluster",
+    advise("If that cluster runs on other hosts, set {} to its client URLs.", terms.option("endpoints")),
+)
+OUT_OF_MEMORY = Exit(
+    "out_of_memory",
+    r"OOM killer|'oom-kill'|[Oo]ut of memory|cannot allocate memory|Killed process \d+",
+    "it has run out of memory",
+    "Give it more memory: check the host, and the limits of its unit or pod.",
+)
+WRONG_OWNERSHIP = Exit(
+    "wrong_ownership",
+    "[Pp]ermission denied|operation not permitted",
+    "it cannot access its files",
+    "Give etcd's user access to that path: check the owners, the modes and the SELinux labels.",
+)
+DAMAGED = Exit(
+    "data_damaged",
+    r"crc mismatch|\bwal(pb)?: |(open|read|repair) (WAL|wal)|invalid database|checksum error|freepages|page \d+"
+    r"|invalid (freelist )?page|Page expected|fatal error: fault|file size too small|failed to find database snapshot"
+    r"|recover(ing)? (v3 )?backend|snap: |database file .*missing|failed to unmarshal|proto: |data inconsistency"
+    r"|store\.keyindex|unexpected EOF",
+    "its data is damaged",
+)
+UNKNOWN = Exit("cause_unknown", "", "the cause is unknown", "Find the cause in its log, and correct it.")
+
+# The first match counts. An error of the host comes first, because etcd wraps it in a message about its data.
+_EXITS = (
+    REMOVED,
+    OUT_OF_MEMORY,
+    Exit(
+        "disk_full",
+        "[Nn]o space left on device|disk quota exceeded",
+        "its disk was full",
+        "Make sure that the disk has free space and inodes. Delete none of etcd's files.",
+    ),
+    Exit(
+        "disk_read_only",
+        "[Rr]ead-only file system",
+        "its disk was read-only",
+        "Make sure that the file system is mounted read-write, and that the unit may write to it.",
+    ),
+    Exit("disk_error", "input/output error", "its disk has failed a request", "Check the kernel log and the disk."),
+    WRONG_OWNERSHIP,
+    Exit("port_in_use", "address already in use", "its port is in use", "Stop the process that has it (ss -ltnp)."),
+    Exit("data_in_use", "file already locked", "another process uses its data", "Stop the other etcd on that host."),
+    Exit(
+        "address_changed",
+        "cannot assign requested address",
+        "the host lacks the address on which it listens",
+        "Give the host that address again.",
+    ),
+    Exit(
+        "version_incompatible",
+        r'version "[\d.]+" is not supported|invalid downgrade|cannot be downgraded|unmarshal should never fail'
+        r"|disallowed (v2|custom content)|illegal v2store|incompatible with current running cluster",
+        "its etcd version does not fit its data or the cluster",
+        "Install the version that it ran before, or that of the cluster for a new member.",
+    ),
+    Exit(
+        "data_outdated",
+        r"tocommit\(\d+\) is out of range|has already been bootstrapped",
+        "its data is missing, or older than the writes that it has acknowledged",
+    ),
+    Exit(
+        "join_failed",
+        "member count is unequal|could not retrieve cluster information|error validating peerURLs",
+        "it could not join the cluster",
+        "Make sure that it reaches the peer URLs, and that its initial-cluster lists the current members.",
+    ),
+    Exit(
+        "certificate_unusable",
+        r"tls: |x509: |\.(crt|key|pem): no such file",
+        "it cannot load its TLS files",
+        "Correct the certificate and its key.",
+    ),
+    Exit(
+        "invalid_settings",
+        r"verify(ing)? flags|flag provided but|flag needs an|invalid (boolean )?value|conflicting environment"
+        r"|unknown (auto-compaction|log format|level)|unrecognized level|Failed at step|Failed to load environment",
+        "its settings or its unit are invalid",
+        "Correct the setting in that line.",
+    ),
+    Exit(
+        "limit_reached", "too many open files|file too large", "it has reached a limit", "Raise the limit in its unit."
+    ),
+    DAMAGED,
+)
+
+
+def exit_of(line: str) -> Exit:
+    return next((one for one in _EXITS if re.search(one.pattern, line)), UNKNOWN)

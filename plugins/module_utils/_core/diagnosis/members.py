@@ -1,0 +1,150 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Why a member is down, or keeps going down, by the evidence of its own host."""
+
+from __future__ import annotations
+
+import shlex
+import typing as t
+
+from ..refusals.advice import Text, joined
+from ..state.hosts import ABSENT, DATA, EMPTY, INCOMPLETE, UNREADABLE
+from ..state.peer_urls import addresses
+from . import exits
+from .disks import disk_findings
+from .finding import FAILURE, Finding
+from .observation import MemberHost, Observation, time_text
+from .repairs import Repairs
+
+STOPPED = "member_stopped"
+_LOST = ("data_lost", "data_damaged", "data_outdated")
+_CRASH_LIMIT = 3
+
+
+def member_findings(seen: Observation) -> tuple[list[Finding], Repairs]:
+    """The causes come first, because the repair of one member depends on the state of the others."""
+    causes = [(host, next(_causes(seen, host), None)) for host in seen.hosts]
+    repairs = Repairs(
+        seen,
+        lost=[host for host, cause in causes if cause and cause.code in _LOST],
+        blocked=[host for host, cause in causes if cause and cause.code not in (*_LOST, STOPPED)],
+    )
+    found = []
+    for host, cause in causes:
+        if cause:
+            step = joined(" ", (cause.next_step, _repair(repairs, host, cause)))
+            found.append(cause._replace(member=host.name, next_step=step))
+        found += (one for one in disk_findings(host.name, host.observed) if one != cause)
+        found += () if cause and not seen.responds(host) else _crashes(repairs, host)
+    return found, repairs
+
+
+def _repair(repairs: Repairs, host: MemberHost, cause: Finding) -> Text:
+    if cause.code in _LOST:
+        return repairs.rebuild(host)
+    if cause.code == exits.REMOVED.code:
+        return "" if cause.next_step else repairs.rejoin(host)
+    if cause.code == "address_changed" and not cause.next_step:
+        return repairs.readdress(host, is_configured=not host.evidence["missing_addresses"])
+    return "" if repairs.seen.responds(host) or host.evidence["frozen"] else repairs.start(host)
+
+
+def _causes(seen: Observation, host: MemberHost) -> t.Iterator[Finding]:
+    """The most fundamental one first. Each next step lacks its playbook."""
+    name, evidence = host.name, host.evidence
+    if host.observed["service"]["masked"]:
+        step = f"Run systemctl unmask {shlex.quote(host.unit)} on {host.host}."
+        yield Finding("unit_masked", f"The unit of {name} is masked, so it cannot start.", step, evidence=_state(host))
+    if seen.has_quorum and not seen.member_of(host):
+        if host.data["state"] == DATA:
+            stored = f"its data is that of member {host.data['member_id']}, which the cluster does not list"
+            yield Finding(exits.REMOVED.code, f"{name} was removed from the cluster.", evidence=(stored,))
+        return
+    yield from (one for one in disk_findings(name, host.observed) if one.severity == FAILURE)
+    yield from _missing_data(seen, host)
+    yield from _changed_address(seen, host)
+    if seen.responds(host):
+        return
+    if evidence["frozen"]:
+        step = f"Resume it: run kill -CONT {evidence['pid']} on {host.host}."
+        yield Finding("member_frozen", f"The process of {name} is suspended.", step, evidence=_state(host))
+    yield from _exit(host)
+
+
+def _missing_data(seen: Observation, host: MemberHost) -> t.Iterator[Finding]:
+    """etcd reports a member that runs on deleted files as healthy."""
+    data = host.data
+    is_member = (seen.member_of(host) or not seen.members) and not host.observed["host"]["past"]["unfinished"]
+    if is_member and data["state"] in (ABSENT, EMPTY, INCOMPLETE):
+        message = f"{host.name} has lost its data: {data['reason'] or data['path'] + ' is empty'}."
+        step = "Check first whether its disk only needs to be mounted."
+        yield Finding("data_lost", message, step, evidence=_state(host))
+    if data["state"] == UNREADABLE:
+        yield _cannot_run(host, exits.DAMAGED, str(data["reason"]))
+
+
+def _changed_address(seen: Observation, host: MemberHost) -> t.Iterator[Finding]:
+    member, missing = seen.member_of(host), host.evidence["missing_addresses"]
+    if not member or host.data["state"] != DATA or seen.is_healthy(host):
+        return
+    urls = host.observed["host"]["peer_urls"]
+    if missing or not addresses(urls) & addresses(member["peer_urls"]):
+        evidence = (
+            f"{host.host} has the data of member {member['id']}, whose peer URL is {', '.join(member['peer_urls'])}",
+            f"the host does not have {', '.join(missing)}" if missing else f"it is to use {', '.join(urls)}",
+        )
+        yield Finding("address_changed", f"The address of {host.name} has changed.", evidence=evidence)
+
+
+def _exit(host: MemberHost) -> t.Iterator[Finding]:
+    evidence, line = host.evidence, host.evidence["exit_reason"]
+    known = exits.exit_of(line)
+    if evidence["inaccessible"] and known in (exits.WRONG_OWNERSHIP, exits.UNKNOWN):
+        command = f"chown -R {shlex.quote(evidence['user'])} {shlex.join(evidence['inaccessible'])}"
+        owned = exits.WRONG_OWNERSHIP._replace(remedy=f"Run {command} on {host.host}.")
+        yield _cannot_run(host, owned, line, f"another user owns files in {', '.join(evidence['inaccessible'])}")
+    if known is not exits.UNKNOWN:
+        yield _cannot_run(host, known, line)
+    if evidence["damage"]:
+        yield _cannot_run(host, exits.DAMAGED, line, *evidence["damage"])
+    # The crashes are reported for a member that systemd keeps starting after a kill.
+    if "code=killed" in line and evidence["crashes"] and host.observed["service"]["state"].startswith("activ"):
+        return
+    if line:
+        yield _cannot_run(host, exits.UNKNOWN._replace(remedy=_read_log(host)), line)
+    if not host.is_running:
+        yield Finding(STOPPED, f"{host.name} is stopped, and no failure is logged.", evidence=_state(host))
+
+
+def _cannot_run(host: MemberHost, known: exits.Exit, *lines: str) -> Finding:
+    evidence = (*filter(None, lines), *_state(host))
+    return Finding(known.code, f"{host.name} cannot run: {known.summary}.", known.remedy, evidence=evidence)
+
+
+def _state(host: MemberHost) -> tuple[str, ...]:
+    runner = f"the unit {host.unit}" if host.unit else "the pod" if host.manifest else "the process"
+    return (f"{runner} on {host.host} is {host.observed['service']['state']}",)
+
+
+def _read_log(host: MemberHost) -> str:
+    log = (
+        f"journalctl --unit {shlex.quote(host.unit)}" if host.unit else "/var/log/pods" if host.manifest else "its log"
+    )
+    return f"Find the cause in {log} on {host.host}, and correct it."
+
+
+def _crashes(repairs: Repairs, host: MemberHost) -> t.Iterator[Finding]:
+    crashes = host.evidence["crashes"]
+    if not crashes:
+        return
+    count = f"{len(crashes)} times" if len(crashes) > 1 else "once"
+    kills = [one for one in crashes if exits.exit_of(one["reason"]) is exits.OUT_OF_MEMORY]
+    evidence = tuple(f"{time_text(one['time'])}: {one['reason']}" for one in (kills or crashes)[-_CRASH_LIMIT:])
+    code = "out_of_memory" if kills else "member_crashing" if len(crashes) >= _CRASH_LIMIT else "member_restarted"
+    message = f"{host.name} has crashed or was killed {count} within a day"
+    message += f": {exits.OUT_OF_MEMORY.summary}." if kills else "."
+    step = joined(" ", (exits.OUT_OF_MEMORY.remedy if kills else _read_log(host), repairs.restart(host)))
+    yield Finding(code, message, step, host.name, evidence)

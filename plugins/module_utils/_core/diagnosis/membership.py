@@ -1,0 +1,42 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Differences between the member list and the inventory group."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..refusals import terms
+from ..refusals.advice import FOREIGN, Advice, advise
+from ..state.steps import ADD_LEARNER, ADD_VOTER, REMOVE, UPDATE_PEER_URLS
+from .finding import Finding
+from .observation import Observation
+
+_UPDATE = Advice("Run quorum.etcd.deploy.", foreign="Correct that, or run etcdctl member update.")
+
+
+def membership_findings(seen: Observation) -> t.Iterator[Finding]:
+    """The plan matches members by name and URL. A host with a member's data is that member, whatever the plan says."""
+    matched = {host.name: member for host in seen.hosts for member in [seen.member_of(host)] if member}
+    for move in seen.cluster.get("plan", ()):
+        action, member = move["action"], move["member"]
+        name = member["name"] or member["id"] or " ".join(member["peer_urls"])
+        if action == UPDATE_PEER_URLS:
+            source = "its configuration" if seen.context == FOREIGN else "the inventory"
+            yield Finding("peer_urls_differ", f"{name} has peer URLs that differ from {source}.", _UPDATE, name)
+        elif action in (ADD_LEARNER, ADD_VOTER) and name not in matched:
+            step = advise("Add it ({}).", terms.managed("quorum.etcd.deploy"))
+            yield Finding("not_a_member", f"{name} is in the inventory group but is not a member.", step, name)
+        # The member on an unreachable host only appears to be missing from the group.
+        elif action == REMOVE and not seen.unreachable and member["id"] not in [one["id"] for one in matched.values()]:
+            yield Finding("member_unlisted", f"{name} is a member but is not in the inventory group.", member=name)
+
+
+def blocked_membership(seen: Observation) -> t.Iterator[Finding]:
+    refusal = seen.cluster.get("refusal")
+    if refusal:
+        message = f"The cluster and its inventory group differ: {refusal['message']}."
+        yield Finding(refusal["code"], message, refusal.get("next_step", ""))

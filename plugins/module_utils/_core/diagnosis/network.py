@@ -1,0 +1,80 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Problems between the hosts: blocked peer ports, failed handshakes and clock skew."""
+
+from __future__ import annotations
+
+import typing as t
+from urllib.parse import urlsplit
+
+from ..refusals.advice import Advice
+from .finding import Finding
+from .observation import MemberHost, Observation
+
+TLS_STEP = Advice(
+    "Check the TLS files on both hosts. quorum.etcd.deploy installs those of the inventory.",
+    foreign="Correct the TLS files with the tool that issued them.",
+)
+# etcd warns from this difference on (server/etcdserver/api/rafthttp/probing_status.go).
+_SKEW_SECONDS = 1.0
+
+
+def blocked_ports(seen: Observation, down: t.Container[str]) -> t.Iterator[Finding]:
+    """One finding for each peer URL. The members in `down` are known to be unable to run."""
+    hosts = [one for one in seen.hosts if one.name not in down]
+    for target in (one for one in hosts if one.evidence["listening"]):
+        for url in target.observed["host"]["peer_urls"]:
+            ports = ((one.host, port) for one in hosts for port in one.evidence["ports"] if port["url"] == url)
+            errors = {host: port["unreachable"] for host, port in ports if port["unreachable"]}
+            if errors:
+                sources, number = ", ".join(errors), urlsplit(url).port
+                yield Finding(
+                    "peer_unreachable",
+                    f"{sources} cannot reach port {number} of {target.host}, on which {target.name} listens.",
+                    f"Allow TCP connections from {sources} to {urlsplit(url).netloc}: check the firewalls of both "
+                    "sides, the routes and the listen address. The members reconnect by themselves.",
+                    target.name,
+                    tuple(f"{host} to {url}: {error}" for host, error in errors.items()),
+                )
+
+
+def failed_handshakes(seen: Observation, down: t.Container[str]) -> t.Iterator[Finding]:
+    """Those that explain an unhealthy member. `check` verifies the healthy ones, with retries."""
+    hosts = [one for one in seen.hosts if one.name not in down]
+    errors = tuple(
+        f"{source.host} to {port['url']}: {port['tls_error']}"
+        for source in hosts
+        for port in source.evidence["ports"]
+        for target in hosts
+        if port["tls_error"] and port["url"] in target.observed["host"]["peer_urls"]
+        if not (seen.is_healthy(source) and seen.is_healthy(target))
+    )
+    if errors:
+        yield Finding("tls_error", "TLS connections between members fail.", TLS_STEP, evidence=errors)
+
+
+def _offset(host: MemberHost) -> tuple[float, float]:
+    """The bounds of how far the host's clock is ahead of the controller's."""
+    before, after = host.observed["requested"]
+    return host.evidence["ended"] - after, host.evidence["began"] - before
+
+
+def clock_skew(seen: Observation) -> t.Iterator[Finding]:
+    """The bounds are as wide as Ansible's overhead, so only etcd's own log shows a small difference."""
+    pairs = [
+        (ahead.name, behind.name, seconds)
+        for ahead in seen.hosts
+        for behind in seen.hosts
+        for seconds in [_offset(ahead)[0] - _offset(behind)[1]]
+        if ahead is not behind and seconds > _SKEW_SECONDS
+    ]
+    measured = [f"{ahead} is at least {seconds:.0f} s ahead of {behind}" for ahead, behind, seconds in pairs]
+    logged = [f"{one.name}: {line}" for one in seen.hosts for line in one.evidence["complaints"] if "clock d" in line]
+    if measured or logged:
+        common = [one.name for one in seen.hosts if all(one.name in pair for pair in pairs)]
+        step = "Check timedatectl on the hosts, and run a time service. A wrong date invalidates certificates."
+        member = common[0] if len(common) == 1 else ""
+        yield Finding("clock_skew", "The clocks of the hosts differ.", step, member, tuple(measured or logged))

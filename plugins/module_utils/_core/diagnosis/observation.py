@@ -1,0 +1,92 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The input of the diagnosis: what the cluster and its hosts have reported."""
+
+from __future__ import annotations
+
+import datetime
+import typing as t
+from dataclasses import dataclass, field
+from functools import cached_property
+
+from ..backup.backups import HostBackups
+from ..discovery.origins import Distribution
+from ..records.evidence import Evidence, KnownMember
+from ..records.hosts import DataDir, Observed
+from ..refusals.advice import PLAYBOOK
+from .finding import Finding
+
+Result = t.Mapping[str, t.Any]
+
+
+class MemberHost(t.NamedTuple):
+    """A reachable host that is configured as a member. A plain process has neither `unit` nor `manifest`."""
+
+    name: str
+    host: str
+    observed: Observed
+    evidence: Evidence
+    data: DataDir
+    unit: str
+    manifest: str
+    distribution: Distribution | None
+    # Whether the playbooks would start this member.
+    is_operable: bool
+    # etcd_cluster_certificates, and empty on another tool's cluster.
+    certificates: str
+    # The IP address of its default route, if known.
+    address: str
+
+    @property
+    def is_running(self) -> bool:
+        return self.observed["host"]["running"]
+
+
+@dataclass(frozen=True)
+class Observation:
+    # The result of etcd_cluster_info, even if it failed.
+    cluster: Result
+    # The results of etcd_host_info, and those of them with evidence about a member.
+    results: t.Sequence[Result] = ()
+    hosts: t.Sequence[MemberHost] = ()
+    # Member names by host.
+    unreachable: t.Mapping[str, str] = field(default_factory=dict)
+    # The results of etcd_served_certificate.
+    handshakes: t.Sequence[Result] = ()
+    backups: t.Sequence[HostBackups] = ()
+    # The findings of the identification, and those about clients and differences from the inventory.
+    identity: t.Sequence[Finding] = ()
+    others: t.Sequence[Finding] = ()
+    context: str = PLAYBOOK
+    # A run has failed in the middle of a change, which it continues when it is repeated.
+    is_resumable: bool = False
+
+    @property
+    def has_quorum(self) -> bool:
+        return bool(self.cluster.get("has_quorum"))
+
+    @cached_property
+    def members(self) -> list[KnownMember]:
+        """The cluster's member list, or else that of the newest database."""
+        hosts = sorted(self.hosts, key=lambda one: -(one.observed["history"]["revision"] or 0))
+        return next(filter(None, (self.cluster.get("members"), *(one.evidence["members"] for one in hosts))), [])
+
+    def member_of(self, host: MemberHost) -> KnownMember | None:
+        """By the ID in its data, which a new address or name does not change."""
+        if host.data["member_id"]:
+            return next((one for one in self.members if one["id"] == host.data["member_id"]), None)
+        urls = host.observed["host"]["peer_urls"]
+        return next((one for one in self.members if one["name"] == host.name or one["peer_urls"] == urls), None)
+
+    def is_healthy(self, host: MemberHost) -> bool:
+        return bool(dict(self.member_of(host) or {}).get("healthy"))
+
+    def responds(self, host: MemberHost) -> bool:
+        return bool(dict(self.member_of(host) or {}).get("reachable"))
+
+
+def time_text(seconds: float) -> str:
+    return f"{datetime.datetime.fromtimestamp(seconds, datetime.timezone.utc):%Y-%m-%d %H:%M:%S} UTC"

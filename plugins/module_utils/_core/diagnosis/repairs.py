@@ -1,0 +1,116 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Selects the command for a repair. A playbook is named only in a state that it accepts."""
+
+from __future__ import annotations
+
+import shlex
+import typing as t
+
+from ..refusals import terms
+from ..refusals.advice import FOREIGN, Advice, Text, advise
+from ..state.hosts import ABSENT, DATA, EMPTY
+from ..state.quorum import Quorum
+from .observation import MemberHost, Observation
+
+_LATER = "Resolve the other findings first, then run quorum.etcd.status again."
+_AGAIN = "run this playbook again"
+
+
+class Repairs(t.NamedTuple):
+    """`lost` are the members that cannot start again with their data, and `blocked` those that need another repair."""
+
+    seen: Observation
+    lost: t.Sequence[MemberHost]
+    blocked: t.Sequence[MemberHost]
+
+    @property
+    def _possible_quorum(self) -> Quorum:
+        """If every member that is not lost returns."""
+        seen = self.seen
+        voters = sum(not one["is_learner"] for one in seen.members) or len(seen.hosts) + len(seen.unreachable)
+        lost = sum(not (member and member["is_learner"]) for member in map(seen.member_of, self.lost))
+        return Quorum(voters, voters - lost)
+
+    def _is_only_problem(self, host: MemberHost) -> bool:
+        """The playbooks need every host, and start every stopped member."""
+        return not self.seen.unreachable and all(one is host for one in (*self.lost, *self.blocked))
+
+    def start(self, host: MemberHost) -> Text:
+        if self.seen.is_resumable:
+            command: Text = _AGAIN
+        elif host.is_operable and self._is_only_problem(host):
+            command = terms.START
+        elif host.unit:
+            command = f"systemctl start {shlex.quote(host.unit)} on {host.host}"
+        else:
+            command = f"the kubelet does, from {host.manifest}" if host.manifest else "as it was started before"
+        return advise("Start the member ({}).", command)
+
+    def restart(self, host: MemberHost) -> Text:
+        is_safe = self.seen.cluster.get("healthy") and self._possible_quorum.fault_tolerance
+        if is_safe and host.is_operable and self._is_only_problem(host):
+            return advise("A restart clears this finding ({}).", terms.playbook("restart", members=host.name))
+        return "This finding ends with the next deliberate restart, or after a day."
+
+    def rebuild(self, host: MemberHost) -> Text:
+        if not self._possible_quorum.holds:
+            return self._recovery(host)
+        if not self.seen.has_quorum or self.seen.unreachable or self.blocked:
+            return f"The member can be rebuilt from the others once they all work. {_LATER}"
+        if host.distribution:
+            return host.distribution.alternative("replace")
+        if host.manifest or not host.is_operable:
+            remove = terms.playbook("remove", member=host.name, wipe_stale_data="true")
+            return advise("Remove the member ({}), and join its host again with the tool that installed it.", remove)
+        if any(one.data["state"] != DATA for one in self.lost if one is not host):
+            both = terms.playbook("replace", member=host.name, accept="data_lost", wipe_stale_data="true")
+            return advise("Rebuild it, and the other members without usable data ({}).", both)
+        return advise("Rebuild the member from the others ({}).", terms.rebuild(host.name))
+
+    def _recovery(self, host: MemberHost) -> Text:
+        restore = terms.playbook("restore", restore_from="FILE")
+        if self.seen.has_quorum:
+            return "Restart no member. Take a backup now (quorum.etcd.backup), and restore it."
+        has_data = any(one.data["state"] not in (ABSENT, EMPTY) for one in self.seen.hosts)
+        if host.distribution:
+            return host.distribution.alternative("recover" if has_data else "restore")
+        if not has_data:
+            return _LATER if self.seen.unreachable else advise("No member has data, so restore a backup ({}).", restore)
+        step = "The quorum cannot return. Recover the cluster from the best remaining data (quorum.etcd.recover)."
+        if len(self.lost) < len(self.seen.hosts):
+            return step
+        return step + advise(" If none is usable, restore a backup ({}).", restore)
+
+    def rejoin(self, host: MemberHost) -> Text:
+        if not self._is_only_problem(host):
+            return f"Remove {host.host} from the group, unless it is to join again. {_LATER}"
+        own: Text = terms.rebuild(host.name) if host.is_operable and host.unit else "with the tool that installed it"
+        wipe = Advice(terms.playbook("deploy", wipe_stale_data="true"), foreign=own)
+        return advise("Remove {} from the group, or wipe its data and join it again ({}).", host.host, wipe)
+
+    def readdress(self, host: MemberHost, is_configured: bool) -> Text:
+        """`is_configured`: the inventory, or the other tool, already has the new address."""
+        if self.seen.context == FOREIGN:
+            command = f"etcdctl member update {host.data['member_id']} --peer-urls=URL"
+            return f"Restore the address, or change the member's URLs and certificates, and run {command}."
+        first = "" if is_configured else f"Set etcd_cluster_address of {host.host} to {host.address or 'its address'}. "
+        if self.seen.has_quorum:
+            return first + ("Run quorum.etcd.deploy." if self._is_only_problem(host) else _LATER)
+        recover = terms.playbook("recover", accept="quorum_can_return")
+        return advise("Restore the old addresses if you can. Otherwise: {}Run {}.", first, recover)
+
+    def unreachable(self, name: str) -> Text:
+        """For the member of an unreachable host."""
+        if self.seen.members and name not in [one["name"] for one in self.seen.members]:
+            return "Bring it back, or remove it from the group."
+        if not self.seen.has_quorum:
+            return "Bring it back. If a majority of the members is permanently lost, run quorum.etcd.recover."
+        for distribution in filter(None, (one.distribution for one in self.seen.hosts)):
+            return f"Bring it back, unless it is lost. {distribution.alternative('remove')}"
+        replace = advise(", or put a new host in its place in the group ({})", terms.rebuild(name))
+        remove = terms.playbook("remove", member=name)
+        return advise("Bring it back. If it is lost, remove its member ({}){}.", remove, Advice(replace, foreign=""))

@@ -1,0 +1,57 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The return value `evidence` of etcd_host_info."""
+
+from __future__ import annotations
+
+import typing as t
+
+from .cluster import MemberIdentity
+
+
+class Crash(t.TypedDict):
+    time: float
+    reason: str
+
+
+class Port(t.TypedDict):
+    """Both problems are empty if the peer URL works."""
+
+    url: str
+    unreachable: str
+    tls_error: str
+
+
+class CertificateFile(t.TypedDict):
+    path: str
+    ca: bool
+    # Both are None if the file has no certificate.
+    not_before: float | None
+    not_after: float | None
+    problem: str
+
+
+class KnownMember(MemberIdentity):
+    is_learner: bool
+
+
+class Evidence(t.TypedDict):
+    pid: int
+    frozen: bool
+    listening: bool
+    exit_reason: str
+    complaints: list[str]
+    crashes: list[Crash]
+    damage: list[str]
+    inaccessible: list[str]
+    user: str
+    members: list[KnownMember]
+    missing_addresses: list[str]
+    ports: list[Port]
+    certificates: list[CertificateFile]
+    # The host's clock at the start and at the end of the inspection.
+    began: float
+    ended: float

@@ -1,0 +1,26 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Builds the input of the diagnosis from the module results that a filter is given."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..module_utils._core.backup.backups import HostBackups, backups_on
+from ..module_utils._core.diagnosis.finding import Finding
+from ..module_utils._core.diagnosis.observation import Observation, Result
+from ..module_utils._operations.host.job_status import controller_backups
+
+
+def all_backups(hosts: t.Iterable[Result], backup_dir: str) -> list[HostBackups]:
+    return [*(one for host in hosts for one in backups_on(host)), *controller_backups(backup_dir)]
+
+
+def from_results(
+    cluster: Result, hosts: t.Sequence[Result], backup_dir: str, messages: t.Iterable[str], **fields: t.Any
+) -> Observation:
+    others = [Finding("other", message) for message in messages]
+    return Observation(cluster, hosts, backups=all_backups(hosts, backup_dir), others=others, **fields)

@@ -1,0 +1,102 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The reports of `status` and `check`, and the diagnosis of a step that has failed."""
+
+from __future__ import annotations
+
+import contextlib
+import typing as t
+from dataclasses import replace
+
+from ansible.errors import AnsibleConnectionFailure, AnsibleError
+
+from ...module_utils._core.diagnosis import failures
+from ...module_utils._core.diagnosis.diagnose import diagnose
+from ...module_utils._core.diagnosis.finding import FAILURE, Finding
+from ...module_utils._core.diagnosis.observation import Observation
+from ...module_utils._core.output.status_text import check_text, status_text
+from ...module_utils._core.records.hosts import Observed
+from ...module_utils._core.refusals.advice import worded
+from ...module_utils._core.role.client_checks import client_findings
+from ...module_utils._core.role.evidence import observation
+from ...module_utils._core.role.group import connection, query_host
+from ...module_utils._core.role.host_checks import credential_findings, dependent_findings
+from ...module_utils._core.role.identity_report import clusters_text, context_of, identity_findings
+from ...module_utils._core.role.state import Run
+from .._action import Result
+from .._observation import all_backups
+from .._scope import CONTROLLER, QUERY_HOST, reads
+from .._step import Call, End, Step, tolerated
+from . import evidence, lease
+from .hosts import brief_inspection
+
+# The steps that start, await or query members.
+_USE_MEMBERS = ("members.", "reboot.", "plan.", "change.finish", "identity.verify")
+
+
+def _query(step: Step, host: str = "") -> Result:
+    args = {**connection(step.run, host or step.host), "expires_within_days": 0}
+    return step.call(Call("etcd_cluster_info", args, required=False, host=host))
+
+
+def _observe(run: Run, cluster: t.Mapping[str, t.Any], others: t.Iterable[Finding] = ()) -> Observation:
+    seen = observation(run, cluster, run.reachable, identity_findings(run, cluster))
+    backups = all_backups(seen.results, run.options.get("backup_dir", ""))
+    return replace(seen, backups=backups, others=[*credential_findings(run), *dependent_findings(run), *others])
+
+
+def _published(run: Run, findings: t.Iterable[Finding]) -> Result:
+    return {"findings": [one.data(context_of(run)) for one in findings]}
+
+
+@reads(QUERY_HOST)
+def status(step: Step) -> Result:
+    run = step.run
+    lease.warn(step)
+    if clusters_text(run):
+        return {**_published(run, identity_findings(run, {})), **step.show(clusters_text(run))}
+    cluster = _query(step)
+    seen = _observe(run, cluster)
+    diagnosis = diagnose(seen)
+    report = {**_published(run, diagnosis.findings), **step.show(status_text(seen, diagnosis.findings))}
+    # If authentication is impossible, the result still describes the endpoints.
+    if "members" in cluster or "endpoints" in cluster:
+        return {**tolerated(cluster), **report}
+    failed = failures.explained(cluster, diagnosis, seen.context)
+    return {**failed, **report, "msg": "The cluster cannot be queried. See the findings."}
+
+
+@reads(CONTROLLER)
+def check(step: Step) -> Result:
+    run = step.run
+    if clusters_text(run):
+        return {**_published(run, identity_findings(run, {})), "failed": True, "msg": clusters_text(run)}
+    seen = _observe(run, run.status, [Finding("client_unusable", one) for one in client_findings(run)])
+    seen = replace(seen, handshakes=[one.handshakes for one in run.everywhere if one.handshakes])
+    findings = diagnose(seen).findings
+    text, has_failed = check_text(seen, findings), any(one.severity == FAILURE for one in findings)
+    return {**_published(run, findings), **({"failed": True, "msg": text} if has_failed else step.show(text))}
+
+
+def explain(step: Step, name: str, result: Result) -> Result:
+    """Inspects the hosts again after the step of this name has failed. If that fails too, the result stays as it is."""
+    run = step.run
+    if "findings" in result or not (run.maybe_options and run.reachable):
+        return result
+    context = context_of(run)
+    result = worded(result, context)
+    if failures.needs_diagnosis(result, name.startswith(_USE_MEMBERS)):
+        with contextlib.suppress(AnsibleError, End):
+            seen = observation(run, _query(step, query_host(run)), dict(_inspect_all(step)))
+            return dict(failures.explained(result, diagnose(seen), context))
+    return dict(failures.after_rollback(result, run.member_name, context))
+
+
+def _inspect_all(step: Step) -> t.Iterator[tuple[str, Observed]]:
+    for host in step.run.reachable:
+        with contextlib.suppress(AnsibleConnectionFailure):
+            call = Call("etcd_host_info", brief_inspection(step.run.of(host)), host=host)
+            yield host, t.cast(Observed, evidence.inspect(step, call))
