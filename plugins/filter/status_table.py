@@ -75,11 +75,14 @@ def status_table(
     """See DOCUMENTATION. Raises AnsibleFilterError unless the input is a result of etcd_cluster_info."""
     # Imported lazily, because an Ansible worker that uses one filter loads all filters in the collection.
     from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.diagnose import diagnose
+    from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.finding import Finding
     from ansible_collections.quorum.etcd.plugins.module_utils._core.output.status_text import status_text
     from ansible_collections.quorum.etcd.plugins.plugin_utils._observation import from_results
 
     try:
         seen = from_results(cluster, hosts, backup_dir, findings)
+        if "endpoints" in cluster:
+            return status_text(seen, [Finding(cluster["refusal"]["code"], cluster["refusal"]["next_step"])])
         return status_text(seen, diagnose(seen).findings)
     except (AttributeError, KeyError, TypeError) as error:
         raise AnsibleFilterError(

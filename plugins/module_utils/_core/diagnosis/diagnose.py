@@ -44,7 +44,9 @@ def diagnose(seen: Observation) -> Diagnosis:
     causes = [
         one for one in of_hosts if one.severity == FAILURE and not (one.code in _LATENT and one.member in running)
     ]
-    found = [*seen.identity, *of_hosts, *_symptoms(seen, causes)]
+    symptoms = list(_symptoms(seen, causes))
+    # Without evidence, nothing is known to be a cause.
+    found = [*seen.identity, *(of_hosts + symptoms if seen.hosts else symptoms + of_hosts)]
     # Any other failure already explains the difference.
     found += () if any(one.severity == FAILURE for one in found) else blocked_membership(seen)
     found += () if any(one.code in _BETWEEN_HOSTS for one in causes) else _handshakes(seen)
@@ -99,9 +101,21 @@ def _reported(seen: Observation) -> t.Iterator[Finding]:
     reason = cluster.get("refusal") or cluster.get("error")
     if reason:
         code = reason["code"] if reason["code"] in ("no_quorum", *LOGIN_ERRORS) else "query_failed"
-        yield Finding(code, f"The cluster cannot be queried: {reason['message']}.", reason["next_step"])
+        yield Finding(
+            code,
+            f"The cluster cannot be queried: {reason['message']}.",
+            reason["next_step"],
+            evidence=tuple(_running(seen)),
+        )
     else:
         yield Finding("query_failed", f"The cluster cannot be queried: {cluster['msg']}")
+
+
+def _running(seen: Observation) -> t.Iterator[str]:
+    for host in (one for one in seen.hosts if one.is_running and not one.evidence["exit_reason"]):
+        is_waiting = host.observed["service"]["state"] == "activating"
+        state = f"{host.name} is loading its data or waiting for quorum" if is_waiting else f"{host.name} is running"
+        yield ", and logs: ".join((state, *host.evidence["complaints"][-1:]))
 
 
 def _handshakes(seen: Observation) -> t.Iterator[Finding]:

@@ -107,10 +107,11 @@ class Repairs(t.NamedTuple):
         """For the member of an unreachable host."""
         if self.seen.members and name not in [one["name"] for one in self.seen.members]:
             return "Bring it back, or remove it from the group."
+        for distribution in filter(None, (one.distribution for one in self.seen.hosts)):
+            entry_point = "remove" if self.seen.has_quorum else "recover"
+            return f"Bring it back, unless it is lost. {distribution.alternative(entry_point)}"
         if not self.seen.has_quorum:
             return "Bring it back. If a majority of the members is permanently lost, run quorum.etcd.recover."
-        for distribution in filter(None, (one.distribution for one in self.seen.hosts)):
-            return f"Bring it back, unless it is lost. {distribution.alternative('remove')}"
         replace = advise(", or put a new host in its place in the group ({})", terms.rebuild(name))
         remove = terms.playbook("remove", member=name)
         return advise("Bring it back. If it is lost, remove its member ({}){}.", remove, Advice(replace, foreign=""))

@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.backups import (
     HostBackups,
-    backup_problems,
+    backup_findings,
     backup_seconds,
     backup_summary,
     backups_on,
@@ -22,6 +22,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.sizes impo
 LATE = "A backup on n1 is overdue; the newest is {}. Check the backup service's log."
 TAKEN, SIZE = "2026-12-18T03:02:11Z", 20_480_032
 NEWEST = {"taken_at": TAKEN, "size": SIZE}
+
+
+def backup_problems(found):
+    return tuple(one.text("playbook") for one in backup_findings(found))
 
 
 @pytest.mark.parametrize(

@@ -29,7 +29,7 @@ ROOT = Path(__file__).resolve().parents[6]
 # Ansible adds these to the result of any module.
 COMMON = {"changed", "msg", "unreachable"}
 # The step that inspects a host adds its clock.
-ADDED = {*COMMON, "time"}
+ADDED = {*COMMON, "time", "requested"}
 # Each record with a module, and the path to it in that module's RETURN.
 DOCUMENTED = [
     (certificates.Ca, "etcd_ca_info"),
@@ -90,7 +90,7 @@ UNDOCUMENTED = [
     (options.Adopted, ["plugin_utils/_role_variables.py"]),
 ]
 # The rules build these, so mypy checks them.
-BUILT = {clients.Target, clients.Update, options.Addressing, options.HostFacts, options.Interfaces}
+BUILT = {hosts.Evidence, clients.Target, clients.Update, options.Addressing, options.HostFacts, options.Interfaces}
 
 
 def annotations(record):

@@ -223,6 +223,7 @@ def _host(number, entry_point, check_mode, overrides):
         "backups": None,
         "jobs": {},
         "trust": None,
+        "evidence": None,
         "set_aside": [],
     }
     return {"options": options, "observed": observed}

@@ -236,4 +236,4 @@ def test_check_reports_units_that_a_run_has_left_stopped():
     run = Run("check")
     run.observed("h2")["service"].update(dependents=["app.service"], dependents_recorded=True)
     run.observed("h3")["service"].update(dependents=["running.service"])
-    assert ["app.service" in one for one in host_checks.dependent_findings(run.context())] == [True]
+    assert ["app.service" in one.message for one in host_checks.dependent_findings(run.context())] == [True]

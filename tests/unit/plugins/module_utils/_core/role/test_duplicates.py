@@ -5,8 +5,10 @@
 
 from __future__ import annotations
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.diagnose import diagnose
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.evidence import observation
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.identity import host_problems
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.identity_report import cluster_status
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.identity_report import identity_findings
 
 from .runs import HOSTS, Run
 
@@ -42,7 +44,7 @@ def test_a_cluster_that_grew_from_the_defaults_gets_the_next_step_for_a_copy():
 
 
 def test_the_status_includes_what_the_hosts_show():
-    status = cluster_status(running(DEFAULT, DEFAULT, DEFAULT).context(status=STATUS))
-    assert (status["healthy"], [one["code"] for one in status["concerns"]]) == (False, ["split_brain", "lag"])
-    assert cluster_status(Run().context(status=STATUS)) == STATUS
-    assert cluster_status(running(DEFAULT, DEFAULT, DEFAULT).context(status={"msg": "failed"})) == {"msg": "failed"}
+    context = running(DEFAULT, DEFAULT, DEFAULT).context()
+    seen = observation(context, STATUS, context.reachable, identity_findings(context, STATUS))
+    assert (seen.cluster["healthy"], [one.code for one in diagnose(seen).findings]) == (False, ["split_brain", "lag"])
+    assert identity_findings(Run().context(), STATUS) == []

@@ -9,8 +9,8 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import FOREIGN, PLAYBOOK, wording
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.host_history import identification
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.identity_report import (
-    cluster_status,
     clusters_text,
+    identity_findings,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.operations import OPERATIONS, Operation
 
@@ -199,4 +199,4 @@ def test_the_reports_show_each_cluster_with_its_hosts_and_revision():
         assert any(all(word in line for word in words) for line in lines)
     run.host()["running"] = False
     context = run.context(status={"healthy": True, "concerns": []})
-    assert (clusters_text(context), [one["code"] for one in cluster_status(context)["concerns"]]) == ("", [MIXED])
+    assert (clusters_text(context), [one.code for one in identity_findings(context, {})]) == ("", [MIXED])

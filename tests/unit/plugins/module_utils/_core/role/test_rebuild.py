@@ -9,7 +9,6 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role import pending
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.changes import history
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.cluster_checks import cluster_preflight, plan_scope
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.rebuild import data_findings
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.requests import planned_hosts
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.selection import (
     host_facts,
@@ -19,11 +18,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.selection i
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.sequence import moves
 
 from tests.unit.plugins.module_utils._core.role.instances import instance, packaged
-from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, member, move, summarized
+from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, move, summarized
 
 DATABASE = "/var/lib/etcd/member/snap/db"
 KEPT = "/var/lib/etcd/member-before-restore-1"
-STATUS = {"members": [member(1), member(2), member(3)]}
 REBUILD = [move(action, 2) for action in ("remove", "wipe", "start", "promote")]
 
 
@@ -42,8 +40,6 @@ def test_files_that_the_process_does_not_use_are_not_its_data():
     run = Run("restart")
     run.of["h2"]["options"]["detached"] = [DATABASE]
     assert [host["data_dir"]["state"] for host in planned_hosts(run.context())] == ["data", "incomplete", "data"]
-    (finding,) = data_findings(run.context(status=STATUS))
-    assert all(word in finding for word in (DATABASE, "etcd_cluster_member=n2"))
 
 
 def test_the_files_are_those_of_the_roles_member_or_else_of_the_selected_instance():
@@ -51,14 +47,6 @@ def test_the_files_are_those_of_the_roles_member_or_else_of_the_selected_instanc
     assert host_facts({"instances": [own]}, "etcd", {})["detached"] == [DATABASE]
     assert host_facts({}, "etcd", instance(detached=[DATABASE]))["detached"] == [DATABASE]
     assert host_facts({}, "etcd", {})["detached"] == []
-
-
-@pytest.mark.parametrize(("state", "count"), [("absent", 1), ("empty", 1), ("data", 0), ("unreadable", 0)])
-def test_only_a_known_member_is_reported_for_missing_data(state, count):
-    for run, expected in ((Run("check"), count), (foreign("check"), count), (Run("check", is_deployed=False), 0)):
-        run.host("h2")["data_dir"].update(state=state, reason=None, path="/data")
-        assert len(data_findings(run.context(status=STATUS))) == expected
-        assert data_findings(run.context(status={"members": [member(1)]})) == []
 
 
 def test_the_default_member_of_a_package_marks_a_new_host_unless_there_is_another_instance():

@@ -1,0 +1,88 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A cluster of three with the evidence of its hosts, which tests then damage."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.diagnose import diagnose
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.evidence import observation
+
+from tests.unit.plugins.module_utils._core.role.instances import instance
+from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, member
+
+NOW = 1_800_000_000.0
+CRC = "failed to read WAL, cannot be repaired: walpb: crc mismatch"
+IN_USE = "listen tcp 10.0.0.3:2380: bind: address already in use"
+KILLED = "etcd.service: Main process exited, code=killed, status=9/KILL"
+NO_RESPONSE = {
+    "msg": "refused. Start it.",
+    "error": {"code": "timeout", "message": "refused", "next_step": "Start it."},
+}
+ORIGINS = {
+    "unit": {},
+    "pod": {"supervisor": {"kind": "static_pod", "name": "/etc/kubernetes/manifests/etcd.yaml"}},
+    "process": {"supervisor": {"kind": "none", "name": ""}},
+    "k3s": {"supervisor": {"kind": "none", "name": ""}, "distribution": "k3s"},
+}
+
+
+class Incident(Run):
+    def __init__(self, origin=None, entry_point="status", **options):
+        super().__init__(entry_point, **options)
+        if origin:
+            self.discover(instance(**ORIGINS[origin]))
+        self.members = {host: member(number, reachable=True) for number, host in enumerate(HOSTS, 1)}
+        self.response = None
+        for host in HOSTS:
+            evidence = {"pid": 7, "frozen": False, "listening": True, "exit_reason": "", "user": "etcd"}
+            lists = ("complaints", "crashes", "damage", "inaccessible", "missing_addresses", "ports", "certificates")
+            evidence.update({name: [] for name in lists}, began=NOW, ended=NOW)
+            evidence["members"] = [member(number, healthy=False) for number in (1, 2, 3)]
+            self.observed(host).update(evidence=evidence, requested=[NOW - 1, NOW + 1], disks=[])
+            self.observed(host)["service"].update(state="active", masked=False)
+            self.host(host)["data_dir"].update(path="/data", reason=None)
+
+    def evidence(self, host, **fields):
+        self.observed(host)["evidence"].update(fields)
+        return self
+
+    def silent(self, host, **evidence):
+        self.members[host].update(healthy=False, reachable=False)
+        return self.evidence(host, **evidence)
+
+    def down(self, host, reason="", **evidence):
+        self.host(host)["running"] = False
+        self.observed(host)["service"]["state"] = "activating" if reason else "inactive"
+        return self.silent(host, exit_reason=reason, listening=False, **evidence)
+
+    def emptied(self, host):
+        self.host(host)["data_dir"].update(state="empty", member_id=None, cluster_id=None)
+        return self.down(host, members=[])
+
+    def gone(self, host):
+        self.silent(host)
+        del self.of[host]["observed"]
+        return self
+
+    def cluster(self):
+        members = list(self.members.values())
+        unhealthy = [one["name"] for one in members if not one["healthy"]]
+        has_quorum = 2 * len(unhealthy) < len(members)
+        found = [{"code": "no_fault_tolerance" if has_quorum else "no_quorum"}] if unhealthy else []
+        found += [{"code": "member_unhealthy", "member": name} for name in unhealthy]
+        concerns = [{**one, "message": "Symptom.", "next_step": "Guess."} for one in found]
+        return {"members": members, "has_quorum": has_quorum, "healthy": not unhealthy, "concerns": concerns}
+
+    def seen(self, **fields):
+        context = self.context()
+        return replace(observation(context, self.response or self.cluster(), context.reachable), **fields)
+
+    def findings(self, **fields):
+        seen = self.seen(**fields)
+        return [one.data(seen.context) for one in diagnose(seen).findings]
+
+    def codes(self, **fields):
+        return [one["code"] for one in self.findings(**fields)]
