@@ -85,8 +85,8 @@ def test_every_variable_that_is_read_is_assigned_and_the_reverse():
     reads = re.sub(r"(register|loop_var): \w+|^ *etcd_cluster_\w+:", "", lines, flags=re.MULTILINE)
     read = {*re.findall(r"\betcd_cluster__\w+", reads), *STATE, EXCLUDED_HOST}
     assert read - assigned == set()
-    # The action role_options reads the mark, and the backup is a released fact.
-    assert assigned - read == {f"{PREFIX}backup"}
+    # The action role_options reads the mark. The backup and the diagnosis are for plays.
+    assert assigned - read == {f"{PREFIX}backup", "etcd_cluster_diagnosis"}
     assert set(re.findall(r"(?<!\.)\betcd_cluster_[a-z]\w+", reads)) <= {*parser.TYPES, *parser.SECRETS}
 
 
