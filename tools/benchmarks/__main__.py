@@ -21,7 +21,7 @@ from .figures import Target
 from .role_rows import ROWS
 
 PLOT = Path(__file__).resolve().parents[2] / "docs" / "images" / "availability.svg"
-BENCHMARKS = ("tasks", "imports", "testbed", "availability", "snapshot", "role", "clients", "suite")
+BENCHMARKS = ("tasks", "imports", "testbed", "availability", "snapshot", "role", "checks", "clients", "suite")
 RELEASES = ("3.7.3",)
 ROW_NAMES = tuple(row.name for row in ROWS)
 
@@ -42,6 +42,7 @@ def main() -> int:
         ),
         "snapshot": lambda: snapshot.measure(arguments.rounds or 5, arguments.size or snapshot.SIZES),
         "role": lambda: _role(arguments.rounds or 3, arguments),
+        "checks": lambda: _checks(arguments.rounds or 3, arguments),
         "clients": lambda: _clients(arguments.rounds or 1),
         "suite": suite.measure,
     }
@@ -66,12 +67,18 @@ def _availability(rounds: int, versions: list[str], file: Path) -> list[Target]:
 
 
 def _role(rounds: int, arguments: argparse.Namespace) -> list[Target]:
-    # Only this benchmark and the next need the Docker library.
+    # Only this benchmark and the next two need the Docker library.
     from . import role
 
     if arguments.baseline:
         return role.compare(arguments.baseline, rounds, arguments.only)
     return role.measure(rounds, arguments.only, arguments.growth, arguments.profile)
+
+
+def _checks(rounds: int, arguments: argparse.Namespace) -> list[Target]:
+    from . import checks
+
+    return checks.measure(rounds, max(arguments.size or [checks.SIZE]), arguments.baseline or checks.BASELINE)
 
 
 def _clients(rounds: int) -> list[Target]:
@@ -100,7 +107,8 @@ def _arguments() -> argparse.Namespace:
     parser.add_argument(
         "--rounds",
         type=int,
-        help="repetitions (default: 20 for tasks, imports and testbed, 3 for role, 1 for clients, otherwise 5)",
+        help="repetitions (default: 20 for tasks, imports and testbed, 3 for role and checks, 1 for clients, "
+        "otherwise 5)",
     )
     parser.add_argument(
         "--release",
@@ -127,9 +135,9 @@ def _arguments() -> argparse.Namespace:
         type=_size,
         action="append",
         metavar="MIB",
-        help=f"snapshot: database size in MiB, may be repeated {snapshot.SIZES}",
+        help=f"snapshot: database size in MiB, may be repeated {snapshot.SIZES}; checks uses the largest",
     )
-    parser.add_argument("--baseline", metavar="COMMIT", help="role: compare with the role of this commit")
+    parser.add_argument("--baseline", metavar="COMMIT", help="role, checks: compare with the role of this commit")
     parser.add_argument("--plot", type=Path, default=PLOT, help="availability: output file for the plot")
     return parser.parse_args()
 

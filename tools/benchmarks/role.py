@@ -106,9 +106,7 @@ def measure(rounds: int, only: Collection[str] = (), growth: bool = False, profi
 def compare(commit: str, rounds: int, only: Collection[str] = ()) -> list[Target]:
     """Times the role beside that of another commit. Each gets new hosts in every round, and they alternate."""
     rows = [row for row in ROWS if (row.name in only if only else row is not INVENTORY)]
-    baseline = current().new_directory()
-    export = ["git", "archive", "--prefix=ansible_collections/quorum/etcd/", commit]
-    subprocess.run(["tar", "-x"], cwd=baseline, input=subprocess.check_output(export, cwd=ROOT), check=True)
+    baseline = exported(commit)
     old, new = ({row: Figure() for row in rows} for _ in range(2))
     sides = [(baseline, old), (COLLECTIONS, new)]
     for number in range(rounds):
@@ -125,6 +123,14 @@ def compare(commit: str, rounds: int, only: Collection[str] = ()) -> list[Target
     return targets
 
 
+def exported(commit: str) -> Path:
+    """A collections directory with the collection of this commit."""
+    directory = current().new_directory()
+    export = ["git", "archive", "--prefix=ansible_collections/quorum/etcd/", commit]
+    subprocess.run(["tar", "-x"], cwd=directory, input=subprocess.check_output(export, cwd=ROOT), check=True)
+    return directory
+
+
 def _figures(size: int, rows: Sequence[Row], rounds: int) -> dict[Row, Figure]:
     figures = {row: Figure() for row in rows}
     _add_rounds(size, figures, rounds)
@@ -136,7 +142,7 @@ def _add_rounds(size: int, figures: Mapping[Row, Figure], rounds: int) -> None:
         selected = list(group)
         labs, rounds_per_lab = (1, rounds) if all(row.repeatable for row in selected) else (rounds, 1)
         for _ in range(labs):
-            with _hosts(size, setup) as hosts:
+            with new_hosts(size, setup) as hosts:
                 if selected[0] not in (DEPLOY, TLS_DEPLOY):
                     hosts.deploy(with_plain=any(row.plain for row in selected))
                 for row in selected * rounds_per_lab:
@@ -166,7 +172,7 @@ def _archive(minor: str) -> Path:
     return archives.pack(current().new_directory(), releases.find(minor).version)
 
 
-def _archive_variables(minor: str) -> dict[str, str]:
+def archive_variables(minor: str) -> dict[str, str]:
     archive = _archive(minor)
     return {
         "etcd_cluster_archive": str(archive),
@@ -175,7 +181,7 @@ def _archive_variables(minor: str) -> dict[str, str]:
 
 
 @contextmanager
-def _hosts(size: int, setup: Setup) -> Iterator[Hosts]:
+def new_hosts(size: int, setup: Setup) -> Iterator[Hosts]:
     members = tuple(f"etcd{number}" for number in range(1, size + 1))
     names = (*members, CLIENT_HOST) if setup == "full" else members
     scenario = lab.Scenario("benchmark_role", current().new_directory(), names, {}, kind="systemd", version=None)
@@ -200,10 +206,10 @@ class Hosts:
             "etcd_cluster_program_dir": "/opt/etcd/bin",
         }
         if setup == "plaintext":
-            variables |= _archive_variables(OLD)
+            variables |= archive_variables(OLD)
             self._plain = playbooks(directory, members, {"deploy": _archive(OLD), "upgrade": _archive(NEW)})
         else:
-            variables |= _archive_variables(NEW)
+            variables |= archive_variables(NEW)
             variables |= {"etcd_cluster_tls": True, "etcd_cluster_ca_dir": str(directory / "ca")}
             self._plain = tls_playbooks(directory, members, _archive(NEW))
         if setup == "full":
@@ -215,11 +221,15 @@ class Hosts:
         }
         self._inventories = [f"--inventory={path}" for path in (scenario.inventory, self._write("groups", groups))]
 
+    def addresses(self) -> list[str]:
+        hosts = yaml.safe_load(self._scenario.inventory.read_text())["all"]["hosts"]
+        return [host["etcd_address"] for host in hosts.values()]
+
     def deploy(self, with_plain: bool) -> None:
         """Creates the clusters when no selected row does."""
-        self._run("quorum.etcd.deploy")
+        self.run("quorum.etcd.deploy")
         if with_plain:
-            self._run(str(self._plain["deploy"]))
+            self.run(str(self._plain["deploy"]))
 
     def add_round(self, row: Row, figure: Figure) -> None:
         """Runs each side once. The role goes first in every other round."""
@@ -227,18 +237,18 @@ class Hosts:
         if row.plain:
             sides.append(("plain", figure.plain, [str(self._plain[row.plain])]))
         for side, runs, arguments in sides[::-1] if len(figure.role) % 2 else sides:
-            runs.append(self._run(*arguments))
+            runs.append(self.run(*arguments))
             print(f"{row.name}, round {len(runs)}, {side}: {runs[-1].seconds:.1f} s", flush=True)
 
     def run_tasks(self, tasks: Sequence[Mapping[str, Any]], hosts: str = "all") -> None:
-        self._run(str(self._write("tasks", [{"hosts": hosts, "gather_facts": False, "tasks": list(tasks)}])))
+        self.run(str(self._write("tasks", [{"hosts": hosts, "gather_facts": False, "tasks": list(tasks)}])))
 
     def _prepare(self, row: Row) -> list[str]:
         """Returns the role's additional arguments."""
         if row is UPGRADE:
             # Without any write, the members would have to take a snapshot before upgrading from 3.4.
             self.run_tasks([WRITE_TASK], "etcd")
-            variables = {"etcd_cluster_upgrade_to": releases.find(NEW).version, **_archive_variables(NEW)}
+            variables = {"etcd_cluster_upgrade_to": releases.find(NEW).version, **archive_variables(NEW)}
             return [f"--extra-vars=@{self._write('upgrade', variables)}"]
         if row is INVENTORY:
             # No play targets them.
@@ -251,7 +261,7 @@ class Hosts:
         file.write_text(yaml.safe_dump(content, sort_keys=False))
         return file
 
-    def _run(self, *arguments: str) -> Timing:
+    def run(self, *arguments: str) -> Timing:
         # Otherwise a run would inherit the connections of the previous one, unless they had just expired.
         ssh.disconnect(self._scenario.files)
         return timed([*self._inventories, *arguments], self._scenario.directory)
