@@ -10,10 +10,10 @@ import pytest
 from etcd_testbed import Conditions, waiting
 from etcd_testbed.writer import Writer
 
-from ..differences import oldest_and_newest
+from ..differences import oldest_and_newest, on_releases
 from .driver import run_main
 
-pytestmark = pytest.mark.parametrize("version", oldest_and_newest("3.4"))
+pytestmark = pytest.mark.parametrize("version", on_releases(oldest_and_newest("3.4")))
 
 
 def members_with(code, cluster):
@@ -44,9 +44,10 @@ def test_a_member_behind_a_slow_link_is_named(cluster):
 
     def problem():
         time.sleep(1)
-        return None if members_with("slow_peer", cluster) == [far.name] else "it is not named"
+        found = run_main("etcd_cluster_info", cluster.connection)["findings"]
+        return None if ("slow_peer", far.name) in [(one["code"], one["member"]) for one in found] else str(found)
 
-    waiting.until("etcd to record the round trips", problem, 150)
+    waiting.until("etcd to record the round trips", problem, 100)
 
 
 @pytest.mark.slow

@@ -20,6 +20,12 @@ from .concerns import name_of
 Readings = t.Mapping[int, t.Sequence[Status]]
 Pair = t.Tuple[int, int]
 
+REVISIONS_UNSETTLED = Finding(
+    "data_not_compared",
+    "The members' revisions were not compared: they changed too fast, or a member lags.",
+    "Run this again under less load.",
+)
+
 
 def not_compared(reason: str, next_step: Text = "Run this again when all members are healthy.") -> Finding:
     return Finding("data_not_compared", f"The members' keys and values were not compared: {reason}.", next_step)
@@ -65,6 +71,20 @@ def _lacks(low: t.Sequence[Status], high: t.Sequence[Status]) -> bool:
         for before, after in zip(low, low[1:])
         for other in high
     )
+
+
+def revision_suspects(readings: Readings) -> set[Pair]:
+    """The pairs that would conflict if a status were atomic and every entry a write. That is no proof."""
+
+    def seems_to_lack(low: Status, high: t.Sequence[Status]) -> bool:
+        other = min(high, key=lambda one: abs(one.raft_applied_index - low.raft_applied_index))
+        return low.revision - low.raft_applied_index < other.revision - other.raft_applied_index
+
+    return {
+        (low, high)
+        for low, high in itertools.permutations(readings, 2)
+        if 2 * sum(seems_to_lack(one, readings[high]) for one in readings[low]) >= len(readings[low])
+    }
 
 
 def revision_differences(cluster: Cluster, readings: Readings) -> t.Iterator[Finding]:

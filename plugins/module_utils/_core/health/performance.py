@@ -30,7 +30,8 @@ class _Limit(t.NamedTuple):
 _FSYNC = (_Limit(0.128, 10, 0.01), _Limit(0.032, 50, 0.5))
 _COMMIT = (_Limit(0.256, 10, 0.01),)
 # etcd records two smoothed round-trip times for each peer every 30 seconds. Its default heartbeat interval is 0.1 s.
-_ROUND_TRIP = (_Limit(0.1024, 2, 0.25),)
+# The first two are from a single probe, while the members are still starting.
+_ROUND_TRIP = (_Limit(0.1024, 4, 0.25),)
 _LEADER_CHANGES, _LEADER_CHANGES_PER_HOUR = 4, 1
 
 _TIMEOUTS = Advice(

@@ -20,44 +20,45 @@ from .endpoint_pool import EndpointPool
 if t.TYPE_CHECKING:
     from ..._client.endpoint import Endpoint
 
-
-class _Round(t.NamedTuple):
-    """The most responses to read from each member, and the time after which two are enough."""
-
-    responses: int
-    seconds: float
-
-
-# Under load, a small difference shows only between two responses that few writes separate.
-_SEARCH, _CONFIRMATION = _Round(20, 0.2), _Round(100, 1.0)
+# A round reads so many responses from each member, or at least two if it runs out of time.
+_RESPONSES, _ROUND_SECONDS = 10, 0.2
+# Under load, a difference can be proven only between two responses that fewer writes separate.
+_CONFIRMATION_ROUNDS = 20
 
 
 def compare_revisions(pool: EndpointPool, cluster: Cluster) -> list[Finding]:
-    """Reports a difference only if a second round shows it too."""
-    readings, errors = _read_each(pool, consistency.members_to_read(cluster), _SEARCH)
-    if consistency.revision_conflicts(readings):
-        readings, later_errors = _read_each(pool, list(readings), _CONFIRMATION)
-        errors.update(later_errors)
-    return [
-        *consistency.revision_differences(cluster, readings),
-        *(consistency.revision_unread(name_of(cluster, number), error) for number, error in errors.items()),
-    ]
+    """The first round only raises a suspicion. Further ones, for up to one request timeout, prove or dismiss it."""
+    latest, errors = _read_each(pool, consistency.members_to_read(cluster))
+    unproven = consistency.revision_suspects(latest) | consistency.revision_conflicts(latest)
+    readings: dict[int, list[Status]] = {}
+    deadline = time.monotonic() + pool.connection.request_timeout
+    for _round in range(_CONFIRMATION_ROUNDS):
+        if not unproven or time.monotonic() > deadline:
+            break
+        latest, failed = _read_each(pool, list(latest))
+        errors.update(failed)
+        readings = {number: [*readings.get(number, ()), *some] for number, some in latest.items()}
+        suspects, conflicts = consistency.revision_suspects(latest), consistency.revision_conflicts(readings)
+        # Entries that are no writes raise suspicions too, but not the same in each round.
+        unproven = suspects - conflicts if conflicts else suspects & unproven
+    found = list(consistency.revision_differences(cluster, readings))
+    if unproven and not found:
+        found.append(consistency.REVISIONS_UNSETTLED)
+    return [*found, *(consistency.revision_unread(name_of(cluster, number), error) for number, error in errors.items())]
 
 
-def _read_each(
-    pool: EndpointPool, members: t.Sequence[int], limits: _Round
-) -> tuple[consistency.Readings, dict[int, str]]:
-    deadline = time.monotonic() + limits.seconds
+def _read_each(pool: EndpointPool, members: t.Sequence[int]) -> tuple[consistency.Readings, dict[int, str]]:
+    deadline = time.monotonic() + _ROUND_SECONDS
 
     def read(endpoint: Endpoint) -> list[Status]:
         found = [endpoint.status(), endpoint.status()]
-        while len(found) < limits.responses and time.monotonic() < deadline:
+        while len(found) < _RESPONSES and time.monotonic() < deadline:
             found.append(endpoint.status())
         return found
 
     endpoints = [pool.at(pool.url_of[number]) for number in members]
     readings, errors = {}, {}
-    for number, result in zip(members, query_each(endpoints, read, limits.seconds + pool.connection.request_timeout)):
+    for number, result in zip(members, query_each(endpoints, read, _ROUND_SECONDS + pool.connection.request_timeout)):
         pool.record_result(pool.url_of[number], result.error)
         # Behind a load balancer, other members respond too.
         own = [status for status in result.value or () if status.member_id == number]

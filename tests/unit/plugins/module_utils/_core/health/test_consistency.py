@@ -66,6 +66,12 @@ def test_one_lost_write_is_found_without_a_common_index():
     assert consistency.revision_conflicts({1: [status(45)] * 2, 2: [status(946, 950)] * 2}) == {(1, 2)}
 
 
+def test_a_difference_that_load_hides_is_still_suspected():
+    readings = {1: [status(205, 210), status(305, 310)], 2: [status(46), status(146, 150)]}
+    assert (consistency.revision_conflicts(readings), consistency.revision_suspects(readings)) == (set(), {(1, 2)})
+    assert consistency.revision_suspects(idle(46, 46)) == set()
+
+
 MOMENTS = st.lists(st.integers(1, 20), min_size=9, max_size=9).map(sorted)
 
 
