@@ -47,7 +47,7 @@ def test_certificates_that_expire_are_a_concern():
         run = look_at(cluster, client_cert=str(files.server), client_key=str(files.server_key))
         assert run.ok, run
         served, ours = f"served at {url} on {cluster.members[0].name}", f"{files.server.name} on this host"
-        assert sorted(concern["message"] for concern in run["concerns"]) == sorted(
+        assert sorted(finding["message"] for finding in run["findings"]) == sorted(
             f"The certificate {words} expires in 9 days." for words in (served, ours)
         )
         assert set(concerns(run)) == {"certificate_expires"}

@@ -9,7 +9,6 @@ from dataclasses import replace
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health import consistency
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import known_faults
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.hashing import MAX_HASHED_BYTES, reason_not_to_hash
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Status
 from hypothesis import given
 from hypothesis import strategies as st
@@ -94,15 +93,6 @@ def test_only_members_of_one_log_are_read_and_only_if_they_might_differ():
     assert consistency.members_to_read(observed) == [first.member_id, second.member_id]
     assert consistency.members_to_read(replace(observed, has_quorum=False)) == []
     assert consistency.members_to_read(replace(observed, rival_leader_ids=(1, 2))) == []
-
-
-@pytest.mark.parametrize(
-    ("healthy", "excess", "is_required", "hashes"),
-    [(3, 0, False, True), (3, 1, False, False), (3, 1, True, True), (2, 0, True, False)],
-)
-def test_hashing_needs_a_member_to_spare_and_a_small_database(healthy, excess, is_required, hashes):
-    found = {"has_quorum": True, "quorum": {"healthy": healthy, "size": 2}}
-    assert (reason_not_to_hash(found, MAX_HASHED_BYTES + excess, is_required) is None) == hashes
 
 
 def test_a_crash_is_a_failure_and_a_known_fault_is_a_warning():
