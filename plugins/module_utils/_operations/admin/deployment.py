@@ -16,7 +16,8 @@ from ..._client.errors import EtcdError
 from ..._client.net.addresses import parse_endpoint
 from ..._client.net.tcp import describe_connect_error, open_tcp
 from ..._core.deploy.deployment import BOOTSTRAP, Deployment, Verdict
-from ..._core.refusals.refusal import WOULD_REPLACE_DATA, Refusal
+from ..._core.deploy.move import START
+from ..._core.refusals.refusal import NO_QUORUM, WOULD_REPLACE_DATA, Refusal
 from ..._core.state.model import REJECTIONS, Cluster
 from ..cluster.endpoint_pool import EndpointPool
 from ..cluster.exceptions import Refused
@@ -46,6 +47,10 @@ def decide(pool: EndpointPool, planner: Planner, wait_timeout: float, clock: Clo
         try:
             cluster, error = _try_observe(pool)
         except Refused as refused:
+            # A login needs quorum, which only the stopped members can restore.
+            offline = planner(None) if refused.refusal.code == NO_QUORUM else None
+            if isinstance(offline, Deployment) and {move.action for move in offline.moves} == {START}:
+                return Decision(None, offline)
             waiter.wait_out(refused.refusal, UNKNOWN_CLUSTER)
             continue
         verdict = planner(cluster)
