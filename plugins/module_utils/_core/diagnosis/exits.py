@@ -49,6 +49,12 @@ DAMAGED = Exit(
     r"|store\.keyindex|unexpected EOF",
     "its data is damaged",
 )
+# etcd logs the same if it can read only the first part of its WAL.
+OUTDATED = Exit(
+    "data_outdated",
+    r"tocommit\(\d+\) is out of range|has already been bootstrapped",
+    "its data is missing, or older than the writes that it has acknowledged",
+)
 UNKNOWN = Exit("cause_unknown", "", "the cause is unknown", "Find the cause in its log, and correct it.")
 
 # The first match counts. An error of the host comes first, because etcd wraps it in a message about its data.
@@ -84,14 +90,10 @@ _EXITS = (
         "its etcd version does not fit its data or the cluster",
         "Install the version that it ran before, or that of the cluster for a new member.",
     ),
-    Exit(
-        "data_outdated",
-        r"tocommit\(\d+\) is out of range|has already been bootstrapped",
-        "its data is missing, or older than the writes that it has acknowledged",
-    ),
+    OUTDATED,
     Exit(
         "join_failed",
-        "member count is unequal|could not retrieve cluster information|error validating peerURLs",
+        "member count is unequal|could not retrieve cluster information|error validating peerURLs|find local name",
         "it could not join the cluster",
         "Make sure that it reaches the peer URLs, and that its initial-cluster lists the current members.",
     ),

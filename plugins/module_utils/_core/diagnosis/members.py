@@ -106,10 +106,10 @@ def _exit(host: MemberHost) -> t.Iterator[Finding]:
         command = f"chown -R {shlex.quote(evidence['user'])} {shlex.join(evidence['inaccessible'])}"
         owned = exits.WRONG_OWNERSHIP._replace(remedy=f"Run {command} on {host.host}.")
         yield _cannot_run(host, owned, line, f"another user owns files in {', '.join(evidence['inaccessible'])}")
-    if known is not exits.UNKNOWN:
-        yield _cannot_run(host, known, line)
     if evidence["damage"]:
         yield _cannot_run(host, exits.DAMAGED, line, *evidence["damage"])
+    if known is not exits.UNKNOWN:
+        yield _cannot_run(host, known, line)
     # The crashes are reported for a member that systemd keeps starting after a kill.
     if "code=killed" in line and evidence["crashes"] and host.observed["service"]["state"].startswith("activ"):
         return

@@ -11,7 +11,7 @@ import shlex
 import typing as t
 
 from ..refusals import terms
-from ..refusals.advice import FOREIGN, Advice, Text, advise
+from ..refusals.advice import FOREIGN, Advice, Text, advise, joined
 from ..state.hosts import ABSENT, DATA, EMPTY
 from ..state.quorum import Quorum
 from .observation import MemberHost, Observation
@@ -66,10 +66,13 @@ class Repairs(t.NamedTuple):
         if host.manifest or not host.is_operable:
             remove = terms.playbook("remove", member=host.name, wipe_stale_data="true")
             return advise("Remove the member ({}), and join its host again with the tool that installed it.", remove)
-        if any(one.data["state"] != DATA for one in self.lost if one is not host):
-            both = terms.playbook("replace", member=host.name, accept="data_lost", wipe_stale_data="true")
-            return advise("Rebuild it, and the other members without usable data ({}).", both)
-        return advise("Rebuild the member from the others ({}).", terms.rebuild(host.name))
+        if len(self.lost) == 1:
+            return advise("Rebuild the member from the others ({}).", terms.rebuild(host.name))
+        # `replace` would try to start the other members that still have a WAL.
+        first, *others = sorted(self.lost, key=lambda one: one.data["state"] != DATA)
+        commands = [terms.playbook("remove", member=one.name) for one in others if one.data["state"] == DATA]
+        commands.append(terms.playbook("replace", member=first.name, accept="data_lost", wipe_stale_data="true"))
+        return advise("Rebuild all members without usable data ({}).", joined(", then ", commands))
 
     def _recovery(self, host: MemberHost) -> Text:
         restore = terms.playbook("restore", restore_from="FILE")

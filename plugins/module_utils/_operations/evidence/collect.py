@@ -40,7 +40,8 @@ def collect_evidence(
     reason = "" if is_settled else exit_reason(own) or exit_reason(log)
     known, user = exits.exit_of(reason), service.shown("User")
     is_unexplained = known is exits.UNKNOWN and bool(reason or not is_running)
-    reads_data = is_unexplained and os.access(data_dir, os.R_OK) and has_wal(wal_directory(data_dir, wal_dir))
+    may_be_damaged = is_unexplained or known is exits.OUTDATED
+    reads_data = may_be_damaged and os.access(data_dir, os.R_OK) and has_wal(wal_directory(data_dir, wal_dir))
     # The role's unit corrects the owner when it starts, so the owner matters only after a failure.
     reads_owners = reason and (is_unexplained or known is exits.WRONG_OWNERSHIP)
     return {
