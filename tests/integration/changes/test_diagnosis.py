@@ -1,0 +1,219 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Each cause gets its code, and its next step repairs the cluster. The tests share one cluster."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+
+from etcd_testbed import waiting
+from etcd_testbed.writer import Writer
+from tests.integration.changes import incidents
+from tests.integration.changes.deployment import NAMES, codes
+from tests.integration.changes.incidents import BINARY, MEMBER, PKI, START, STOP, fails_after, until
+from tests.integration.findings import cause_in, evidence_of, failures_in, findings_in
+from tests.next_steps import arguments_in, step_of
+from tests.private_cas import redated
+
+pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
+
+SETTINGS = "/etc/etcd/etcd.env"
+DROP_INS = "/run/systemd/system/etcd.service.d"
+REMOVE_DROP_INS = f"rm -r {DROP_INS}; systemctl daemon-reload"
+SQUAT = "systemd-run --unit=squatter --socket-property=ListenStream=2380 sleep 600"
+# The fault, a part of its evidence, and the repair that the next step describes in words.
+FAILED_STARTS = {
+    "port_in_use": (SQUAT, ":2380", "systemctl stop squatter.socket squatter.service"),
+    "invalid_settings": (f"echo ETCD_MAX_WALS=many >> {SETTINGS}", "ETCD_MAX_WALS", f"sed -i /=many/d {SETTINGS}"),
+    "certificate_unusable": (f"cp {PKI}/server.key {PKI}/peer.key", f"{PKI}/peer.crt", "true"),
+    "cause_unknown": (
+        f"printf '#!/bin/sh\\necho panic: a new bug; sleep 0.2; exit 2' > {BINARY}",
+        "panic: a new bug",
+        f"install /usr/bin/etcd {BINARY}",
+    ),
+}
+
+
+def drop_in(*lines):
+    text = "\n".join(("[Service]", *lines))
+    return f"mkdir -p {DROP_INS}; echo '{text}' > {DROP_INS}/fault.conf; systemctl daemon-reload"
+
+
+@pytest.fixture(scope="module")
+def shared(tmp_path_factory):
+    with incidents.site_with_keys(tmp_path_factory.mktemp("diagnosis")) as made:
+        yield made
+
+
+@pytest.fixture
+def site(shared):
+    yield shared
+    shared.assert_intact()
+
+
+def test_load_and_a_rolling_restart_are_no_failure(site):
+    with Writer(site.cluster, rate=50, deadline=waiting.DEADLINE_SECONDS) as writer:
+        writer.wait_acknowledged()
+        assert site.failures("restart") == []
+        found = findings_in(site.run("check"))
+    assert [one for one in found if one["severity"] == "failure" or one["code"] == "member_restarted"] == []
+
+
+def test_a_stopped_majority(site):
+    site.shell(STOP, ["n1", "n2"])
+    assert site.follow(site.cause("member_stopped", "n1", "n2")) == ["deploy"]
+
+
+def test_a_masked_unit(site):
+    site.shell(f"{STOP}; rm /etc/systemd/system/etcd.service; systemctl mask etcd", ["n2"])
+    assert site.follow(site.cause("unit_masked", "n2")) == ["systemctl", "deploy"]
+
+
+def test_kills_are_reported_until_a_restart(site):
+    kill = f"pid=$(pgrep -x etcd); kill -KILL $pid; {until('pgrep -x etcd | grep -vx $0')} $pid; systemctl start etcd"
+    site.shell(kill, ["n3", *["n2"] * 5])
+    site.wait_healthy()
+    tasks = site.run("check")
+    assert ("member_restarted", "n3") in [(one["code"], one["member"]) for one in findings_in(tasks)]
+    assert site.follow(cause_in(tasks, "member_crashing", "n2")) == ["restart"]
+    assert site.failures("check") == []
+
+
+def test_too_little_memory(site):
+    site.shell(fails_after(drop_in("LimitDATA=30M")), ["n2"])
+    cause = site.cause("out_of_memory", "n2")
+    site.shell(REMOVE_DROP_INS, ["n2"])
+    assert site.follow(cause) == ["deploy"]
+
+
+def test_a_frozen_process(site):
+    site.shell("systemctl kill --signal=STOP etcd", ["n1"])
+    assert site.follow(site.cause("member_frozen", "n1")) == ["kill"]
+
+
+@pytest.mark.parametrize("code", FAILED_STARTS)
+def test_a_failed_start(site, code):
+    fault, evidence, repair = FAILED_STARTS[code]
+    site.shell(fails_after(fault), ["n1"])
+    cause = site.cause(code, "n1")
+    assert evidence in evidence_of(cause)
+    site.shell(repair, ["n1"])
+    assert site.follow(cause) == ["deploy"]
+
+
+def test_a_binary_older_than_the_data(site):
+    site.copy_release("3.5", "n2", "/root")
+    site.shell(fails_after(f"install /root/etcd {BINARY}"), ["n2"])
+    cause = site.cause("version_incompatible", "n2")
+    site.shell(f"install /usr/bin/etcd {BINARY}", ["n2"])
+    assert site.follow(cause) == ["deploy"]
+
+
+def test_expired_certificates(site):
+    (key,) = site.folder.rglob("peer-ca.key")
+    site.shell(STOP)
+    for name, certificate in site.shell(f"cat {PKI}/peer.crt").items():
+        site.shell(f"echo '{redated(certificate, key.read_text(), -60)}' > {PKI}/peer.crt; {START}", [name])
+    assert site.follow(site.cause("certificate_expired")) == ["deploy"]
+
+
+def test_a_damaged_wal(site):
+    site.shell(fails_after(incidents.DAMAGE_WAL), ["n2"])
+    cause = site.cause("data_damaged", "n2")
+    for playbook in ("check", "deploy"):
+        cause_in([task for task in site.run(playbook) if task.outcome == "failed"], "data_damaged", "n2")
+    assert site.follow(cause) == ["replace"]
+    assert site.failures("check") == []
+
+
+def test_a_reverted_disk(site):
+    site.shell(f"{STOP}; cp -a {MEMBER} /root/old; systemctl start etcd", ["n1"])
+    site.write_keys()
+    site.shell(fails_after(f"rm -r {MEMBER}; mv /root/old {MEMBER}"), ["n1"])
+    assert site.follow(site.cause("data_outdated", "n1")) == ["replace"]
+
+
+def test_lost_data_and_a_failed_join(site):
+    site.shell(fails_after(f"rm -r {MEMBER}"), ["n3"])
+    cause = site.cause("data_lost", "n3")
+    with site.firewall("n3", "OUTPUT -p tcp --dport 2380 -m owner --uid-owner etcd -j REJECT"):
+        cause_in(site.run("replace", *arguments_in(cause["next_step"], "replace")), "join_failed", "n3")
+    assert site.follow(cause) == ["replace"]
+
+
+def test_a_removed_member(site):
+    member_id = next(one["ID"] for one in site.cluster.member_list() if one["name"] == "n1")
+    other = site.cluster.gateway_of(site.cluster.endpoints[1])
+    waiting.for_answer("the removal", lambda: other.member_remove(member_id))
+    site.shell(until("! pgrep -x etcd"), ["n1"])
+    assert site.follow(site.cause("member_removed", "n1")) == ["deploy"]
+
+
+@pytest.mark.parametrize("target", ["DROP", "REJECT --reject-with tcp-reset"])
+def test_a_blocked_peer_port(site, target):
+    with site.firewall("n3", f"INPUT -i eth0 -p tcp --dport 2380 -j {target}"):
+        cause = site.cause("peer_unreachable", "n3")
+        failed = [task for task in site.run("deploy", wait_timeout=10) if task.outcome == "failed"]
+    assert [line.split()[0] for line in cause["evidence"] if f"{site.address('n3')}:2380" in line] == ["n1", "n2"]
+    cause_in(failed, "peer_unreachable", "n3")
+    assert not any("peer.crt" in task.result["msg"] for task in failed), failed
+
+
+def test_an_unreachable_host(site):
+    site.shell(STOP, ["n1"])
+    with site.firewall("n1", "INPUT -i eth0 -p tcp -j REJECT --reject-with tcp-reset"):
+        site.cause("host_unreachable", "n1")
+    site.shell(START, ["n1"])
+
+
+def test_a_wrong_clock(site):
+    site.set_clock("n2", 30)
+    site.shell(until("journalctl --unit etcd | grep -q 'clock drift'"), ["n2"])
+    found = findings_in(site.run("status"))
+    site.set_clock("n2", 0)
+    assert "clock_skew" in [one["code"] for one in found]
+
+
+def test_a_new_address(site):
+    ids = {one["ID"] for one in site.cluster.member_list()}
+    site.change_addresses(["n1"])
+    assert site.follow(site.cause("address_changed", "n1")) == ["deploy"]
+    assert {one["ID"] for one in site.cluster.member_list()} == ids
+
+
+def recover(site, cause):
+    """The first run names the survivor. Returns its name."""
+    arguments = arguments_in(cause["next_step"], "recover")
+    refused = site.failures("recover", *arguments)
+    assert codes(refused) == {"recovery_unconfirmed"}, refused
+    confirmation = re.search(r"etcd_cluster_recover_from=(\w+)", step_of(refused[0]))
+    assert site.failures("recover", *arguments, "-e", confirmation[0]) == []
+    return confirmation[1]
+
+
+def test_new_addresses_on_all_hosts(site):
+    site.shell(STOP)
+    site.change_addresses(NAMES)
+    site.shell(START)
+    recover(site, site.cause("address_changed", *NAMES))
+
+
+def test_two_damaged_databases(site):
+    site.shell(fails_after(incidents.ZERO_DATABASE), ["n1"])
+    site.shell(fails_after(incidents.ZERO_KEY_PAGES), ["n2"])
+    site.shell(f"{STOP}; {START}", ["n3"])
+    assert recover(site, site.cause("data_damaged", "n1", "n2")) == "n3"
+
+
+def test_only_damaged_databases(site, tmp_path):
+    assert site.failures("backup", backup_dir=str(tmp_path)) == []
+    (backup,) = tmp_path.rglob("*.db")
+    site.shell(fails_after(incidents.ZERO_DATABASE))
+    cause = site.cause("data_damaged", *NAMES)
+    arguments = [one.replace("FILE", str(backup)) for one in arguments_in(cause["next_step"], "restore")]
+    (refused,) = site.failures("restore", *arguments)
+    assert site.failures("restore", *arguments, *arguments_in(step_of(refused))) == []
+    assert failures_in(site.run("check")) == []
