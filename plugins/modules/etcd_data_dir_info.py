@@ -31,8 +31,8 @@ options:
     required: true
   count_keys:
     description:
-      - Whether to also count the keys and pages in the database, which is slow for large databases. Ignored while etcd
-        is running.
+      - Whether to also verify and count the keys and pages in the database, which is slow for large databases. While
+        etcd is running, no counts are returned.
     type: bool
     default: false
 seealso:

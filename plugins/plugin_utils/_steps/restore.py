@@ -129,7 +129,8 @@ def verify(step: Step) -> Result:
     # The unit deletes the copy when it starts etcd, but an interrupted run may have started this member already.
     if run.staged_data["was_in_place"]:
         step.remove(run.desired["snapshot_copy"])
-    step.require(host_checks.restored_data(run, read_data_dir(step)["directory"], run.activated))
+    found = step.call(Call("etcd_data_dir_info", data_paths(run)))["directory"]
+    step.require(host_checks.restored_data(run, found, run.activated))
     return {}
 
 
@@ -143,9 +144,14 @@ def finish_foreign(step: Step) -> Result:
     return {}
 
 
+def _read_call(run: Run) -> Call:
+    """A member with one damaged page cannot return. The survivor's pages are verified when its data is saved."""
+    return Call("etcd_data_dir_info", {**data_paths(run), "count_keys": run.member_name != run.options["recover_from"]})
+
+
 @reads(EACH_HOST)
 def read_data_dir(step: Step) -> Result:
-    return step.call(Call("etcd_data_dir_info", data_paths(step.run)))
+    return step.call(_read_call(step.run))
 
 
 @reads(QUERY_HOST)
@@ -204,4 +210,4 @@ def require_recovery_space(step: Step) -> Result:
 @writes(EACH_HOST)
 def stop_and_read(step: Step) -> Result:
     """The members may have received more entries before they stopped."""
-    return step.calls(*members.stop_calls(step.run), Call("etcd_data_dir_info", data_paths(step.run)))[-1]
+    return step.calls(*members.stop_calls(step.run), _read_call(step.run))[-1]

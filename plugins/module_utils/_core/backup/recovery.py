@@ -110,10 +110,11 @@ def recover(cluster: Cluster | None, hosts: t.Sequence[SurvivingData], consent: 
         return found
     named = next((host for host in found.candidates if host.name == consent.survivor), None)
     chosen = named or found.best
+    can_return = None if codes.QUORUM_CAN_RETURN in consent.accept else _check_quorum_lost(cluster, found)
     if chosen.has_database_only and not (named and consent.database_only):
-        return _check_quorum_lost(cluster, found) or _damaged_wal(chosen, found)
+        return can_return or _damaged_wal(chosen, found)
     if named is None:
-        return _check_quorum_lost(cluster, found) or _unconfirmed(found)
+        return can_return or _unconfirmed(found)
     if named.is_untouched and len(found.candidates) == len(hosts) and not found.loss.unread:
         return Recovery(START, named)
     # No host has used the restored data yet, so the named host is not behind.
@@ -242,10 +243,13 @@ def _check_quorum_lost(cluster: Cluster | None, found: Assessment) -> Refusal | 
 def _unconfirmed(found: Assessment) -> Refusal:
     """Only the user can know that the other members are lost: they may be running behind a network partition."""
     lost = ", ".join(voter.label for voter in found.loss.unread)
+    cause, condition = f"there is no quorum without {lost}, whose data cannot be read", f"{lost} will never return"
+    if found.loss.quorum.holds:
+        cause, condition = "there is no quorum", "the members cannot regain it"
     return Refusal(
         codes.RECOVERY_UNCONFIRMED,
-        f"there is no quorum without {lost}, whose data cannot be read; {found.best.name} has the newest data left",
-        f"Only if {lost} will never return, create a new cluster with " + terms.setting("survivor", found.best.name),
+        f"{cause}; {found.best.name} has the newest data left",
+        f"Only if {condition}, create a new cluster with " + terms.setting("survivor", found.best.name),
         before=found.loss.quorum,
     )
 

@@ -31,7 +31,7 @@ def recovery_text(hosts: t.Sequence[SurvivingData], unreachable: t.Sequence[str]
         if host.has_data and host.directory.torn
     ]
     found = assess(hosts, survivor)
-    outcome = [] if isinstance(found, Refusal) else _outcome(found, survivor)
+    outcome = [] if isinstance(found, Refusal) else [*_outcome(found, survivor), *_known_loss(found.best, hosts)]
     for paragraph in (*damage, *outcome):
         lines += ["", *textwrap.wrap(paragraph, _COLUMNS, break_long_words=False, break_on_hyphens=False)]
     return "\n".join(lines) + "\n"
@@ -64,6 +64,14 @@ def _outcome(found: Assessment, survivor: str) -> list[str]:
         return [_choice(found), f"The writes that are not in the log of {chosen.name} are lost.", *v2]
     outcome = "only the writes to v2 keys are lost" if keys else "no acknowledged write is lost"
     return [_choice(found), _loss(found.loss, found.best.name, outcome), *v2]
+
+
+def _known_loss(best: SurvivingData, hosts: t.Sequence[SurvivingData]) -> t.Iterator[str]:
+    """Damaged data may still show how far the cluster had come."""
+    for host in hosts:
+        missing = (host.directory.known_commit or 0) - best.position[1]
+        if missing > 0 and host.directory.cluster_id == best.directory.cluster_id:
+            yield f"The unusable data of {host.name} has {missing} more committed entries. Their writes are lost."
 
 
 def _choice(found: Assessment) -> str:

@@ -19,7 +19,6 @@ from ..raft.stored_members import InvalidMember, Members, StoredMember, id_of, m
 from ..wire_format import Malformed, decode
 from .database import ReadAt
 from .database_pages import DamagedPage, Database
-from .database_walk import Summary, walk
 
 _NUMBER = struct.Struct(">Q")
 # A revision key: the main revision, an underscore, the sub-revision within the transaction, and an optional tombstone
@@ -122,14 +121,6 @@ def read_content(read_at: ReadAt) -> DatabaseContent:
         alarms=reader.part("bucket alarm", lambda: tuple(_alarms(database))),
         problems=tuple(reader.problems),
     )
-
-
-def count_keys(read_at: ReadAt) -> Summary:
-    """Counts the keys and pages of all buckets. Raises InvalidDatabase and DamagedPage.
-
-    Every revision counts as a key, as in `etcdutl snapshot status` of 3.5.
-    """
-    return walk(read_at, {})
 
 
 def _number(value: bytes) -> int:

@@ -21,7 +21,7 @@ from ..._core.state import versions
 from ..._core.state.data_directory import DataDirectory, known_commit
 from ..._core.state.model import Member
 from ..._formats.bbolt.database import InvalidDatabase, ReadAt, newest_meta
-from ..._formats.bbolt.database_content import DatabaseContent, count_keys, read_content
+from ..._formats.bbolt.database_content import DatabaseContent, read_content
 from ..._formats.bbolt.database_pages import DamagedPage
 from ..._formats.raft.raft_log import RaftLog
 from ..._formats.raft.stored_members import InvalidMember, Members, StoredMember, applied, members_in_v2
@@ -36,7 +36,7 @@ _LOG_WRITE_SECONDS = 1.0
 def read_data_directory(data_dir: str, wal_dir: str = "", counts_keys: bool = False) -> DataDirectory:
     """Reads the database and the WAL. `wal_dir` is the separate WAL directory, if any.
 
-    `counts_keys` reads every page header to fill in `database_keys` and `database_in_use`.
+    `counts_keys` verifies every page and record, and fills in `database_keys` and `database_in_use`.
     """
     return read_directory_and_log(data_dir, wal_dir, counts_keys)[0]
 
@@ -62,7 +62,7 @@ def read_directory_and_log(
             raft = read_raft(data_dir, wal_dir)
     except Unreadable as error:
         return directory if str(error) in directory.damaged else _damaged(directory, str(error)), None
-    missing = _why_incomplete(raft, directory)
+    missing = _why_incomplete(raft, directory) or _gap(data_dir, raft, directory)
     return _with_log(_damaged(directory, missing) if missing else directory, raft, content), raft.log
 
 
@@ -78,6 +78,19 @@ def _why_incomplete(raft: Raft, directory: DataDirectory) -> str:
     return ""
 
 
+def _gap(data_dir: str, raft: Raft, directory: DataDirectory) -> str:
+    """Why etcd cannot continue from the database to the log (server/storage/backend.go RecoverSnapshotBackend)."""
+    applied_index, start = directory.consistent_index or 0, raft.snapshot.index if raft.snapshot else 0
+    received = os.path.join(data_dir, "member", "snap", f"{start:016x}.snap.db")
+    if applied_index >= start or not directory.database_readable or os.path.exists(received):
+        return ""
+    # A running member may have taken the snapshot after its database was read.
+    current = read_database(data_dir)
+    if current is None or current.consistent_index != directory.consistent_index:
+        return ""
+    return f"the WAL continues from entry {start}, but the database ends with entry {applied_index}"
+
+
 def _with_database(
     directory: DataDirectory, path: str, counts_keys: bool
 ) -> tuple[DatabaseContent | None, DataDirectory]:
@@ -88,18 +101,26 @@ def _with_database(
             directory = _with_content(directory, content)
             if content.size > size:
                 directory = _damaged(directory, f"{path} has {size} bytes, but its pages require {content.size}")
-            if counts_keys and not in_use:
-                count = count_keys(read_at)
-                directory = replace(
-                    directory, database_keys=count.keys, database_in_use=count.pages * content.page_size
-                )
-            return content, directory
+            return content, _with_counts(directory, path, read_at, content) if counts_keys else directory
     except OSError as error:
         return None, _damaged(directory, f"{path} cannot be read: {error.strerror}")
     except InvalidDatabase as error:
         return None, _damaged(directory, f"{path} is not a database: {error}")
+
+
+def _with_counts(directory: DataDirectory, path: str, read_at: ReadAt, content: DatabaseContent) -> DataDirectory:
+    """An etcd in a restart loop has the database open at times, but does not change it."""
+    # Imported lazily: its patterns are slow to compile.
+    from ..._formats.bbolt.database_records import verify_database  # pylint: disable=import-outside-toplevel
+
+    try:
+        count = verify_database(read_at)
     except DamagedPage as error:
-        return content, _damaged(directory, f"the keys in {path} cannot be counted: {error}")
+        has_changed = newest_meta(read_at).transaction != content.transaction
+        return directory if has_changed else _damaged(directory, f"the keys in {path} cannot be counted: {error}")
+    if directory.in_use:
+        return directory
+    return replace(directory, database_keys=count.keys, database_in_use=count.pages * content.page_size)
 
 
 def read_database(data_dir: str) -> DatabaseContent | None:

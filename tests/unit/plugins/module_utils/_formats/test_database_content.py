@@ -13,10 +13,10 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database import InvalidDatabase
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database_content import (
     DatabaseContent,
-    count_keys,
     read_content,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database_pages import DamagedPage, Database
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database_walk import walk
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.stored_members import StoredMember
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import encode
 from hypothesis import given
@@ -67,7 +67,7 @@ def read(content: bytes) -> DatabaseContent:
 
 
 def counted(content: bytes) -> tuple[int, ...]:
-    return count_keys(lambda position, size: content[position : position + size])[:2]
+    return walk(lambda position, size: content[position : position + size], {})[:2]
 
 
 WHOLE = DatabaseTree(buckets())

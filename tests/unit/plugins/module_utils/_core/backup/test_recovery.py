@@ -106,6 +106,15 @@ def test_quorum_can_return_is_acceptable():
     assert verdict([left("m1"), left("m2")], "m1", ("quorum_can_return",)) == "recover m1"
 
 
+def test_the_survivor_is_named_once_quorum_can_return_is_accepted():
+    found = recover(None, [left("m1"), left("m2", 101), left("m3")], Consent(accept=frozenset(["quorum_can_return"])))
+    assert (found.code, playbook_step(found)[-3:]) == ("recovery_unconfirmed", "=m2")
+
+
+def test_committed_entries_in_damaged_data_are_counted():
+    assert "m1 has 40 more" in recovery_text([left("m1", 142, damaged=("a page is zeroed",)), left("m2")], [])
+
+
 def test_a_cluster_with_a_quorum_is_left_alone():
     observed = cluster(healthy("m1"), healthy("m2"), dead("m3"))
     assert verdict([left("m1"), left("m2"), blank("m3")], observed=observed) == "quorum_alive"

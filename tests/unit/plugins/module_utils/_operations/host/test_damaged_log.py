@@ -18,7 +18,7 @@ LAST = 36
 
 
 class Segments(Disk):
-    """Three segments, with a snapshot in the second. The database is far behind, so it reveals no damage."""
+    """Three segments, with a received snapshot in the second. The database is far behind, and reveals no damage."""
 
     def __init__(self, data_dir):
         super().__init__(data_dir)
@@ -28,6 +28,7 @@ class Segments(Disk):
             self.commit(index, 2000)
             if index == 20:
                 self.snapshot(20, store(FIRST, THIRD))
+                (self.snap / f"{20:016x}.snap.db").touch()
         self.paths = [self.wal / f"{number:016x}-{first:016x}.wal" for number, first in enumerate((0, 17, 27))]
 
     def commit(self, index, size=0):

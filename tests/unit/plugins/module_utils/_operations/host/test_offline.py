@@ -55,6 +55,11 @@ def store(*members: Member) -> bytes:
     return json.dumps({"Root": {"Path": "/", "Children": {"0": of_etcd}}}).encode()
 
 
+def record(revision: int) -> bytes:
+    """A put of 100 bytes."""
+    return b"\x0a\x06key%03d\x10\x02\x18\x02\x20\x01\x2a\x54" % revision + b"v" * 84
+
+
 class Disk:
     """The first member's data directory.
 
@@ -82,7 +87,7 @@ class Disk:
                 "members": [(f"{one.member_id:x}".encode(), json.dumps(described(one)).encode()) for one in stored],
                 "members_removed": [],
                 "meta": [(b"consistent_index", struct.pack(">Q", index))],
-                "key": [(struct.pack(">Q", at) + b"_" + bytes(8), b"v" * 100) for at in range(2, 200)],
+                "key": [(struct.pack(">Q", at) + b"_" + bytes(8), record(at)) for at in range(2, 200)],
             }
         )
         (self.snap / "db").write_bytes(tree.content)
@@ -184,6 +189,22 @@ def test_truncated_database_is_reported(disk):
     assert any("cannot be counted" in problem for problem in found.damaged)
     assert found.database_keys is None
     assert found.members == (FIRST, SECOND, THIRD)
+
+
+@pytest.mark.parametrize("lock", [fcntl.LOCK_UN, fcntl.LOCK_EX])
+def test_a_damaged_record_is_found_on_request(disk, lock):
+    path = disk.snap / "db"
+    path.write_bytes(path.read_bytes().replace(b"\x06key050", b"\xffkey050"))
+    with path.open("rb") as file:
+        fcntl.flock(file, lock)
+        assert [disk.read(counts_keys=verifies).database_readable for verifies in (False, True)] == [True, False]
+
+
+def test_a_database_behind_the_snapshot_needs_a_received_one(disk):
+    disk.snapshot(4, store(FIRST, SECOND, THIRD))
+    assert disk.read().damaged
+    (disk.snap / f"{4:016x}.snap.db").touch()
+    assert not disk.read().damaged
 
 
 def test_locked_database_is_reported_as_in_use(disk):
