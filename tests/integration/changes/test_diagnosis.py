@@ -83,7 +83,7 @@ def test_kills_are_reported_until_a_restart(site):
 
 
 def test_too_little_memory(site):
-    site.shell(fails_after(drop_in("LimitDATA=30M")), ["n2"])
+    site.shell(fails_after(drop_in("LimitAS=4G")), ["n2"])
     cause = site.cause("out_of_memory", "n2")
     site.shell(REMOVE_DROP_INS, ["n2"])
     assert site.follow(cause) == ["deploy"]

@@ -72,7 +72,7 @@ class Repairs(t.NamedTuple):
         first, *others = sorted(self.lost, key=lambda one: one.data["state"] != DATA)
         commands = [terms.playbook("remove", member=one.name) for one in others if one.data["state"] == DATA]
         commands.append(terms.playbook("replace", member=first.name, accept="data_lost", wipe_stale_data="true"))
-        return advise("Rebuild all members without usable data ({}).", joined(", then ", commands))
+        return advise("Rebuild all members without usable data ({}).", joined(" and then ", commands))
 
     def _recovery(self, host: MemberHost) -> Text:
         restore = terms.playbook("restore", restore_from="FILE")
