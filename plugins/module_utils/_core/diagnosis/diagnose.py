@@ -51,6 +51,7 @@ def diagnose(seen: Observation) -> Diagnosis:
     found += () if any(one.severity == FAILURE for one in found) else blocked_membership(seen)
     found += () if any(one.code in _BETWEEN_HOSTS for one in causes) else _handshakes(seen)
     found += [
+        *_slow_disks(seen, [one.member for one in symptoms if one.code == "slow_disk"]),
         *expiring_certificates(seen),
         *(one for result in seen.results for one in job_concerns(result)),
         *backup_findings(seen.backups),
@@ -116,6 +117,15 @@ def _running(seen: Observation) -> t.Iterator[str]:
         is_waiting = host.observed["service"]["state"] == "activating"
         state = f"{host.name} is loading its data or waiting for quorum" if is_waiting else f"{host.name} is running"
         yield ", and logs: ".join((state, *host.evidence["complaints"][-1:]))
+
+
+def _slow_disks(seen: Observation, reported: t.Container[str]) -> t.Iterator[Finding]:
+    """After a long uptime, the log shows a new problem much earlier than the cumulative metrics."""
+    for host in seen.hosts:
+        lines = tuple(line for line in host.evidence["complaints"] if "slow fdatasync" in line)
+        if lines and host.name not in reported:
+            message = f"A recent write to the WAL of {host.name} took over a second."
+            yield Finding("slow_disk", message, "Move other workloads away from its disk.", host.name, lines)
 
 
 def _handshakes(seen: Observation) -> t.Iterator[Finding]:

@@ -11,7 +11,7 @@ import textwrap
 import typing as t
 
 from ..backup.backups import backup_summary
-from ..diagnosis.finding import Finding
+from ..diagnosis.finding import FAILURE, Finding
 from ..diagnosis.observation import Observation
 from ..refusals.advice import wording
 from ..state.sizes import size_text
@@ -31,7 +31,7 @@ Found = t.Mapping[str, t.Any]
 Row = t.Tuple[str, ...]
 
 
-def status_text(seen: Observation, findings: t.Iterable[Finding]) -> str:
+def status_text(seen: Observation, findings: t.Sequence[Finding]) -> str:
     cluster = seen.cluster
     if "endpoints" in cluster:
         state = list(_endpoints(cluster))
@@ -39,6 +39,9 @@ def status_text(seen: Observation, findings: t.Iterable[Finding]) -> str:
         state = ["etcd cluster: CANNOT BE QUERIED"]
     else:
         state = [*_head(cluster), "", *_table([HEAD, *map(_row, cluster["members"])]), *_figures(cluster["members"])]
+        # etcd can serve requests with a full disk, or with data that differs.
+        needs_attention = seen.hosts and cluster["healthy"] and any(one.severity == FAILURE for one in findings)
+        state[0] += ", but NEEDS ATTENTION" if needs_attention else ""
     problems = [line for one in findings for line in _finding(one, seen.context)]
     return "\n\n".join("\n".join(part) for part in (state, backup_summary(seen.backups), problems) if part) + "\n"
 

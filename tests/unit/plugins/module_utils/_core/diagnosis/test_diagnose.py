@@ -118,8 +118,8 @@ def test_unknown_cause_has_the_last_fatal_line():
 
 
 def test_unexplained_member_keeps_its_symptom_and_gets_its_log():
-    found = Incident().silent("h3", complaints=["old", "slow fdatasync"]).findings()[-1]
-    assert (found["code"], found["evidence"]) == ("member_unhealthy", ["slow fdatasync"])
+    found = Incident().silent("h3", complaints=["old", "request timed out"]).findings()[-1]
+    assert (found["code"], found["evidence"]) == ("member_unhealthy", ["request timed out"])
 
 
 @pytest.mark.parametrize(
@@ -265,3 +265,9 @@ def test_host_is_asked_about_the_other_peers_and_its_own_files():
     request = evidence_request(Incident(settings={"log-outputs": ["stderr", "/var/log/etcd.log"]}).context("h2"))
     assert (request["probe_urls"], request["log_files"]) == (["https://10.0.0.1:2380", URL], ["/var/log/etcd.log"])
     assert [request["certificates"][f"{PKI}/{name}.crt"] for name in ("peer", "ca")] == [f"{PKI}/peer.key", None]
+
+
+def test_slow_write_in_the_log_is_reported_unless_the_metrics_show_it():
+    incident = Incident().evidence("h2", complaints=["slow fdatasync"])
+    metrics = {**incident.cluster(), "concerns": [{"code": "slow_disk", "member": "n2", "message": "Slow."}]}
+    assert incident.codes() == incident.codes(cluster=metrics) == ["slow_disk"]
