@@ -29,6 +29,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.installatio
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.operations import (
     ADOPT,
     BACKUP,
+    CHECK,
     MONITOR,
     OPERATIONS,
 )
@@ -189,13 +190,20 @@ class ActionModule(Action):
         if scope.needs_all_hosts and not addresses.is_tentative(options["addressing"]):
             self._check_given_certificates(options)
         options["survey"] = self._survey(options, parsed)
+        compares, is_foreign = OPERATIONS[arguments["entry_point"]] is CHECK, options["desired"]["is_foreign"]
+        mistakes = (
+            entry_points.comparison_problems(parsed, self._variables.discovered, is_foreign)
+            if compares and found
+            else []
+        )
         return {
             **options,
+            "problems": mistakes,
             "takeover": takeover_notes(options, unit) if unit else [],
             "evaluated": {
                 name: self._variables.evaluate(name, {**parsed.values, OPTIONS: options})
                 for name in (_UNIT_MARK, *arguments["evaluate"])
-                if scope.needs_all_hosts
+                if scope.needs_all_hosts or (compares and found and not (is_foreign or mistakes))
             },
             "changed": False,
             "ansible_facts": {} if EXCLUDED_HOST in self._task_vars else self._facts,

@@ -107,6 +107,11 @@ class Step:
         only_reads = call.check_mode or bool(call.host) or not self.may_write
         return self._collect(self._execute(call, only_reads), call.required)
 
+    def probe(self, call: Call) -> Result:
+        """Asks what a module would do. Its changes, diffs and warnings are not those of the task."""
+        result = self._execute(call, check_mode=True)
+        return self._collect({**result, "changed": False, "warnings": []}, call.required)
+
     def calls(self, *calls: Call) -> list[Result]:
         """Fails with the first required call that fails."""
         return [self.call(one) for one in calls]
@@ -143,6 +148,17 @@ class Step:
             yield
         finally:
             self.task.environment = before
+
+    @contextlib.contextmanager
+    def rendering(self, run: Run) -> t.Iterator[None]:
+        """The role's templates see the results of `Run.updated`, instead of the registered ones."""
+        templar = self._action._templar
+        before = templar.available_variables
+        templar.available_variables = {**before, **as_data(run.updates)}
+        try:
+            yield
+        finally:
+            templar.available_variables = before
 
     @contextlib.contextmanager
     def secret(self) -> t.Iterator[None]:

@@ -11,7 +11,6 @@ from ...module_utils._core.options.clients import passwords
 from ...module_utils._core.role import client_checks, clients
 from ...module_utils._core.role.deployment import authenticates
 from ...module_utils._core.role.operations import REMOVE
-from ...module_utils._core.role.state import Run
 from .._action import Result
 from .._scope import CLIENT, CONTROLLER, MOVE_QUERY_HOST, QUERY_HOST, reads, writes
 from .._step import Call, Step
@@ -34,7 +33,7 @@ def enable_authentication(step: Step) -> Result:
     return step.call(authentication(step))
 
 
-def _ensure_accounts(step: Step) -> None:
+def account_calls(step: Step) -> list[Call]:
     accounts, calls = clients.client_accounts(step.run), []
     for one in accounts:
         calls.append(step.etcd("etcd_role", name=one["name"], permissions=one["permissions"]))
@@ -42,13 +41,13 @@ def _ensure_accounts(step: Step) -> None:
         # Roles that an administrator has granted stay.
         args = {"user_password": password or None, "no_password": not password, "roles": [name], "append": True}
         calls.append(step.etcd("etcd_user", name=name, **args))
-    step.calls(*calls)
+    return calls
 
 
 @writes(QUERY_HOST)
 def create_accounts(step: Step) -> Result:
     step.when(clients.client_accounts(step.run) and not step.run.check_mode, "a client has prefixes")
-    _ensure_accounts(step)
+    step.calls(*account_calls(step))
     return {}
 
 
@@ -114,12 +113,8 @@ def plan(step: Step) -> Result:
     step.require(client_checks.inspected_clients(run))
     step.require(client_checks.client_preflight(run))
     if run.desired["read_only"] and run.desired["manages_authentication"] and run.plan["has_quorum"]:
-        _ensure_accounts(step)
+        step.calls(*account_calls(step))
     return {"handover": clients.needs_handover(run)}
-
-
-def would_change(run: Run) -> bool:
-    return any(one and one["changed"] for one in (run.client_states, run.client_plan))
 
 
 @reads(QUERY_HOST)
@@ -129,6 +124,6 @@ def find_work(step: Step) -> Result:
     step.when(clients.has_clients(run), "the role manages clients", keep={"has_work": False})
     step.require(client_checks.inspected_clients(run))
     if not clients.clients_need_work(run):
-        _ensure_accounts(step)
+        step.calls(*account_calls(step))
     has_work, step.changed = step.changed or clients.clients_need_work(run), False
     return {"has_work": has_work}

@@ -21,6 +21,7 @@ from ...module_utils._core.output.status_text import check_text, status_text
 from ...module_utils._core.records.hosts import Observed
 from ...module_utils._core.refusals.advice import worded
 from ...module_utils._core.role.client_checks import client_findings
+from ...module_utils._core.role.drift import drift_findings
 from ...module_utils._core.role.evidence import observation
 from ...module_utils._core.role.group import connection, query_host
 from ...module_utils._core.role.host_checks import credential_findings, dependent_findings
@@ -74,7 +75,7 @@ def check(step: Step) -> Result:
     run = step.run
     if clusters_text(run):
         return {**_published(run, identity_findings(run, {})), "failed": True, "msg": clusters_text(run)}
-    seen = _observe(run, run.status, [Finding("client_unusable", one) for one in client_findings(run)])
+    seen = _observe(run, run.status, [*drift_findings(run), *client_findings(run)])
     seen = replace(seen, handshakes=[one.handshakes for one in run.everywhere if one.handshakes])
     findings = diagnose(seen).findings
     text, has_failed = check_text(seen, findings), any(one.severity == FAILURE for one in findings)

@@ -19,23 +19,32 @@ def open_ports(step: Step, after_rehearsal: bool = False) -> Result:
     run, ports = step.run, step.run.desired["firewall_ports"]
     step.when(opens_firewall(run), "etcd_cluster_manage_firewall is set, and the playbook deploys")
     step.when(after_rehearsal or run.operation is not RECOVER, "the playbook may change the hosts already")
-    has_firewalld = step.query("firewall-cmd", "--state", required=False)["rc"] == 0
-    has_ufw = "Status: active" in step.query("ufw", "status", required=False).get("stdout", "")
-    for port in ports:
-        for scope in (["--permanent"], []) if has_firewalld else ():
-            step.changed |= _open_in_firewalld(step, port, scope)
-        if has_ufw:
-            rule = ("allow", f"{port}/tcp")
-            result = (
-                step.command("ufw", *rule, changes=False) if step.may_write else step.query("ufw", "--dry-run", *rule)
-            )
-            step.changed |= "Skipping adding existing rule" not in result["stdout"]
-    if has_firewalld or has_ufw:
-        return {}
+    closed = ensure_ports(step)
+    if closed is not None:
+        step.changed |= bool(closed)
+        return {"ports": closed}
     return step.show(
         f"etcd_cluster_manage_firewall is set, but neither firewalld nor ufw is active on {run.host}. If you use "
         f"another firewall, open ports {' and '.join(ports)} in it."
     )
+
+
+def ensure_ports(step: Step) -> list[str] | None:
+    """Returns the ports that were closed, or None without a firewall. Opens them if the step may write."""
+    has_firewalld = step.query("firewall-cmd", "--state", required=False)["rc"] == 0
+    has_ufw = "Status: active" in step.query("ufw", "status", required=False).get("stdout", "")
+    closed = []
+    for port in step.run.desired["firewall_ports"]:
+        changes = [_open_in_firewalld(step, port, scope) for scope in (["--permanent"], []) if has_firewalld]
+        if (has_ufw and _open_in_ufw(step, port)) or any(changes):
+            closed.append(port)
+    return closed if has_firewalld or has_ufw else None
+
+
+def _open_in_ufw(step: Step, port: str) -> bool:
+    rule = ("allow", f"{port}/tcp")
+    result = step.command("ufw", *rule, changes=False) if step.may_write else step.query("ufw", "--dry-run", *rule)
+    return "Skipping adding existing rule" not in result["stdout"]
 
 
 def _open_in_firewalld(step: Step, port: str, scope: list[str]) -> bool:

@@ -11,11 +11,11 @@ from ...filter.option_problems import option_problems
 from ...module_utils._core.records.discovery import Data
 from ...module_utils._core.refusals.refusal import Refusal
 from ...module_utils._core.role import addresses, certificates, cluster_checks, files, jobs, pending
-from ...module_utils._core.role.deployment import host_differences
+from ...module_utils._core.role.differences import host_differences
 from ...module_utils._core.role.group import first_host, needs_raft_files
 from ...module_utils._core.role.host_history import history_file
 from ...module_utils._core.role.identity import ca_problems, host_problems, verify
-from ...module_utils._core.role.operations import CHECK, DEPLOY, STATUS
+from ...module_utils._core.role.operations import CHECK, DEPLOY, PLAN, STATUS
 from ...module_utils._core.role.state import Run
 from .. import _leases
 from .._action import Result
@@ -133,7 +133,7 @@ def check(step: Step, is_prepared: bool = False) -> Result:
     if run.desired["manages_certificates"]:
         step.calls(*calendar_checks(run))
     step.require(cluster_checks.preflight(run, lambda: settings_problems(run)))
-    return {**checked, "differences": host_differences(run, identity.read) if run.operation is DEPLOY else []}
+    return {**checked, "differences": host_differences(run, identity.read) if run.operation in (DEPLOY, PLAN) else []}
 
 
 def _identify(step: Step) -> None:

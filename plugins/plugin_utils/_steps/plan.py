@@ -10,10 +10,12 @@ from __future__ import annotations
 import typing as t
 
 from ...filter.restore_token import restore_token
+from ...module_utils._core.output.deployment_text import NOTHING_TO_DO
 from ...module_utils._core.records.disposal import Disposal
 from ...module_utils._core.records.steps import Planned
-from ...module_utils._core.role import deployment, disposal, former_hosts, revision
+from ...module_utils._core.role import deployment, differences, disposal, former_hosts, revision
 from ...module_utils._core.role.certificates import host_file_checks
+from ...module_utils._core.role.clients import client_accounts, unreachable_clients
 from ...module_utils._core.role.cluster_checks import plan_scope
 from ...module_utils._core.role.operations import DEPLOY, DOWNGRADE, PLAN
 from ...module_utils._core.role.pending import has_quorum
@@ -28,7 +30,7 @@ from .._action import Result
 from .._scope import CONTROLLER, EACH_HOST, QUERY_HOST, reads, writes
 from .._step import Call, End, Step
 from .._strategy import strategy_problems
-from . import clients, discard, identity
+from . import clients, discard, drift, identity
 from .change import handshakes_call
 
 _AFTER_CUT_OFF = ("needs_review", "needs_completion")
@@ -80,6 +82,9 @@ def cluster(step: Step, may_defer_checks: bool = True) -> Result:
             **dict.fromkeys(_AFTER_CUT_OFF, False),
         }
     plan = _query(step)
+    if run.operation is PLAN:
+        # Its last task knows whether anything else changes.
+        plan["text"] = plan["text"].replace(NOTHING_TO_DO, "The plan has no moves.")
     run = run.updated(plan=plan)
     is_deferred = may_defer_checks and deployment.checks_host_certificates(run)
     if not is_deferred:
@@ -140,13 +145,30 @@ def check_host_certificates(step: Step) -> Result:
     return {}
 
 
-@reads(CONTROLLER)
-def show_unchanged(step: Step) -> Result:
-    """A plan with changes is shown as a diff."""
-    run = step.run
-    has_changes = not run.maybe_plan or run.plan["changed"] or (run.plan["plans_clients"] and clients.would_change(run))
-    step.when(not has_changes, "there is nothing to do")
-    return step.show(run.plan["text"])
+@reads(QUERY_HOST)
+def show_other_changes(step: Step) -> Result:
+    """Ends `plan` with all that a deployment would change apart from its moves."""
+    run, plan, access = step.run, step.run.maybe_plan, _access(step)
+    found = [*differences.on_hosts(run), *(("", one) for one in access["differences"])]
+    unknown = [f"authentication and users: {access['unknown']}"] if access["unknown"] else []
+    if plan and plan["plans_clients"]:
+        found += differences.client_differences(run)
+        unknown += [f"the client {label}, which cannot be reached" for label in unreachable_clients(run)]
+    lines = differences.listed(found)
+    step.changed = bool(lines)
+    return {**step.show(differences.closing_text(run, lines, unknown)), "changes": lines}
+
+
+def _access(step: Step) -> Result:
+    run, plan = step.run, step.run.maybe_plan
+    if plan and plan["bootstrap"]:
+        return {"differences": differences.initial_access(run), "unknown": ""}
+    if not (plan and plan["has_quorum"]):
+        is_wanted = run.root_password or client_accounts(run)
+        return {"differences": [], "unknown": "the cluster has no quorum" if is_wanted else ""}
+    # The checks of the plan have run the same modules.
+    may_differ = plan["changed"] or (run.client_plan and run.client_plan["changed"])
+    return drift.access(step) if may_differ else {"differences": [], "unknown": ""}
 
 
 @writes(QUERY_HOST)

@@ -17,6 +17,16 @@
   quorum.etcd.role_step: {name: reports.try_handshakes}
   register: etcd_cluster__handshakes
 
+- name: Compare the host with the inventory
+  quorum.etcd.role_step: {name: drift.compare_host}
+  register: etcd_cluster__compared
+  ignore_unreachable: true
+
+- name: Compare authentication and users with the inventory
+  quorum.etcd.role_step: {name: drift.compare_access}
+  register: etcd_cluster__compared_access
+  run_once: true
+
 - name: Inspect the clients
   quorum.etcd.role_step: {name: clients.inspect}
   register: etcd_cluster__client_states

@@ -23,8 +23,8 @@
     - name: Plan
       ansible.builtin.import_tasks: phases/plan.yml
 
-    - name: Report that there is nothing to do
-      quorum.etcd.role_step: {name: plan.show_unchanged}
+    - name: List the other changes
+      quorum.etcd.role_step: {name: plan.show_other_changes}
       run_once: true
 
 - name: Show the summary

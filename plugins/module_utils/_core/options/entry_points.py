@@ -105,6 +105,14 @@ def problems(
     return found
 
 
+def comparison_problems(parsed: Parsed, discovered: t.Container[str], is_foreign: bool) -> list[str]:
+    """The mistakes that would stop the playbooks that apply the inventory. They do not stop `check`."""
+    foreign = [foreign_scope(name, discovered) for name in ("backup", "maintain")]
+    names = {name for one in (foreign if is_foreign else [scope_of("main", {})]) for name in one.checked}
+    values = {name: value for name, value in parsed.values.items() if name in names}
+    return list(validation.typed_problems(values, {name: one for name, one in parsed.errors.items() if name in names}))
+
+
 def warnings(scope: Scope, parsed: Parsed, secrets: t.Mapping[str, t.Any]) -> list[str]:
     """Warnings about values that the entry point accepts."""
     return [

@@ -37,6 +37,7 @@ _SIGNS: t.Mapping[str, tuple[str, str]] = {
     WIPE: ("-", "WIPE its stale data"),
 }
 _MARKS = {"QUORUM_ETCD_UNIT": "unit", "QUORUM_ETCD_TRUST": "CAs"}
+NOTHING_TO_DO = "There is nothing to do."
 _UNSET = "(not set)"
 
 
@@ -90,7 +91,7 @@ def _current_state(cluster: Cluster | None, hosts: t.Sequence[Host]) -> list[str
 
 def _moves(cluster: Cluster | None, deployment: Deployment, hosts: t.Sequence[Host]) -> list[str]:
     if not deployment.moves:
-        return ["There is nothing to do."]
+        return [NOTHING_TO_DO]
     reasons = {host.name: _reasons(host) for host in hosts}
     width = max(len(_name(move)) for move in deployment.moves)
     count = len(deployment.moves)

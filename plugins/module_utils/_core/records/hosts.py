@@ -82,6 +82,7 @@ class Installed(t.TypedDict):
 
 class Certificate(t.TypedDict):
     path: str
+    due: str | None
     usable: bool
 
 

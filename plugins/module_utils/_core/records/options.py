@@ -78,7 +78,8 @@ class Variables(t.TypedDict):
     upgrade_take_snapshots: bool
     backup_rehearse: bool
     backup_before_change: bool
-    check_hashes: bool
+    # None stands for auto.
+    check_hashes: bool | None
     compact: bool
     recover_database_only: bool
     restore_skip_hash_check: bool
@@ -162,6 +163,8 @@ class Options(Variables, HostFacts):
     adopted: dict[str, Adopted]
     addressing: Addressing
     takeover: list[str]
+    # In `check`, the mistakes in variables that only the comparison with the inventory needs.
+    problems: list[str]
     evaluated: dict[str, str]
     # The fields of a Survey. Empty if the default CA and backup directories are the only candidates.
     survey: Data

@@ -35,10 +35,32 @@ class GroupCertificates(CertificatePlan, total=False):
     former: dict[str, list[str]]
 
 
+class Difference(t.TypedDict):
+    kind: str
+    # The job, client or flag that it concerns, if any.
+    subject: str
+    # A line of the plan.
+    change: str
+
+
+class Comparison(t.TypedDict):
+    differences: list[Difference]
+    # Why they may be incomplete.
+    unknown: str
+    # What must be done before a playbook can remove them, and the codes that it needs accepted.
+    obstacle: str
+    consents: list[str]
+
+
+class Firewall(t.TypedDict):
+    # Those that were closed.
+    ports: list[str]
+
+
 class Checked(t.TypedDict):
     preparations: list[str]
     certificates: GroupCertificates
-    differences: list[str]
+    differences: list[Difference]
 
 
 class Conditions(t.TypedDict):

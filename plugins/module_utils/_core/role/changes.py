@@ -13,6 +13,7 @@ import typing as t
 
 from ..records.steps import History, Outcome
 from ..service.jobs import KINDS
+from .differences import HISTORY
 from .etcdctl import due_script, lacks_script
 from .operations import REBOOT
 from .pending import stages_certificates
@@ -69,7 +70,7 @@ def history(run: Run) -> History:
     for one in run.everywhere:
         if one.change and one.change["changed_paths"] and is_new(run, one.change):
             found.append(["files", one.member_name])
-        if "history" in one.checked["differences"]:
+        if any(item["kind"] == HISTORY for item in one.checked["differences"]):
             found.append(["history", one.member_name])
         if due_script(one):
             found.append(["install_script" if lacks_script(one) else "script", one.member_name])

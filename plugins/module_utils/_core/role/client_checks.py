@@ -10,14 +10,16 @@ from __future__ import annotations
 import typing as t
 
 from ..config.client_config import PATRONI
+from ..diagnosis.finding import Finding
 from ..records.clients import ClientState, Process, Target
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import advise
+from ..refusals.advice import PLAYBOOK, advise
 from ..refusals.refusal import Refusal
 from ..tls.ca_state import TAKING_OVER, TRUSTED
 from .client_use import Found, describe, how_to_restart, outdated, with_old_ca, without_endpoint
 from .clients import client_updates, endangered, has_clients, inspected, is_draining, unreachable_clients
+from .drift import repair_step
 from .endpoints import remaining_urls, transition
 from .operations import CHECK
 from .pending import changed_parts
@@ -158,7 +160,7 @@ def updated_clients(run: Run) -> t.Iterator[str]:
 def client_notes(run: Run) -> str:
     """What an update of the clients has left undone."""
     notes = [f"{label} is unreachable. Run quorum.etcd.deploy when it is back." for label in unreachable_clients(run)]
-    notes += _outdated_processes(run)
+    notes += [one.text(PLAYBOOK) for one in _outdated_processes(run)]
     if not run.desired["private_ca"]:
         notes += [
             f"Install a new certificate for {target['label']} as client.crt and client.key in {target['dest']}: "
@@ -169,33 +171,46 @@ def client_notes(run: Run) -> str:
     return "\n".join(notes)
 
 
-def _outdated_processes(run: Run) -> list[str]:
-    """One line for each client. A restart helps only once its files are current."""
+def _outdated_processes(run: Run) -> list[Finding]:
+    """One for each client. A restart helps only once its files are current."""
     pending = {target["label"] for target, state in inspected(run) if state.get("changed_paths")}
     clients: dict[str, Found] = {}
     for one in (one for one in outdated(run, inspected(run)) if one[0]["label"] not in pending):
         clients.setdefault(one[0]["name"], []).append(one)
-    return [f"The client {describe(one)} does not use its files. {how_to_restart(one)}" for one in clients.values()]
+    return [
+        Finding("client_outdated", f"The client {describe(one)} does not use its files.", how_to_restart(one))
+        for one in clients.values()
+    ]
 
 
-def client_findings(run: Run) -> list[str]:
-    problems = ((target, problem) for target, state in inspected(run) for problem in _problems(state))
-    return [f"The client {target['label']} {problem}" for target, problem in problems] + _outdated_processes(run)
+def client_findings(run: Run) -> list[Finding]:
+    found = (one for target, state in inspected(run) for one in _findings(run, target, state))
+    return [*found, *_outdated_processes(run)]
 
 
-def _problems(state: ClientState) -> t.Iterator[str]:
+def _findings(run: Run, target: Target, state: ClientState) -> t.Iterator[Finding]:
+    client = f"The client {target['label']}"
     if state.get("unreachable"):
-        yield "cannot be reached."
+        step = "Bring the host back, or remove it from etcd_cluster_clients."
+        yield Finding("client_not_inspected", f"{client} cannot be reached.", step)
     elif _has_failed(state):
-        yield f"cannot be inspected: {state['msg']}"
+        yield Finding("client_not_inspected", f"{client} cannot be inspected: {state['msg']}")
     elif not state["installed"]:
-        yield "has no files yet. Run quorum.etcd.deploy."
+        yield Finding("client_access_missing", f"{client} has no files yet.", repair_step(run))
     else:
-        if state["due"]:
-            yield f"needs a new certificate: {state['due']}."
-        if state["changed_paths"]:
-            yield f"has outdated files: {', '.join(state['changed_paths'])}. Run quorum.etcd.deploy."
-        if state["interrupted"]:
-            yield "was not reloaded after its files changed. Run quorum.etcd.deploy."
-        if state["tls_problem"]:
-            yield f"cannot connect: {state['tls_problem']}."
+        yield from _file_findings(run, target, state)
+
+
+def _file_findings(run: Run, target: Target, state: ClientState) -> t.Iterator[Finding]:
+    client, deploy = f"The client {target['label']}", repair_step(run)
+    pair = f"client.crt and client.key in {target['dest']}"
+    renew = deploy if run.desired["private_ca"] else f"Install a new certificate as {pair}."
+    if state["due"]:
+        yield Finding("client_certificate_due", f"{client} needs a new certificate: {state['due']}.", renew)
+    if state["changed_paths"]:
+        yield Finding("client_outdated", f"{client} has outdated files: {', '.join(state['changed_paths'])}.", deploy)
+    if state["interrupted"]:
+        yield Finding("client_outdated", f"{client} was not reloaded after its files changed.", deploy)
+    if state["tls_problem"]:
+        step = renew if state["due"] else deploy if state["changed_paths"] else f"Check its network, and {pair}."
+        yield Finding("client_access_missing", f"{client} cannot connect: {state['tls_problem']}.", step)

@@ -10,37 +10,17 @@ from __future__ import annotations
 import typing as t
 
 from ..records.steps import Conditions
-from ..tls.ca_state import Reader
 from . import jobs
 from .clients import has_clients
-from .etcdctl import due_script
-from .files import files_are_current
 from .group import lacks_binaries
-from .host_history import due_record
 from .operations import RECOVER
 from .pending import (
     certificates_are_due,
     has_quorum,
-    has_unfinished_change,
     installation,
-    needs_enabling,
     needs_staging,
 )
 from .state import Run
-
-
-def host_differences(run: Run, read: Reader) -> list[str]:
-    """How this host differs from the inventory, apart from its member."""
-    found = {
-        **{name.replace("_", " "): is_due for name, is_due in installation(run)._asdict().items()},
-        "enable the unit": needs_enabling(run),
-        "timers": jobs.to_install(run) or jobs.to_remove(run),
-        "etcdctl script": due_script(run),
-        "history": due_record(run, run.observed["host"]["data_dir"]["cluster_id"], read),
-        "interrupted change": has_unfinished_change(run),
-        "stopped dependents": run.observed["service"]["dependents_recorded"],
-    }
-    return [name for name, is_due in found.items() if is_due] or ([] if files_are_current(run) else ["files"])
 
 
 def can_plan_first(run: Run) -> bool:

@@ -18,6 +18,7 @@ from ..tls.trust import TRUST_MARK
 from .certificates import CA_BY_KIND, planned_certificates
 from .desired import LEAF_FILES
 from .etcdctl import script_path
+from .jobs import job_files
 from .pending import changed_parts, stages_certificates
 from .state import PREFIX, Run
 
@@ -51,7 +52,8 @@ def _next_trust_mark(run: Run) -> dict[str, str]:
 
 def auxiliary_files(run: Run) -> list[str]:
     """The files that the member does not depend on, and that also the playbooks for an outage may update."""
-    return [*(job["config_file"] for job in run.desired["jobs"].values()), *filter(None, [script_path(run)])]
+    of_jobs = (path for job in run.desired["jobs"].values() for path in job_files(job))
+    return [*of_jobs, *filter(None, [script_path(run)])]
 
 
 def auxiliary_directories(run: Run) -> list[str]:
@@ -90,19 +92,26 @@ def _obsolete_directory(run: Run) -> str:
     return f"{run.desired['pki']}/new"
 
 
-def files_are_current(run: Run) -> bool:
-    """True only if staging is certain to find no difference. The host makes the exact comparison."""
-    if planned_certificates(run)["due"]:
-        return False
-    checksums, access = run.observed["files"], run.observed["access"]
-    files = staged_files(run)
-    return (
-        all(checksums[file["path"]] == hashlib.sha256(file["content"].encode()).hexdigest() for file in files)
-        and all(access[file["path"]] == _access(file, "0644") for file in files)
-        and all(access[one["path"]] == _access(one, "0755") for one in run.desired["directories"])
-        and not any(checksums[path] for path in uninstall_markers(run))
-        and not access[_obsolete_directory(run)]
-    )
+def file_changes(run: Run) -> t.Iterator[str]:
+    """What staging would change apart from the certificates, as lines of the plan."""
+    checksums, access, desired = run.observed["files"], run.observed["access"], run.desired
+    for one in desired["directories"]:
+        yield from _access_change(run, one, "0755") if access[one["path"]] else [f"+ create {one['path']}"]
+    if run.observed["version"]:
+        for one in _configuration_files(run):
+            is_current = checksums[one["path"]] == hashlib.sha256(one["content"].encode()).hexdigest()
+            yield from _access_change(run, one, "0644") if is_current else [f"~ write {one['path']}"]
+    else:
+        # The settings depend on the version.
+        yield from (f"~ write {path}" for path in (desired["settings_file"], desired["unit_file"]))
+    yield from (f"- delete {path}" for path in uninstall_markers(run) if checksums[path])
+    if access[_obsolete_directory(run)]:
+        yield f"- delete {_obsolete_directory(run)}"
+
+
+def _access_change(run: Run, item: File, mode: str) -> list[str]:
+    found, wanted = run.observed["access"][item["path"]], _access(item, mode)
+    return [] if found == wanted else [f"~ {item['path']}: {found} -> {wanted}"]
 
 
 def _access(item: File, mode: str) -> str:
@@ -111,8 +120,13 @@ def _access(item: File, mode: str) -> str:
 
 def staged_files(run: Run, live_settings: str = "") -> list[File]:
     """`live_settings` is the text of the settings file, if only its mark of the trusted CAs is to change."""
+    certificates = _certificate_files(run) if stages_certificates(run) else []
+    return certificates + _configuration_files(run, live_settings)
+
+
+def _configuration_files(run: Run, live_settings: str = "") -> list[File]:
     desired, options, parts = run.desired, run.options, changed_parts(run)
-    files = _certificate_files(run) if stages_certificates(run) else []
+    files: list[File] = []
     settings: File = {"path": desired["settings_file"], "group": options["system_group"], "mode": "0640"}
     if "settings" in parts:
         files.append({**settings, "content": run.settings_text})

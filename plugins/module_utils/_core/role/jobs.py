@@ -94,13 +94,13 @@ def _checksum(text: str) -> str:
     return hashlib.sha256(text.encode()).hexdigest()
 
 
-def _managed(run: Run) -> list[Job]:
+def managed(run: Run) -> list[Job]:
     return [run.desired["jobs"][name] for name in run.desired["managed_jobs"]]
 
 
 def to_install(run: Run) -> list[Job]:
     """Also those whose last run has failed, so that they are tested again."""
-    return [job for job in _managed(run) if job["calendar"] and not _is_current(run, job)]
+    return [job for job in managed(run) if job["calendar"] and not _is_current(run, job)]
 
 
 def is_dormant(run: Run, job: Job) -> bool:
@@ -109,13 +109,27 @@ def is_dormant(run: Run, job: Job) -> bool:
     return bool(follows_member and run.desired["is_foreign"] and not run.observed["host"]["running"])
 
 
+def job_files(job: Job) -> list[str]:
+    return [job["config_file"], job["program_file"], job["unit_file"], job["timer_file"]]
+
+
+def is_missing(run: Run, job: Job) -> bool:
+    return not (timer_of(run, job) and all(run.observed["files"][path] for path in job_files(job)))
+
+
+def has_current_files(run: Run, job: Job) -> bool:
+    texts = {one["path"]: one["content"] for one in public_files(run, job) if "content" in one}
+    texts[job["config_file"]] = config_text(run, job)
+    return all(run.observed["files"][path] == _checksum(text) for path, text in texts.items())
+
+
 def _is_current(run: Run, job: Job) -> bool:
     timer = timer_of(run, job)
     if not timer or timer["starts_member"]:
         return False
     if not (timer["enabled"] if is_dormant(run, job) else timer["active"] and timer["working"]):
         return False
-    return run.observed["files"][job["config_file"]] == _checksum(config_text(run, job))
+    return not is_missing(run, job) and has_current_files(run, job)
 
 
 def to_correct(run: Run) -> list[tuple[Job, Timer]]:
@@ -143,7 +157,7 @@ def rehearsal_correction(run: Run, is_switched: bool) -> Data | None:
 
 
 def to_remove(run: Run) -> list[Job]:
-    return [job for job in _managed(run) if timer_of(run, job) and not job["calendar"]]
+    return [job for job in managed(run) if timer_of(run, job) and not job["calendar"]]
 
 
 def written_textfile(run: Run, job: Job) -> str:
@@ -154,6 +168,5 @@ def written_textfile(run: Run, job: Job) -> str:
 def removal(run: Run, job: Job) -> Data:
     """The options of host_cleanup. Backups are kept. The timer is last, because it shows that work remains."""
     state = [] if job["name"] == BACKUP else [*filter(None, [written_textfile(run, job)]), job["directory"]]
-    files = [job["config_file"], job["program_file"], job["unit_file"], job["timer_file"]]
     timer = f"{job['unit']}.timer"
-    return {"units": [timer, f"{job['unit']}.service"], "paths": [*state, TIMER_STAMP.format(timer), *files]}
+    return {"units": [timer, f"{job['unit']}.service"], "paths": [*state, TIMER_STAMP.format(timer), *job_files(job)]}

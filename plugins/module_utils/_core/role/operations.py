@@ -109,7 +109,7 @@ _VERSION_CHANGE = Operation("", exempt=Guard.CAS, installs=True, changes_version
 DEPLOY = _DEPLOYMENT._replace(
     name="main", adds_members=True, shows_certificates=True, plans_clients=True, supports_limit=True
 )
-PLAN = DEPLOY._replace(name="plan", is_preview=True, deploys=False)
+PLAN = DEPLOY._replace(name="plan", is_preview=True)
 ADOPT = _DEPLOYMENT._replace(name="adopt", shows_certificates=True)
 MIGRATE_TLS = _DEPLOYMENT._replace(name="migrate_tls")
 REPLACE = _DEPLOYMENT._replace(

@@ -51,7 +51,7 @@ def check_ownership(
         checks += [lambda: _check_directories(options), lambda: _check_replaceable(options)]
     if replaces_unit(options):
         checks.append(lambda: check_losses(options, unit))
-    verdict = run_checks([*checks, lambda: _check_job_units(options)], options.get("accept", ()))
+    verdict = run_checks([*checks, lambda: check_job_units(options)], options.get("accept", ()))
     if isinstance(verdict, Refusal):
         return verdict
     return (*verdict, *unknown_warnings(options, unknown), *_warnings(options))
@@ -150,7 +150,7 @@ def _check_removable(options: Options, instances: t.Sequence[Instance]) -> Refus
     return None
 
 
-def _check_job_units(options: Options) -> Refusal | None:
+def check_job_units(options: Options) -> Refusal | None:
     desired = options["desired"]
     names = desired["managed_jobs"] if desired["is_foreign"] or desired["deploys"] else ()
     for job in (desired["jobs"][name] for name in names):

@@ -24,7 +24,9 @@ from ..records.steps import (
     CaKeys,
     Checked,
     ClientStates,
+    Comparison,
     Downloads,
+    Firewall,
     GroupCertificates,
     History,
     Migration,
@@ -128,6 +130,9 @@ class Run:
     client_states = _Optional[ClientStates]("results", shared=True)
     client_plan = _Optional[Outcome]("handover", shared=True)
     client_results = _Optional[ClientStates]("results", shared=True)
+    compared = _Optional[Comparison]("differences")
+    compared_access = _Optional[Comparison]("differences", shared=True)
+    firewall = _Optional[Firewall]("ports")
     handshakes = _Optional[Data]()
     scheduled = _Optional[Scheduled]("jobs")
     unscheduled = _Optional[Scheduled]("jobs")
@@ -181,6 +186,8 @@ class Run:
         self._evaluate = evaluate
         self.host: str = variables["inventory_hostname"]
         self._runs = {self.host: self}
+        # The variables that `updated` has replaced.
+        self.updates: Data = {}
 
     def read(self, name: str, shared: bool) -> t.Any:
         value = (self._variables if shared else self._own).get(PREFIX + name)
@@ -208,7 +215,10 @@ class Run:
 
     def updated(self, **results: t.Any) -> Run:
         """The state of the task's host once these results are registered."""
-        return Run({**self._variables, **{PREFIX + name: one for name, one in results.items()}}, self._evaluate)
+        updates = {**self.updates, **{PREFIX + name: one for name, one in results.items()}}
+        run = Run({**self._variables, **updates}, self._evaluate)
+        run.updates = updates
+        return run
 
     @cached_property
     def options(self) -> Options:

@@ -17,3 +17,4 @@
 # The plan queries the members through the firewall.
 - name: Open the firewall ports
   quorum.etcd.role_step: {name: firewall.open_ports}
+  register: etcd_cluster__firewall

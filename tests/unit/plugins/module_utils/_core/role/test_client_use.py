@@ -171,7 +171,7 @@ def test_a_rotation_waits_for_a_process_that_is_older_than_the_new_ca(kind, refu
 )
 def test_a_process_without_its_files_is_reported(state, is_reported):
     findings = client_checks.client_findings(with_clients("check", state).context())
-    assert ["api on cp1" in finding for finding in findings] == [True] * is_reported
+    assert ["api on cp1" in finding.message for finding in findings] == [True] * is_reported
     deploy = with_clients("main", state).context()
     assert bool(clients.client_phase(deploy)) is bool(client_checks.client_notes(deploy)) is is_reported
 

@@ -231,7 +231,7 @@ def test_a_client_that_still_trusts_the_old_ca_finishes_that_rotation(state, beg
 )
 def test_findings(state, count):
     findings = client_checks.client_findings(with_clients("check", CURRENT, state).context())
-    assert ["api on cp2" in finding for finding in findings] == [True] * count
+    assert ["api on cp2" in finding.message for finding in findings] == [True] * count
 
 
 def test_the_summary_repeats_what_the_clients_still_need():

@@ -9,6 +9,7 @@ import hashlib
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role import deployment
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.differences import host_differences
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.pending import preparations
 
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, PKI, SETTINGS, Run, move
@@ -51,19 +52,20 @@ def converged(**options):
 )
 def test_any_drift_of_a_host_is_work(part, key, value):
     run = converged()
-    assert deployment.host_differences(run.context(**TEXTS), read) == []
+    assert host_differences(run.context(**TEXTS), read) == []
     run.observed()[part][key] = value
-    assert deployment.host_differences(run.context(**TEXTS), read)
+    assert host_differences(run.context(**TEXTS), read)
 
 
 def test_due_certificates_are_work_before_they_are_issued():
     run = converged()
     run.certificates["hosts"][0].update(due=True, installs_ca=True)
-    assert deployment.host_differences(run.context(), read)
+    assert host_differences(run.context(**TEXTS), read)
 
 
 def test_a_new_backup_schedule_is_work():
-    assert deployment.host_differences(converged(backup_schedule="daily").context(), read) == ["timers"]
+    (found,) = host_differences(converged(backup_schedule="daily").context(**TEXTS), read)
+    assert (found["kind"], found["subject"]) == ("schedule", "backup")
 
 
 def test_preparations_and_unusable_certificates_defer_the_plan():

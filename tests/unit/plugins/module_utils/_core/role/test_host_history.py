@@ -94,7 +94,7 @@ def test_the_data_of_an_uninstalled_cluster_keeps_its_name():
 
 def test_a_run_that_only_writes_the_record_reports_a_change():
     run = Run()
-    run.of["h2"]["checked"]["differences"] = ["history"]
+    run.of["h2"]["checked"]["differences"] = [{"kind": "history"}]
     (change,) = changes(run.context(history=history(run.context())))
     assert "n2" in change
 

@@ -23,9 +23,8 @@ def installed(run, timer=RUNNING):
     context = run.context(**FILES)
     run.observed().update(backups=timer, jobs={"maintain": timer, "metrics": {**timer, "file": "/old/etcd.prom"}})
     for job in context.desired["jobs"].values():
-        run.observed()["files"][job["config_file"]] = hashlib.sha256(
-            jobs.config_text(context, job).encode()
-        ).hexdigest()
+        for path, text in zip(jobs.job_files(job), (jobs.config_text(context, job), "program", "unit", "timer")):
+            run.observed()["files"][path] = hashlib.sha256(text.encode()).hexdigest()
     return run
 
 

@@ -1,0 +1,104 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""How `check` applies the comparison of `deploy` to a host, without the CA directory and without a plan."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..discovery.instance import urls_of
+from ..records.certificates import Ca
+from ..records.hosts import Observed
+from ..records.steps import Difference
+from ..service.jobs import KINDS
+from ..state.hosts import DATA
+from ..tls.ca_state import CAS, Reader
+from ..tls.trust import TRUST_MARK, bundle_digest
+from . import jobs
+from .certificates import NO_CA, NO_CERTIFICATES
+from .desired import desired_state
+from .differences import CA, DEPENDENTS, HISTORY, JOB_STATE, difference, due_job, host_differences, job_differences
+from .operations import PLAN
+from .state import Run
+
+TLS = "tls"
+# Only `migrate_tls` changes the scheme of these.
+ADVERTISED = ("advertise-client-urls", "initial-advertise-peer-urls")
+_URL_FLAGS = (*ADVERTISED, "listen-client-urls", "listen-peer-urls")
+# With these, etcd requires certificates from its clients and peers.
+_CA_FLAGS = ("trusted-ca-file", "peer-trusted-ca-file")
+TLS_FLAGS = (*_URL_FLAGS, *_CA_FLAGS)
+
+
+def has_member(run: Run) -> bool:
+    """The diagnosis reports the other hosts."""
+    return bool(run.maybe_observed) and run.observed["host"]["data_dir"]["state"] == DATA
+
+
+def as_plan(run: Run) -> Run:
+    """The state with which `plan` would inspect this host. Of another tool's member, only the timers are compared."""
+    if run.desired["is_foreign"]:
+        desired = run.desired.copy()
+        desired["managed_jobs"] = [name for name, kind in KINDS.items() if kind.variable in run.options["explicit"]]
+    else:
+        desired = desired_state(run.options, PLAN.name, check_mode=False)
+    options, checked = {**run.host_options, "desired": desired}, {"certificates": NO_CERTIFICATES}
+    return run.updated(options=options, ca=NO_CA, checked=checked, plan=None)
+
+
+def reason_not_to_compare(run: Run) -> str:
+    """Why the contents of the files are unknown. Some of them have the endpoints of all hosts."""
+    if run.desired["is_foreign"] and not run.desired["managed_jobs"]:
+        return ""
+    absent = [host for host in run.group if host not in run.reachable]
+    return " ".join(run.options.get("problems", ())) or (f"They depend on {', '.join(absent)}." if absent else "")
+
+
+def with_inspection(run: Run, observed: Observed, given_bundles: t.Sequence[str]) -> Run:
+    """The host's own bundles stand in for private CAs."""
+    bundles = given_bundles or [observed["contents"][path] or "" for path in run.desired["bundle_files"]]
+    ca: Ca = {**NO_CA, "bundles": dict(zip(CAS, bundles)), "trust_mark": bundle_digest(bundles)}
+    # The inspection did not know the mark yet.
+    is_current = observed["service"]["marks"].get(TRUST_MARK) == ca["trust_mark"]
+    outdated = [name for name in observed["host"]["outdated"] if name != TRUST_MARK or not is_current]
+    return run.updated(observed={**observed, "host": {**observed["host"], "outdated": outdated}}, ca=ca)
+
+
+def missing_protections(run: Run) -> list[Difference]:
+    """The part of `all_differences` that needs neither the other hosts nor valid variables."""
+    wanted = (job for job in jobs.managed(run) if job["calendar"])
+    return [*_plaintext(run), *(due_job(run, job) for job in wanted if jobs.is_missing(run, job))]
+
+
+def all_differences(run: Run, read: Reader) -> list[Difference]:
+    found = job_differences(run) if run.desired["is_foreign"] else [*_member(run), *host_differences(run, read)]
+    return [*_plaintext(run), *(one for one in found if one["kind"] not in (JOB_STATE, DEPENDENTS, CA, HISTORY))]
+
+
+def _plaintext(run: Run) -> t.Iterator[Difference]:
+    if not run.options["tls"]:
+        return
+    if run.desired["is_foreign"]:
+        urls = (url for some in urls_of(run.options["instance"]["settings"]).values() for url in some)
+        yield from () if any(url.startswith("https:") for url in urls) else [difference("+ serve HTTPS", TLS)]
+    for flag, (old, new) in run.observed["host"]["changes"].items():
+        is_plain = flag in _URL_FLAGS and "http:" in (old or "") and "http:" not in (new or "http:")
+        if is_plain or (flag in _CA_FLAGS and not old):
+            yield difference(f"~ {flag}: {old or '(not set)'} -> {new}", TLS, flag)
+
+
+def _member(run: Run) -> t.Iterator[Difference]:
+    """The input from which `deploy` plans restarts and renewals. Expiry has a finding of its own."""
+    observed = run.observed
+    if observed["host"]["outdated"]:
+        flags = ", ".join(observed["host"]["changes"])
+        yield difference(f"~ restart etcd for {flags or 'its new unit, binary or CAs'}")
+    expiring = [one["path"] for one in observed["expiring"]]
+    for one in (one for one in observed["certificates"] if one["due"] and one["path"] not in expiring):
+        yield difference(f"~ replace {one['path']}: {one['due']}")
+    for name, path in zip(CAS, run.desired["bundle_files"]):
+        if observed["contents"][path] != run.ca["bundles"][name]:
+            yield difference(f"~ write {path}")

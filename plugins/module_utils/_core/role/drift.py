@@ -1,0 +1,149 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The findings of `check` about differences from the inventory."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..diagnosis.finding import Finding
+from ..records.steps import Comparison, Difference
+from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import Text, advise
+from ..service.jobs import KINDS
+from .comparison import ADVERTISED, TLS
+from .differences import ACCESS, AUTHENTICATION, OTHER, SCHEDULE, listed
+from .installation import version_difference
+from .state import Run, unique
+
+# Each with its host, which is empty for the cluster.
+Found = t.List[t.Tuple[str, Difference]]
+
+_MEMBERS_FIRST = "Repair the members and their hosts first, and run quorum.etcd.check again."
+_CONSENTS = {
+    codes.WOULD_LOCK_OUT_CLIENTS: "That locks out clients without an etcd user.",
+    codes.ROOT_PASSWORD_UNKNOWN: "It overwrites the password of root.",
+}
+
+
+def drift_findings(run: Run) -> list[Finding]:
+    """A missing protection or access is a failure. Any other difference is a warning."""
+    return [*_tls(run), *_authentication(run), *_access(run), *_schedules(run), *_others(run), *_unknown(run)]
+
+
+def _comparisons(run: Run) -> dict[str, Comparison]:
+    found = {**{one.host: one.compared for one in run.everywhere}, "": run.compared_access}
+    return {host: one for host, one in found.items() if one}
+
+
+def _of_kind(run: Run, kind: str) -> Found:
+    found = ((host, one) for host, compared in _comparisons(run).items() for one in compared["differences"])
+    return [(host, one) for host, one in found if one["kind"] == kind]
+
+
+def _by_subject(found: Found) -> dict[str, Found]:
+    groups: dict[str, Found] = {}
+    for host, one in found:
+        groups.setdefault(one["subject"], []).append((host, one))
+    return groups
+
+
+def _hosts(found: Found) -> str:
+    return ", ".join(unique(host for host, _one in found))
+
+
+def _finding(run: Run, code: str, message: str, step: Text, found: Found) -> Finding:
+    hosts = unique(host for host, _one in found)
+    member = run.of(hosts[0]).member_name if len(hosts) == 1 and hosts[0] else ""
+    return Finding(code, message, step, member, tuple(listed(found)))
+
+
+def _is_foreign(run: Run) -> bool:
+    return any(one.desired["is_foreign"] for one in run.everywhere)
+
+
+def _needs_migration(run: Run) -> bool:
+    return any(one["subject"] in ADVERTISED for _host, one in _of_kind(run, TLS))
+
+
+def _obstacle(run: Run) -> str:
+    """What to do first, if the playbook would refuse."""
+    members = run.status.get("members", ())
+    # Plaintext members cannot be queried with the inventory's URLs.
+    is_healthy = _needs_migration(run) or (members and all(one["healthy"] for one in members))
+    working = [one for one in run.reachable.values() if one["host"]["running"] and not one["service"].get("masked")]
+    if not is_healthy or len(working) < len(run.group):
+        return _MEMBERS_FIRST
+    if any(one.options.get("problems") for one in run.everywhere):
+        return "Correct the variables first, and run quorum.etcd.check again."
+    return next((one["obstacle"] for one in _comparisons(run).values() if one["obstacle"]), "")
+
+
+def repair_step(run: Run, job: str = "") -> Text:
+    """How to apply the inventory. On another tool's cluster, that depends on the `job`."""
+    if _obstacle(run):
+        return _obstacle(run)
+    if _is_foreign(run):
+        return f"Run quorum.etcd.{KINDS[job].entry_points[0]}."
+    if _needs_migration(run):
+        return "Run quorum.etcd.migrate_tls."
+    consents = run.compared_access["consents"] if run.compared_access else []
+    if not consents:
+        return "Run quorum.etcd.deploy."
+    command = terms.playbook("deploy", accept=",".join(unique([*run.options["accept"], *consents])))
+    return advise("Run {}. {}", command, " ".join(_CONSENTS[code] for code in consents))
+
+
+def _tls(run: Run) -> t.Iterator[Finding]:
+    found = _of_kind(run, TLS)
+    if found:
+        message = f"etcd_cluster_tls is true, but etcd on {_hosts(found)} accepts connections without a certificate."
+        foreign = "Enable TLS with the tool that manages the cluster, or unset etcd_cluster_tls."
+        yield _finding(run, "tls_disabled", message, foreign if _is_foreign(run) else repair_step(run), found)
+
+
+def _authentication(run: Run) -> t.Iterator[Finding]:
+    if _of_kind(run, AUTHENTICATION):
+        message = "etcd_cluster_root_password is set, but authentication is disabled, so every client has full access."
+        foreign = "Enable it with the tool that manages the cluster, or unset etcd_cluster_root_password."
+        yield Finding("authentication_disabled", message, foreign if _is_foreign(run) else repair_step(run))
+
+
+def _access(run: Run) -> t.Iterator[Finding]:
+    for name, found in _by_subject(_of_kind(run, ACCESS)).items():
+        message = f"The client {name} lacks the user, password or permissions that the inventory gives it."
+        yield _finding(run, "client_access_missing", message, repair_step(run), found)
+
+
+def _schedules(run: Run) -> t.Iterator[Finding]:
+    for name, found in _by_subject(_of_kind(run, SCHEDULE)).items():
+        kind = KINDS[name]
+        message = f"etcd_cluster_{kind.variable} is set, but the {kind.title} is not installed on {_hosts(found)}."
+        yield _finding(run, "schedule_missing", message, repair_step(run, name), found)
+
+
+def _others(run: Run) -> t.Iterator[Finding]:
+    found = _of_kind(run, OTHER)
+    if _is_foreign(run):
+        groups = {name: some for name, some in _by_subject(found).items() if name in KINDS}
+    else:
+        # The migration changes nearly every file.
+        groups = {"": found} if found and not _needs_migration(run) else {}
+        yield from (Finding("drift", text) for text in version_difference(run))
+    for job, some in groups.items():
+        message = f"The {KINDS[job].title if job else 'cluster'} differs from the inventory."
+        step = _obstacle(run) or "Make sure that the inventory is right. " + repair_step(run, job)
+        yield _finding(run, "drift", message, step, some)
+
+
+def _unknown(run: Run) -> t.Iterator[Finding]:
+    hosts: dict[str, list[str]] = {}
+    for host, one in _comparisons(run).items():
+        hosts.setdefault(one["unknown"], []).append(host)
+    for reason, names in (item for item in hosts.items() if item[0]):
+        subject = f"The files of {', '.join(names)}" if all(names) else "Authentication and users"
+        yield Finding("drift_unknown", f"{subject} were not compared with the inventory.", evidence=(reason,))
