@@ -26,3 +26,8 @@
   vars:
     runs:
       - {playbook: quorum.etcd.deploy, arguments: [--extra-vars=etcd_cluster_manage_firewall=true], changes: false}
+      - {playbook: quorum.etcd.plan, arguments: [--extra-vars=etcd_cluster_manage_firewall=true], changes: false}
+      - playbook: quorum.etcd.plan
+        arguments: &metrics [-e, etcd_cluster_manage_firewall=true, -e, "etcd_cluster_metrics_urls=http://0.0.0.0:2381"]
+        says: &closed 2381/tcp in the firewall
+      - {playbook: quorum.etcd.check, arguments: *metrics, changes: false, says: *closed}

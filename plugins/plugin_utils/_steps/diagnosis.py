@@ -21,7 +21,7 @@ from ...module_utils._core.output.status_text import check_text, status_text
 from ...module_utils._core.records.hosts import Observed
 from ...module_utils._core.refusals.advice import worded
 from ...module_utils._core.role.client_checks import client_findings
-from ...module_utils._core.role.drift import drift_findings
+from ...module_utils._core.role.drift import drift_findings, plaintext_findings
 from ...module_utils._core.role.evidence import observation
 from ...module_utils._core.role.group import connection, query_host
 from ...module_utils._core.role.host_checks import credential_findings, dependent_findings
@@ -60,7 +60,7 @@ def status(step: Step) -> Result:
     if clusters_text(run):
         return {**_published(run, identity_findings(run, {})), **step.show(clusters_text(run))}
     cluster = _query(step)
-    seen = _observe(run, cluster)
+    seen = _observe(run, cluster, () if "members" in cluster else plaintext_findings(run))
     diagnosis = diagnose(seen)
     report = {**_published(run, diagnosis.findings), **step.show(status_text(seen, diagnosis.findings))}
     # If authentication is impossible, the result still describes the endpoints.
@@ -92,6 +92,8 @@ def explain(step: Step, name: str, result: Result) -> Result:
     if failures.needs_diagnosis(result, name.startswith(_USE_MEMBERS)):
         with contextlib.suppress(AnsibleError, End):
             seen = observation(run, _query(step, query_host(run)), dict(_inspect_all(step)))
+            # After a plan, the run may have enabled TLS.
+            seen = seen if run.maybe_plan else replace(seen, others=plaintext_findings(run))
             return dict(failures.explained(result, diagnose(seen), context))
     return dict(failures.after_rollback(result, run.member_name, context))
 

@@ -79,7 +79,7 @@ class ClientSite:
     def _group(self, names):
         """Each group has its own table of addresses, with which delegate_to would fail or reach the wrong host."""
         closed_port = {"ansible_connection": "ssh", "ansible_host": "127.0.0.1", "ansible_port": 1}
-        hosts = {name: dict(closed_port if name in self.unreachable else self._hosts[name]) for name in names}
+        hosts = {name: {**self._hosts[name], **(closed_port if name in self.unreachable else {})} for name in names}
         addresses = {name: host.pop("ansible_host") for name, host in hosts.items()}
         return {"hosts": hosts, "vars": {"addresses": addresses, "ansible_host": "{{ addresses[inventory_hostname] }}"}}
 

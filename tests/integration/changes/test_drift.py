@@ -120,7 +120,7 @@ def test_authentication_is_off_after_restoring_an_old_backup(site):
     site.shell("n1", f"{ETCDCTL} auth disable")
     backup = next(task.result["snapshot"]["path"] for task in site.run("backup") if "snapshot" in task.result)
     site.shell("n1", f"{ETCDCTL} auth enable")
-    site.run("restore", restore_from=backup, backup_before_change=True)
+    site.run("restore", restore_from=backup, backup_before_change=True, forget="etcd")
     found = reported(site.run("check", exit_code=2))
     assert set(found) == {"authentication_disabled"}
     assert "root-secret" not in site.output
@@ -130,8 +130,16 @@ def test_authentication_is_off_after_restoring_an_old_backup(site):
 def test_a_plaintext_cluster_whose_inventory_has_tls(tmp_path):
     with deployed(tmp_path, tls=False) as plain:
         assert reported(plain.run("check")) == {}
-        assert "tls_disabled" in reported(plain.run("check", tls=True, server_key="/missing"))
+        assert "quorum.etcd.migrate_tls" in plain.failures("plan", tls=True)[0]["msg"]
+        for playbook in ("status", "check"):
+            assert list(reported(plain.run(playbook, tls=True, server_key="/missing")))[:2] == [
+                "tls_disabled",
+                "query_failed",
+            ]
         assert plain.failures(*command_of(reported(plain.run("check", tls=True))["tls_disabled"]), tls=True) == []
+        both_schemes = reported(plain.run("check", tls=True))
+        assert set(both_schemes) == {"drift"}
+        assert plain.failures(*command_of(both_schemes["drift"]), tls=True) == []
         assert reported(plain.run("check", tls=True)) == {}
         assert set(reported(plain.run("check", tls=True, server_key="/missing"))) == {"drift_unknown"}
 

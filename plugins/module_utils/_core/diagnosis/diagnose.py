@@ -66,7 +66,9 @@ def _host_findings(seen: Observation) -> t.Iterator[Finding]:
     for host, name in seen.unreachable.items():
         step = repairs.unreachable(name) if name else ""
         yield Finding("host_unreachable", f"The host {host} cannot be reached.", step, name)
-    certificates = list(unusable_certificates(seen))
+    # A plaintext member has no certificates, and cannot be queried with the inventory's URLs.
+    plaintext = [one for one in seen.others if one.code == "tls_disabled" and "members" not in seen.cluster]
+    certificates = plaintext or list(unusable_certificates(seen))
     yield from certificates
     # The files say more than etcd's log.
     yield from (one for one in members if one.code not in [other.code for other in certificates])

@@ -24,9 +24,11 @@ from .differences import CA, DEPENDENTS, HISTORY, JOB_STATE, difference, due_job
 from .operations import PLAN
 from .state import Run
 
-TLS = "tls"
-# Only `migrate_tls` changes the scheme of these.
+# `migrate_tls` ends with both schemes, so that the clients can move.
+TLS, BOTH_SCHEMES = "tls", "both_schemes"
+# While these are plaintext, `deploy` cannot enable TLS.
 ADVERTISED = ("advertise-client-urls", "initial-advertise-peer-urls")
+_CLIENT_FLAGS = ("advertise-client-urls", "listen-client-urls")
 _URL_FLAGS = (*ADVERTISED, "listen-client-urls", "listen-peer-urls")
 # With these, etcd requires certificates from its clients and peers.
 _CA_FLAGS = ("trusted-ca-file", "peer-trusted-ca-file")
@@ -36,6 +38,11 @@ TLS_FLAGS = (*_URL_FLAGS, *_CA_FLAGS)
 def has_member(run: Run) -> bool:
     """The diagnosis reports the other hosts."""
     return bool(run.maybe_observed) and run.observed["host"]["data_dir"]["state"] == DATA
+
+
+def lacks_tls(run: Run) -> bool:
+    """Whether the role has deployed the member without the TLS that the inventory now asks for."""
+    return run.options["tls"] and run.options["is_deployed"] and not run.options["own"]["trusted"]
 
 
 def as_plan(run: Run) -> Run:
@@ -84,10 +91,17 @@ def _plaintext(run: Run) -> t.Iterator[Difference]:
     if run.desired["is_foreign"]:
         urls = (url for some in urls_of(run.options["instance"]["settings"]).values() for url in some)
         yield from () if any(url.startswith("https:") for url in urls) else [difference("+ serve HTTPS", TLS)]
-    for flag, (old, new) in run.observed["host"]["changes"].items():
-        is_plain = flag in _URL_FLAGS and "http:" in (old or "") and "http:" not in (new or "http:")
-        if is_plain or (flag in _CA_FLAGS and not old):
-            yield difference(f"~ {flag}: {old or '(not set)'} -> {new}", TLS, flag)
+    changes = {flag: (old or "", new or "") for flag, (old, new) in run.observed["host"]["changes"].items()}
+    plain = [
+        flag
+        for flag, (old, new) in changes.items()
+        if flag in _URL_FLAGS and "http:" in old and "http:" not in (new or old)
+    ]
+    plain += [flag for flag, (old, _new) in changes.items() if flag in _CA_FLAGS and not old]
+    is_migrated = set(plain) == set(_CLIENT_FLAGS) and "https:" in changes["listen-client-urls"][0]
+    for flag in plain:
+        change = f"~ set {flag}" if flag in _CA_FLAGS else f"~ use only https in {flag}"
+        yield difference(change, BOTH_SCHEMES if is_migrated else TLS, flag)
 
 
 def _member(run: Run) -> t.Iterator[Difference]:

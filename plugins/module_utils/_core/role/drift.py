@@ -15,7 +15,7 @@ from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import Text, advise
 from ..service.jobs import KINDS
-from .comparison import ADVERTISED, TLS
+from .comparison import ADVERTISED, BOTH_SCHEMES, TLS, lacks_tls
 from .differences import ACCESS, AUTHENTICATION, OTHER, SCHEDULE, listed
 from .installation import version_difference
 from .state import Run, unique
@@ -24,6 +24,7 @@ from .state import Run, unique
 Found = t.List[t.Tuple[str, Difference]]
 
 _MEMBERS_FIRST = "Repair the members and their hosts first, and run quorum.etcd.check again."
+_NO_TLS = "etcd_cluster_tls is true, but etcd on {} accepts connections without a certificate."
 _CONSENTS = {
     codes.WOULD_LOCK_OUT_CLIENTS: "That locks out clients without an etcd user.",
     codes.ROOT_PASSWORD_UNKNOWN: "It overwrites the password of root.",
@@ -33,6 +34,13 @@ _CONSENTS = {
 def drift_findings(run: Run) -> list[Finding]:
     """A missing protection or access is a failure. Any other difference is a warning."""
     return [*_tls(run), *_authentication(run), *_access(run), *_schedules(run), *_others(run), *_unknown(run)]
+
+
+def plaintext_findings(run: Run) -> list[Finding]:
+    """Why `status`, which compares nothing, cannot query a cluster."""
+    hosts = [one.host for one in run.everywhere if lacks_tls(one) and one.observed["host"]["running"]]
+    step = "Set etcd_cluster_tls to false. To enable TLS once all members are healthy, run quorum.etcd.migrate_tls."
+    return [Finding("tls_disabled", _NO_TLS.format(", ".join(hosts)), step)] if hosts else []
 
 
 def _comparisons(run: Run) -> dict[str, Comparison]:
@@ -101,7 +109,7 @@ def repair_step(run: Run, job: str = "") -> Text:
 def _tls(run: Run) -> t.Iterator[Finding]:
     found = _of_kind(run, TLS)
     if found:
-        message = f"etcd_cluster_tls is true, but etcd on {_hosts(found)} accepts connections without a certificate."
+        message = _NO_TLS.format(_hosts(found))
         foreign = "Enable TLS with the tool that manages the cluster, or unset etcd_cluster_tls."
         yield _finding(run, "tls_disabled", message, foreign if _is_foreign(run) else repair_step(run), found)
 
@@ -127,7 +135,9 @@ def _schedules(run: Run) -> t.Iterator[Finding]:
 
 
 def _others(run: Run) -> t.Iterator[Finding]:
-    found = _of_kind(run, OTHER)
+    both = _of_kind(run, BOTH_SCHEMES)
+    found = both + _of_kind(run, OTHER)
+    first = "http is still open, so move all clients to https. " if both else "Make sure that the inventory is right. "
     if _is_foreign(run):
         groups = {name: some for name, some in _by_subject(found).items() if name in KINDS}
     else:
@@ -136,7 +146,7 @@ def _others(run: Run) -> t.Iterator[Finding]:
         yield from (Finding("drift", text) for text in version_difference(run))
     for job, some in groups.items():
         message = f"The {KINDS[job].title if job else 'cluster'} differs from the inventory."
-        step = _obstacle(run) or "Make sure that the inventory is right. " + repair_step(run, job)
+        step = _obstacle(run) or first + repair_step(run, job)
         yield _finding(run, "drift", message, step, some)
 
 

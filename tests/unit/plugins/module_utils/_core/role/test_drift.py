@@ -9,7 +9,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import entry_points, parser
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.deployment_text import NOTHING_TO_DO
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role import comparison, differences
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.drift import drift_findings
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.drift import drift_findings, plaintext_findings
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.trust import TRUST_MARK, bundle_digest
 
 from tests.next_steps import playbook_step
@@ -120,6 +120,7 @@ def test_restarts_certificates_and_versions_are_drift():
     [
         (PLAIN, [("tls_disabled", "migrate_tls")]),
         ({"listen-client-urls": ["https://a:1,http://a:2", "https://a:1"]}, [("tls_disabled", "deploy")]),
+        ({**PLAIN, "listen-client-urls": ["https://a:1,http://a:1", "https://a:1"]}, [("drift", "deploy")]),
         ({"trusted-ca-file": [None, "/ca"]}, [("tls_disabled", "deploy")]),
         ({"listen-client-urls": ["http://a:2", "http://a:3"]}, []),
     ],
@@ -128,6 +129,11 @@ def test_plaintext_that_the_inventory_does_not_ask_for(changes, expected):
     run = checking()
     run.host()["changes"] = changes
     assert advice(run) == expected
+
+
+@pytest.mark.parametrize(("trusted", "codes"), [({}, ["tls_disabled"]), ({"ca": {}}, [])])
+def test_status_knows_a_plaintext_member_from_discovery(trusted, codes):
+    assert [one.code for one in plaintext_findings(Run("status", own={"trusted": trusted}).context())] == codes
 
 
 def test_protections_are_compared_without_the_other_hosts_or_valid_variables():
