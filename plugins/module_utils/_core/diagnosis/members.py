@@ -31,6 +31,7 @@ def member_findings(seen: Observation) -> tuple[list[Finding], Repairs]:
         seen,
         lost=[host for host, cause in causes if cause and cause.code in _LOST],
         blocked=[host for host, cause in causes if cause and cause.code not in (*_LOST, STOPPED)],
+        moved=sum(1 for _host, cause in causes if cause and cause.code == "address_changed"),
     )
     found = []
     for host, cause in causes:
@@ -111,7 +112,7 @@ def _exit(host: MemberHost) -> t.Iterator[Finding]:
     if known is not exits.UNKNOWN:
         yield _cannot_run(host, known, line)
     # The crashes are reported for a member that systemd keeps starting after a kill.
-    if "code=killed" in line and evidence["crashes"] and host.observed["service"]["state"].startswith("activ"):
+    if "=9/KILL" in line and evidence["crashes"] and host.observed["service"]["state"].startswith("activ"):
         return
     if line:
         yield _cannot_run(host, exits.UNKNOWN._replace(remedy=_read_log(host)), line)

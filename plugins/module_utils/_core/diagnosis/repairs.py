@@ -26,6 +26,8 @@ class Repairs(t.NamedTuple):
     seen: Observation
     lost: t.Sequence[MemberHost]
     blocked: t.Sequence[MemberHost]
+    # The number of members whose address has changed.
+    moved: int = 0
 
     @property
     def _possible_quorum(self) -> Quorum:
@@ -103,6 +105,9 @@ class Repairs(t.NamedTuple):
         first = "" if is_configured else f"Set etcd_cluster_address of {host.host} to {host.address or 'its address'}. "
         if self.seen.has_quorum:
             return first + ("Run quorum.etcd.deploy." if self._is_only_problem(host) else _LATER)
+        possible = self._possible_quorum
+        if Quorum(possible.voters, possible.healthy - self.moved).holds:
+            return first + _LATER
         recover = terms.playbook("recover", accept="quorum_can_return")
         return advise("Restore the old addresses if you can. Otherwise: {}Run {}.", first, recover)
 

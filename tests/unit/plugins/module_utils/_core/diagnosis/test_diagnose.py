@@ -76,6 +76,7 @@ FAULTS = [
     ("address_changed", ["deploy"], moved),
     ("address_changed", ["deploy"], lambda one, host: one.silent(host, missing_addresses=["10.0.0.3"])),
     ("cause_unknown", ["deploy"], lambda one, host: one.down(host, "panic: something new")),
+    ("cause_unknown", ["deploy"], lambda one, host: one.down(host, "code=killed, status=11/SEGV", crashes=crashes(1))),
     ("member_crashing", [], lambda one, host: one.down(host, KILLED, crashes=crashes(5))),
 ]
 
@@ -166,6 +167,14 @@ def test_removed_member_is_recognized_by_its_stored_id():
     (found,) = incident.findings()
     assert (found["code"], playbooks(found)) == ("member_removed", ["deploy"])
     assert playbooks(incident.findings(unreachable={"h4": "n4"})[1]) == []
+
+
+@pytest.mark.parametrize("other", [moved, Incident.down])
+def test_recovery_is_offered_only_if_new_addresses_prevent_quorum(other):
+    incident = Incident()
+    moved(incident, "h1")
+    other(incident, "h2")
+    assert ("quorum.etcd.recover" in incident.findings()[0]["next_step"]) == (other is moved)
 
 
 def test_member_with_a_new_address_is_not_also_missing_from_the_cluster():
