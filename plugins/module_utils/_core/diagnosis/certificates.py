@@ -12,7 +12,7 @@ import typing as t
 from ..records.evidence import CertificateFile
 from ..tls.expiry import expiring_on, expiry_lines
 from .finding import Finding
-from .observation import MemberHost, Observation, time_text
+from .observation import MemberHost, Observation
 
 _MESSAGES = {
     "certificate_expired": "A certificate on {} has expired. Open connections keep working, but new ones fail.",
@@ -20,12 +20,12 @@ _MESSAGES = {
 }
 
 
-def _problem(file: CertificateFile, now: float) -> tuple[str, str]:
+def _problem(file: CertificateFile, now: str) -> tuple[str, str]:
     """The code and the evidence. Both are empty for a usable file."""
     if file["not_after"] is not None and file["not_after"] <= now:
-        return "certificate_expired", f"expired on {time_text(file['not_after'])}"
+        return "certificate_expired", f"expired on {file['not_after']}"
     if file["not_before"] is not None and file["not_before"] > now:
-        return "certificate_unusable", f"valid from {time_text(file['not_before'])}, but the clock has {time_text(now)}"
+        return "certificate_unusable", f"valid from {file['not_before']}, but the clock has {now}"
     return "certificate_unusable" if file["problem"] else "", file["problem"]
 
 
@@ -35,7 +35,7 @@ def _files(seen: Observation, code: str) -> list[tuple[MemberHost, CertificateFi
         for host in seen.hosts
         if seen.member_of(host) or not seen.members
         for file in host.evidence["certificates"]
-        for found, text in [_problem(file, host.evidence["ended"])]
+        for found, text in [_problem(file, host.evidence["now"])]
         if found == code
     ]
 

@@ -10,7 +10,8 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ..records.evidence import Crash
+# The time in seconds since the epoch, and the reason.
+Crash = t.Tuple[float, str]
 
 WINDOW_SECONDS = 24 * 3600
 # A unit of the type `simple` counts as started even if etcd fails to start.
@@ -31,9 +32,9 @@ def crashes_in(unit_log: t.Iterable[str]) -> list[Crash]:
         elif text.startswith("Stopped ") and "Scheduled restart job" not in previous:
             found = []
         elif ended and (ended[1] != "exited" or time - started > _STARTUP_SECONDS):
-            found.append({"time": time, "reason": text})
+            found.append((time, text))
         elif found and "'oom-kill'" in text:
-            found[-1]["reason"] = text
+            found[-1] = time, text
         previous = text
     return found
 
@@ -41,11 +42,10 @@ def crashes_in(unit_log: t.Iterable[str]) -> list[Crash]:
 def with_oom_kills(crashes: t.Iterable[Crash], kernel_log: t.Iterable[str]) -> list[Crash]:
     """systemd reports an OOM kill only with cgroup v2, and not within a container that the unit has started."""
     kills = [(time, text) for time, text in _entries(kernel_log) if re.search(r"Killed process \d+ \(etcd\)", text)]
-
-    def reason(crash: Crash) -> str:
-        return next((text for time, text in kills if abs(crash["time"] - time) < _OOM_KILL_SECONDS), crash["reason"])
-
-    return [{"time": one["time"], "reason": reason(one)} for one in crashes]
+    return [
+        (crashed, next((text for killed, text in kills if abs(crashed - killed) < _OOM_KILL_SECONDS), reason))
+        for crashed, reason in crashes
+    ]
 
 
 def _entries(lines: t.Iterable[str]) -> t.Iterator[tuple[float, str]]:

@@ -16,7 +16,7 @@ from ..state.peer_urls import addresses
 from . import exits
 from .disks import disk_findings
 from .finding import FAILURE, Finding
-from .observation import MemberHost, Observation, time_text
+from .observation import MemberHost, Observation
 from .repairs import Repairs
 
 STOPPED = "member_stopped"
@@ -143,7 +143,7 @@ def _crashes(repairs: Repairs, host: MemberHost) -> t.Iterator[Finding]:
         return
     count = f"{len(crashes)} times" if len(crashes) > 1 else "once"
     kills = [one for one in crashes if exits.exit_of(one["reason"]) is exits.OUT_OF_MEMORY]
-    evidence = tuple(f"{time_text(one['time'])}: {one['reason']}" for one in (kills or crashes)[-_CRASH_LIMIT:])
+    evidence = tuple(f"{one['time']}: {one['reason']}" for one in (kills or crashes)[-_CRASH_LIMIT:])
     code = "out_of_memory" if kills else "member_crashing" if len(crashes) >= _CRASH_LIMIT else "member_restarted"
     message = f"{host.name} has crashed or was killed {count} within a day"
     message += f": {exits.OUT_OF_MEMORY.summary}." if kills else "."

@@ -32,7 +32,8 @@ def membership_findings(seen: Observation) -> t.Iterator[Finding]:
             yield Finding("not_a_member", f"{name} is in the inventory group but is not a member.", step, name)
         # The member on an unreachable host only appears to be missing from the group.
         elif action == REMOVE and not seen.unreachable and member["id"] not in [one["id"] for one in matched.values()]:
-            yield Finding("member_unlisted", f"{name} is a member but is not in the inventory group.", member=name)
+            hint = "Add its host to the group, or remove the member." if seen.hosts else ""
+            yield Finding("member_unlisted", f"{name} is a member but is not in the inventory group.", hint, name)
 
 
 def blocked_membership(seen: Observation) -> t.Iterator[Finding]:

@@ -7,7 +7,6 @@
 
 from __future__ import annotations
 
-import datetime
 import typing as t
 from dataclasses import dataclass, field
 from functools import cached_property
@@ -86,7 +85,3 @@ class Observation:
 
     def responds(self, host: MemberHost) -> bool:
         return bool(dict(self.member_of(host) or {}).get("reachable"))
-
-
-def time_text(seconds: float) -> str:
-    return f"{datetime.datetime.fromtimestamp(seconds, datetime.timezone.utc):%Y-%m-%d %H:%M:%S} UTC"

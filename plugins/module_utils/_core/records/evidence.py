@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""The return value `evidence` of etcd_host_info."""
+"""The return value `evidence` of etcd_host_info. Times in text form are in UTC, and sort by date."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from .cluster import MemberIdentity
 
 
 class Crash(t.TypedDict):
-    time: float
+    time: str
     reason: str
 
 
@@ -29,8 +29,8 @@ class CertificateFile(t.TypedDict):
     path: str
     ca: bool
     # Both are None if the file has no certificate.
-    not_before: float | None
-    not_after: float | None
+    not_before: str | None
+    not_after: str | None
     problem: str
 
 
@@ -55,3 +55,4 @@ class Evidence(t.TypedDict):
     # The host's clock at the start and at the end of the inspection.
     began: float
     ended: float
+    now: str

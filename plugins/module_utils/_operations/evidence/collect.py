@@ -59,6 +59,7 @@ def collect_evidence(
         "ports": ports.probe_peers(request["probe_urls"], request["probe_files"], request["timeout"]),
         "certificates": files.certificate_files(request["certificates"], request["clients_beside"]),
         "began": began,
+        "now": logs.time_text(time.time()),
         "ended": time.time(),
     }
 

@@ -19,6 +19,7 @@ from ..._core.discovery.origins import CLIENT_CERTIFICATES
 from ..._core.records.evidence import CertificateFile
 from ..._formats.pki.x509 import InvalidCertificate, read_certificates
 from ..host.file_facts import pair_problem, read_bytes
+from .logs import time_text
 
 
 def certificate_files(keys: t.Mapping[str, str | None], clients_beside: str) -> list[CertificateFile]:
@@ -41,8 +42,8 @@ def _certificate(path: str, key: str) -> CertificateFile:
     is_ca = chain[0].is_ca and not key
     # A bundle may keep a retired CA, or already have a future one.
     one = max(chain, key=lambda ca: (ca.not_before <= time.time(), ca.not_after)) if is_ca else chain[0]
-    problem = pair_problem(path, key)
-    return {"path": path, "ca": is_ca, "not_before": one.not_before, "not_after": one.not_after, "problem": problem}
+    start, end = time_text(one.not_before), time_text(one.not_after)
+    return {"path": path, "ca": is_ca, "not_before": start, "not_after": end, "problem": pair_problem(path, key)}
 
 
 def inaccessible(user: str, data_dir: str, wal_dir: str) -> list[str]:

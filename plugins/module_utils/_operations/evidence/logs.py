@@ -26,6 +26,10 @@ _CRI_PREFIX = re.compile(r"^\S+ std(out|err) [FP] ")
 _FIRST_LINE = re.compile(r'"Running: "|\tRunning: |etcd Version: ')
 
 
+def time_text(seconds: float) -> str:
+    return time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime(seconds))
+
+
 def _journal(run: Runner, *options: str) -> list[str]:
     command = ["timeout", "10", "journalctl", "--quiet", "--all", "--no-pager", f"--lines={_LINES}", *options]
     return run(command)[1].splitlines()
@@ -43,7 +47,8 @@ def crashes(run: Runner, unit: str) -> list[Crash]:
     options = ("--output=short-unix", _since(WINDOW_SECONDS))
     name = unit if unit.endswith(".service") else f"{unit}.service"
     found = crashes_in(_journal(run, *options, "_PID=1", f"UNIT={name}")) if unit else []
-    return found and with_oom_kills(found, _journal(run, *options, "--priority=err", "_TRANSPORT=kernel"))
+    kernel = _journal(run, *options, "--priority=err", "_TRANSPORT=kernel") if found else []
+    return [{"time": time_text(seconds), "reason": reason} for seconds, reason in with_oom_kills(found, kernel)]
 
 
 def file_log(paths: t.Iterable[str], manifest: str) -> list[str]:

@@ -39,7 +39,7 @@ class Incident(Run):
         for host in HOSTS:
             evidence = {"pid": 7, "frozen": False, "listening": True, "exit_reason": "", "user": "etcd"}
             lists = ("complaints", "crashes", "damage", "inaccessible", "missing_addresses", "ports", "certificates")
-            evidence.update({name: [] for name in lists}, began=NOW, ended=NOW)
+            evidence.update({name: [] for name in lists}, began=NOW, ended=NOW, now="2027-01-15 08:00:00 UTC")
             evidence["members"] = [member(number, healthy=False) for number in (1, 2, 3)]
             self.observed(host).update(evidence=evidence, requested=[NOW - 1, NOW + 1], disks=[])
             self.observed(host)["service"].update(state="active", masked=False)

@@ -35,11 +35,11 @@ def playbooks(*findings):
 
 
 def certificate(path="/pki/peer.crt", **fields):
-    return {"path": path, "ca": False, "not_before": NOW - 900, "not_after": NOW + 900, "problem": "", **fields}
+    return {"path": path, "ca": False, "not_before": "2026-01-01", "not_after": "2028-01-01", "problem": "", **fields}
 
 
 def crashes(count, reason=KILLED):
-    return [{"time": NOW - number, "reason": reason} for number in range(count)]
+    return [{"time": f"2027-01-15 07:00:0{number} UTC", "reason": reason} for number in range(count)]
 
 
 def masked(incident, host):
@@ -236,14 +236,14 @@ def test_clock_skew_from_the_log():
     ],
 )
 def test_expired_certificate_is_named_once_with_its_date(incident, is_ca, offered):
-    incident.evidence("h2", certificates=[certificate(not_after=NOW - 1, ca=is_ca)])
+    incident.evidence("h2", certificates=[certificate(not_after="2027-01-15 07:59:59 UTC", ca=is_ca)])
     incident.observed("h2")["expiring"] = [{"path": "/pki/peer.crt", "days": -1, "ca": is_ca, "common_name": ""}]
     (found,) = incident.findings()
     assert (found["code"], playbooks(found)) == ("certificate_expired", offered)
     assert re.match("/pki/peer.crt.*2027-01-15", found["evidence"][0])
 
 
-@pytest.mark.parametrize("file", [certificate(not_before=NOW + 60), certificate(not_after=None, problem="missing")])
+@pytest.mark.parametrize("file", [certificate(not_before="2027-02-01"), certificate(not_after=None, problem="missing")])
 def test_unusable_certificate_replaces_the_log_line(file):
     incident = Incident().down("h2", "tls: private key does not match public key", certificates=[file])
     assert incident.codes() == ["certificate_unusable", "no_fault_tolerance"]
