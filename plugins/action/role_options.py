@@ -50,11 +50,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.state impor
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.takeover import replaces_unit, takeover_notes
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
-from ansible_collections.quorum.etcd.plugins.plugin_utils._action import IN_PLAYBOOK, Action, Result
+from ansible_collections.quorum.etcd.plugins.plugin_utils._action import IN_PLAYBOOK, ROLE, Action, Result
 from ansible_collections.quorum.etcd.plugins.plugin_utils._compat import as_data
 from ansible_collections.quorum.etcd.plugins.plugin_utils._given_certificates import check_given
 from ansible_collections.quorum.etcd.plugins.plugin_utils._role_variables import DEFAULT_ADDRESS, RoleVariables
 from ansible_collections.quorum.etcd.plugins.plugin_utils._survey import default_directories, survey
+from ansible_collections.quorum.etcd.plugins.plugin_utils._target import CALLER_CONTEXT
 
 _UNIT_MARK = f"{PREFIX}unit_mark"
 _UNIT = f"{PREFIX}unmarked_unit"
@@ -89,6 +90,11 @@ class ActionModule(Action):
             return self._missing_group() or self._run(arguments)
         except Refused as refused:
             return {"failed": True, **refusal_result(refused.refusal)}
+        except AnsibleConnectionFailure as error:
+            # The role's next task refuses once for all such hosts.
+            if task_vars.get("ansible_role_name") != ROLE or CALLER_CONTEXT in task_vars:
+                raise
+            return {"changed": False, "connection_error": str(error)}
 
     def _missing_group(self) -> Result:
         """A playbook runs on localhost if its group has no hosts."""
