@@ -26,6 +26,8 @@ options:
       - cluster_name_mismatch
       - corruption_passed
       - data_lost
+      - disk_full
+      - disk_read_only
       - learner_not_live
       - learner_not_ready
       - member_unstarted

@@ -27,6 +27,7 @@ extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._attributes.actiongroup_etcd
   - quorum.etcd._connection
+  - quorum.etcd._disks
   - quorum.etcd._lease
   - quorum.etcd._wait
 attributes:
@@ -54,6 +55,13 @@ options:
         must read the keys again. Kubernetes does this automatically.
     type: bool
     default: false
+  data_dir:
+    description:
+      - The data directory of a member of this cluster on the host that runs the module.
+      - Before a refusal, the module reads the database file there for up to 30 seconds. V(space_not_freed) then names
+        the largest key prefixes, and O(disks) need no room for the history that O(compact) discards.
+    type: path
+    version_added: 0.2.0
 seealso:
   - module: quorum.etcd.etcd_defrag
   - module: quorum.etcd.etcd_cluster_info
@@ -213,7 +221,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments impo
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_alarm import manage_alarms
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
-from ansible_collections.quorum.etcd.plugins.module_utils._module.maintenance import LEASE
+from ansible_collections.quorum.etcd.plugins.module_utils._module.maintenance import DISKS, LEASE
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
 
 
@@ -222,8 +230,10 @@ def main() -> None:
         argument_spec={
             "state": {"type": "str", "choices": ["listed", "absent"], "default": "listed"},
             "compact": {"type": "bool", "default": False},
+            "data_dir": {"type": "path"},
             "wait_timeout": {"type": "float", "default": 120.0},
             **ACCEPT,
+            **DISKS,
             **LEASE,
             **CONNECTION,
         },

@@ -26,6 +26,7 @@ extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._attributes.actiongroup_etcd
   - quorum.etcd._connection
+  - quorum.etcd._disks
   - quorum.etcd._lease
   - quorum.etcd._wait
 attributes:
@@ -211,7 +212,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments impo
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_defrag import defragment
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
-from ansible_collections.quorum.etcd.plugins.module_utils._module.maintenance import LEASE
+from ansible_collections.quorum.etcd.plugins.module_utils._module.maintenance import DISKS, LEASE
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
 
 
@@ -223,6 +224,7 @@ def main() -> None:
             "members": {"type": "list", "elements": "str"},
             "wait_timeout": {"type": "float", "default": 120.0},
             **ACCEPT,
+            **DISKS,
             **LEASE,
             **CONNECTION,
         },

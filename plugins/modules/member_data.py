@@ -39,6 +39,10 @@ options:
   keep_as:
     description: Link the files into directories with this suffix, so that they survive the deletion of the originals.
     type: str
+  remove_leftovers:
+    description: Only delete the copies of the database that failed defragmentations have left.
+    type: bool
+    default: false
 """
 
 EXAMPLES = r"""
@@ -52,8 +56,14 @@ RETURN = r"""
 data:
   description: The directories, IDs, revisions, database size and first v2 keys. Unreadable values are V(null).
   type: dict
-  returned: unless O(keep_as) is set
+  returned: unless O(keep_as) or O(remove_leftovers) is set
   sample: {directories: [/var/lib/etcd/data/member], cluster_id: cdf818194e3a8c32, revision: 980}
+disks:
+  description: The file systems afterwards. See RV(quorum.etcd.etcd_host_info#module:disks).
+  type: list
+  elements: dict
+  returned: when O(remove_leftovers) is set
+  sample: [{path: /var/lib/etcd/data, free: 8589934592}]
 kept:
   description: The new directories.
   type: list

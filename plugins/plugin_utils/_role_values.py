@@ -9,9 +9,14 @@ from __future__ import annotations
 
 import typing as t
 
-from ..module_utils._core.role import adoption, clients, deployment, files, group, requests, sequence
+from ..module_utils._core.role import adoption, clients, deployment, files, group, reachability, requests, sequence
 from ..module_utils._core.role.state import Run
 from . import _leases
+
+
+def _has_failed() -> bool:
+    return any(held and held.has_failed for held in map(_leases.find, _leases.hosts()))
+
 
 VALUES: t.Mapping[str, t.Callable[[Run], t.Any]] = {
     "ca_imports": adoption.ca_imports,
@@ -23,10 +28,11 @@ VALUES: t.Mapping[str, t.Callable[[Run], t.Any]] = {
     "has_clients": clients.has_clients,
     "keeps_certificates": adoption.keeps_certificates,
     "lease_host": group.lease_host,
+    "leased_after_failure": lambda _run: _leases.hosts() if _has_failed() else [],
     "leased_hosts": lambda _run: _leases.hosts(),
     "migration_options": requests.migration_options,
     "moves": sequence.moves,
-    "outside_limit": lambda run: run.outside_limit,
+    "outside_limit": reachability.outside_limit,
     "plan_is_current": lambda run: deployment.is_first_plan_current(
         run, {host: held.previous_run for host in _leases.hosts() for held in [_leases.find(host)] if held}
     ),

@@ -12,6 +12,7 @@ the task's host, and it applies group and extra variables to the controller.
 from __future__ import annotations
 
 import contextlib
+import re
 import sys
 import typing as t
 
@@ -25,6 +26,8 @@ from ._compat import Data, as_data, host_connection, host_variables
 # Set for an action that another one runs. The caller handles its failure, and has selected the wording of advice.
 CALLER_CONTEXT = "etcd_cluster__caller_context"
 _PYTHON = "ansible_python_interpreter"
+_NO_ROOM = re.compile("No usable temporary directory|No space left on device")
+_MEMORY_DIR = "/dev/shm"  # noqa: S108  # Ansible creates a private directory in it
 
 
 class Target(t.NamedTuple):
@@ -36,8 +39,20 @@ class Target(t.NamedTuple):
 
     def run(self, name: str, args: Data, check_mode: bool, module_only: bool = False) -> Data:
         """Runs the module or its action plugin, with the keywords of the caller's task."""
+        result = self._run(name, args, check_mode, module_only, {})
+        if _could_not_unpack(result):
+            result = self._run(name, args, check_mode, module_only, {"TMPDIR": _MEMORY_DIR})
+        if _could_not_unpack(result):
+            host = self.variables["inventory_hostname"]
+            message = f"Ansible cannot run on {host}: /tmp and {_MEMORY_DIR} are full or read-only. Free 10 MB in one."
+            return {"failed": True, "msg": message}
+        return result
+
+    def _run(self, name: str, args: Data, check_mode: bool, module_only: bool, environment: Data) -> Data:
         task, actions = self.caller._task.copy(exclude_tasks=True), plugin_loader.action_loader
         task.action, task.args, task.check_mode = name, as_data(args), check_mode
+        if environment:
+            task.environment = [*(task.environment or ()), environment]
         if self.connection is not self.caller._connection:
             task.delegate_to = None
         # Pipelining halves the time of a task. Any setting of the user wins.
@@ -57,6 +72,12 @@ class Target(t.NamedTuple):
             return t.cast(Data, action.run(task_vars={**self.variables, CALLER_CONTEXT: self.caller.context}))
         finally:
             action.cleanup()
+
+
+def _could_not_unpack(result: Data) -> bool:
+    """Whether Ansible's wrapper lacked room for the module, which then has not begun."""
+    output = f"{result.get('module_stdout', '')}{result.get('module_stderr', '')}"
+    return bool(_NO_ROOM.search(output)) and "_ansiballz_main" in output and "invoke_module" not in output
 
 
 def other_host(caller: t.Any, host: str, is_ca_host: bool) -> Target:

@@ -38,7 +38,7 @@ NOT_TESTED_ON_FOREIGN = """
     last_member remove_unhealthy_first learner_not_started learner_not_live learner_not_ready learner_stalled
     not_a_learner cluster_unsettled peer_url_in_use member_not_found version_unsupported version_bug
     downgrade_in_progress lease_lost masked_result quota_unknown survivor_behind rehearsal_failed too_little_room
-    permission_denied not_etcd server_error needs_all_hosts v2_keys
+    permission_denied not_etcd server_error needs_all_hosts v2_keys disk_full disk_read_only
 """
 
 

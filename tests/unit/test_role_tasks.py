@@ -117,7 +117,8 @@ def test_no_host_changes_before_the_cluster_is_identified(name):
 
 
 def test_only_the_cleanup_writes_without_renewing_the_lease():
-    assert [name for name, (_step, scope) in STEPS.items() if scope.writes > scope.renews_lease] == ["lease.release"]
+    found = {name for name, (_step, scope) in STEPS.items() if scope.writes > scope.renews_lease}
+    assert found == {"lease.release", "maintenance.clean_up"}
 
 
 def test_a_step_for_one_host_runs_once_and_a_move_runs_on_every_host():

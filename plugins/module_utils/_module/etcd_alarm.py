@@ -21,7 +21,7 @@ from .._operations.cluster.keyspace import compare_keyspaces
 from .._operations.cluster.observe import observe
 from .._operations.cluster.unauthenticated import with_metrics
 from .arguments import connection_of
-from .maintenance import check_mode_diff, maintenance_data, under_lease
+from .maintenance import check_mode_diff, maintenance_data, under_lease, within_space
 from .results import Result
 
 
@@ -33,7 +33,8 @@ def manage_alarms(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
             nothing = Outcome(cluster, cluster, Plan(), (), (), (), ())
             return _result(nothing, check_mode)
         allowed = DisarmOptions(params["compact"], frozenset(params["accept"]))
-        with under_lease(params, check_mode, lambda cluster, done: _disarming(pool, cluster, allowed, done)) as plan:
+        planner = within_space(params, lambda cluster, done: _disarming(pool, cluster, allowed, done))
+        with under_lease(params, check_mode, planner) as plan:
             outcome = maintain(pool, plan, params["wait_timeout"], check_mode, _observe)
     return _result(outcome, check_mode)
 

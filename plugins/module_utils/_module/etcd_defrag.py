@@ -15,7 +15,7 @@ from .._core.state.model import Cluster, hex_id
 from .._operations.admin.maintenance import maintain
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .arguments import connection_of
-from .maintenance import check_mode_diff, maintenance_data, under_lease
+from .maintenance import check_mode_diff, maintenance_data, under_lease, within_space
 from .results import Result
 
 
@@ -23,10 +23,8 @@ def defragment(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     """Defragments the members that exceed the thresholds. Raises ApplyFailed, InvalidEndpoint."""
     names, accept = params["members"] or (), frozenset(params["accept"])
     threshold = Threshold(params["threshold"], params["min_size"])
-    leased = under_lease(
-        params, check_mode, lambda cluster, done: plan_defragmentation(cluster, names, threshold, accept, done)
-    )
-    with EndpointPool(connection_of(params)) as pool, leased as plan:
+    planner = within_space(params, lambda cluster, done: plan_defragmentation(cluster, names, threshold, accept, done))
+    with EndpointPool(connection_of(params)) as pool, under_lease(params, check_mode, planner) as plan:
         outcome = maintain(pool, plan, params["wait_timeout"], check_mode)
     return {
         **maintenance_data(outcome, check_mode),

@@ -10,11 +10,13 @@ from __future__ import annotations
 import contextlib
 import typing as t
 
+from .._core.health.space import Room, Space
 from .._core.member.plan import Verdict
 from .._core.output.report import cluster_data, step_data
 from .._core.state.model import Cluster
 from .._core.state.steps import Step
 from .._operations.admin.maintenance import Outcome
+from .._operations.host.key_usage import usage_reader
 from .._operations.lease.lease_file import DIRECTORY
 from .._operations.lease.lease_renewal import LeaseRenewal
 from .results import Result, freed_data, waits_data
@@ -31,6 +33,23 @@ LEASE: dict[str, dict[str, t.Any]] = {
         },
     }
 }
+DISKS: dict[str, dict[str, t.Any]] = {
+    "disks": {
+        "type": "list",
+        "elements": "dict",
+        "options": {
+            "name": {"type": "str", "required": True},
+            "path": {"type": "str", "required": True},
+            "free": {"type": "int", "required": True},
+        },
+    }
+}
+
+
+def within_space(params: t.Mapping[str, t.Any], plan: Planner) -> Planner:
+    rooms = None if params.get("disks") is None else [Room(**one) for one in params["disks"]]
+    space = Space(rooms, usage_reader(params.get("data_dir")), params["accept"])
+    return lambda cluster, done: space.checked(plan(cluster, done), cluster, done)
 
 
 @contextlib.contextmanager

@@ -10,7 +10,20 @@ from __future__ import annotations
 from ansible.module_utils.basic import AnsibleModule
 
 from .._operations.backup.past_revisions import past_revisions
+from .._operations.host.disks import find_disks, remove_leftovers
 from .._operations.host.member_data import describe_data, keep_data, revisions_set_aside
+
+
+def _remove_leftovers(module: AnsibleModule, data_dir: str, wal_dir: str) -> None:
+    try:
+        removed = remove_leftovers(data_dir, module.check_mode)
+    except OSError as error:
+        module.fail_json(msg=f"Cannot delete the copy that a defragmentation has left: {error}. Check that disk.")
+    disks = find_disks(data_dir, wal_dir)
+    if module.check_mode and disks[0]["free"] is not None:
+        disks[0]["free"] += sum(removed.values())
+    diff = {"before": "".join(f"{path}\n" for path in removed), "after": ""}
+    module.exit_json(changed=bool(removed), disks=disks, diff=diff)
 
 
 def main() -> None:
@@ -21,11 +34,14 @@ def main() -> None:
             "backup_dir": {"type": "path"},
             "revision_file": {"type": "path"},
             "keep_as": {"type": "str"},
+            "remove_leftovers": {"type": "bool", "default": False},
         },
         supports_check_mode=True,
     )
     params = module.params
     data_dir, wal_dir = params["data_dir"], params["wal_dir"] or ""
+    if params["remove_leftovers"]:
+        _remove_leftovers(module, data_dir, wal_dir)
     if not params["keep_as"]:
         past = [*revisions_set_aside(data_dir), *past_revisions(params["backup_dir"], params["revision_file"])]
         module.exit_json(changed=False, data={**describe_data(data_dir, wal_dir), "past_revisions": past})

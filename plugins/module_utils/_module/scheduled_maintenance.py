@@ -12,17 +12,20 @@ import typing as t
 
 from .._core.health.alarms import DisarmOptions, plan_disarming
 from .._core.health.defragmentation import Threshold, plan_defragmentation
-from .._core.health.unattended import SKIPPED_CODES, check_no_run, check_not_corrupt, unattended
+from .._core.health.space import Space, rooms_of
+from .._core.health.unattended import SKIPPED_CODES, TURN_SECONDS, check_no_run, check_not_corrupt, own_part, unattended
 from .._core.member.plan import Verdict
 from .._core.refusals.refusal import Refusal
 from .._core.state.model import Cluster
-from .._core.state.steps import Step
+from .._core.state.steps import DEFRAGMENT, Step
 from .._operations.admin.maintenance import maintain
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.exceptions import ApplyFailed, Refused
 from .._operations.cluster.observe import observe
 from .._operations.cluster.unauthenticated import with_metrics
 from .._operations.cluster.waiting import SLOWEST_BYTES_PER_SECOND
+from .._operations.host.disks import find_disks
+from .._operations.host.key_usage import usage_reader
 from .._operations.lease import lease_file
 from .job import Job, error_text, job_connection
 
@@ -34,6 +37,9 @@ _PERIODS = 4
 class Maintenance(Job):
     def work(self) -> str:
         self._done: list[Step] = []
+        self._usage = usage_reader(self.settings["data_dir"])
+        self._due: set[Step] = set()
+        self._due_since = time.monotonic()
         self.limit_time(_BASE_SECONDS)
         try:
             with job_connection(self.settings["connection"]) as connection, EndpointPool(connection) as pool:
@@ -57,7 +63,7 @@ class Maintenance(Job):
     def _maintain(self, pool: EndpointPool) -> None:
         cluster = observe(pool)
         size = len(cluster.members) * max((status.db_size for status in cluster.statuses), default=0)
-        seconds = self.settings["wait_timeout"] + size // SLOWEST_BYTES_PER_SECOND
+        seconds = self.settings["wait_timeout"] + size // SLOWEST_BYTES_PER_SECOND + TURN_SECONDS * len(cluster.members)
         self.limit_time(_BASE_SECONDS + _PERIODS * seconds)
         try:
             self._done += maintain(pool, self._disarming, seconds, False, _with_quotas).done
@@ -68,17 +74,25 @@ class Maintenance(Job):
 
     def _disarming(self, cluster: Cluster, done: t.Sequence[Step]) -> Verdict:
         options = DisarmOptions(self.settings["compact"], self.settings["accept"])
-        return self._allowed(check_not_corrupt(cluster) or plan_disarming(cluster, options, (), done), cluster)
+        return self._allowed(check_not_corrupt(cluster) or plan_disarming(cluster, options, (), done), cluster, done)
 
     def _defragmentation(self, cluster: Cluster, done: t.Sequence[Step]) -> Verdict:
         threshold = Threshold(self.settings["defrag_threshold"], self.settings["defrag_min_size"])
-        return self._allowed(plan_defragmentation(cluster, (), threshold, self.settings["accept"], done), cluster)
+        return self._allowed(plan_defragmentation(cluster, (), threshold, self.settings["accept"], done), cluster, done)
 
-    def _allowed(self, verdict: Verdict, cluster: Cluster) -> Verdict:
+    def _allowed(self, verdict: Verdict, cluster: Cluster, done: t.Sequence[Step]) -> Verdict:
         """It only reads the lease, before each step, so a playbook is never refused because of a timer."""
         found = lease_file.change(lease_file.DIRECTORY, self.settings["service"], check_no_run, check=True)
         other_run = found if isinstance(found, Refusal) else None
-        return unattended(verdict, cluster, self.settings["member"], other_run, self.settings["accept"])
+        member, verdict = self.settings["member"], unattended(verdict, cluster, other_run, self.settings["accept"])
+        space = Space(rooms_of(member, find_disks(self.settings["data_dir"])), self._usage)
+        return own_part(space.checked(verdict, cluster, done), cluster, member, self._unchanged_for(verdict))
+
+    def _unchanged_for(self, verdict: Verdict) -> float:
+        due = set() if isinstance(verdict, Refusal) else {step for step in verdict.steps if step.action == DEFRAGMENT}
+        if due != self._due:
+            self._due, self._due_since = due, time.monotonic()
+        return time.monotonic() - self._due_since
 
 
 def _with_quotas(pool: EndpointPool) -> Cluster:

@@ -13,20 +13,33 @@
     - name: Take the lease
       ansible.builtin.import_tasks: phases/lease.yml
 
+    - name: Delete the copies that earlier defragmentations have left
+      quorum.etcd.role_step: {name: maintenance.remove_leftovers}
+      register: etcd_cluster__observed
+      any_errors_fatal: true
+
     - name: Show the database sizes
-      quorum.etcd.role_step: {name: reports.show_sizes}
+      quorum.etcd.role_step: {name: maintenance.show_sizes}
       run_once: true
 
     - name: Free database space and disarm the alarms
-      quorum.etcd.role_step: {name: reports.disarm_alarms}
+      quorum.etcd.role_step: {name: maintenance.disarm_alarms}
       register: etcd_cluster__alarms
       run_once: true
 
     - name: Defragment the members above the threshold
-      quorum.etcd.role_step: {name: reports.defragment}
+      quorum.etcd.role_step: {name: maintenance.defragment}
       register: etcd_cluster__defrag
       run_once: true
   always:
+    - name: Delete the copy of a failed defragmentation
+      quorum.etcd.role_step: {name: maintenance.clean_up}
+      loop: "{{ lookup('quorum.etcd.role_value', 'leased_after_failure') }}"
+      loop_control:
+        loop_var: etcd_cluster__leased_host
+      run_once: true
+      ignore_unreachable: true
+
     - name: Release the lease
       ansible.builtin.import_tasks: phases/release.yml
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ..refusals import refusal as codes
 from ..state.sizes import size_text
 from .finding import Finding
 
@@ -22,6 +23,7 @@ GROWTH_BYTES = 16 * 1024 * 1024
 # A start tests each directory with a file, and then creates a WAL file and a Raft snapshot.
 MIN_INODES = 4
 _AMPLE_INODES = 100
+_SLACK_BYTES = 4_000_000
 
 
 def disk_findings(name: str, observed: Observed) -> t.Iterator[Finding]:
@@ -36,35 +38,35 @@ def _finding(name: str, disk: Disk, is_running: bool) -> Finding | None:
     place, free, inodes = f"{disk['path']} on {name}", disk["free"], disk["free_inodes"]
     if disk["read_only"]:
         step = f"Look for disk errors in the kernel log, then mount the file system of {place} read-write."
-        return Finding("disk_read_only", f"The file system of {place} is read-only.", step)
-    working = GROWTH_BYTES if disk["wal_spare"] is None else WAL_FILE_BYTES
-    # A start reuses the spare WAL file or allocates one, and deletes the leftovers.
-    spare = 0 if is_running else disk["wal_spare"] or 0
-    reclaimed = 0 if is_running else spare + sum(disk["leftovers"].values())
-    ample = working + (disk["database_size"] or 0)
-    # It includes the spare WAL file and some growth, so that no finding remains after the next step.
-    step = free_step(name, disk, ample + working + GROWTH_BYTES)
-    if free is not None and free + reclaimed < working:
-        message = f"The disk of {place} is full: {size_text(free)} is free, and etcd needs {size_text(working)}."
-        return Finding("disk_full", message, step)
+        return Finding(codes.DISK_READ_ONLY, f"The file system of {place} is read-only.", step)
+    wal = 0 if disk["wal_spare"] is None else WAL_FILE_BYTES
+    # A member can use the WAL file that it has allocated already, and a start deletes the leftovers.
+    needed = max(GROWTH_BYTES, wal - (disk["wal_spare"] or 0))
+    reclaimed = 0 if is_running else sum(disk["leftovers"].values())
+    ample = wal + (disk["database_size"] or 0)
+    # No finding remains after this step, even once etcd has allocated what it lacks.
+    step = free_step(name, disk["path"], ample + needed + _SLACK_BYTES, disk["leftovers"])
+    if free is not None and free + reclaimed < needed:
+        message = f"The disk of {place} is full: {size_text(free)} is free, and etcd needs {size_text(needed)}."
+        return Finding(codes.DISK_FULL, message, step)
     if inodes is not None and inodes < _AMPLE_INODES:
         return Finding(
-            "disk_full" if inodes < MIN_INODES else "disk_low",
+            codes.DISK_FULL if inodes < MIN_INODES else "disk_low",
             f"The disk of {place} has {inodes} free inodes, and etcd exits when it cannot create a file.",
             f"Delete at least {2 * _AMPLE_INODES} files that are not etcd's from the file system of {place}.",
         )
     if free is not None and free + reclaimed < ample:
-        message = f"The disk of {place} has {size_text(free)} free, which may be too little for a defragmentation."
+        purpose = "more WAL files" if free < wal else "a defragmentation"
+        message = f"The disk of {place} has {size_text(free)} free, which may be too little for {purpose}."
         return Finding("disk_low", message, step)
     return None
 
 
-def free_step(name: str, disk: Disk, needed: int) -> str:
+def free_step(name: str, path: str, needed: int, leftovers: t.Iterable[str]) -> str:
     """It names the goal, because deleted files may first refill the blocks that are reserved for root."""
-    megabytes = -(-needed // 1_000_000)
-    step = f"Delete other files or grow the disk until {disk['path']} on {name} has {megabytes} MB available."
-    leftovers = " and ".join(disk["leftovers"])
-    return step + (f" Unless a defragmentation is running, you can delete {leftovers}." if leftovers else "")
+    megabytes, copies = -(-needed // 1_000_000), " and ".join(leftovers)
+    step = f"Delete other files or grow the disk until {path} on {name} has {megabytes} MB available."
+    return step + (f" Unless a defragmentation is running, you can delete {copies}." if copies else "")
 
 
 def _evidence(disk: Disk) -> tuple[str, ...]:

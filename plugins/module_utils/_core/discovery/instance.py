@@ -18,7 +18,7 @@ from .origins import DISTRIBUTIONS
 from .pods import etcd_pod
 from .start import NotAMember, Start, start_of
 from .supervisors import NONE, STATIC_POD, SYSTEMD
-from .units import Unit, readable_variables
+from .units import ROLE_HEADER, Unit, readable_variables
 
 _DEFAULT_URLS = {"peer": "http://localhost:2380", "client": "http://localhost:2379"}
 
@@ -200,6 +200,10 @@ def _joined(configured: Instance, running: Instance, process: Process, host: Hos
         # A binary is later run as root, so it is never taken from a process that any user could have started.
         return joined
     image = process.container.image or configured.image
+    if not unit.text and "QUORUM_ETCD_UNIT" in process.launch.environment:
+        # The role's unit was masked or deleted after it had started the process.
+        unit = unit._replace(text=ROLE_HEADER, command=process.binary)
+        joined = joined._replace(unit=unit)
     return joined._replace(
         binary="" if image else process.binary,
         image=image,

@@ -69,11 +69,15 @@ class Unit(t.NamedTuple):
 
 
 def parse_units(output: str, read: t.Callable[[str], str]) -> list[Unit]:
-    """The loaded units in the output of `systemctl show`. An alias counts once. `read` returns the text of a file."""
+    """The loaded units in the output of `systemctl show`, and masked or deleted ones that still have their process.
+
+    An alias counts once. `read` returns the text of a file.
+    """
     units = {}
     for block in output.split("\n\n"):
         pairs = [line.partition("=")[::2] for line in block.splitlines()]
-        if dict(pairs).get("LoadState") == "loaded":
+        state, pid = dict(pairs).get("LoadState"), int(dict(pairs).get("MainPID") or 0)
+        if state == "loaded" or (pid and state in ("masked", "not-found")):
             files = [value.rpartition(" (") for name, value in pairs if name == "EnvironmentFiles" and value]
             unit = _unit(dict(pairs), [("-" if "=yes" in flag else "") + path for path, _space, flag in files], read)
             units[unit.name] = unit

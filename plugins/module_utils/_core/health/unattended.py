@@ -3,19 +3,22 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What maintenance from a timer adds to the rules of `maintain`. Every host's timer plans for the whole cluster."""
+"""What maintenance from a timer adds to the rules of `maintain`.
+
+Every host's timer plans for the whole cluster. It defragments only its own member, because it can see only that disk.
+"""
 
 from __future__ import annotations
 
 import typing as t
 
 from ..deploy.run_lease import Instant, Lease
-from ..member.plan import Verdict
+from ..member.plan import Plan, Verdict
 from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal
 from ..state.model import CORRUPT, Cluster
 from ..state.quorum import alarms_of, has_alarm, quorum_of
-from ..state.steps import DEFRAGMENT
+from ..state.steps import COMPACT, DEFRAGMENT, MOVE_LEADER
 
 # A run with one of these refusals is skipped, and has not failed.
 SKIPPED_CODES = (
@@ -29,6 +32,8 @@ SKIPPED_CODES = (
 _LONGEST_TASK_SECONDS = 6 * 3600
 # A reboot clears the lease, and the run takes it again once the host is back.
 _BOOT_SECONDS = 300
+# How long a timer waits for that of an earlier member to begin.
+TURN_SECONDS = 5
 
 
 def check_no_run(lease: Lease | None, now: Instant) -> Refusal | None:
@@ -48,19 +53,37 @@ def check_not_corrupt(cluster: Cluster) -> Refusal | None:
     return refusal if has_alarm(cluster, CORRUPT) else None
 
 
-def unattended(
-    verdict: Verdict, cluster: Cluster, member: str, other_run: Refusal | None, accept: t.Container[str]
-) -> Verdict:
-    """The part of a plan that the timer on the host of `member` may apply."""
+def own_part(verdict: Verdict, cluster: Cluster, member: str, unchanged_for: float) -> Verdict:
+    """The steps for the timer on the host of `member`, of a plan that has not changed for so many seconds.
+
+    An alarm blocks the cluster's lock, so timers that run at once keep the order of the plan. The last one disarms it.
+    """
+    if isinstance(verdict, Refusal):
+        return verdict
+    due = [step.name for step in verdict.steps if step.action == DEFRAGMENT]
+    if due in ([], [member]):
+        return verdict
+    if member not in due and not alarms_of(cluster):
+        return Plan()
+    earlier = due[: due.index(member)] if member in due else due
+    waits = unchanged_for < TURN_SECONDS * len(earlier)
+    if waits or member not in due:
+        message = f"the timers of {', '.join(earlier)} have not defragmented their members yet"
+        next_step = "Start those timers' services, or run quorum.etcd.maintain."
+        return Refusal(codes.CLUSTER_UNSETTLED, message, next_step, final=not waits)
+    shared = (COMPACT, MOVE_LEADER) if cluster.leader and cluster.leader.name == member else (COMPACT,)
+    steps = (
+        step for step in verdict.steps if step.action in shared or (step.action, step.name) == (DEFRAGMENT, member)
+    )
+    return verdict._replace(steps=tuple(steps))
+
+
+def unattended(verdict: Verdict, cluster: Cluster, other_run: Refusal | None, accept: t.Container[str]) -> Verdict:
+    """Whether a timer may apply the plan now."""
     if not isinstance(verdict, Refusal) and not verdict.steps:
         return verdict
-    # An alarm blocks the cluster's lock, and maintenance moves the leadership, so the names decide.
-    first = min((voter.name for voter in cluster.voters), default=member)
     if other_run:
         return other_run
-    if alarms_of(cluster) and member != first:
-        message = f"an alarm is active, which only the timer of {first} handles"
-        return Refusal(codes.CLUSTER_UNSETTLED, message, "Check that timer, or run quorum.etcd.maintain.")
     if isinstance(verdict, Refusal):
         # A member does not respond while another timer defragments it.
         return verdict._replace(passing=True) if verdict.code in (codes.MEMBER_UNHEALTHY, codes.NO_QUORUM) else verdict

@@ -96,6 +96,10 @@ NOT_UNDERSTOOD = "not_understood"
 SETTINGS_OVERRIDDEN = "settings_overridden"
 NEEDS_ALL_HOSTS = "needs_all_hosts"
 UNINSTALL_UNCONFIRMED = "uninstall_unconfirmed"
+DISK_FULL = "disk_full"
+DISK_READ_ONLY = "disk_read_only"
+UNIT_MASKED = "unit_masked"
+HOST_UNREACHABLE = "host_unreachable"
 
 # Wait policies: how long to retry after a refusal.
 FINAL = "final"  # waiting does not help
@@ -194,6 +198,10 @@ CODES: t.Mapping[str, CodeRule] = {
     NOT_ADOPTABLE: CodeRule(acceptable=False),
     NOT_UNDERSTOOD: CodeRule(acceptable=False),
     SETTINGS_OVERRIDDEN: CodeRule(acceptable=False),
+    DISK_FULL: CodeRule(acceptable=True),
+    DISK_READ_ONLY: CodeRule(acceptable=True),
+    UNIT_MASKED: CodeRule(acceptable=False),
+    HOST_UNREACHABLE: CodeRule(acceptable=False),
 }
 
 ACCEPTABLE: tuple[str, ...] = tuple(sorted(code for code, rule in CODES.items() if rule.acceptable))

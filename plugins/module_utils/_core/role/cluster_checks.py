@@ -21,6 +21,7 @@ from .host_checks import client_certificate, host_preflight
 from .neighbors import check_neighbors
 from .operations import ADOPT, MIGRATE_TLS, REBOOT, REPLACE, RESTART, ROTATE_CERTIFICATES
 from .rebuild import check_same_host, mixed_group_steps, rebuilds_foreign
+from .startable import check_disks, check_units
 from .state import Run, find_named, label
 
 _DEPLOY_PLAINTEXT = "Run quorum.etcd.deploy with -e etcd_cluster_tls=false -e etcd_cluster_allow_plaintext=true first."
@@ -75,12 +76,14 @@ def preflight(run: Run, settings_problems: t.Callable[[], list[str]]) -> list[st
 
 def cluster_preflight(run: Run) -> t.Iterator[str | Refusal]:
     desired, ca, certificates = run.desired, run.ca, run.certificate_plan
+    yield from check_units(run)
     foreign = [host for host in run.reachable if run.options_of[host]["desired"]["is_foreign"]]
     others = [host for host in run.reachable if host not in foreign]
     if foreign and others:
         yield (
             f"Another tool manages etcd on {', '.join(foreign)}, but not on {', '.join(others)}. Finish an interrupted "
-            "quorum.etcd.adopt, install etcd on new hosts with that tool, or remove them from the group."
+            "quorum.etcd.adopt, install etcd on new hosts with that tool, or remove them from the group. If "
+            "its unit is masked there, run systemctl unmask."
         )
         yield from mixed_group_steps(run, others)
         return
@@ -111,6 +114,7 @@ def plan_scope(run: Run) -> t.Iterator[str | Refusal]:
     actions = {move["action"] for move in plan["plan"]}
     if plan["bootstrap"] and codes.UNCLAIMED_DATA not in run.options["accept"]:
         yield from _unclaimed_data(run)
+    yield from check_disks(run)
     yield from check_neighbors(run)
     yield from unattended_clients(run)
     yield from limit.check_client_urls(run)

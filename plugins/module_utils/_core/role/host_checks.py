@@ -46,6 +46,7 @@ def client_certificate(host: str, options: Options) -> t.Iterator[str]:
 def host_preflight(run: Run, settings_problems: t.Callable[[], list[str]]) -> t.Iterator[str | Refusal]:
     """`settings_problems` checks etcd_cluster_settings against the installed version."""
     observed = run.observed
+    yield from _missing_unit(run)
     if run.desired["is_foreign"]:
         yield from client_certificate(run.host, run.options)
         yield from _foreign_files(run)
@@ -68,6 +69,15 @@ def host_preflight(run: Run, settings_problems: t.Callable[[], list[str]]) -> t.
                 "after a restart. Run quorum.etcd.deploy to replace it. With etcd_cluster_certificates=given, provide "
                 "a new certificate first."
             )
+
+
+def _missing_unit(run: Run) -> t.Iterator[str]:
+    """systemd keeps the process of a unit whose file is gone, for example because a mask has replaced it."""
+    service, is_foreign = run.observed["service"], run.desired["is_foreign"]
+    is_lost = run.desired["unit"] and run.observed["host"]["running"] and not (service["known"] or service["masked"])
+    if is_lost and (is_foreign or not run.operation.manages_certificates):
+        step = "Restore the file, and run systemctl daemon-reload." if is_foreign else "Run quorum.etcd.deploy first."
+        yield f"The unit {run.desired['unit']} on {run.host} has no file, so etcd could not start again. {step}"
 
 
 def _overridden_settings(run: Run) -> t.Iterator[Refusal]:

@@ -53,6 +53,7 @@ def _maintain_config(run: Run) -> Data:
     options = run.options
     return {
         **_as_root(run),
+        "data_dir": options["data_dir"],
         "compact": options["compact"],
         "defrag_threshold": options["defrag_threshold"],
         "defrag_min_size": options["defrag_min_size"],

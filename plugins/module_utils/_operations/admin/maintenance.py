@@ -16,6 +16,7 @@ import typing as t
 from ..._client import errors
 from ..._client.errors import EtcdError
 from ..._core.health.alarms import KIND_OF
+from ..._core.health.space import after_failure
 from ..._core.member.plan import Plan, Verdict
 from ..._core.refusals import server
 from ..._core.refusals.advice import Text
@@ -188,7 +189,12 @@ class _Run:
             message = f"a member other than {step.name} now responds at {endpoint.url}, which may be a load balancer"
             raise EtcdError(errors.SERVER_ERROR, message, endpoint.url, next_step="Use the members' own client URLs.")
         began = self._clock.monotonic()
-        endpoint.defragment(timeout=DEFRAG_START_SECONDS + before / SLOWEST_BYTES_PER_SECOND)
+        try:
+            endpoint.defragment(timeout=DEFRAG_START_SECONDS + before / SLOWEST_BYTES_PER_SECOND)
+        except EtcdError as error:
+            if error.code in (errors.SERVER_ERROR, *errors.UNCERTAIN):
+                error.next_step = after_failure(cluster, step, error.message)
+            raise
         seconds = round(self._clock.monotonic() - began, 3)
         self._freed.append(DefragResult(step.member_id, step.name, before, endpoint.status().db_size, seconds))
 

@@ -10,14 +10,16 @@ from __future__ import annotations
 import contextlib
 import glob
 import os
+import time
 import typing as t
 
-from .data_dir import wal_directory
+from .data_dir import is_in_use, is_locked, wal_directory
 
 if t.TYPE_CHECKING:
     from ..._core.records.hosts import Disk
 
 _STAT_BLOCK = 512
+_LOCK_SECONDS = 60
 # ext4 keeps up to this many free blocks even from root (linux fs/ext4/super.c ext4_set_resv_clusters).
 _EXT_INTERNAL_BLOCKS = 4096
 
@@ -34,6 +36,23 @@ def find_disks(data_dir: str, wal_dir: str = "") -> list[Disk]:
     disks[0]["leftovers"] = {path: _allocated([one]) for path, one in _files(snap, "db.tmp*").items()}
     disks[-1]["wal_spare"] = _allocated(_files(wal, "*.tmp").values())
     return disks
+
+
+def remove_leftovers(data_dir: str, check: bool) -> dict[str, int]:
+    """Deletes the copies of a running member's failed defragmentations, and returns their sizes. Raises OSError.
+
+    etcd locks a copy before it writes to it. It then closes the database, closes the copy and renames it (etcd
+    server/storage/backend/backend.go defrag). So an unlocked copy is abandoned if the database is open afterwards.
+    """
+    removed = {}
+    for path, found in _files(os.path.join(data_dir, "member", "snap"), "db.tmp.*").items():
+        has_begun = found.st_size or time.time() - found.st_mtime > _LOCK_SECONDS
+        if has_begun and not is_locked(path) and is_in_use(data_dir):
+            with contextlib.suppress(FileNotFoundError):
+                if not check:
+                    os.remove(path)
+                removed[path] = _allocated([found])
+    return removed
 
 
 def _disk(directory: str, shown: str, is_root: bool) -> Disk:

@@ -11,3 +11,8 @@
 - name: Check the options of the hosts outside the limit
   ansible.builtin.import_tasks: >-
     {{ role_path }}/tasks/limit/{{ 'options' if ansible_limit is defined else 'none' }}.yml
+
+- name: Check that the required hosts are reachable
+  quorum.etcd.role_step: {name: reachability.require}
+  run_once: true
+  any_errors_fatal: true

@@ -7,10 +7,12 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.run_lease import Instant, Lease
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health.defragmentation import steps_for
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.job_findings import job_concerns
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.unattended import (
     check_no_run,
     check_not_corrupt,
+    own_part,
     unattended,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import Plan
@@ -22,7 +24,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.output.textfile 
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import FINAL, WAIT, Refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Alarm
-from ansible_collections.quorum.etcd.plugins.module_utils._core.state.steps import DEFRAGMENT, Step
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.steps import (
+    COMPACT,
+    DEFRAGMENT,
+    DISARM_NOSPACE,
+    Step,
+)
 
 from ..clusters import cluster, voters
 
@@ -48,20 +55,34 @@ def with_alarm(kind):
 )
 def test_a_run_may_be_in_progress_after_a_boot_or_an_expiry(lease, uptime, is_busy):
     other = check_no_run(lease, Instant("boot", uptime))
-    assert (unattended(WORK, THREE, "n1", other, ()) != WORK) == is_busy
-    assert unattended(Plan(), THREE, "n1", other, ()) == Plan()
+    assert (unattended(WORK, THREE, other, ()) != WORK) == is_busy
+    assert unattended(Plan(), THREE, other, ()) == Plan()
 
 
-def test_exactly_one_timer_acts_without_the_lock_and_none_on_corruption():
-    assert sum(unattended(WORK, with_alarm("NOSPACE"), one.name, None, ()) == WORK for one in THREE.members) == 1
+def test_each_timer_defragments_its_own_member_in_turn_and_the_last_disarms():
+    full = with_alarm("NOSPACE")
+    first, second, move, last = steps_for(full, full.members)
+    compact, disarm = Step(COMPACT), Step(DISARM_NOSPACE)
+    plan, rest = Plan((compact, first, second, move, last, disarm)), Plan((move, last, disarm))
+    assert own_part(plan, full, first.name, 0).steps == (compact, first)
+    assert own_part(plan, full, last.name, 6).retry_policy == WAIT
+    assert own_part(plan, full, second.name, 6).steps == (compact, second)
+    assert own_part(plan, full, last.name, 60).steps == (compact, move, last)
+    assert own_part(rest, full, last.name, 0) == rest
+    assert own_part(rest, THREE, first.name, 0) == Plan()
+    skipped = own_part(rest, full, first.name, 60)
+    assert (skipped.retry_policy, own_part(skipped, full, first.name, 0)) == (FINAL, skipped)
+
+
+def test_no_timer_acts_on_corruption():
     assert [bool(check_not_corrupt(with_alarm(kind))) for kind in ("NOSPACE", "CORRUPT")] == [False, True]
 
 
 def test_it_waits_for_a_member_and_needs_one_to_spare():
-    found = (unattended(Refusal(code, "", ""), THREE, "n1", None, ()) for code in ("member_unhealthy", "version_bug"))
+    found = (unattended(Refusal(code, "", ""), THREE, None, ()) for code in ("member_unhealthy", "version_bug"))
     assert [one.retry_policy for one in found] == [WAIT, FINAL]
-    assert unattended(WORK, cluster(*voters(2)), "n1", None, ()).code == "would_stop_writes"
-    assert unattended(WORK, cluster(*voters(2)), "n1", None, ["would_stop_writes"]) == WORK
+    assert unattended(WORK, cluster(*voters(2)), None, ()).code == "would_stop_writes"
+    assert unattended(WORK, cluster(*voters(2)), None, ["would_stop_writes"]) == WORK
 
 
 @pytest.mark.parametrize(

@@ -1,0 +1,34 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Refuses a run that needs an unreachable host."""
+
+from __future__ import annotations
+
+from ...module_utils._core.records.cluster import Member
+from ...module_utils._core.role import reachability
+from ...module_utils._core.role.group import connection
+from ...module_utils._core.role.state import unique
+from .._action import Result
+from .._scope import CONTROLLER, reads
+from .._step import Call, Step
+
+
+@reads(CONTROLLER)
+def require(step: Step) -> Result:
+    if reachability.connection_errors(step.run):
+        step.require([reachability.host_unreachable(step.run, _members(step))])
+    return {}
+
+
+def _members(step: Step) -> list[Member]:
+    hosts = reachability.member_hosts(step.run)
+    urls = unique(url for one in hosts for url in (*one.options["endpoints"], *one.options["client_urls"]))
+    for one in hosts:
+        args = {**connection(one, one.host), "endpoints": urls, "expires_within_days": 0}
+        found = step.call(Call("etcd_cluster_info", args, required=False, host=one.host))
+        if found.get("members"):
+            return list(found["members"])
+    return []
