@@ -32,7 +32,10 @@ def remove_leftovers(step: Step) -> Result:
     found = step.run.maybe_observed
     disks: list[Disk] = found["disks"] if found else []
     step.when(any(disk["leftovers"] for disk in disks), "a defragmentation has left a copy of the database", keep=found)
-    return {**step.run.observed, "disks": step.call(_removal(step))["disks"]}
+    result = step.call(_removal(step))
+    if result["changed"] and step.may_write:
+        step.show(f"Deleted the copy of a failed defragmentation on {step.host}.")
+    return {**step.run.observed, "disks": result["disks"]}
 
 
 @writes(LEASED_HOST, renews_lease=False)

@@ -17,6 +17,10 @@ pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 DISK = "/var/lib/etcd"
 GIVEN = {"maintain_schedule": "2099-01-01", "settings": {"unsafe-no-fsync": True, "quota-backend-bytes": 24 * 2**20}}
 PUT = "head -c 1000000 /dev/zero | tr '\\0' v | etcdctl.sh put"
+CLEAR = (
+    """etcdctl.sh compact --physical $(etcdctl.sh put /app 1 >/dev/null; etcdctl.sh del --prefix /app -w fields """
+    """| sed -n 's/"Revision" : //p'); etcdctl.sh defrag --cluster"""
+)
 
 
 @pytest.fixture(scope="module")
@@ -62,7 +66,7 @@ def refused(site, code, playbook, *options, **variables):
 
 def fill(site, live_keys):
     keys = f"for n in $(seq {live_keys}); do {PUT} /app/blobs/$n; done"
-    site.shell(f"etcdctl.sh del --prefix /app; {keys}; while {PUT} /app/history; do :; done", ["n1"])
+    site.shell(f"{CLEAR}; {keys}; while {PUT} /app/history; do :; done", ["n1"])
 
 
 @pytest.mark.follows("disk_full")
@@ -70,7 +74,7 @@ def test_a_member_with_a_full_disk_is_not_stopped(site):
     leave(site, "n2", 0)
     before = site.pids, site.files
     refused(site, "disk_full", "reboot", "--check")
-    refused(site, "disk_full", "deploy", log_level="warn")
+    refused(site, "disk_full", "deploy", settings={**GIVEN["settings"], "log-level": "warn"})
     refused(site, "disk_full", "upgrade", upgrade_to="3.7.99", **site.release(""))
     step = step_of(refused(site, "disk_full", "restart"))
     assert (site.pids, site.files) == before
@@ -112,7 +116,7 @@ def test_maintain_needs_room_for_the_copy_and_deletes_a_failed_one(site):
 
 
 def test_no_timer_defragments_a_member_without_room(site):
-    site.shell(f"while {PUT} /app/history; do :; done", ["n1"])
+    fill(site, live_keys=12)
     leave(site, "n2", 8)
     first, second, third = fire(site)
     assert (outcomes([first, third]), leftovers(site)) == ({"cluster_unsettled"}, "")
@@ -121,7 +125,9 @@ def test_no_timer_defragments_a_member_without_room(site):
 
 
 def test_the_largest_prefix_is_named_and_deleted_keys_need_no_room(site):
-    site.shell(f"n=100; while {PUT} /app/blobs/$n; do n=$((n+1)); done", ["n1"])
+    # The first alarm comes while the database still has free pages.
+    more = f"etcdctl.sh defrag --cluster; etcdctl.sh alarm disarm; while {PUT} /app/blobs/$n; do n=$((n+1)); done"
+    site.shell(f"{CLEAR}; n=1; for _ in 1 2 3 4 5; do {more}; done", ["n1"])
     message = refused(site, "space_not_freed", "maintain")["msg"]
     assert "vvv" not in message
     prefix = re.search("'(.*?)'", message)[1]

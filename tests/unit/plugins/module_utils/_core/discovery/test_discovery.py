@@ -319,3 +319,12 @@ def test_urls_have_etcds_defaults_and_no_sockets_or_wildcards():
 
 def test_a_key_has_the_name_that_openssl_or_cfssl_gives_it():
     assert key_paths("/ssl/admin-a.b.pem") == ("/ssl/admin-a.b.key", "/ssl/admin-a.b-key.pem")
+
+
+@pytest.mark.parametrize("state", ["masked", "not-found"])
+@pytest.mark.parametrize("marks", [{}, {"QUORUM_ETCD_UNIT": "1"}])
+def test_a_unit_without_a_file_keeps_its_process_and_its_owner(state, marks):
+    shown = f"Id=etcd.service\nLoadState={state}\nMainPID="
+    assert parse_units(f"{shown}0", str) == []
+    (found,) = instances([process(launch=Launch((), marks))], parse_units(f"{shown}7", str))
+    assert (found.name, found.problem, found.unit.is_managed) == ("etcd", "", bool(marks))
