@@ -170,6 +170,12 @@ timers:
   elements: str
   returned: success
   sample: [etcd-defrag.timer]
+masked:
+  description: The masked units among O(service) and those of the instances.
+  type: list
+  elements: str
+  returned: success
+  sample: [etcd]
 backup_units:
   description: The unit files of other tools that have the names of the role's timers and their services.
   type: list

@@ -167,7 +167,7 @@ def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
         "history": _history(params) if params["history_file"] else None,
         "service": {
             "known": service.is_known,
-            "masked": service.shown("LoadState") == "masked" or service.shown("UnitFileState").startswith("masked"),
+            "masked": service.is_masked,
             "enabled": service.is_enabled,
             "state": service.state,
             "need_daemon_reload": service.needs_reload,

@@ -27,7 +27,7 @@ from .._operations.discovery.scripts import find_script
 from .._operations.host.data_dir import has_stored_keys
 from .._operations.host.interfaces import describe_interfaces
 from .._operations.host.local_address import is_local
-from .._operations.host.service import Runner, read_environment_file
+from .._operations.host.service import Runner, find_service, read_environment_file
 from .._operations.host.system_facts import describe_system
 from .._operations.lease import lease_file
 from .._operations.service.dependencies import STARTED_BY, follow
@@ -73,6 +73,7 @@ def discover(params: t.Mapping[str, t.Any], run: Runner) -> Result:
     aliases = [*filter(None, [params.get("program")]), *(unit.program for unit in host.units if unit.is_managed)]
     others = (unit for unit in host.units if unit.name not in services and not unit.is_job)
     proxies = {unit.name: binary_paths(unit_programs(unit, files), aliases) for unit in others}
+    without_file = services - {unit.name for unit in host.units if unit.text}
 
     def result(one: Instance) -> Result:
         stopped = [f"{one.name}.service"] if one.unit and not one.is_running else []
@@ -87,6 +88,7 @@ def discover(params: t.Mapping[str, t.Any], run: Runner) -> Result:
         "unknown": [result(_described(one, params)) for one in instances if one.problem],
         "proxies": {name: paths for name, paths in proxies.items() if paths},
         "timers": sorted(timer for unit in host.units if not unit.is_managed for timer in unit.timers),
+        "masked": sorted(name for name in without_file if find_service(run, name).is_masked),
         "backup_units": foreign_job_units(services),
         "scripts": {name: find_script(name) for name in services},
         "data_dirs": [path for path in params["data_dirs"] if has_stored_keys(path)],

@@ -64,6 +64,11 @@ def refused(site, code, playbook, *options, **variables):
     return failure
 
 
+def findings(site, playbook):
+    found = [task.result["findings"] for task in site.run(playbook, **GIVEN) if "findings" in task.result][-1]
+    return [(one["code"], one["member"]) for one in found if one["code"].startswith("disk_")]
+
+
 def fill(site, live_keys):
     keys = f"for n in $(seq {live_keys}); do {PUT} /app/blobs/$n; done"
     site.shell(f"{CLEAR}; {keys}; while {PUT} /app/history; do :; done", ["n1"])
@@ -72,6 +77,7 @@ def fill(site, live_keys):
 @pytest.mark.follows("disk_full")
 def test_a_member_with_a_full_disk_is_not_stopped(site):
     leave(site, "n2", 0)
+    assert findings(site, "status") == findings(site, "check") == [("disk_full", "n2")]
     before = site.pids, site.files
     refused(site, "disk_full", "reboot", "--check")
     refused(site, "disk_full", "deploy", settings={**GIVEN["settings"], "log-level": "warn"})
@@ -81,6 +87,7 @@ def test_a_member_with_a_full_disk_is_not_stopped(site):
     assert site.failures("restart", members=["n3"], **GIVEN) == []
     follow(site, step)
     assert site.failures("restart", members=["n2"], **GIVEN) == []
+    assert findings(site, "status") == []
 
 
 def test_little_space_is_enough_for_a_restart_but_no_inodes_are_not(site):
@@ -141,6 +148,12 @@ def test_status_and_check_need_no_room_for_temporary_files(site):
     directories = "/tmp /var/tmp /root"
     site.shell(f"for d in {directories}; do mount -t tmpfs -o size=4k full $d; done", ["n1"])
     try:
-        assert site.failures("status", **GIVEN) + site.failures("check", **GIVEN) == []
+        assert site.failures("status", **GIVEN) == []
+        # Ansible now fails in another way.
+        site.shell(f"for d in {directories}; do cat /dev/zero > $d/other; done; true", ["n1"])
+        assert site.failures("check", **GIVEN) == []
+        print("NOPIPE", site.failures("status", "-e", "ansible_pipelining=false", **GIVEN))
+        options = "ansible_pipelining=false ansible_remote_tmp=/dev/shm/ansible"
+        assert site.failures("status", "-e", options, **GIVEN) == []
     finally:
         site.shell(f"umount {directories}", ["n1"])

@@ -62,6 +62,10 @@ def advice(cluster, code, playbook, *options):
     return step_of(failure)
 
 
+def found_by_check(cluster):
+    return [one["code"] for one in cluster.failures("check")[-1]["findings"]]
+
+
 def offered(step):
     return set(re.findall(r"quorum\.etcd\.(\w+)", step))
 
@@ -81,7 +85,7 @@ def disconnect(cluster, *names):
 @pytest.mark.parametrize("mask", ["mask", "mask --now"])
 def test_a_masked_foreign_member(foreign, mask):
     foreign.shell("node1", f"systemctl {mask} etcd")
-    assert foreign.failures("status") == []
+    assert "unit_masked" in found_by_check(foreign)
     advice(foreign, "unit_masked", "adopt")
     unmask(foreign, advice(foreign, "unit_masked", "restart"))
     day_two.succeeds(foreign, "restart", members=["node1"])
@@ -114,6 +118,7 @@ def test_a_masked_unit_on_an_empty_managed_host(managed):
 def test_a_mask_in_place_of_the_managed_unit(managed, before):
     managed.shell("n1", f"{before}; rm /etc/systemd/system/etcd.service; systemctl mask etcd")
     assert managed.failures("status") == []
+    assert "unit_masked" in found_by_check(managed)
     unmask(managed, advice(managed, "unit_masked", "deploy"))
     assert managed.failures("restart")
     assert managed.failures("deploy") + managed.failures("check") == []

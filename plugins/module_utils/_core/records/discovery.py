@@ -105,6 +105,7 @@ class Discovery(t.TypedDict, total=False):
     unknown: list[Instance]
     proxies: dict[str, list[str]]
     timers: list[str]
+    masked: list[str]
     backup_units: list[str]
     scripts: dict[str, str]
     data_dirs: list[str]

@@ -83,7 +83,7 @@ def _choices(run: Run, hosts: str, members: t.Sequence[Member]) -> Text:
     if 2 * sum(one["healthy"] for one in voters) <= len(voters):
         return advise("To restore quorum meanwhile, {} and start the other members ({}).", leave, terms.START)
     if not dead:
-        return f"The member list has {', '.join(map(_name, absent))} as healthy, so check Ansible's address and login."
+        return f"etcd is still healthy there ({', '.join(map(_name, absent))}), so check Ansible's address and login."
     removals = joined("; ", (terms.playbook("remove", member=_name(one)) for one in dead))
     remove = advise("If the loss is permanent, run {}, and then {}.", removals, leave)
     return remove if own.operation is UNINSTALL else remove + _replacement(hosts, dead, len(absent))

@@ -11,10 +11,14 @@ import typing as t
 
 from ..diagnosis.disks import disk_findings
 from ..diagnosis.finding import FAILURE, Finding
+from ..records.discovery import Discovery
+from ..records.options import Options
 from ..refusals import refusal as codes
 from ..refusals.advice import joined
 from ..refusals.refusal import Refusal
+from .operations import ADOPT, operation_of
 from .state import Run
+from .takeover import replaces_unit
 
 
 def check_units(run: Run) -> t.Iterator[Refusal]:
@@ -22,6 +26,13 @@ def check_units(run: Run) -> t.Iterator[Refusal]:
     selected = run.options["members"] if run.operation.selects_members else ()
     hosts = (one for one in run.everywhere if not selected or one.member_name in selected)
     return _refusals(run, (finding for one in hosts for finding in _masks(one)))
+
+
+def check_hidden_unit(options: Options, found: Discovery) -> Refusal | None:
+    """A takeover reads another tool's unit together with the options, before `check_units` could refuse."""
+    if options.get("service") in found.get("masked", ()) and (operation_of(options) is ADOPT or replaces_unit(options)):
+        return _refusal([_mask(options["service"], "this host")])
+    return None
 
 
 def check_disks(run: Run) -> t.Iterator[Refusal]:
@@ -36,14 +47,22 @@ def _masks(run: Run) -> t.Iterator[Finding]:
     # The role masks the unit of a new member while it installs the package, and may have been interrupted.
     is_own = observed["host"]["past"]["unfinished"] and run.options["install_from"] == "package"
     if observed["service"]["masked"] and not is_own:
-        step = f"Unless the mask is still needed, run systemctl unmask {unit} on {run.host}."
-        yield Finding(codes.UNIT_MASKED, f"The unit {unit} is masked on {run.host}.", step)
+        yield _mask(unit, run.host)
+
+
+def _mask(unit: str, host: str) -> Finding:
+    step = f"Unless the mask is still needed, run systemctl unmask {unit} on {host}."
+    return Finding(codes.UNIT_MASKED, f"The unit {unit} is masked on {host}.", step)
 
 
 def _refusals(run: Run, findings: t.Iterable[Finding]) -> t.Iterator[Refusal]:
     """One for all hosts."""
     found = [one for one in findings if one.severity == FAILURE and one.code not in run.options["accept"]]
     if found:
-        causes = " ".join(one.message for one in found).rstrip(".")
-        steps = joined(" ", [*(one.next_step for one in found), "Then run this again."])
-        yield Refusal(found[0].code, f"etcd may be unable to start. {causes}", steps)
+        yield _refusal(found)
+
+
+def _refusal(found: t.Sequence[Finding]) -> Refusal:
+    causes = " ".join(one.message for one in found).rstrip(".")
+    steps = joined(" ", [*(one.next_step for one in found), "Then run this again."])
+    return Refusal(found[0].code, f"etcd may be unable to start. {causes}", steps)

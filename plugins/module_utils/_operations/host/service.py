@@ -65,6 +65,11 @@ class Service:
     needs_reload: bool = False
     properties: t.Sequence[str] = field(default=(), compare=False, repr=False)
 
+    @property
+    def is_masked(self) -> bool:
+        """Also before the reload that makes a mask take effect."""
+        return self.shown("LoadState") == "masked" or self.shown("UnitFileState").startswith("masked")
+
     def shown(self, name: str) -> str:
         """A property as `systemctl show` prints it, with one line for each occurrence."""
         return "\n".join(line.partition("=")[2] for line in self.properties if line.startswith(f"{name}="))

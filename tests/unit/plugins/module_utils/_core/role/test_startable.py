@@ -7,6 +7,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.disks import disk_findings
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.cluster_checks import cluster_preflight, plan_scope
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.host_checks import host_preflight
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.startable import check_hidden_unit
 
 from .runs import Run
 
@@ -81,3 +82,11 @@ def test_a_running_member_without_a_unit_file_needs_a_deployment(entry_point, pr
     run = Run(entry_point)
     run.observed()["service"]["known"] = False
     assert len(list(host_preflight(run.context(), list))) == problems
+
+
+@pytest.mark.parametrize(
+    ("entry_point", "masked", "is_refused"),
+    [("adopt", "etcd", True), ("adopt", "kv", False), ("status", "etcd", False)],
+)
+def test_a_masked_unit_is_not_taken_over(entry_point, masked, is_refused):
+    assert bool(check_hidden_unit(Run(entry_point).context().options, {"masked": [masked]})) == is_refused
