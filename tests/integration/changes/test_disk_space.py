@@ -152,7 +152,6 @@ def test_status_and_check_need_no_room_for_temporary_files(site):
         # Ansible now fails in another way.
         site.shell(f"for d in {directories}; do cat /dev/zero > $d/other; done; true", ["n1"])
         assert site.failures("check", **GIVEN) == []
-        print("NOPIPE", site.failures("status", "-e", "ansible_pipelining=false", **GIVEN))
         options = "ansible_pipelining=false ansible_remote_tmp=/dev/shm/ansible"
         assert site.failures("status", "-e", options, **GIVEN) == []
     finally:

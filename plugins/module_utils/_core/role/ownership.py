@@ -22,6 +22,7 @@ from .adoption import adoption_obstacles
 from .operations import ADOPT, OPERATIONS, REPLACE, UNINSTALL, Operation, operation_of
 from .references import installation_conflicts, shared_directories, shared_urls
 from .selection import describe, is_unconfigured, is_unit, is_unused
+from .startable import check_hidden_unit
 from .takeover import check_losses, has_member, replaces_unit
 from .unknown import check_understood, unknown_warnings
 
@@ -38,6 +39,7 @@ def check_ownership(
     desired, instance, operation = options["desired"], options["instance"], operation_of(options)
     instances, unknown = found.get("instances", ()), found.get("unknown", ())
     checks: list[t.Callable[[], Refusal | None]] = [
+        lambda: check_hidden_unit(options, found),
         lambda: check_understood(options, unknown),
         lambda: _check_selection(options, instances),
     ]
