@@ -89,7 +89,7 @@ def test_nothing_happens_during_another_run_or_while_a_member_is_down(site):
     site.shell("systemctl start etcd", ["n3"])
     site.wait_healthy()
     assert defragmentations(site, began) == []
-    assert site.run("check", **GIVEN)[-1].result["text"].count("WARNING") == 3
+    assert [one["code"] for one in site.run("check", **GIVEN)[-1].result["findings"]].count("job_skipped") == 3
 
 
 def test_all_timers_at_once_defragment_each_member_once_and_the_leader_last(site):
