@@ -201,6 +201,12 @@ releases:
         has overwritten it without a restart.
       - etcd_cluster role - ``check`` and ``status`` report a member that has no data,
         or that runs on deleted or replaced files. ``restart`` refuses it with ``data_lost``.
+      - etcd_cluster role - ``deploy`` starts a stopped majority with authentication
+        enabled, and restores edited or deleted files of scheduled jobs.
+      - etcd_cluster role - ``maintain`` and its timer no longer fill a disk with
+        a failed defragmentation. Each timer defragments only its own member.
+      - etcd_cluster role - ``recover`` does not count a member with a damaged database
+        towards a quorum that could return.
       - etcd_cluster role - ``restore`` and ``recover`` start above the revision of
         the cluster that they replace.
       - etcd_cluster role - ``restore`` and ``recover`` treat a member that rejects
@@ -216,6 +222,8 @@ releases:
         keeps a binary that another process runs.
       - etcd_cluster role - a client's ``systemctl`` reload command no longer starts
         a stopped etcd on its host.
+      - etcd_cluster role - a member is not stopped if its disk is full or read-only,
+        or its unit is masked.
       - etcd_cluster role - a member that stops or restarts during discovery is no
         longer taken for a process without a unit, which caused a wrong ``managed_elsewhere``
         refusal.
@@ -229,6 +237,8 @@ releases:
         a wipe after an earlier ``uninstall`` takes a backup.
       - etcd_cluster role - accept an inline ``!vault`` password or passphrase with
         ``roles`` on ansible-core 2.18.
+      - etcd_cluster role - by default, ``check`` no longer pauses writes to hash
+        a large database.
       - etcd_cluster role - connection variables that depend on ``inventory_hostname``
         no longer send a step to the wrong host, and no connection variable applies
         to the steps on the controller.
@@ -311,6 +321,10 @@ releases:
         start etcd with ``no_block``.
       - etcd_recovery_plan - do not report that no write is lost if there are v2 keys,
         or if the survivor is behind.
+      - etcd_served_certificate - an unreachable port is no longer reported as a rejected
+        certificate.
+      - etcd_snapshot - do not hash more than 150,000 key revisions, which paused
+        writes.
       - etcd_snapshot, etcd_backup - warn that v2 keys are left out.
       - modules - if ``ETCDCTL_PASSWORD`` is set, the whole value of ``ETCDCTL_USER``
         is the user name, as in etcdctl.
@@ -344,14 +358,21 @@ releases:
         if your own playbooks use it.
       - client_files - add the options ``processes`` and ``force_reload``, and the
         return values ``endpoints`` and ``processes``.
+      - etcd_alarm, etcd_defrag - add ``disks``, with which a defragmentation without
+        room is refused.
       - etcd_cluster role - ``--limit`` selects the members to change in ``deploy``,
         ``plan``, ``restart``, ``reboot`` and ``upgrade``.
-      - etcd_cluster role - ``check`` compares the members' data unless ``etcd_cluster_check_hashes``
-        is false, and warns about etcd versions with a known fault.
+      - etcd_cluster role - ``check`` compares the members' data (see ``etcd_cluster_check_hashes``),
+        and warns about etcd versions with a known fault.
       - etcd_cluster role - ``etcd_cluster_maintain_schedule`` runs maintenance from
         a timer on the hosts.
       - etcd_cluster role - ``etcd_cluster_validate_certs`` allows the playbooks to
         operate members with ``auto-tls``.
+      - etcd_cluster role - ``maintain`` names the largest key prefixes if live data
+        fills the quota.
+      - etcd_cluster role - ``plan`` lists everything that ``deploy`` would change.
+        ``check`` fails if a timer, authentication, TLS or a client's access from
+        the inventory is missing, and warns about other differences.
       - etcd_cluster role - ``remove`` takes a member ID in ``etcd_cluster_member``,
         for a member that has never started.
       - etcd_cluster role - ``replace`` also rebuilds other members that have lost
@@ -362,6 +383,8 @@ releases:
         that is unchanged since its start.
       - etcd_cluster role - ``status`` and ``check`` show every cluster in the group,
         with its hosts and revision.
+      - etcd_cluster role - ``status``, ``check`` and failed starts name the cause,
+        its evidence and the repair. Plays get them in ``etcd_cluster_diagnosis.findings``.
       - etcd_cluster role - ``upgrade`` and ``downgrade`` move a member to another
         ``etcd_cluster_program_dir`` with every installation source.
       - etcd_cluster role - a failed task's message is its cause, and ``backup`` and
@@ -376,6 +399,8 @@ releases:
       - etcd_cluster role - add the value ``host`` of ``etcd_cluster_certificates``,
         for files that something else maintains on the hosts. ``adopt`` uses it if
         the role cannot issue certificates.
+      - etcd_cluster role - an unreachable host is refused with the possible next
+        steps (``host_unreachable``).
       - etcd_cluster role - every member gets ``etcdctl.sh``, which runs etcdctl with
         its endpoints and certificates.
       - etcd_cluster role - managed hosts record the cluster's name, its ID, the IDs
@@ -397,11 +422,14 @@ releases:
       - etcd_cluster role - with ``etcd_cluster_textfile_dir``, the hosts export metrics
         about certificates, backups, maintenance and alarms. The alert rules and the
         dashboard use them.
+      - etcd_cluster_info - return ``findings``, compare the members' revisions, and
+        report slow disks, slow peers and frequent leader changes.
       - etcd_data_dir_info - return ``v2_keys``.
       - etcd_host_info - ``certificates[].key_type`` makes a certificate with another
         type of key due for renewal.
       - etcd_host_info - ``service.unchanged_since_start`` reports whether a restart
         would start what is already running.
+      - etcd_host_info - return ``disks``, ``service.masked`` and, on request, ``evidence``.
       - etcd_host_info - return ``enabled`` and ``starts_member`` for each timer.
       - etcd_host_info - return ``set_aside``, the directories in which restores have
         kept the previous data.
@@ -425,6 +453,7 @@ releases:
     fragments:
     - 0.2.0.yml
     - client-verification.yml
+    - diagnosis.yml
     - discarded-data.yml
     - everyday-jobs.yml
     - existing-hosts.yml

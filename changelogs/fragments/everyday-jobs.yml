@@ -7,7 +7,7 @@ minor_changes:
   - etcd_cluster role - ``etcd_cluster_maintain_schedule`` runs maintenance from a timer on the hosts.
   - etcd_cluster role - with ``etcd_cluster_textfile_dir``, the hosts export metrics about certificates, backups,
     maintenance and alarms. The alert rules and the dashboard use them.
-  - etcd_cluster role - ``check`` compares the members' data unless ``etcd_cluster_check_hashes`` is false, and warns
+  - etcd_cluster role - ``check`` compares the members' data (see ``etcd_cluster_check_hashes``), and warns
     about etcd versions with a known fault.
 bugfixes:
   - etcd_cluster_info, etcd_alarm - members are hashed one at a time, so that damaged databases cannot crash several at

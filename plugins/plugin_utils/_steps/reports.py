@@ -11,17 +11,15 @@ import json
 import typing as t
 
 from ...filter.prometheus_targets import prometheus_targets
-from ...filter.status_table import status_table
 from ...module_utils._core.records.cluster import Membership
 from ...module_utils._core.role import certificates, changes, cluster_checks
 from ...module_utils._core.role.identity_report import clusters_text
 from ...module_utils._core.role.operations import UNINSTALL
 from ...module_utils._core.role.summary import known_state, summary, summary_text
-from .. import _leases
 from .._action import Result
 from .._scope import CONTROLLER, EACH_HOST, QUERY_HOST, reads, writes
 from .._step import Call, Step, tolerated
-from . import change, comparison, lease, members
+from . import change, comparison
 
 
 def _info(step: Step, **args: object) -> Call:
@@ -60,31 +58,6 @@ def write_monitoring_files(step: Step) -> Result:
     for file, source in files.items():
         step.call(Call("ansible.legacy.copy", {**source, "dest": f"{directory}/{file}", "mode": "0644"}))
     return {}
-
-
-@reads(QUERY_HOST)
-def show_sizes(step: Step) -> Result:
-    return step.show(status_table(step.call(_info(step)._replace(required=True))))
-
-
-def _maintain(step: Step, module: str, **args: object) -> Result:
-    """These modules renew the lease on their own host while they work."""
-    held = _leases.find(step.host)
-    holder = {"name": held.service, "directory": held.directory, "run_id": lease.run_id(step)} if held else None
-    return step.call(members.waiting_call(step, module, lease=holder, **args))
-
-
-@writes(QUERY_HOST)
-def disarm_alarms(step: Step) -> Result:
-    return _maintain(step, "etcd_alarm", state="absent", compact=step.run.options["compact"])
-
-
-@writes(QUERY_HOST)
-def defragment(step: Step) -> Result:
-    run, options = step.run, step.run.options
-    is_unknown = run.check_mode and run.alarms and run.alarms["changed"]
-    step.when(not is_unknown, "the sizes are known; check mode cannot know how much space a compaction would free")
-    return _maintain(step, "etcd_defrag", threshold=options["defrag_threshold"], min_size=options["defrag_min_size"])
 
 
 @writes(QUERY_HOST)

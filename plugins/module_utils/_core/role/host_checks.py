@@ -22,7 +22,6 @@ from ..state.versions import same_release
 from .addresses import check_own_address
 from .adoption import check_trusted_cas
 from .installation import check_source
-from .operations import PLAN
 from .state import Run
 
 # etcd preallocates the current and the next WAL file.
@@ -53,7 +52,7 @@ def host_preflight(run: Run, settings_problems: t.Callable[[], list[str]]) -> t.
         return
     yield from check_trusted_cas(run)
     yield from _overridden_settings(run)
-    yield from check_own_address(run) if run.desired["deploys"] or run.operation is PLAN else ()
+    yield from check_own_address(run) if run.desired["deploys"] else ()
     yield from check_source(run) if run.desired["installs"] else ()
     # etcd silently ignores unknown settings. A version change has checked them against its target.
     if run.options["settings"] and observed["version"] and not run.desired["version"]:
