@@ -52,10 +52,13 @@ def test_a_damaged_wal(cluster):
     assert repair(cluster, "data_damaged", "node3") == ["replace"]
 
 
-def test_two_damaged_members_of_five(cluster):
+@pytest.mark.parametrize("is_adopted", [False, True])
+def test_two_damaged_members_of_five(cluster, is_adopted):
+    if is_adopted:
+        day_two.succeeds(cluster, "adopt")
     for name in ("node1", "node4"):
         cluster.shell(name, fails_after(f"truncate --size=5000 {cluster.layout.data_dir}/member/snap/db"))
-    assert repair(cluster, "data_damaged", "node1", "node4") == ["remove", "replace"]
+    assert repair(cluster, "data_damaged", "node1", "node4")[:2] == ["remove", "replace"]
     assert cluster.shell("node4", "systemctl is-enabled etcd") == "enabled"
 
 

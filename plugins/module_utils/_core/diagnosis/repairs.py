@@ -20,6 +20,14 @@ _LATER = "Resolve the other findings first, then run quorum.etcd.status again."
 _AGAIN = "run this playbook again"
 
 
+def _enable(hosts: t.Iterable[MemberHost]) -> Advice:
+    """`remove` disables another tool's unit, and `replace` does not change it."""
+    steps = (
+        f" After the join, run systemctl enable {shlex.quote(one.unit)} on {one.host}." for one in hosts if one.unit
+    )
+    return Advice("", foreign="".join(steps))
+
+
 class Repairs(t.NamedTuple):
     """`lost` are the members that cannot start again with their data, and `blocked` those that need another repair."""
 
@@ -72,9 +80,12 @@ class Repairs(t.NamedTuple):
             return advise("Rebuild the member from the others ({}).", terms.rebuild(host.name))
         # `replace` would try to start the other members that still have a WAL.
         first, *others = sorted(self.lost, key=lambda one: one.data["state"] != DATA)
-        commands = [terms.playbook("remove", member=one.name) for one in others if one.data["state"] == DATA]
+        removed = [one for one in others if one.data["state"] == DATA]
+        commands = [terms.playbook("remove", member=one.name) for one in removed]
         commands.append(terms.playbook("replace", member=first.name, accept="data_lost", wipe_stale_data="true"))
-        return advise("Rebuild all members without usable data ({}).", joined(" and then ", commands))
+        return advise(
+            "Rebuild all members without usable data ({}).{}", joined(" and then ", commands), _enable(removed)
+        )
 
     def _recovery(self, host: MemberHost) -> Text:
         restore = terms.playbook("restore", restore_from="FILE")
@@ -95,7 +106,8 @@ class Repairs(t.NamedTuple):
             return f"Remove {host.host} from the group, unless it is to join again. {_LATER}"
         own: Text = terms.rebuild(host.name) if host.is_operable and host.unit else "with the tool that installed it"
         wipe = Advice(terms.playbook("deploy", wipe_stale_data="true"), foreign=own)
-        return advise("Remove {} from the group, or wipe its data and join it again ({}).", host.host, wipe)
+        enable = _enable([] if host.observed["service"]["enabled"] else [host])
+        return advise("Remove {} from the group, or wipe its data and join it again ({}).{}", host.host, wipe, enable)
 
     def readdress(self, host: MemberHost, is_configured: bool) -> Text:
         """`is_configured`: the inventory, or the other tool, already has the new address."""
