@@ -30,7 +30,7 @@ options:
       - Whether to compare the keyspace hashes of all voting members at the same revision. This makes each of them read
         its entire database, which crashes a member whose database is damaged. They are therefore asked one at a time,
         until one fails.
-      - Writes through a member wait while it hashes, which can take several seconds per GiB.
+      - Writes through a member wait while it hashes, which can take over 15 seconds per GiB.
       - Requires the V(root) role if authentication is enabled. Not supported with O(transport=gateway) on etcd 3.4.
     type: bool
     default: false

@@ -30,7 +30,7 @@ def cause_in(tasks, code, *members):
     found = failures_in(tasks)
     expected = [(code, member) for member in members or [None]]
     assert [(one["code"], one["member"]) for one in found[: len(expected)]] == expected, found
-    effects = {"no_quorum", "too_few_healthy", "no_fault_tolerance", "query_failed", "client_certificate_missing"}
+    effects = {"no_quorum", "too_few_healthy", "no_fault_tolerance", "query_failed"}
     assert {one["code"] for one in found[len(expected) :]} <= effects, found
     return found[0]
 

@@ -37,7 +37,9 @@ _PERIODS = 4
 class Maintenance(Job):
     def work(self) -> str:
         self._done: list[Step] = []
-        self._usage = usage_reader(self.settings["data_dir"])
+        # Older settings files lack it.
+        self._data_dir = self.settings.get("data_dir")
+        self._usage = usage_reader(self._data_dir)
         self._due: set[Step] = set()
         self._due_since = time.monotonic()
         self.limit_time(_BASE_SECONDS)
@@ -85,7 +87,7 @@ class Maintenance(Job):
         found = lease_file.change(lease_file.DIRECTORY, self.settings["service"], check_no_run, check=True)
         other_run = found if isinstance(found, Refusal) else None
         member, verdict = self.settings["member"], unattended(verdict, cluster, other_run, self.settings["accept"])
-        space = Space(rooms_of(member, find_disks(self.settings["data_dir"])), self._usage)
+        space = Space(rooms_of(member, find_disks(self._data_dir) if self._data_dir else []), self._usage)
         return own_part(space.checked(verdict, cluster, done), cluster, member, self._unchanged_for(verdict))
 
     def _unchanged_for(self, verdict: Verdict) -> float:

@@ -5,12 +5,14 @@
 
 from __future__ import annotations
 
+import json
 import re
 
 import pytest
 
 from etcd_testbed import waiting
 from etcd_testbed.writer import Writer
+from tests.ansible_playbook import run
 from tests.integration.changes import incidents
 from tests.integration.changes.deployment import NAMES, codes
 from tests.integration.changes.incidents import BINARY, MEMBER, PKI, START, STOP, fails_after, until
@@ -102,6 +104,43 @@ def test_a_failed_start(site, code):
     assert evidence in evidence_of(cause)
     site.shell(repair, ["n1"])
     assert site.follow(cause) == ["deploy"]
+
+
+def test_a_locked_database(site):
+    lock = f"systemd-run --unit=holder flock {MEMBER}/snap/db sleep 600"
+    site.shell(f"{STOP}; {lock}; {until(f'! flock --nonblock {MEMBER}/snap/db true')}; {START}", ["n2"])
+    site.shell(until("journalctl --unit etcd --lines 3 | grep flocked"), ["n2"])
+    cause = site.cause("data_in_use", "n2")
+    site.shell("systemctl stop holder", ["n2"])
+    assert site.follow(cause) == ["deploy"]
+
+
+def test_a_host_clock_that_is_ahead(site):
+    """Only Python's, because containers share the system clock."""
+    path = "$(python3 -c 'import sitecustomize; print(sitecustomize.__file__)')"
+    site.shell(f"echo 'import time; time.time = lambda now=time.time: now() + 600' >> {path}", ["n3"])
+    found = findings_in(site.run("status"))
+    site.shell(f"sed -i '$d' {path}", ["n3"])
+    assert [one["member"] for one in found if one["code"] == "clock_skew"] == ["n3"]
+
+
+def test_a_play_gets_the_findings(site):
+    def role(entry_point):
+        return {"include_role": {"name": "quorum.etcd.etcd_cluster", "tasks_from": entry_point}}
+
+    def show(variable):
+        return {"name": "Code", "debug": {"msg": f"{{{{ {variable}.findings[0].code }}}}"}}
+
+    own = show("etcd_cluster_diagnosis")
+    tasks = [role("status"), own, {"block": [role("check")], "rescue": [own]}]
+    tasks.append({"block": [role("restart")], "rescue": [show("ansible_failed_result")]})
+    play = site.folder / "play.yml"
+    play.write_text(json.dumps([{"hosts": "etcd", "become": True, "gather_facts": False, "tasks": tasks}]))
+    site.shell(STOP, ["n3"])
+    ended = run(["-i", str(site.folder / "hosts.yml"), str(play)], site.folder)
+    site.shell(START, ["n3"])
+    shown = [task.result["msg"] for task in ended if task.name == "Code" and task.host == "n1"]
+    assert shown == ["member_stopped"] * 3
 
 
 def test_a_binary_older_than_the_data(site):

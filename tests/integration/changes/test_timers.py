@@ -121,6 +121,14 @@ def test_a_full_database_is_repaired_although_the_alarm_blocks_the_lock(site):
     site.shell(PUT)
 
 
+def test_maintenance_settings_without_the_data_directory_still_work(site):
+    path = "/etc/etcd/maintain.conf"
+    site.shell(f"grep -q data_dir {path} && sed -i s/data_dir/unknown_key/ {path}", ["n1"])
+    found = outcomes(fire(site, ["n1"]))
+    site.shell(f"sed -i s/unknown_key/data_dir/ {path}", ["n1"])
+    assert found == {"done"}
+
+
 def test_a_failed_run_and_a_stopped_timer_are_reported_and_repaired(site):
     site.shell("sed -i s/client.key/missing.key/ /etc/etcd/maintain.conf; systemctl stop etcd-maintain.timer", ["n2"])
     site.shell("systemctl stop etcd-maintain.timer", ["n3"])

@@ -50,12 +50,13 @@ def diagnose(seen: Observation) -> Diagnosis:
     # Any other failure already explains the difference.
     found += () if any(one.severity == FAILURE for one in found) else blocked_membership(seen)
     found += () if any(one.code in _BETWEEN_HOSTS for one in causes) else _handshakes(seen)
+    has_expired = any(one.code == "certificate_expired" for one in causes)
     found += [
         *_slow_disks(seen, [one.member for one in symptoms if one.code == "slow_disk"]),
         *expiring_certificates(seen),
         *(one for result in seen.results for one in job_concerns(result)),
         *backup_findings(seen.backups),
-        *seen.others,
+        *(one for one in seen.others if not (has_expired and one.code == "client_certificate_missing")),
         *known_faults([one.get("version") or "" for one in seen.cluster.get("members", ())]),
     ]
     return Diagnosis(tuple(sorted(dict.fromkeys(found), key=lambda one: one.severity != FAILURE)), tuple(causes))

@@ -11,6 +11,7 @@ import shlex
 import typing as t
 
 from ..refusals.advice import Text, joined
+from ..service.etcd_log import LOCKED
 from ..state.hosts import ABSENT, DATA, EMPTY, INCOMPLETE, UNREADABLE
 from ..state.peer_urls import addresses
 from . import exits
@@ -72,6 +73,9 @@ def _causes(seen: Observation, host: MemberHost) -> t.Iterator[Finding]:
     if evidence["frozen"]:
         step = f"Resume it: run kill -CONT {evidence['pid']} on {host.host}."
         yield Finding("member_frozen", f"The process of {name} is suspended.", step, evidence=_state(host))
+    for line in (line for line in evidence["complaints"][-1:] if LOCKED in line):
+        step = f"Stop any other process that has it locked (lslocks on {host.host}). A large one may only need time."
+        yield Finding("data_in_use", f"{name} is waiting to open its database.", step, evidence=(line,))
     yield from _exit(host)
 
 

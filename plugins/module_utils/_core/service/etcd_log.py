@@ -25,6 +25,8 @@ _FATAL = re.compile(
     r"|(etcdmain: )?error verifying flags|flag provided but not defined|flag needs an argument"
     r"|invalid (boolean )?value .* for |.*member has been permanently removed"
 )
+# etcd logs this once, and keeps waiting for its database.
+LOCKED = "flocked by another process"
 # Logged during a normal start or shutdown.
 _ROUTINE = re.compile(
     r"simple token is not cryptographically signed|(?i:deprecated)|recognized (and used )?environment variable"
@@ -66,7 +68,7 @@ class _Entry(t.NamedTuple):
     @property
     def is_complaint(self) -> bool:
         routine = _ROUTINE.search(self.text) or (self.level == "warn" and self.caller.startswith(_ROUTINE_CALLERS))
-        return self.is_fatal or (self.level in _COMPLAINT_LEVELS and not routine)
+        return self.is_fatal or LOCKED in self.text or (self.level in _COMPLAINT_LEVELS and not routine)
 
 
 def failure_cause(lines: t.Sequence[str]) -> str:

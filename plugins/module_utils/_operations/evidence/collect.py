@@ -35,7 +35,8 @@ def collect_evidence(
     state, age = _process(service.pid)
     is_running = bool(state) or is_in_use(data_dir)
     is_settled = is_running and not (state and age < _SETTLED_SECONDS)
-    log = logs.unit_log(run, request["unit"], _RECENT_SECONDS if is_settled else None)
+    recent = age if service.state == "activating" else _RECENT_SECONDS
+    log = logs.unit_log(run, request["unit"], recent if is_settled else None)
     own = [] if is_running else logs.file_log(request["log_files"], request["manifest"])
     reason = "" if is_settled else exit_reason(own) or exit_reason(log)
     known, user = exits.exit_of(reason), service.shown("User")

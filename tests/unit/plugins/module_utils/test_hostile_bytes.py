@@ -35,10 +35,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.databas
     has_held_keys,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database_content import (
-    count_keys,
     read_content,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database_pages import DamagedPage
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database_records import verify_database
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.pki import x509
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft import stored_members, v2_store, write_ahead_log
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.crc32c import crc32c
@@ -273,7 +273,7 @@ OF_BYTES = {
     ),
     "whether a database was used": Reader(in_a_file(has_held_keys), (InvalidDatabase,), DATABASES),
     "what a database holds": Reader(in_a_file(read_content), (InvalidDatabase,), DATABASES),
-    "the number of keys": Reader(in_a_file(count_keys), (InvalidDatabase, DamagedPage), DATABASES),
+    "the number of keys": Reader(in_a_file(verify_database), (InvalidDatabase, DamagedPage), DATABASES),
     "a changed database": Reader(in_a_file(changed), (InvalidDatabase, DamagedPage), DATABASES),
     "a log": Reader(lambda segments: read_wal(named(segments, 64)), (Damaged,), LOGS),
     "a damaged log": Reader(lambda segment: read_wal(named([segment])), (Damaged,), altered(*LOG)),

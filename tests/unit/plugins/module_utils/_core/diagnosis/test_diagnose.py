@@ -72,6 +72,7 @@ FAULTS = [
     ("port_in_use", ["deploy"], lambda one, host: one.down(host, IN_USE)),
     ("wrong_ownership", ["deploy"], lambda one, host: one.down(host, "permission denied", inaccessible=["/data"])),
     ("member_removed", [], lambda one, host: one.down(host, "the member has been permanently removed")),
+    ("data_in_use", ["deploy"], lambda one, host: one.silent(host, complaints=["db is flocked by another process"])),
     ("member_frozen", [], lambda one, host: one.silent(host, frozen=True)),
     ("address_changed", ["deploy"], moved),
     ("address_changed", ["deploy"], lambda one, host: one.silent(host, missing_addresses=["10.0.0.3"])),
