@@ -13,6 +13,7 @@ from ..backup.backups import backup_findings
 from ..health.concerns import known_faults
 from ..health.job_findings import job_concerns
 from ..state.model import LOGIN_ERRORS
+from ..state.quorum import Quorum
 from . import network
 from .certificates import expiring_certificates, unusable_certificates
 from .finding import FAILURE, Finding, finding_of
@@ -25,9 +26,10 @@ _OF_MEMBER = ("member_unhealthy", "member_unstarted", "removed_member_answers", 
 # These state the effect on the cluster. Their own next steps are guesses.
 _OF_CLUSTER = ("no_quorum", "too_few_healthy", "no_fault_tolerance", "query_failed")
 # These affect connections, and so other members than their own.
-_BETWEEN_HOSTS = ("peer_unreachable", "tls_error", "certificate_expired", "certificate_unusable")
+_BETWEEN_HOSTS = ("peer_unreachable", "tls_error", "certificate_expired", "certificate_unusable", "tls_disabled")
 # A member can have these while it runs, and be unhealthy for another reason.
 _LATENT = ("member_crashing", "out_of_memory", "disk_full", "unit_masked")
+_UNEXPLAINED = "The other members are enough for a quorum. If they do not form one within a minute, read their logs."
 _FOLLOWS = "Resolve the findings above."
 
 
@@ -84,7 +86,9 @@ def _symptoms(seen: Observation, causes: t.Sequence[Finding]) -> t.Iterator[Find
     explained = {one.member for one in causes if one.member}
     members = (seen.member_of(host) for host in seen.hosts if host.name in explained)
     explained.update(label for member in members if member for label in (member["id"], member["name"]))
-    affects_others = any(not seen.has_quorum or one.code in _BETWEEN_HOSTS for one in causes)
+    # One failed member does not explain why the other two have no quorum.
+    remaining = Quorum(seen.voters, seen.voters - len({one.member for one in causes}))
+    affects_others = any(one.code in _BETWEEN_HOSTS or not remaining.holds for one in causes)
     logs = {host.name: host.evidence["complaints"][-1:] for host in seen.hosts}
     for one in (*_reported(seen), *membership_findings(seen)):
         if one.code in [other.code for other in seen.identity] or (one.code in _OF_MEMBER and one.member in explained):
@@ -92,7 +96,8 @@ def _symptoms(seen: Observation, causes: t.Sequence[Finding]) -> t.Iterator[Find
         if one.code == "member_unhealthy" and one.member in logs:
             yield from () if affects_others else [one._replace(evidence=(*one.evidence, *logs[one.member]))]
         elif one.code in _OF_CLUSTER and causes and seen.hosts:
-            yield one._replace(next_step=_FOLLOWS)
+            own = _UNEXPLAINED if one.code == "no_quorum" else one.next_step
+            yield one._replace(next_step=_FOLLOWS if seen.has_quorum or affects_others else own)
         else:
             yield one
 

@@ -73,6 +73,10 @@ class Observation:
         hosts = sorted(self.hosts, key=lambda one: -(one.observed["history"]["revision"] or 0))
         return next(filter(None, (self.cluster.get("members"), *(one.evidence["members"] for one in hosts))), [])
 
+    @property
+    def voters(self) -> int:
+        return sum(not one["is_learner"] for one in self.members) or len(self.hosts) + len(self.unreachable)
+
     def member_of(self, host: MemberHost) -> KnownMember | None:
         """By the ID in its data, which a new address or name does not change."""
         if host.data["member_id"]:

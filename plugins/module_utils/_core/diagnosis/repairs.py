@@ -41,9 +41,8 @@ class Repairs(t.NamedTuple):
     def _possible_quorum(self) -> Quorum:
         """If every member that is not lost returns."""
         seen = self.seen
-        voters = sum(not one["is_learner"] for one in seen.members) or len(seen.hosts) + len(seen.unreachable)
         lost = sum(not (member and member["is_learner"]) for member in map(seen.member_of, self.lost))
-        return Quorum(voters, voters - lost)
+        return Quorum(seen.voters, seen.voters - lost)
 
     def _is_only_problem(self, host: MemberHost) -> bool:
         """The playbooks need every host, and start every stopped member."""

@@ -34,7 +34,13 @@ def failure_text(result: Result) -> str:
 
 def _paragraphs(text: str) -> str:
     first, *others = text.split("\n")
-    return "\n".join([*wrap(first, _PREFIX), *(line for other in others for line in wrap(other))]).lstrip()
+    return "\n".join(
+        [*wrap(first, _PREFIX), *(line for other in others for line in wrap(other, rest=_indent(other)))]
+    ).lstrip()
+
+
+def _indent(line: str) -> str:
+    return line[: len(line) - len(line.lstrip())]
 
 
 def _quorum(quorum: Result | None) -> list[str]:
@@ -45,7 +51,7 @@ def brief_result(result: Result) -> dict[str, t.Any]:
     """What remains of the result once its text is shown: the cause, without the next step."""
     reason, message = result.get("refusal") or result.get("error") or {}, str(result.get("msg", ""))
     next_step = f" {reason.get('next_step')}"
-    cause = message[: -len(next_step)] if message.endswith(next_step) else message.partition("\n")[0]
+    cause = (message[: -len(next_step)] if message.endswith(next_step) else message).partition("\n")[0]
     codes = {kind: {"code": result[kind]["code"]} for kind in ("refusal", "error") if result.get(kind)}
     kept = {name: result[name] for name in ("changed", "ran_on", "warnings", "deprecations") if name in result}
     return {"failed": True, "msg": cause, **codes, **kept}

@@ -281,3 +281,9 @@ def test_slow_write_in_the_log_is_reported_unless_the_metrics_show_it():
     incident = Incident().evidence("h2", complaints=["slow fdatasync"])
     metrics = {**incident.cluster(), "concerns": [{"code": "slow_disk", "member": "n2", "message": "Slow."}]}
     assert incident.codes() == incident.codes(cluster=metrics) == ["slow_disk"]
+
+
+def test_one_failed_member_does_not_explain_a_lost_quorum():
+    incident = Incident().down("h3", CRC).silent("h2")
+    assert incident.codes() == ["data_damaged", "no_quorum", "member_unhealthy"]
+    assert incident.findings(cluster=NO_RESPONSE)[1]["next_step"] == NO_RESPONSE["error"]["next_step"]
