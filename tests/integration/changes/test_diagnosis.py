@@ -131,16 +131,18 @@ def test_a_play_gets_the_findings(site):
     def show(variable):
         return {"name": "Code", "debug": {"msg": f"{{{{ {variable}.findings[0].code }}}}"}}
 
+    def shown(*tasks):
+        play = site.folder / "play.yml"
+        play.write_text(json.dumps([{"hosts": "etcd", "become": True, "gather_facts": False, "tasks": tasks}]))
+        ended = run(["-i", str(site.folder / "hosts.yml"), str(play)], site.folder)
+        return [task.result["msg"] for task in ended if task.name == "Code" and task.host == "n1"]
+
     own = show("etcd_cluster_diagnosis")
-    tasks = [role("status"), own, {"block": [role("check")], "rescue": [own]}]
-    tasks.append({"block": [role("restart")], "rescue": [show("ansible_failed_result")]})
-    play = site.folder / "play.yml"
-    play.write_text(json.dumps([{"hosts": "etcd", "become": True, "gather_facts": False, "tasks": tasks}]))
     site.shell(STOP, ["n3"])
-    ended = run(["-i", str(site.folder / "hosts.yml"), str(play)], site.folder)
+    found = shown({"block": [role("check")], "rescue": [own]})
+    found += shown(role("status"), own, {"block": [role("restart")], "rescue": [show("ansible_failed_result")]})
     site.shell(START, ["n3"])
-    shown = [task.result["msg"] for task in ended if task.name == "Code" and task.host == "n1"]
-    assert shown == ["member_stopped"] * 3
+    assert found == ["member_stopped"] * 3
 
 
 def test_a_binary_older_than_the_data(site):
