@@ -37,7 +37,7 @@ def commands(page: Path = README) -> tuple[str, ...]:
     for line in page.read_text().splitlines():
         if line.startswith("```"):
             fence = line.removeprefix("```").strip() if fence is None else None
-        elif line.startswith("    ") if fence is None else fence != "yaml":
+        elif line.startswith("    ") if fence is None else fence not in ("yaml", "text"):
             found.append(line.strip())
         elif fence is None:
             found += INLINE_COMMAND.findall(line)
