@@ -21,6 +21,7 @@ from etcd_testbed.filling import fill
 from etcd_testbed.gateway import Gateway
 from tests.ansible_playbook import PlaybookRun, TaskEnded
 from tests.integration.changes.deployment import codes
+from tests.integration.findings import follow
 from tests.integration.origins import day_two
 from tests.integration.origins.cluster import origin
 from tests.next_steps import arguments_in, step_of
@@ -220,9 +221,7 @@ def test_cause_on_the_host_is_removed(cluster):
     for name in cluster.names:
         cluster.shell(name, "pkill -STOP -x etcd")
     step = advice(cluster, "timeout", "maintain", request_timeout=1)
-    for name in cluster.names:
-        cluster.shell(name, "pkill -CONT -x etcd")
-    assert "etcd_cluster_request_timeout" in step
+    assert follow({"next_step": step}, cluster.shell, None) == ["kill"] * len(cluster.names)
     day_two.succeeds(cluster, "maintain", request_timeout=15)
 
 
