@@ -62,12 +62,11 @@ def status(step: Step) -> Result:
     cluster = _query(step)
     seen = _observe(run, cluster, () if "members" in cluster else plaintext_findings(run))
     diagnosis = diagnose(seen)
-    report = {**_published(run, diagnosis.findings), **step.show(status_text(seen, diagnosis.findings))}
+    text = status_text(seen, diagnosis.findings)
     # If authentication is impossible, the result still describes the endpoints.
     if "members" in cluster or "endpoints" in cluster:
-        return {**tolerated(cluster), **report}
-    failed = failures.explained(cluster, diagnosis, seen.context)
-    return {**failed, **report, "msg": "The cluster cannot be queried. See the findings."}
+        return {**tolerated(cluster), **_published(run, diagnosis.findings), **step.show(text)}
+    return {**failures.explained(cluster, diagnosis, seen.context), "msg": text, "text": text}
 
 
 @reads(CONTROLLER)
