@@ -75,7 +75,7 @@ class Observation:
 
     @property
     def voters(self) -> int:
-        return sum(not one["is_learner"] for one in self.members) or len(self.hosts) + len(self.unreachable)
+        return sum(not one.get("is_learner") for one in self.members) or len(self.hosts) + len(self.unreachable)
 
     def member_of(self, host: MemberHost) -> KnownMember | None:
         """By the ID in its data, which a new address or name does not change."""
