@@ -8,7 +8,14 @@ from tests.ansible_playbook import run
 from tests.integration.role.steps import play_of_steps
 
 PASSWORD = "sesame-of-the-role"
-PLAN = {"members": [], "plan": [], "bootstrap": [], "is_checked": False, "quorum": {"healthy": 1, "size": 1}}
+PLAN = {
+    "restart": [],
+    "members": [],
+    "plan": [],
+    "bootstrap": [],
+    "is_checked": False,
+    "quorum": {"healthy": 1, "size": 1},
+}
 
 
 def played(cluster, folder, *steps, accept=()):
