@@ -294,6 +294,7 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
         ("secret", "etcd_cluster_ca_passphrase is shorter than 8 characters"),
         ("passphrase", "etcd_cluster_ca_passphrase occurs in a word that the role reads"),
     ],
+    "etcd_cluster_previous_root_password": [("http", "etcd_cluster_previous_root_password occurs in")],
     "etcd_cluster_root_password": [
         ("http", "etcd_cluster_root_password occurs in etcd_cluster_peer_urls and etcd_cluster_client_urls"),
         (

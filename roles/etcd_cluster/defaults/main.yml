@@ -122,6 +122,7 @@ etcd_cluster_validate_certs: true
 
 # Authentication
 etcd_cluster_root_password: ""
+etcd_cluster_previous_root_password: ""
 
 # Clients
 etcd_cluster_clients: []

@@ -395,6 +395,13 @@ argument_specs:
             each host, with mode 0600.
         type: str
         default: ""
+      etcd_cluster_previous_root_password:
+        description:
+          - The root password that the cluster or a snapshot still has. C(deploy) changes it to
+            O(etcd_cluster_root_password).
+          - It is used only if etcd rejects O(etcd_cluster_root_password), and is never written to the hosts.
+        type: str
+        default: ""
       etcd_cluster_clients:
         description:
           - List of the clients that get a certificate, the CA bundle and the current endpoints from the role.

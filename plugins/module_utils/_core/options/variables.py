@@ -194,6 +194,7 @@ _DECLARED = (
     Variable("after_reboot_tasks", optional_text, use=Use.REBOOT, kind=Kind.TASKS),
     Variable("clients", clients.convert, use=Use.CLIENTS),
     Variable("root_password", text, secret=Secret(_READ_FROM_RESULTS, ("existing",))),
+    Variable("previous_root_password", text, secret=Secret(_READ_FROM_RESULTS, ("existing",))),
     # Existing CA keys may be encrypted with a number.
     Variable("ca_passphrase", text, secret=Secret((), ("passphrase", *_PEM_LINES), may_be_number=True)),
 )

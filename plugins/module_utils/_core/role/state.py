@@ -166,6 +166,7 @@ class Run:
 
     # The variables in vars/main. Only the task's own host has them.
     root_password = _Required[str](shared=True)
+    previous_root_password = _Required[str](shared=True)
     ca_passphrase = _Required[str](shared=True)
     raw_clients = _Required[t.Any](shared=True)
     inventory_dirs = _Required[t.List[str]]()

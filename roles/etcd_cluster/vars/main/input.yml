@@ -3,6 +3,7 @@
 
 # The parser checks the secrets but does not return them, so that no task result contains them.
 etcd_cluster__root_password: "{{ etcd_cluster_root_password | default('', true) | string }}"
+etcd_cluster__previous_root_password: "{{ etcd_cluster_previous_root_password | default('', true) | string }}"
 etcd_cluster__ca_passphrase: "{{ etcd_cluster_ca_passphrase | default('', true) | string }}"
 etcd_cluster__raw_clients: "{{ etcd_cluster_clients }}"
 

@@ -89,7 +89,8 @@ class Run:
         }
         hosts = [{"name": f"n{number}", "due": False, "renews": False, "installs_ca": False} for number in (1, 2, 3)]
         self.certificates = {**NO_CERTIFICATES, "hosts": hosts}
-        self.shared = {"plan": self.plan, "ca": self.ca, "status": {}, "root_password": "", "ca_passphrase": ""}
+        secrets = {"root_password": "", "previous_root_password": "", "ca_passphrase": ""}
+        self.shared = {"plan": self.plan, "ca": self.ca, "status": {}, **secrets}
         self.shared.update(given_certificates=[], given_keys=[])
         self.of = {host: _host(number, entry_point, check_mode, options) for number, host in enumerate(HOSTS, 1)}
         self.variables = {"groups": {"etcd": list(HOSTS)}, "ansible_play_hosts_all": list(HOSTS)}
