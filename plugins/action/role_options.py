@@ -51,7 +51,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.state impor
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.takeover import replaces_unit, takeover_notes
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
 from ansible_collections.quorum.etcd.plugins.plugin_utils._action import IN_PLAYBOOK, ROLE, Action, Result
-from ansible_collections.quorum.etcd.plugins.plugin_utils._compat import as_data
+from ansible_collections.quorum.etcd.plugins.plugin_utils._compat import as_data, is_extra_variable
 from ansible_collections.quorum.etcd.plugins.plugin_utils._given_certificates import check_given
 from ansible_collections.quorum.etcd.plugins.plugin_utils._role_variables import DEFAULT_ADDRESS, RoleVariables
 from ansible_collections.quorum.etcd.plugins.plugin_utils._survey import default_directories, survey
@@ -148,6 +148,7 @@ class ActionModule(Action):
                 **host,
                 "instance": instance,
                 "explicit": explicit,
+                "accept_is_extra": is_extra_variable(self._task, "etcd_cluster_accept"),
                 "other_data": unclaimed_data(_options(parsed), instances, found.get("data_dirs", ())),
                 "adopted": self._variables.unsaved(adoptable, parsed, arguments["overrides"]),
                 "default_address": address,

@@ -36,6 +36,7 @@ options:
       - quota_unknown
       - raft_files_unread
       - remove_unhealthy_first
+      - root_password_lost
       - root_password_unknown
       - survivor_behind
       - unclaimed_data

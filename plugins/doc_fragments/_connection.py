@@ -84,6 +84,12 @@ options:
       - If not specified, the environment variable E(ETCDCTL_PASSWORD) is used, or else the password in E(ETCDCTL_USER).
       - Unlike in C(etcdctl), a user without a password or a password without a user is an error.
     type: str
+  previous_password:
+    description:
+      - A password to try if etcd rejects the first one, so that a task works before and after a password change.
+      - It is masked like O(password).
+    type: str
+    version_added: 0.2.0
   root_password_file:
     description:
       - A file whose first line is the password of the user V(root), on the host that runs the module.

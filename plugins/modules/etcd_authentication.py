@@ -16,7 +16,8 @@ description:
     not detected.
   - etcd cannot verify passwords while authentication is disabled. If the V(root) user already exists, the module
     therefore refuses with V(root_password_unknown). Add this code to O(accept) to overwrite the password.
-  - If authentication is already enabled, the module logs in as V(root) to verify the password.
+  - If authentication is already enabled, the module logs in as V(root) to verify the password. If etcd accepts
+    only O(previous_password), the module changes the password to O(root_password).
   - An interrupted run is completed by the next run. As a marker, the module creates the role V(quorum_etcd_unfinished),
     which has no permissions, and deletes it when it has finished.
 author:
@@ -69,6 +70,16 @@ EXAMPLES = r"""
     root_password: "{{ vaulted_password }}"
     accept:
       - would_lock_out_clients
+
+- name: Change the root password
+  quorum.etcd.etcd_authentication:
+    endpoints:
+      - https://10.0.0.1:2379
+    ca_cert: /etc/etcd/pki/ca.crt
+    client_cert: /etc/etcd/pki/client.crt
+    client_key: /etc/etcd/pki/client.key
+    root_password: "{{ vaulted_password }}"
+    previous_password: "{{ vaulted_previous_password }}"
 """
 
 RETURN = r"""
@@ -77,6 +88,12 @@ enabled:
   type: bool
   returned: success
   sample: true
+password_changed:
+  description: Whether O(previous_password) was replaced. In check mode, whether it would be.
+  type: bool
+  returned: success
+  sample: false
+  version_added: 0.2.0
 users:
   description: The names of all users. In check mode, this includes users that would be created.
   type: list

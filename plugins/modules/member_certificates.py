@@ -79,6 +79,12 @@ options:
       - The validity period. It starts ten minutes ago, because the clock of a host may be behind.
     type: int
     required: true
+  minutes:
+    description:
+      - Added to O(days), for a short-lived certificate.
+    type: int
+    default: 0
+    version_added: 0.2.0
   passphrase:
     description:
       - The passphrase of encrypted CA keys.

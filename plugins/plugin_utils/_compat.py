@@ -58,6 +58,10 @@ class _Failure(AnsibleActionFail):  # type: ignore[misc]
         return utr.from_action_result_dict(self._result)
 
 
+def is_extra_variable(task: t.Any, name: str) -> bool:
+    return name in task.get_variable_manager().extra_vars
+
+
 def host_variables(task: t.Any, templar: t.Any, host: str) -> Data:
     """The variables that the task would have if the play ran it on this host."""
     task = task.copy(exclude_tasks=True)

@@ -94,6 +94,11 @@ class Step:
 
     show = staticmethod(show)
 
+    def add_plan(self, text: str) -> None:
+        """Reports a change that no module has planned."""
+        self.changed = True
+        self._collected["diff"].append({"prepared": text})
+
     def extend_plan(self, text: str) -> None:
         """Appends to the plan that a module has returned as its diff. An empty plan has none."""
         for diff in [one for one in self._collected["diff"] if "prepared" in one][:1]:

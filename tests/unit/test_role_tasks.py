@@ -141,7 +141,9 @@ def test_every_step_on_the_cas_runs_on_their_host():
 
 
 def test_steps_that_return_private_keys_are_not_logged():
-    secret = [task for task in TASKS if task.get(STEP, {}).get("name") in ("ca.issue", "ca.read_key")]
+    secret = [
+        task for task in TASKS if task.get(STEP, {}).get("name") in ("ca.issue", "ca.read_key", "root_password.issue")
+    ]
     assert {task.get("no_log") for task in secret} == {True}
 
 

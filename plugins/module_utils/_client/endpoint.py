@@ -31,6 +31,8 @@ class Connection:
     username: str | None = None
     password: str | None = None
     request_timeout: float = 5.0
+    # Tried if etcd rejects `password`.
+    previous_password: str | None = None
 
     @property
     def default_scheme(self) -> str:

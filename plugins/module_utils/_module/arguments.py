@@ -97,6 +97,7 @@ CONNECTION: dict[str, dict[str, t.Any]] = {
         "fallback": (password_from_environment, ["ETCDCTL_PASSWORD", "ETCDCTL_USER"]),
         **KEEP_EMPTY,
     },
+    "previous_password": {"type": "str", "no_log": True, **KEEP_EMPTY},
     "root_password_file": {"type": "path", "no_log": False},
     "request_timeout": {
         "type": "float",

@@ -44,6 +44,7 @@ def enable(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     return {
         "changed": bool(steps),
         "enabled": outcome.before.is_enabled or not check_mode,
+        "password_changed": outcome.before.has_other_password,
         "users": list(outcome.after.users),
         "plan": steps,
         "done": [] if check_mode else steps,

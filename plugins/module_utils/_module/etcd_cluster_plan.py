@@ -144,7 +144,8 @@ def plan_deployment(params: t.Mapping[str, t.Any]) -> Result:
         result["warnings"].append(
             f"No host is named {params['rebuild']}, so none is rebuilt. Set rebuild to one of: {', '.join(names)}."
         )
-    _refuse_masked(result, params["password"] or "")
+    for name in ("password", "previous_password"):
+        _refuse_masked(result, params.get(name) or "")
     return result
 
 

@@ -39,4 +39,5 @@ def goal_of(params: t.Mapping[str, t.Any]) -> Goal:
         accept=frozenset(params["accept"]),
         release=params["release"] or "",
         password=params.get("password") or "",
+        previous_password=params.get("previous_password") or "",
     )

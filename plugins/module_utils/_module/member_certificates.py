@@ -33,6 +33,7 @@ OPTIONS: dict[str, t.Any] = {
     },
     "organization": {"type": "str", "required": True},
     "days": {"type": "int", "required": True},
+    "minutes": {"type": "int", "default": 0},
     "passphrase": {"type": "str", "no_log": True},
     "ca_keys": {"type": "dict", "default": {}, "no_log": True},
 }
@@ -53,7 +54,7 @@ def _issue(params: t.Mapping[str, t.Any], one: t.Mapping[str, t.Any]) -> tuple[s
     request = Request(
         params["organization"], one["unit"], one["common_name"], one["names"], one["usages"], one["key_type"]
     )
-    return signer.issue(request, params["days"])
+    return signer.issue(request, params["days"] + params["minutes"] / (24 * 60))
 
 
 def _fail(module: AnsibleModule, message: str) -> None:

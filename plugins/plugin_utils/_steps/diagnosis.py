@@ -26,6 +26,7 @@ from ...module_utils._core.role.evidence import observation
 from ...module_utils._core.role.group import connection, query_host
 from ...module_utils._core.role.host_checks import credential_findings, dependent_findings
 from ...module_utils._core.role.identity_report import clusters_text, context_of, identity_findings
+from ...module_utils._core.role.root_password import with_login_step
 from ...module_utils._core.role.state import Run
 from .._action import Result
 from .._observation import all_backups
@@ -44,7 +45,7 @@ def _query(step: Step, host: str = "") -> Result:
 
 
 def _observe(run: Run, cluster: t.Mapping[str, t.Any], others: t.Iterable[Finding] = ()) -> Observation:
-    seen = observation(run, cluster, run.reachable, identity_findings(run, cluster))
+    seen = observation(run, with_login_step(run, cluster), run.reachable, identity_findings(run, cluster))
     backups = all_backups(seen.results, run.options.get("backup_dir", ""))
     return replace(seen, backups=backups, others=[*credential_findings(run), *dependent_findings(run), *others])
 
@@ -59,7 +60,7 @@ def status(step: Step) -> Result:
     lease.warn(step)
     if clusters_text(run):
         return {**_published(run, identity_findings(run, {})), **step.show(clusters_text(run))}
-    cluster = _query(step)
+    cluster = with_login_step(run, _query(step))
     seen = _observe(run, cluster, () if "members" in cluster else plaintext_findings(run))
     diagnosis = diagnose(seen)
     text = status_text(seen, diagnosis.findings)
@@ -87,7 +88,7 @@ def explain(step: Step, name: str, result: Result) -> Result:
     if "findings" in result or not (run.maybe_options and run.reachable):
         return result
     context = context_of(run)
-    result = worded(result, context)
+    result = with_login_step(run, worded(result, context))
     if failures.needs_diagnosis(result, name.startswith(_USE_MEMBERS)):
         with contextlib.suppress(AnsibleError, End):
             seen = observation(run, _query(step, query_host(run)), dict(_inspect_all(step)))

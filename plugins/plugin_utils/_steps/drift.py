@@ -11,6 +11,7 @@ import typing as t
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
+from ...module_utils._client.errors import AUTH_FAILED
 from ...module_utils._core.records.hosts import Observed
 from ...module_utils._core.records.steps import Difference
 from ...module_utils._core.refusals import refusal as codes
@@ -97,6 +98,8 @@ def access(step: Step) -> Result:
         for call in clients.account_calls(step):
             found += differences.account_differences(call.args["name"], _actions(step, call))
     except End as end:
+        if end.result.get("error", {}).get("code") == AUTH_FAILED:
+            found.append(differences.difference("~ set the root password", differences.LOGIN))
         return _result(found, consents=consents, unknown=end.result["msg"])
     return _result(found, consents=consents)
 

@@ -7,15 +7,18 @@
 
 from __future__ import annotations
 
+from ...module_utils._core.deploy.authentication import ROOT
 from ...module_utils._core.records.desired import Job
 from ...module_utils._core.role import jobs
+from ...module_utils._core.role.deployment import has_unverified_login
 from ...module_utils._core.role.job_configs import textfile
 from ...module_utils._core.role.pending import changes_version
+from ...module_utils._core.role.root_password import PASSWORD_ERRORS
 from ...module_utils._core.role.state import Run
 from ...module_utils._core.service.jobs import METRICS
 from .._action import Result
 from .._scope import EACH_HOST, writes
-from .._step import Call, Step
+from .._step import Call, End, Step
 
 
 def calendar_checks(run: Run) -> list[Call]:
@@ -41,6 +44,8 @@ def install(step: Step) -> Result:
     run = step.run
     due = jobs.to_install(run) if run.maybe_observed else []
     step.when(due, "a job is new, has changed or has failed")
+    if has_unverified_login(run):
+        _verify_login(step)
     # A deployment has checked the schedules before its first change.
     checks = calendar_checks(run) if run.desired["is_foreign"] else []
     moved = [job for job in due if jobs.written_textfile(run, job) not in ("", textfile(run))]
@@ -49,6 +54,13 @@ def install(step: Step) -> Result:
         _enable(step, job)
         step.command("systemctl", "stop" if jobs.is_dormant(run, job) else "restart", f"{job['unit']}.timer")
     return {"jobs": [job["name"] for job in due], "time": run.observed["time"]}
+
+
+def _verify_login(step: Step) -> None:
+    args = {"name": ROOT, "previous_password": None, "wait_timeout": 0}
+    result = step.probe(step.etcd("etcd_user", **args)._replace(required=False))
+    if result.get("error", {}).get("code") in PASSWORD_ERRORS:
+        raise End(result)
 
 
 def _enable(step: Step, job: Job) -> None:

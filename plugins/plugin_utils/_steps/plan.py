@@ -20,6 +20,7 @@ from ...module_utils._core.role.cluster_checks import plan_scope
 from ...module_utils._core.role.operations import DEPLOY, DOWNGRADE, PLAN
 from ...module_utils._core.role.pending import has_quorum
 from ...module_utils._core.role.requests import plan_request
+from ...module_utils._core.role.root_password import needs_all_timers
 from ...module_utils._core.role.state import Run
 from ...module_utils._core.rollout.limit import needs_all_hosts
 from ...module_utils._core.state.model import hex_id
@@ -30,10 +31,10 @@ from .._action import Result
 from .._scope import CONTROLLER, EACH_HOST, QUERY_HOST, reads, writes
 from .._step import Call, End, Step
 from .._strategy import strategy_problems
-from . import clients, discard, drift, identity
+from . import clients, discard, drift, identity, root_password
 from .change import handshakes_call
 
-_AFTER_CUT_OFF = ("needs_review", "needs_completion")
+_CUT_OFF = {"is_cut_off": True, "needs_review": False, "needs_completion": False}
 
 
 def token(run: Run) -> str:
@@ -71,16 +72,14 @@ def _query(step: Step) -> Result:
 
 
 @reads(QUERY_HOST)
-def cluster(step: Step, may_defer_checks: bool = True) -> Result:
+def cluster(step: Step, may_defer_checks: bool = True, may_reset: bool = False) -> Result:
     """A member with an unusable certificate looks as if it had to be started, so that check precedes those here."""
     run = step.run
     if run.operation in (DEPLOY, PLAN) and run.certificate_plan["cut_off"]:
         step.changed = True
-        return {
-            **step.show(run.certificate_plan["cut_off"]),
-            "is_cut_off": True,
-            **dict.fromkeys(_AFTER_CUT_OFF, False),
-        }
+        return {**step.show(run.certificate_plan["cut_off"]), **_CUT_OFF}
+    if may_reset and root_password.plan_reset(step):
+        return {"resets_password": True, **_CUT_OFF}
     plan = _query(step)
     if run.operation is PLAN:
         # Its last task knows whether anything else changes.
@@ -128,6 +127,8 @@ def _check(step: Step, run: Run) -> None:
     # Detects a lockout before any change. A cluster that does not respond is new, or is checked once it has started.
     if deployment.authenticates(run) and has_quorum(run.plan):
         result = step.call(clients.authentication(step))
+        if result["password_changed"] and run.excluded:
+            step.require([needs_all_timers()])
         if result["changed"] and run.excluded:
             step.require([needs_all_hosts("authentication is enabled on all members at once")])
 
@@ -161,6 +162,8 @@ def show_other_changes(step: Step) -> Result:
 
 def _access(step: Step) -> Result:
     run, plan = step.run, step.run.maybe_plan
+    if run.planned_reset:
+        return {"differences": [differences.difference("~ reset the root password")], "unknown": "they need a login"}
     if plan and plan["bootstrap"]:
         return {"differences": differences.initial_access(run), "unknown": ""}
     if not (plan and plan["has_quorum"]):

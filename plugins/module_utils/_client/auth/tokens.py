@@ -127,7 +127,15 @@ class Tokens:
         return self.login.token
 
     def _log_in(self, transport: Transport, deadline: float) -> str:
-        request = {"name": self._connection.username, "password": self._connection.password or ""}
+        try:
+            return self._request_token(transport, self._connection.password or "", deadline)
+        except errors.EtcdError as error:
+            if error.code != errors.AUTH_FAILED or not self._connection.previous_password:
+                raise
+        return self._request_token(transport, self._connection.previous_password, deadline)
+
+    def _request_token(self, transport: Transport, password: str, deadline: float) -> str:
+        request = {"name": self._connection.username, "password": password}
         return responses.parse(
             rpcs.AUTHENTICATE, self._url, transport.unary(rpcs.AUTHENTICATE, request, deadline, None), responses.token
         )

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Plans the steps that enable authentication.
+"""Plans the steps that enable authentication, or set the root password.
 
 While authentication is disabled, etcd accepts every client and cannot verify a password. Once it is enabled, clients
 without a user are locked out and only root can disable it, so all checks run first.
@@ -43,6 +43,8 @@ class Authentication:
     roles: tuple[str, ...] = ()
     root_roles: tuple[str, ...] = ()
     revision: int = FIRST_REVISION
+    # Whether etcd rejects the desired password. It tells only while authentication is enabled.
+    has_other_password: bool = False
 
     @property
     def has_root(self) -> bool:
@@ -64,11 +66,23 @@ class AuthenticationPlan:
 def plan_authentication(state: Authentication, accept: t.Container[str]) -> AuthenticationPlan | Refusal:
     """Plans enabling authentication with a known root password."""
     if state.is_enabled:
-        return AuthenticationPlan((UNMARK,) if state.is_unfinished else ())
+        wanted = ((SET_ROOT_PASSWORD, state.has_other_password), (UNMARK, state.is_unfinished))
+        return AuthenticationPlan(tuple(step for step, is_wanted in wanted if is_wanted))
     verdict = run_checks((lambda: _check_client_lockout(state), lambda: _check_existing_root(state)), accept)
     if isinstance(verdict, Refusal):
         return verdict
     return AuthenticationPlan(_steps(state), verdict)
+
+
+def plan_reset(state: Authentication, cluster_id: str, expected_id: str) -> AuthenticationPlan | Refusal:
+    """The CA may serve several clusters, so an accepted certificate does not identify one."""
+    if cluster_id != expected_id:
+        return Refusal(
+            codes.CLUSTER_ID_MISMATCH,
+            f"cannot reset the root password: cluster {cluster_id} responds, but the data is of cluster {expected_id}",
+            "Correct the addresses and ports, so that they belong to one cluster.",
+        )
+    return AuthenticationPlan((SET_ROOT_PASSWORD,) if state.has_other_password else ())
 
 
 def _steps(state: Authentication) -> tuple[str, ...]:
@@ -115,9 +129,9 @@ def _check_existing_root(state: Authentication) -> Refusal | None:
 
 
 def diff_text(state: Authentication) -> str:
-    return (
-        f"authentication: {'enabled' if state.is_enabled else 'disabled'}\nusers: {', '.join(state.users) or 'none'}\n"
-    )
+    mode, users = "enabled" if state.is_enabled else "disabled", ", ".join(state.users) or "none"
+    password = "root password: previous\n" if state.has_other_password else ""
+    return f"authentication: {mode}\nusers: {users}\n{password}"
 
 
 def enabled(state: Authentication) -> Authentication:

@@ -44,9 +44,11 @@ def plan(cluster: Cluster, goal: Goal) -> Verdict:
 
 
 def _check_masking(cluster: Cluster, goal: Goal, target: Member | None) -> Refusal | None:
-    if goal.state != PRESENT or not goal.password:
+    if goal.state != PRESENT:
         return None
-    return check_join_settings_unmasked(cluster, target, goal.identity.name, goal.identity.peer_urls, goal.password)
+    name, urls, passwords = goal.identity.name, goal.identity.peer_urls, (goal.password, goal.previous_password)
+    found = (check_join_settings_unmasked(cluster, target, name, urls, one) for one in passwords if one)
+    return next(filter(None, found), None)
 
 
 def _warnings(cluster: Cluster, target: Member) -> tuple[str, ...]:

@@ -36,7 +36,7 @@ class Goal:
     release: the etcd version that a new member will run; empty if unknown.
     is_log_clean: whether etcd 3.7 can read every entry that the other members would send it; None if unknown.
     local_member_id: the ID of the member on the host that is about to restart etcd; 0 if unknown.
-    password: the task's password, which Ansible masks in the result.
+    password, previous_password: the task's passwords, which Ansible masks in the result.
     """
 
     state: str
@@ -49,6 +49,7 @@ class Goal:
     is_log_clean: bool | None = None
     local_member_id: int = 0
     password: str = field(default="", repr=False)
+    previous_password: str = field(default="", repr=False)
 
 
 class Plan(t.NamedTuple):

@@ -158,6 +158,8 @@ class Options(Variables, HostFacts):
     # Another tool's instance that the run operates or replaces.
     instance: Instance
     # The variables that the user has set.
+    # Whether etcd_cluster_accept is an extra variable, and so was given for this run.
+    accept_is_extra: bool
     explicit: list[str]
     other_data: list[str]
     adopted: dict[str, Adopted]

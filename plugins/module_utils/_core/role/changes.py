@@ -47,12 +47,18 @@ _WORDS = {
 # The registered results that show a change on their own.
 _RESULTS: dict[str, t.Callable[[Run], Outcome | None]] = {
     "Created new private CAs.": lambda run: run.ca_created,
-    "Enabled authentication.": lambda run: run.enabled,
+    "Enabled authentication.": lambda run: None if has_changed_password(run) else run.enabled,
+    "Changed the root password.": lambda run: run.enabled if has_changed_password(run) else None,
+    "Reset the root password.": lambda run: run.password_reset,
     "Updated the clients.": lambda run: run.client_results,
     "Freed database space and disarmed the alarms.": lambda run: run.alarms,
     "Defragmented the databases above the threshold.": lambda run: run.defrag,
     "Canceled the downgrade.": lambda run: run.cancelled,
 }
+
+
+def has_changed_password(run: Run) -> bool:
+    return bool(run.enabled and run.enabled.get("password_changed"))
 
 
 def applied(run: Run) -> list[list[str]]:

@@ -20,11 +20,14 @@ from .pending import (
     installation,
     needs_staging,
 )
+from .root_password import is_reset_requested
 from .state import Run
 
 
 def can_plan_first(run: Run) -> bool:
     """Whether `deploy` can plan before it takes the lease."""
+    if is_reset_requested(run):
+        return False
     certificates = run.certificate_plan
     return not (run.checked["preparations"] or run.excluded or certificates["unusable"] or certificates["cut_off"])
 
@@ -37,6 +40,16 @@ def is_first_plan_current(run: Run, previous_runs: t.Mapping[str, str]) -> bool:
 
 def authenticates(run: Run) -> bool:
     return bool(run.desired["manages_authentication"] and run.root_password)
+
+
+def has_unverified_login(run: Run) -> bool:
+    """Whether the timers could get a login that etcd rejects.
+
+    The run's own queries may have used the previous password, or none: older versions respond to anybody.
+    """
+    if authenticates(run) or run.operation.restores:
+        return False
+    return bool(run.root_password or (not run.desired["is_foreign"] and jobs.installed(run)))
 
 
 def checks_host_certificates(run: Run) -> bool:

@@ -11,7 +11,7 @@ import typing as t
 
 from ..access.roles import ADD_ROLE, GRANT_PERMISSION, REVOKE_PERMISSION
 from ..access.users import ADD_USER, GRANT_ROLE, SET_PASSWORD
-from ..deploy.authentication import ENABLE
+from ..deploy.authentication import ENABLE, SET_ROOT_PASSWORD
 from ..output.deployment_text import NOTHING_TO_DO
 from ..records.desired import Job
 from ..records.steps import Difference
@@ -29,6 +29,8 @@ from .state import Run
 SCHEDULE, AUTHENTICATION, ACCESS = "schedule", "authentication", "access"
 # `check` has other findings for these, or does not read what they depend on.
 JOB_STATE, DEPENDENTS, CA, HISTORY = "job_state", "dependents", "ca", "history"
+# etcd rejects the root password.
+LOGIN = "login"
 OTHER = "other"
 
 _ACCOUNT_STEPS = {
@@ -106,6 +108,8 @@ def authentication_differences(actions: t.Sequence[str]) -> list[Difference]:
     """From the plan of etcd_authentication."""
     if ENABLE in actions:
         return [difference("+ enable authentication", AUTHENTICATION)]
+    if SET_ROOT_PASSWORD in actions:
+        return [difference("~ change the root password")]
     return [difference("~ finish enabling authentication")] if actions else []
 
 

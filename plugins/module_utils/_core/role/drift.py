@@ -16,8 +16,9 @@ from ..refusals import terms
 from ..refusals.advice import Text, advise
 from ..service.jobs import KINDS
 from .comparison import ADVERTISED, BOTH_SCHEMES, TLS, lacks_tls
-from .differences import ACCESS, AUTHENTICATION, OTHER, SCHEDULE, listed
+from .differences import ACCESS, AUTHENTICATION, LOGIN, OTHER, SCHEDULE, listed
 from .installation import version_difference
+from .root_password import login_step
 from .state import Run, unique
 
 # Each with its host, which is empty for the cluster.
@@ -115,6 +116,9 @@ def _tls(run: Run) -> t.Iterator[Finding]:
 
 
 def _authentication(run: Run) -> t.Iterator[Finding]:
+    # Older versions respond to the other queries without a login.
+    if _of_kind(run, LOGIN):
+        yield Finding("auth_failed", "etcd rejects etcd_cluster_root_password.", login_step(run))
     if _of_kind(run, AUTHENTICATION):
         message = "etcd_cluster_root_password is set, but authentication is disabled, so every client has full access."
         foreign = "Enable it with the tool that manages the cluster, or unset etcd_cluster_root_password."

@@ -65,7 +65,14 @@ def query_host(run: Run) -> str:
 
 
 def connection(run: Run, host: str) -> Data:
-    """The connection options of a module that runs on `host`, whose certificates may have paths of their own."""
+    """The connection options of a module that runs on `host`. They work before and after a password change."""
+    is_changing = run.root_password and run.previous_root_password not in ("", run.root_password)
+    previous = {"previous_password": run.previous_root_password} if is_changing else {}
+    return {**stored_connection(run, host), **previous}
+
+
+def stored_connection(run: Run, host: str) -> Data:
+    """The connection options that may be written to `host`, whose certificates may have paths of their own."""
     options = run.of(host).options
     # While members come and go, one without a host in the group may be the only one that responds.
     members = run.plan["members"] if run.maybe_move and run.maybe_plan else []

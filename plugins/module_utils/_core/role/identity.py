@@ -22,6 +22,7 @@ from ..tls.ca_state import Reader
 from .host_history import evidence, history_file, host_cas, identification
 from .identity_advice import is_restore_unfinished, separation
 from .operations import DEPLOY, PLAN, RECOVER, REMOVE, REPLACE, RESTORE, UNINSTALL, Guard
+from .root_password import PASSWORD_ERRORS, login_step
 from .state import Run
 
 # The result of etcd_cluster_info or etcd_cluster_plan, even if it failed.
@@ -148,12 +149,10 @@ def _rejection(run: Run, response: Response) -> t.Iterator[Problem]:
     # Members that are only started may get the certificates that the running ones lack.
     if not error or error["code"] not in (REJECTIONS if response.get("complete", True) else LOGIN_ERRORS):
         return
-    step: Text = error["next_step"]
+    step: Text = login_step(run) if error["code"] in PASSWORD_ERRORS else error["next_step"]
     # These need the cluster only for their backup.
     if run.operation in (RESTORE, UNINSTALL) and not run.options["backup_before_change"]:
         return
-    if run.operation is RESTORE and error["code"] in LOGIN_ERRORS:
-        step = "If the root password has changed since the snapshot, run quorum.etcd.backup with the current one."
     if run.operation in (RESTORE, UNINSTALL):
         step += " To continue without another backup, use -e etcd_cluster_backup_before_change=false."
     yield Problem(Guard.LOGIN, Refusal(error["code"], error["message"], step))

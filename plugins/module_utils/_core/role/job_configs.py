@@ -12,7 +12,7 @@ import typing as t
 from ..records.discovery import Data
 from ..refusals import refusal as codes
 from ..service.jobs import BACKUP, MAINTAIN, METRICS
-from .group import connection, installed_credentials
+from .group import installed_credentials, stored_connection
 from .state import Run
 
 # These describe the cluster. Other codes are accepted for one incident, and must not last.
@@ -21,7 +21,7 @@ _LASTING_CODES = (codes.WOULD_STOP_WRITES, codes.QUOTA_UNKNOWN, codes.VERSION_BU
 
 def backup_config(run: Run) -> Data:
     """The configuration of the scheduled backup."""
-    options, pki, client = run.options, run.desired["pki"], connection(run, run.host)
+    options, pki, client = run.options, run.desired["pki"], stored_connection(run, run.host)
     client["request_timeout"] = max(client["request_timeout"], 30)
     # An adoption connects with the files of the previous tool.
     if run.desired["manages_tls"] and "host_ca_cert" not in options["explicit"]:
@@ -45,7 +45,7 @@ def backup_config(run: Run) -> Data:
 
 
 def _as_root(run: Run) -> Data:
-    client = {**connection(run, run.host), **installed_credentials(run)}
+    client = {**stored_connection(run, run.host), **installed_credentials(run)}
     return {"connection": client, "member": run.member_name, "service": run.options["service"]}
 
 

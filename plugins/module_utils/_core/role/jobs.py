@@ -74,6 +74,11 @@ def has_jobs(run: Run) -> bool:
     return any(job["calendar"] or timer_of(run, job) for job in run.desired["jobs"].values())
 
 
+def installed(run: Run) -> list[Job]:
+    with_timer = (job for job in run.desired["jobs"].values() if timer_of(run, job))
+    return [job for job in with_timer if run.observed["files"][job["config_file"]]]
+
+
 def public_files(run: Run, job: Job) -> list[Data]:
     unit, timer = next(one["texts"] for one in run.job_units if one["name"] == job["name"])
     return [
@@ -149,11 +154,20 @@ def rehearsal_correction(run: Run, is_switched: bool) -> Data | None:
     A version change applies no other variable of a job. An interrupted one may have switched the member already.
     """
     job, desired = run.desired["jobs"][BACKUP], run.desired
-    is_installed = timer_of(run, job) and run.observed["files"][job["config_file"]]
-    if not (desired["version"] and is_installed) or (desired["former_binary"] and not is_switched):
+    if not (desired["version"] and job in installed(run)) or (desired["former_binary"] and not is_switched):
         return None
-    value = json.dumps(desired["binary"]).replace("\\", "\\\\")
-    return {"path": job["config_file"], "regexp": '(?<="rehearse_with": )"[^"]+"', "replace": value}
+    return _config_edit(job, "rehearse_with", desired["binary"])
+
+
+def password_edits(run: Run) -> list[Data]:
+    """The options of ansible.builtin.replace that give the root password to each job that stores one."""
+    return [_config_edit(job, "password", run.root_password) for job in installed(run) if run.root_password]
+
+
+def _config_edit(job: Job, name: str, value: str) -> Data:
+    """Replaces a string that is not empty."""
+    replacement = json.dumps(value).replace("\\", "\\\\")
+    return {"path": job["config_file"], "regexp": f'(?<="{name}": )".+"', "replace": replacement}
 
 
 def to_remove(run: Run) -> list[Job]:

@@ -10,6 +10,7 @@ from __future__ import annotations
 import typing as t
 from functools import cached_property
 
+from ..records.authentication import Enabled
 from ..records.certificates import Ca, HostCertificates, Issued
 from ..records.clients import Update
 from ..records.cluster import Added, Member, MemberIdentity, Membership, Plan, RaftSnapshot, Status
@@ -100,12 +101,16 @@ class Run:
     ca = _Required[Ca]("exists", shared=True)
     plan = _Required[Planned]("plan", shared=True)
     maybe_plan = _Optional[Planned]("plan", shared=True, name="plan")
+    # Registered instead of a plan, which needs a login.
+    planned_reset = _Optional[Outcome]("resets_password", shared=True, name="plan")
     verified = _Optional[Plan]("plan", shared=True)
     # Without members if the cluster cannot be queried.
     status = _Required[Status](shared=True)
     history = _Optional[History]("reported")
     downloads = _Required[Downloads]("archives", shared=True)
     issued = _Required[Issued]("certificates")
+    root_certificate = _Required[Issued]("certificates", shared=True)
+    enabled = _Optional[Enabled](shared=True)
     change = _Optional[Change]("staged")
     started = _Optional[Outcome]("staged")
     joining = _Required[Added]("environment")
@@ -141,7 +146,7 @@ class Run:
     excluded_observed = _Optional[Data]("results", shared=True)
     # The summary needs only to know whether these have changed.
     ca_created = _Optional[Outcome](shared=True)
-    enabled = _Optional[Outcome](shared=True)
+    password_reset = _Optional[Outcome](shared=True)
     alarms = _Optional[Outcome](shared=True)
     defrag = _Optional[Outcome](shared=True)
     cancelled = _Optional[Outcome](shared=True)

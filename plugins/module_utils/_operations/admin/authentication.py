@@ -3,15 +3,18 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Enables authentication."""
+"""Enables authentication, and sets the root password."""
 
 from __future__ import annotations
 
 import time
 import typing as t
+from dataclasses import replace
 
+from ..._client.errors import SERVER_ERROR, EtcdError
 from ..._core.deploy import authentication
-from ..._core.deploy.authentication import Authentication, AuthenticationPlan, plan_authentication
+from ..._core.deploy.authentication import Authentication, AuthenticationPlan, plan_authentication, plan_reset
+from ..._core.state.model import hex_id
 from .auth_store import AuthChange, Outcome
 
 if t.TYPE_CHECKING:
@@ -28,6 +31,13 @@ def enable_authentication(
     return _Enabling(pool, accept, wait_timeout, clock).run(check_mode)
 
 
+def reset_root_password(
+    pool: EndpointPool, password: str, cluster_id: str, wait_timeout: float, check_mode: bool
+) -> Outcome[Authentication, AuthenticationPlan]:
+    """The connection has root's certificate instead of a login. Raises Refused, EtcdError, ApplyFailed."""
+    return _Reset(pool, password, cluster_id, wait_timeout).run(check_mode)
+
+
 class _Enabling(AuthChange[Authentication, AuthenticationPlan]):
     def __init__(self, pool: EndpointPool, accept: t.Container[str], wait_timeout: float, clock: Clock) -> None:
         super().__init__(pool, "enable authentication", wait_timeout, clock)
@@ -38,7 +48,10 @@ class _Enabling(AuthChange[Authentication, AuthenticationPlan]):
         users = endpoint.user_list()
         root_roles = endpoint.user_roles(authentication.ROOT) if authentication.ROOT in users else ()
         revision = max((status.revision for status in self._statuses), default=authentication.FIRST_REVISION)
-        return Authentication(is_enabled, users, endpoint.role_list(), root_roles, revision)
+        connection = self._pool.connection
+        # Without a previous password, the login has verified the desired one.
+        differs = bool(connection.previous_password) and _rejects(endpoint, connection.password or "")
+        return Authentication(is_enabled, users, endpoint.role_list(), root_roles, revision, differs)
 
     def _plan(self, state: Authentication) -> AuthenticationPlan | Refusal:
         return plan_authentication(state, self._accept)
@@ -48,6 +61,38 @@ class _Enabling(AuthChange[Authentication, AuthenticationPlan]):
 
     def _send(self, endpoint: Endpoint, step: str) -> None:
         _REQUESTS[step](endpoint, self._pool.connection.password or "")
+
+
+class _Reset(AuthChange[Authentication, AuthenticationPlan]):
+    def __init__(self, pool: EndpointPool, password: str, cluster_id: str, wait_timeout: float) -> None:
+        super().__init__(pool, "reset the root password", wait_timeout, time)
+        self._password, self._cluster_id = password, cluster_id
+
+    def _read(self, endpoint: Endpoint) -> Authentication:
+        return Authentication(
+            endpoint.requires_users(), endpoint.user_list(), has_other_password=_rejects(endpoint, self._password)
+        )
+
+    def _plan(self, state: Authentication) -> AuthenticationPlan | Refusal:
+        return plan_reset(state, hex_id(self._statuses[0].cluster_id), self._cluster_id)
+
+    def _expected(self, state: Authentication) -> Authentication:
+        return replace(state, has_other_password=False)
+
+    def _send(self, endpoint: Endpoint, step: str) -> None:
+        _REQUESTS[step](endpoint, self._password)
+
+
+def _rejects(endpoint: Endpoint, password: str) -> bool:
+    check = endpoint.check_password(authentication.ROOT, password)
+    if check.is_passwordless:
+        raise EtcdError(
+            SERVER_ERROR,
+            "the user root was created with --no-password, so etcd cannot give it a password",
+            next_step="With root's certificate, run etcdctl auth disable and etcdctl user delete root. Then run this "
+            "again to enable authentication.",
+        )
+    return check.is_enabled and not check.matches
 
 
 _REQUESTS: t.Mapping[str, t.Callable[[Endpoint, str], None]] = {

@@ -45,7 +45,7 @@ class Signer:
         self._key = _load_key(key_path, key_text, passphrase, certificate)
         self._certificate = _part("x509").load_pem_x509_certificate(certificate.encode())
 
-    def issue(self, request: Request, days: int) -> tuple[str, str]:
+    def issue(self, request: Request, days: float) -> tuple[str, str]:
         """A new key and its certificate, in PEM format."""
         key = _new_key(request.key_type)
         builder = _builder(_subject(request), key, days).issuer_name(self._certificate.subject)
@@ -102,7 +102,7 @@ def _key_text(key: t.Any, passphrase: str) -> str:
     return str(key.private_bytes(serialization.Encoding.PEM, form, encryption).decode())
 
 
-def _builder(subject: t.Any, key: t.Any, days: int) -> t.Any:
+def _builder(subject: t.Any, key: t.Any, days: float) -> t.Any:
     x509, now = _part("x509"), datetime.datetime.now(datetime.timezone.utc)
     return (
         x509.CertificateBuilder()

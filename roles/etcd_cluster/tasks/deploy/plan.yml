@@ -13,7 +13,11 @@
   when: etcd_cluster__checked.certificates.unusable | length > 0 and not etcd_cluster__desired.check_mode
 
 - name: Plan the cluster changes
-  quorum.etcd.role_step: {name: plan.cluster}
+  quorum.etcd.role_step: {name: plan.cluster, options: {may_reset: true}}
   register: etcd_cluster__plan
   diff: true
   run_once: true
+
+- name: Replace a lost root password
+  ansible.builtin.include_tasks: deploy/reset_password.yml
+  when: etcd_cluster__plan.resets_password is defined and not etcd_cluster__desired.check_mode

@@ -8,10 +8,13 @@
   ansible.builtin.include_tasks: moves/update_clients.yml
   when: lookup('quorum.etcd.role_value', 'client_phase') == 'before'
 
-- name: Enable authentication
+- name: Enable authentication, or change the root password
   quorum.etcd.role_step: {name: clients.enable_authentication}
   register: etcd_cluster__enabled
   run_once: true
+
+- name: Give the timers the new root password
+  quorum.etcd.role_step: {name: root_password.store}
 
 - name: Update the clients
   ansible.builtin.include_tasks: moves/update_clients.yml

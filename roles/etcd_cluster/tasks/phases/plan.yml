@@ -1,6 +1,6 @@
 ---
 - name: Plan the cluster changes
-  quorum.etcd.role_step: {name: plan.cluster}
+  quorum.etcd.role_step: {name: plan.cluster, options: {may_reset: true}}
   register: etcd_cluster__plan
   diff: true
   run_once: true

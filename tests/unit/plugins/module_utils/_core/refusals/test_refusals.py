@@ -109,6 +109,7 @@ FROM_ELSEWHERE = {
     "unusable_certificate",
     "ca_lost",
     "would_lock_out_clients",
+    "root_password_lost",
     "root_password_unknown",
     "user_not_found",
     "role_not_found",

@@ -164,6 +164,7 @@ def _host(number, entry_point, check_mode, overrides):
     options = {
         **DEFAULTS,
         "member": "",
+        "accept_is_extra": False,
         "member_name": own["name"],
         "address": f"10.0.0.{number}",
         "peer_urls": own["peer_urls"],

@@ -1,0 +1,65 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Resets a lost root password, and gives a new one to the timers."""
+
+from __future__ import annotations
+
+from ...module_utils._client.errors import AUTH_FAILED
+from ...module_utils._core.deploy.authentication import ROOT
+from ...module_utils._core.role import certificates, jobs, root_password
+from ...module_utils._core.role.changes import has_changed_password
+from .._action import Result
+from .._scope import CA_HOST, EACH_HOST, QUERY_HOST, writes
+from .._step import Call, Step
+from .._strategy import strategy_problems
+
+
+def plan_reset(step: Step) -> bool:
+    """Whether the run resets the password. It does only if etcd rejects the given ones."""
+    run = step.run
+    if not root_password.is_reset_requested(run):
+        return False
+    args = {"root_password": run.root_password, "wait_timeout": run.options["request_timeout"]}
+    result = step.probe(step.etcd("etcd_authentication", **args)._replace(required=False))
+    if result.get("error", {}).get("code") != AUTH_FAILED:
+        return False
+    step.require([*strategy_problems(step.task), *root_password.check_reset(run)])
+    step.add_plan(root_password.RESET_PLAN)
+    return True
+
+
+@writes(CA_HOST)
+def issue(step: Step) -> Result:
+    run = step.run
+    client = next(one for one in certificates.certificate_requests(run, for_clients=False) if one["unit"] == "client")
+    vaulted = certificates.vaulted_keys(run, [client])
+    args = {
+        "certificates": [{**client, "common_name": ROOT}],
+        "organization": run.options["name"],
+        "days": 0,
+        "minutes": root_password.CERTIFICATE_MINUTES,
+        "passphrase": run.ca_passphrase or None,
+        "ca_keys": {path: step.lookup("ansible.builtin.file", path, rstrip=False) for path in vaulted},
+    }
+    return step.call(Call("member_certificates", args))
+
+
+@writes(QUERY_HOST)
+def reset(step: Step) -> Result:
+    ca_cert = step.run.of(step.host).desired["credentials"]["ca_cert"]
+    return step.call(Call("root_password_reset", {**root_password.reset_request(step.run), "ca_cert": ca_cert}))
+
+
+@writes(EACH_HOST)
+def store(step: Step, is_reset: bool = False) -> Result:
+    """The timers are installed last, but must also work if the run fails before that."""
+    run = step.run
+    is_new = is_reset or has_changed_password(run) or run.operation.restores
+    edits = jobs.password_edits(run) if is_new and run.maybe_observed else []
+    step.when(edits, "the run has set the root password, and this host has timers")
+    with step.secret():
+        step.calls(*(Call("ansible.legacy.replace", edit) for edit in edits))
+    return {}
