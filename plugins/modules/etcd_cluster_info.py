@@ -34,6 +34,12 @@ options:
       - Requires the V(root) role if authentication is enabled. Not supported with O(transport=gateway) on etcd 3.4.
     type: bool
     default: false
+  count_keys:
+    description:
+      - Whether to return RV(key_count).
+    type: bool
+    default: false
+    version_added: 0.2.0
   expires_within_days:
     description:
       - Report certificates that expire within this number of days in RV(concerns). V(0) disables the check.
@@ -96,6 +102,12 @@ has_quorum:
   type: bool
   returned: success
   sample: true
+key_count:
+  description: The number of keys on one voting member. V(null) if it does not respond, or the user may not read them.
+  type: int
+  returned: when O(count_keys=true)
+  sample: 412
+  version_added: 0.2.0
 cluster_version:
   description:
     - The cluster version, which is the lowest minor version among the members. V(null) if unknown.

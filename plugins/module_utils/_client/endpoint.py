@@ -168,6 +168,10 @@ class Endpoint(abc.ABC):
         """
 
     @abc.abstractmethod
+    def count_keys(self, key: bytes, range_end: bytes = b"", timeout: float | None = None) -> int:
+        """The number of keys in the range, as this member knows it. Needs no quorum."""
+
+    @abc.abstractmethod
     def hash_kv(self, revision: int = 0, timeout: float | None = None) -> KeyspaceHash:
         """Hash of the keyspace up to `revision` (0: the member's newest)."""
 

@@ -100,6 +100,10 @@ def keyspace_hash(response: Fields) -> KeyspaceHash:
     )
 
 
+def count(response: Fields) -> int:
+    return _number(response, "count")
+
+
 def lease_id(response: Fields) -> int:
     return _number(response, "ID")
 

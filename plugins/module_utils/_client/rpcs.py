@@ -41,6 +41,7 @@ class Rpc(t.NamedTuple):
 
 AUTHENTICATE = Rpc("Auth", "Authenticate", "/auth/authenticate", "authenticating at", is_read=True)
 RANGE = Rpc("KV", "Range", "/kv/range", "performing a linearizable read at", is_read=True)
+COUNT = Rpc("KV", "Range", "/kv/range", "reading keys at", needs_leader=False, is_read=True)
 STATUS = Rpc(
     "Maintenance",
     "Status",

@@ -124,6 +124,10 @@ class TransportEndpoint(Endpoint):
             lambda token: open_stream(address, self._connection, idle_timeout, token),
         )
 
+    def count_keys(self, key: bytes, range_end: bytes = b"", timeout: float | None = None) -> int:
+        request = {"key": key, "range_end": range_end, "count_only": True, "serializable": True}
+        return self._call(rpcs.COUNT, request, self._deadline(timeout), responses.count)
+
     def hash_kv(self, revision: int = 0, timeout: float | None = None) -> KeyspaceHash:
         response = self._call(rpcs.HASH_KV, {"revision": revision}, self._deadline(timeout), responses.keyspace_hash)
         return response._replace(revision=revision) if revision else response

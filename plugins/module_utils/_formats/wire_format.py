@@ -70,9 +70,11 @@ MESSAGES: dict[str, dict[str, Field]] = {
         "key": Field(1, BYTES),
         "range_end": Field(2, BYTES),
         "limit": Field(3, INT64),
+        "serializable": Field(7, BOOL),
         "keys_only": Field(8, BOOL),
+        "count_only": Field(9, BOOL),
     },
-    "RangeResponse": {"header": _HEADER},
+    "RangeResponse": {"header": _HEADER, "count": Field(4, INT64)},
     "StatusRequest": {},
     "StatusResponse": {
         "header": _HEADER,
@@ -139,6 +141,12 @@ MESSAGES: dict[str, dict[str, Field]] = {
     "AuthUserGetRequest": {"name": Field(1, STRING)},
     "AuthUserGetResponse": {"header": _HEADER, "roles": Field(2, STRING, repeated=True)},
     "UserAddOptions": {"no_password": Field(1, BOOL)},
+    "User": {
+        "name": Field(1, BYTES),
+        "password": Field(2, BYTES),
+        "roles": Field(3, BYTES, repeated=True),
+        "options": Field(4, "UserAddOptions"),
+    },
     "AuthUserAddRequest": {
         "name": Field(1, STRING),
         "password": Field(2, STRING),

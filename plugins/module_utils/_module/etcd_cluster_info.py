@@ -10,6 +10,7 @@ from __future__ import annotations
 import time
 import typing as t
 
+from .._client.errors import EtcdError
 from .._core.diagnosis.finding import Finding
 from .._core.health import consistency
 from .._core.health.concerns import concerns, name_of
@@ -36,6 +37,7 @@ def main() -> None:
     module = EtcdModule(
         argument_spec={
             "hash": {"type": "bool", "default": False},
+            "count_keys": {"type": "bool", "default": False},
             "expires_within_days": {"type": "float", "default": 30.0},
             "desired_members": {
                 "type": "list",
@@ -65,6 +67,7 @@ def describe_cluster(params: t.Mapping[str, t.Any]) -> Result:
         cluster = with_metrics(pool, observe(pool))
         revisions = compare_revisions(pool, cluster)
         comparison = compare_keyspaces(pool, cluster) if params["hash"] else None
+        counted = {"key_count": _key_count(pool, cluster)} if params.get("count_keys") else {}
     expiring = expiring_certificates(connection, cluster, params["expires_within_days"])
     known = {(one.code, one.member) for one in revisions}
     hashes = _hash_concerns(cluster, comparison) if comparison else ()
@@ -72,9 +75,18 @@ def describe_cluster(params: t.Mapping[str, t.Any]) -> Result:
     return {
         "changed": False,
         **_cluster_state(cluster, found),
+        **counted,
         **({} if comparison is None else {"hash": _hash_data(comparison, revisions)}),
         **({} if wanted is None else _plan_membership(cluster, wanted)),
     }
+
+
+def _key_count(pool: EndpointPool, cluster: Cluster) -> int | None:
+    endpoint = pool.voter_of(cluster)
+    try:
+        return endpoint.count_keys(b"\0", b"\0") if endpoint else None
+    except EtcdError:
+        return None
 
 
 def _cluster_state(cluster: Cluster, found: t.Sequence[Finding]) -> Result:

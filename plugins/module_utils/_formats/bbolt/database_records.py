@@ -33,6 +33,7 @@ _LEASE: _Schema = {1: _VARINT, 2: _VARINT, 3: _VARINT}
 _USER: _Schema = {1: _BYTES, 2: _BYTES, 3: _BYTES, 4: {1: _VARINT}}
 _ROLE: _Schema = {1: _BYTES, 2: {1: _VARINT, 2: _BYTES, 3: _BYTES}}
 _KEY_FIELD, _MOD_REVISION_FIELD, _LEASE_ID_FIELD = 1, 3, 1
+_VERSION_FIELD, _FIRST_VERSION = 4, b"\x20\x01"
 _LEASE_ID_SIZE = 8
 
 # Two non-negative 64-bit numbers. A tombstone has a "t" after them.
@@ -91,6 +92,12 @@ def _decode_revision(key: bytes, content: Content, start: int, end: int) -> None
     fields = _scan(_KEY_VALUE, content, start, end)
     if _KEY_FIELD not in fields or (len(key) == _REVISION_SIZE and _MOD_REVISION_FIELD not in fields):
         raise Malformed("a record lacks its key or revision")
+
+
+def creates_key(content: Content, start: int, end: int) -> bool:
+    """Whether this record of a put is the first version of its key. Raises Malformed."""
+    put = _match_put(content, start - _REVISION_SIZE, end) if isinstance(content, bytes) else None
+    return put[0].endswith(_FIRST_VERSION) if put else _scan(_KEY_VALUE, content, start, end).get(_VERSION_FIELD) == 1
 
 
 def _check_lease(key: bytes, content: Content, start: int, end: int) -> None:

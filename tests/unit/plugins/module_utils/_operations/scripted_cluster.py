@@ -234,6 +234,9 @@ class ScriptedEndpoint(Endpoint):
     def alarms(self, timeout: float | None = None) -> tuple:
         return ()
 
+    def count_keys(self, key: bytes, range_end: bytes = b"", timeout: float | None = None) -> int:
+        raise NotImplementedError
+
     def hash_kv(self, revision: int = 0, timeout: float | None = None) -> Any:
         raise NotImplementedError
 

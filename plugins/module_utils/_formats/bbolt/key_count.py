@@ -1,0 +1,52 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Counts the keys that a client would read from a database, without their earlier and deleted versions.
+
+A compaction leaves one put for each key that existed at its revision. Later records create, update or delete a key
+(etcd server/storage/mvcc), so counting needs no list of the keys, unless a compaction was in progress.
+"""
+
+from __future__ import annotations
+
+from ..wire_format import read_varint
+from .database import ReadAt
+from .database_pages import Database
+from .database_records import creates_key
+from .database_walk import Content, walk
+
+_MAIN_REVISION_SIZE, _TOMBSTONE_SIZE = 8, 18
+# The tag and the length that precede the key in a record.
+_MAX_PREFIX_SIZE = 6
+
+
+def count_keys(read_at: ReadAt) -> int:
+    """Raises InvalidDatabase and DamagedPage."""
+    meta = dict(Database(read_at).items(b"meta"))
+    scheduled, finished = (meta.get(name, b"") for name in (b"scheduledCompactRev", b"finishedCompactRev"))
+    counter = _Counter(max(scheduled, finished)[:_MAIN_REVISION_SIZE], is_compacting=scheduled > finished)
+    walk(read_at, {b"key": counter.add})
+    return counter.count + len(counter.hashes)
+
+
+class _Counter:
+    def __init__(self, compacted: bytes, is_compacting: bool) -> None:
+        self._compacted, self._is_compacting = compacted, is_compacting
+        self.count = 0
+        self.hashes: set[int] = set()
+
+    def add(self, revision: bytes, content: Content, start: int, end: int) -> None:
+        # A restore that bumps the revision writes an empty record.
+        if start == end:
+            return
+        is_deletion = len(revision) == _TOMBSTONE_SIZE
+        if revision[:_MAIN_REVISION_SIZE] > self._compacted:
+            self.count += -1 if is_deletion else creates_key(content, start, end)
+        elif self._is_compacting:
+            size, offset = read_varint(content[start : start + _MAX_PREFIX_SIZE], 1)
+            key = hash(content[start + offset : start + offset + size])
+            (self.hashes.discard if is_deletion else self.hashes.add)(key)
+        elif not is_deletion:
+            self.count += 1
