@@ -105,6 +105,32 @@ options:
         type: list
         elements: str
         default: []
+  request_reload:
+    description:
+      - Only mark an installed client, so that the next call reloads it.
+    type: bool
+    default: false
+  access:
+    description:
+      - Reads from etcd with the installed certificate, and returns RV(access_problem).
+    type: dict
+    suboptions:
+      endpoints:
+        description:
+          - The URLs, of which one must serve the reads.
+        type: list
+        elements: str
+        default: []
+      prefixes:
+        description:
+          - The keys that the client must be allowed to read.
+        type: list
+        elements: str
+        default: []
+      login:
+        description:
+          - The user and the password, separated by a colon.
+        type: str
   processes:
     description:
       - How to find the client's running processes, before any change.
@@ -183,6 +209,11 @@ loses_trust:
   type: bool
   returned: success
   sample: false
+access_problem:
+  description: Why the reads of O(access) failed. Empty if they succeeded.
+  type: str
+  returned: success
+  sample: "reading keys at https://10.0.0.1:2379: permission denied"
 tls_problem:
   description: Why a handshake with O(certificate.accepted_by) failed. Empty if all succeeded.
   type: str

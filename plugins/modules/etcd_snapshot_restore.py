@@ -40,7 +40,7 @@ options:
     description:
       - V(restored) puts the restored data in place in O(data_dir). etcd must not be running on the existing data.
       - V(staged) prepares and verifies the new data next to its final location, while etcd can keep running. A later
-        task with V(restored) then only renames directories.
+        task with V(restored) then verifies the snapshot again and renames the directories.
     type: str
     choices: [restored, staged]
     default: restored
@@ -122,6 +122,39 @@ options:
     type: int
     default: 0
     version_added: 0.2.0
+  min_raft_index:
+    description:
+      - The Raft index at which the new cluster starts, up to 2^52. It must be the same for all members.
+      - etcd holds a request with an old login token until it reaches the index at which that token was issued. With a
+        value above the old cluster's index, it rejects the token at once, and the client logs in again.
+    type: int
+    default: 0
+    version_added: 0.2.0
+  root_password:
+    description:
+      - The password that root must have in the new cluster. Ignored if authentication is disabled in the snapshot.
+      - If the snapshot has another, the module refuses with V(root_password_unknown), unless O(previous_root_password)
+        or O(reset_root_password) allows it to be replaced.
+      - Requires a libcrypt that supports bcrypt, such as libxcrypt. Without one, the module warns, and refuses those
+        two options.
+    type: str
+    version_added: 0.2.0
+  root_password_file:
+    description:
+      - A file on the host whose first line is used if O(root_password) is not set.
+    type: path
+    version_added: 0.2.0
+  previous_root_password:
+    description:
+      - If root has this password in the snapshot, the restored data gets O(root_password) instead.
+    type: str
+    version_added: 0.2.0
+  reset_root_password:
+    description:
+      - Whether the restored data gets O(root_password), whatever password root has in the snapshot.
+    type: bool
+    default: false
+    version_added: 0.2.0
   replace:
     description:
       - Whether existing data in O(data_dir) and O(wal_dir) may be moved aside, to a name such as
@@ -202,6 +235,12 @@ authentication:
   type: bool
   returned: success
   sample: false
+root_password_replaced:
+  description: Whether the restored data has O(root_password) instead of the snapshot's.
+  type: bool
+  returned: success
+  sample: false
+  version_added: 0.2.0
 rehearsed:
   description: Whether this task rehearsed the restore with O(rehearse_with).
   type: bool
@@ -262,6 +301,11 @@ def main() -> None:
             "state": {"type": "str", "choices": ["restored", "staged"], "default": "restored"},
             "bump_revision": {"type": "int", "default": REVISIONS_AHEAD},
             "min_revision": {"type": "int", "default": 0},
+            "min_raft_index": {"type": "int", "default": 0},
+            "root_password": {"type": "str", "no_log": True},
+            "root_password_file": {"type": "path", "no_log": False},
+            "previous_root_password": {"type": "str", "no_log": True},
+            "reset_root_password": {"type": "bool", "default": False, "no_log": False},
             "replace": {"type": "bool", "default": False},
         },
         supports_check_mode=True,

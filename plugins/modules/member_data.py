@@ -39,6 +39,10 @@ options:
   keep_as:
     description: Link the files into directories with this suffix, so that they survive the deletion of the originals.
     type: str
+  count_keys:
+    description: Only count the keys, which reads the whole database.
+    type: bool
+    default: false
   remove_leftovers:
     description: Only delete the copies of the database that failed defragmentations have left.
     type: bool
@@ -56,7 +60,7 @@ RETURN = r"""
 data:
   description: The directories, IDs, revisions, database size and first v2 keys. Unreadable values are V(null).
   type: dict
-  returned: unless O(keep_as) or O(remove_leftovers) is set
+  returned: unless O(keep_as), O(count_keys) or O(remove_leftovers) is set
   sample: {directories: [/var/lib/etcd/data/member], cluster_id: cdf818194e3a8c32, revision: 980}
 disks:
   description: The file systems afterwards. See RV(quorum.etcd.etcd_host_info#module:disks).
@@ -64,6 +68,11 @@ disks:
   elements: dict
   returned: when O(remove_leftovers) is set
   sample: [{path: /var/lib/etcd/data, free: 8589934592}]
+key_count:
+  description: The number of keys. V(null) if the database is damaged or in use.
+  type: int
+  returned: when O(count_keys) is set
+  sample: 412
 kept:
   description: The new directories.
   type: list

@@ -39,9 +39,11 @@ options:
       - V(joined) starts etcd as the member O(member_id), whatever its initial cluster settings are. Unless the data
         already belongs to that member, it stops etcd and B(deletes the data) first. The member must be registered, and
         must never have started.
+      - V(restored) moves the data that M(quorum.etcd.etcd_snapshot_restore) has staged for O(member_id) into place, and
+        renames the old data. etcd must be stopped, except in check mode.
     type: str
     required: true
-    choices: [started, stopped, enabled, disabled, dependents_recorded, dependents_started, fenced, joined]
+    choices: [started, stopped, enabled, disabled, dependents_recorded, dependents_started, fenced, joined, restored]
   service:
     description:
       - The name of the systemd unit.
@@ -55,7 +57,7 @@ options:
     description:
       - The data directory that identifies the pod's etcd process. Without it, the pod is an API server.
       - For a unit, a stop waits until no process uses this directory.
-      - Required for V(fenced) and V(joined).
+      - Required for V(fenced), V(joined) and V(restored).
     type: path
   wal_dir:
     description:
@@ -68,12 +70,21 @@ options:
     default: root
   member_id:
     description:
-      - The hexadecimal ID of the member. Required for V(joined).
+      - The hexadecimal ID of the member. Required for V(joined) and V(restored).
     type: str
   cluster_id:
     description:
-      - The hexadecimal ID of the cluster. Required for V(joined).
+      - The hexadecimal ID of the cluster. Required for V(joined) and V(restored).
     type: str
+  kill:
+    description:
+      - Whether a stop kills etcd instead of waiting for its open requests and a leadership transfer.
+    type: bool
+    default: false
+  marker:
+    description:
+      - The C(path) and C(content) of a file that V(restored) writes first.
+    type: dict
   wait_timeout:
     description:
       - Seconds to wait for the process to start or to exit.
@@ -90,6 +101,12 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+kept:
+  description: The new paths of the old data.
+  type: list
+  elements: str
+  returned: when O(state=restored)
+  sample: [/var/lib/etcd/data/member-before-restore-20261218T020000Z]
 diff:
   description: The state before and after the task.
   type: dict

@@ -33,6 +33,7 @@ OPTIONS: dict[str, t.Any] = {
     "live_files": _STRINGS,
     "reload_command": _STRINGS,
     "force_reload": {"type": "bool", "default": False},
+    "request_reload": {"type": "bool", "default": False},
     "health_command": _STRINGS,
     "manifest": {"type": "path"},
     "flags": {"type": "dict", "default": {}, **VERBATIM},
@@ -53,6 +54,10 @@ OPTIONS: dict[str, t.Any] = {
             "seconds": {"type": "float", "default": 0.0},
         },
     },
+    "access": {
+        "type": "dict",
+        "options": {"endpoints": _STRINGS, "prefixes": _STRINGS, "login": {"type": "str", "no_log": True, **VERBATIM}},
+    },
     "request_timeout": {"type": "float", "default": 5.0},
     "wait_timeout": {"type": "float", "default": 120.0},
 }
@@ -71,6 +76,8 @@ def deliver(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Res
         found = {"installed": os.path.exists(f"{dest}/{ENVIRONMENT_FILE}"), **_certificate(params)}
         found.update(_processes(params))
         delivery = Delivery(client, run)
+        if params.get("request_reload"):
+            return {"changed": found["installed"] and delivery.request_reload(check_mode)}
         warning = "" if check_mode else _apply(delivery, params)
     except HostFileProblem as problem:
         cause, _dot, next_step = str(problem).rpartition(". ")
@@ -84,12 +91,24 @@ def deliver(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Res
     return {
         **found,
         "changed": bool(delivery.differences or delivery.needs_reload or is_renewed),
+        "access_problem": _access_problem(params) if found["installed"] and not found["due"] else "",
         "changed_paths": list(dict.fromkeys(one.path for one in delivery.differences)),
         "interrupted": delivery.was_interrupted,
         "reloaded": delivery.needs_reload and not warning,
         "diff": [*map(diff_of, delivery.differences), *({"prepared": note + "\n"} for note in notes)],
         "warnings": [warning] if warning else [],
     }
+
+
+def _access_problem(params: t.Mapping[str, t.Any]) -> str:
+    access = params.get("access")
+    if not access:
+        return ""
+    # Imported lazily, because only a restore needs the etcd client.
+    from .._operations.clients.access import access_problem  # pylint: disable=import-outside-toplevel
+
+    login, timeout = access["login"] or "", params["request_timeout"]
+    return access_problem(params["dest"], access["endpoints"], login, access["prefixes"], timeout)
 
 
 def _apply(delivery: Delivery, params: t.Mapping[str, t.Any]) -> str:

@@ -11,7 +11,8 @@ from ansible.module_utils.basic import AnsibleModule
 
 from .._operations.backup.past_revisions import past_revisions
 from .._operations.host.disks import find_disks, remove_leftovers
-from .._operations.host.member_data import describe_data, keep_data, revisions_set_aside
+from .._operations.host.member_data import describe_data, keep_data, revisions_set_aside, stored_key_count
+from .._operations.host.offline import database_path
 
 
 def _remove_leftovers(module: AnsibleModule, data_dir: str, wal_dir: str) -> None:
@@ -34,6 +35,7 @@ def main() -> None:
             "backup_dir": {"type": "path"},
             "revision_file": {"type": "path"},
             "keep_as": {"type": "str"},
+            "count_keys": {"type": "bool", "default": False},
             "remove_leftovers": {"type": "bool", "default": False},
         },
         supports_check_mode=True,
@@ -42,6 +44,8 @@ def main() -> None:
     data_dir, wal_dir = params["data_dir"], params["wal_dir"] or ""
     if params["remove_leftovers"]:
         _remove_leftovers(module, data_dir, wal_dir)
+    if params["count_keys"]:
+        module.exit_json(changed=False, key_count=stored_key_count(database_path(data_dir)))
     if not params["keep_as"]:
         past = [*revisions_set_aside(data_dir), *past_revisions(params["backup_dir"], params["revision_file"])]
         module.exit_json(changed=False, data={**describe_data(data_dir, wal_dir), "past_revisions": past})

@@ -7,13 +7,18 @@
 
 from __future__ import annotations
 
+import os
 import typing as t
 
 from .._client.errors import RESTART_FAILED, EtcdError
 from .._core.refusals.refusal import PATH_UNUSABLE, Refusal
 from .._operations.cluster.exceptions import Refused
+from .._operations.host.host_files import sync_directory
 from .._operations.host.rejoin import MemberData
 from .._operations.host.service import Runner, find_service
+from .._operations.host.stored_format import replace_file
+from .._operations.restore.paths import resolve_layout
+from .._operations.restore.swap import require_stopped, staged_database, swap
 from .._operations.service.dependents import record_dependents, start_dependents, stopped_dependents
 from .._operations.service.supervisor import supervisor_of
 from .._operations.service.unit_control import systemctl
@@ -22,9 +27,12 @@ from .etcd_module import EtcdModule
 from .results import Result, run_module
 
 _RECORDED, _RESUMED = "dependents_recorded", "dependents_started"
-_ENABLED, _FENCED, _JOINED = "enabled", "fenced", "joined"
-STATES = ["started", "stopped", _ENABLED, "disabled", _RECORDED, _RESUMED, _FENCED, _JOINED]
-REQUIRED_IF = [("state", _FENCED, ["data_dir"]), ("state", _JOINED, ["data_dir", "member_id", "cluster_id"])]
+_ENABLED, _FENCED, _JOINED, _RESTORED = "enabled", "fenced", "joined", "restored"
+STATES = ["started", "stopped", _ENABLED, "disabled", _RECORDED, _RESUMED, _FENCED, _JOINED, _RESTORED]
+REQUIRED_IF = [
+    ("state", _FENCED, ["data_dir"]),
+    *(("state", one, ["data_dir", "member_id", "cluster_id"]) for one in (_JOINED, _RESTORED)),
+]
 
 
 def main() -> None:
@@ -38,6 +46,8 @@ def main() -> None:
             "user": {"type": "str", "default": "root"},
             "member_id": {"type": "str", "context": {"form": "hex_id"}},
             "cluster_id": {"type": "str", "context": {"form": "hex_id"}},
+            "kill": {"type": "bool", "default": False},
+            "marker": {"type": "dict"},
             "wait_timeout": {"type": "float", "default": 120.0},
         },
         required_if=REQUIRED_IF,
@@ -55,6 +65,8 @@ def control_service(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool
         return _rejoin(params, run, check_mode)
     if state == _ENABLED:
         return _enable(params, run, check_mode)
+    if state == _RESTORED:
+        return _activate(params, check_mode)
     supervisor = supervisor_of(run, params["service"], params["manifest"], params["data_dir"])
     found = supervisor.find()
     # A unit between two attempts has no process, and neither has a pod.
@@ -66,7 +78,7 @@ def control_service(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool
         if changed and not check_mode and state == "started":
             supervisor.start(seconds)
         elif changed and not check_mode:
-            supervisor.stop(seconds, disables)
+            supervisor.stop(seconds, disables, kill=bool(params.get("kill")))
     except OSError as error:
         message = f"cannot control {name}: {error.strerror}"
         raise EtcdError(RESTART_FAILED, message, next_step="Check the path, and run the task with become.") from error
@@ -101,11 +113,36 @@ def _rejoin(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Res
         elif changed and not check_mode:
             data.fence()
     except OSError as error:
-        message = f"cannot prepare {error.filename or data.data_dir}: {error.strerror}"
-        raise Refused(Refusal(PATH_UNUSABLE, message, "Repair the disk or the path, then run this again.")) from error
+        raise _unusable(error, data.data_dir) from error
     started = control_service({**params, "state": "started"}, run, check_mode) if identity else {"changed": False}
     diff = {"before": "", "after": f"{data.data_dir}: {state}\n" if changed else ""}
     return {"changed": changed or started["changed"], "diff": diff}
+
+
+def _activate(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
+    layout, marker = resolve_layout(params["data_dir"], params["wal_dir"] or ""), params["marker"]
+    identity = int(params["member_id"], 16), int(params["cluster_id"], 16)
+    if MemberData(layout.data_dir, layout.wal_dir).belongs_to(*identity):
+        return {"changed": False, "kept": []}
+    if not staged_database(layout, identity):
+        message = f"the staged data of cluster {params['cluster_id']} is missing in {layout.data_dir}"
+        raise Refused(Refusal(PATH_UNUSABLE, message, "Run this again to stage it."))
+    try:
+        if not check_mode:
+            require_stopped(layout)
+        if marker and not check_mode:
+            replace_file(marker["path"], marker["content"], 0o644)
+            sync_directory(os.path.dirname(marker["path"]))
+        kept = swap(layout, check_mode)
+    except OSError as error:
+        raise _unusable(error, layout.data_dir) from error
+    diff = {"before": "", "after": f"{layout.data_dir}: cluster {params['cluster_id']}\n"}
+    return {"changed": True, "kept": list(kept), "diff": diff}
+
+
+def _unusable(error: OSError, data_dir: str) -> Refused:
+    message = f"cannot prepare {error.filename or data_dir}: {error.strerror}"
+    return Refused(Refusal(PATH_UNUSABLE, message, "Repair the disk or the path, then run this again."))
 
 
 def _dependents(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Result:

@@ -68,7 +68,7 @@ def _files(step: Step) -> Result:
 @reads(CLIENT)
 def inspect(step: Step, show: bool = False) -> Result:
     args = {**_files(step), "request_timeout": step.run.options["request_timeout"]}
-    result = step.call(Call("client_files", args))
+    result = step.call(Call("client_files", {**args, "access": clients.access_request(step.run)}))
     step.changed &= show
     return result
 

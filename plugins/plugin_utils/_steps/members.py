@@ -47,9 +47,9 @@ def service(run: Run, state: str, **args: t.Any) -> Call:
     return Call("member_service", {"state": state, **shared, "wait_timeout": options["wait_timeout"], **args})
 
 
-def stop_calls(run: Run) -> list[Call]:
+def stop_calls(run: Run, **args: t.Any) -> list[Call]:
     is_known = run.observed["service"]["known"]
-    return [service(run, "disabled" if run.operation is REMOVE else "stopped")] if is_known else []
+    return [service(run, "disabled" if run.operation is REMOVE else "stopped", **args)] if is_known else []
 
 
 def _start(step: Step, restart: str, **args: t.Any) -> Call:

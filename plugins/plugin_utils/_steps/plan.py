@@ -13,7 +13,8 @@ from ...filter.restore_token import restore_token
 from ...module_utils._core.output.deployment_text import NOTHING_TO_DO
 from ...module_utils._core.records.disposal import Disposal
 from ...module_utils._core.records.steps import Planned
-from ...module_utils._core.role import deployment, differences, disposal, former_hosts, revision
+from ...module_utils._core.refusals.refusal import WOULD_REPLACE_DATA, Refusal
+from ...module_utils._core.role import deployment, differences, disposal, former_hosts, restoration, revision
 from ...module_utils._core.role.certificates import host_file_checks
 from ...module_utils._core.role.clients import client_accounts, unreachable_clients
 from ...module_utils._core.role.cluster_checks import plan_scope
@@ -31,7 +32,7 @@ from .._action import Result
 from .._scope import CONTROLLER, EACH_HOST, QUERY_HOST, reads, writes
 from .._step import Call, End, Step
 from .._strategy import strategy_problems
-from . import clients, discard, drift, identity, root_password
+from . import clients, discard, drift, identity, restore_plan, root_password
 from .change import handshakes_call
 
 _CUT_OFF = {"is_cut_off": True, "needs_review": False, "needs_completion": False}
@@ -52,6 +53,10 @@ def initial_revision(run: Run, planned: Disposal) -> int:
     return revision.initial_revision(planned, run.snapshot["snapshot"]["revision"], _restored_id(run), BUMP)
 
 
+def initial_raft_index(run: Run, planned: Disposal) -> int:
+    return revision.initial_raft_index(planned, initial_revision(run, planned), _restored_id(run))
+
+
 def _losses(step: Step, run: Run) -> Result:
     """Adds the data that the moves discard to the plan. Only the hosts that lose data are read."""
     hosts, restores = disposal.affected_hosts(run), run.plan["restore"]
@@ -59,7 +64,8 @@ def _losses(step: Step, run: Run) -> Result:
     text = disposal.plan_text(planned) + former_hosts.plan_text(run)
     if restores:
         planned["revisions"] += past_revisions(run.options["backup_dir"], revision.controller_file(run))
-        text += revision.plan_text(planned, initial_revision(run, planned))
+        text += restore_plan.comparison(step, {host: planned["found"][host] for host in planned["fates"]})
+        text += revision.plan_text(planned, initial_revision(run, planned)) + restoration.access_text(run)
     step.extend_plan(text)
     return {"disposal": planned, "text": run.plan["text"] + text}
 
@@ -68,7 +74,20 @@ def _query(step: Step) -> Result:
     run, options = step.run, step.run.options
     step.require(strategy_problems(step.task))
     args = {"restore_token": token(run), "accept": options["accept"], "wait_timeout": options["wait_timeout"]}
-    return identity.query(step, step.etcd("etcd_cluster_plan", **plan_request(run), **args))
+    try:
+        plan = identity.query(step, step.etcd("etcd_cluster_plan", **plan_request(run), **args))
+    except End as end:
+        # The user needs this to decide.
+        if (end.result.get("refusal") or {}).get("code") == WOULD_REPLACE_DATA and run.operation.restores:
+            found = {host: discard.read(step, host) for host in run.reachable}
+            end.result["text"] = restore_plan.comparison(step, found)
+            step.show(end.result["text"])
+        raise
+    verdict = plan["restore"] and restoration.replaces_password(run)
+    if isinstance(verdict, Refusal):
+        step.discard_changes()
+        step.require([verdict])
+    return plan
 
 
 @reads(QUERY_HOST)

@@ -7,18 +7,26 @@
 
 from __future__ import annotations
 
+import os
+import typing as t
 from pathlib import Path
 
-from ...module_utils._core.role import disposal, host_checks, revision
+from ...module_utils._core.records.snapshots import Restored
+from ...module_utils._core.role import disposal, host_checks, restoration, revision
+from ...module_utils._core.role.group import first_host
 from ...module_utils._core.role.operations import BACKUP
 from ...module_utils._core.role.requests import recovery_hosts
+from ...module_utils._core.role.root_password import is_reset_confirmed
 from ...module_utils._core.role.state import Run
 from ...module_utils._core.service.jobs import STATE_DIR
+from ...module_utils._operations.backup.snapshot_input import open_snapshot
+from ...module_utils._operations.backup.snapshot_records import record_warnings, snapshot_data
 from ...module_utils._operations.host.stored_format import replace_file
 from .._action import Result
-from .._scope import CONTROLLER, EACH_HOST, QUERY_HOST, SURVIVOR, reads, writes
+from .._progress import progress
+from .._scope import CLIENT, CONTROLLER, EACH_HOST, QUERY_HOST, SURVIVOR, reads, writes
 from .._step import Call, Step
-from . import discard, members, plan
+from . import discard, drift, members, plan, restore_plan
 from .change import data_paths
 
 
@@ -42,21 +50,38 @@ def _limits(run: Run) -> Result:
 
 @reads(CONTROLLER)
 def verify_snapshot(step: Step) -> Result:
-    args = {"dest": step.run.options["restore_from"], "state": "verified", **_limits(step.run)}
-    return step.call(Call("etcd_snapshot", args))
+    path = os.path.abspath(step.run.options["restore_from"])
+    with progress(lambda: f"Verifying {path}"), open_snapshot(path, **_limits(step.run)) as snapshot:
+        for warning in record_warnings(snapshot):
+            step.warn(warning)
+        found = snapshot_data(snapshot._replace(path=path))
+        return {"snapshot": found, **restore_plan.contents(step, found, snapshot.path)}
 
 
-def _restore(run: Run, state: str, **args: object) -> Call:
-    shared = {
+def _stage_call(run: Run) -> Call:
+    args = {
+        "state": "staged",
         "snapshot": run.desired["snapshot_copy"],
         "name": run.member_name,
         "initial_cluster": {host["name"]: host["peer_urls"] for host in run.hosts},
         "initial_cluster_token": plan.token(run),
         "release": run.observed["version"],
         "min_revision": plan.initial_revision(run, run.plan["disposal"]),
+        "min_raft_index": plan.initial_raft_index(run, run.plan["disposal"]),
+        "root_password": run.root_password or None,
+        "root_password_file": run.desired["credentials"].get("root_password_file") or None,
+        "previous_root_password": run.previous_root_password or None,
+        "reset_root_password": is_reset_confirmed(run),
+        "rehearse_with": run.desired["binary"],
         "replace": True,
     }
-    return Call("etcd_snapshot_restore", {"state": state, **shared, **data_paths(run), **_limits(run), **args})
+    return Call("etcd_snapshot_restore", {**args, **data_paths(run), **_limits(run)})
+
+
+def _activation_call(run: Run, staged: Restored) -> Call:
+    """The unit deletes the marker when the member is ready. Until then, a restore may finish an interrupted one."""
+    identity = {"member_id": f"0x{staged['member']['id']}", "cluster_id": f"0x{staged['cluster_id']}"}
+    return members.service(run, "restored", **identity, **data_paths(run), marker=run.desired["unfinished_marker"])
 
 
 def _require_space(step: Step, needed: int) -> None:
@@ -72,7 +97,52 @@ def stage(step: Step) -> Result:
     args = {"src": run.snapshot["snapshot"]["path"], "dest": path, "owner": "root", "group": "root", "mode": "0600"}
     with step.secret():
         step.call(Call("host_copy", args))
-    return step.call(_restore(run, "staged", rehearse_with=run.desired["binary"]))
+    staged = step.call(_stage_call(run))
+    step.probe(_activation_call(run, t.cast(Restored, staged)))
+    return staged
+
+
+@writes(EACH_HOST)
+def record_revision(step: Step) -> Result:
+    """Precedes the stop. If the restore is abandoned, the next one only starts at a higher revision."""
+    run, text = step.run, f"{step.run.staged_data['revision']}\n"
+    record = {"path": revision.host_file(run), "content": text}
+    step.call(Call("etcd_host_files", {"directories": [{"path": STATE_DIR}], "files": [record]}))
+    path = revision.controller_file(run)
+    try:
+        if path and step.may_write and step.host == first_host(run):
+            Path(path).parent.mkdir(0o700, parents=True, exist_ok=True)
+            replace_file(path, text, 0o600)
+    except OSError as error:
+        step.warn(f"Cannot write {path}: {error.strerror}. A later restore on other hosts may lower the revision.")
+    return {}
+
+
+def _reload_call(step: Step, **args: t.Any) -> Call:
+    """Changes none of the client's files."""
+    client = step.run.client
+    shared = {name: client[name] for name in ("dest", "reload_command", "health_command")}
+    return Call("client_files", {**shared, "manifest": client["manifest"] or None, **args})
+
+
+@writes(CLIENT)
+def request_reload(step: Step) -> Result:
+    """A client has cached the replaced data. The request stays on its host, so it survives a kill of this run."""
+    return step.call(_reload_call(step, request_reload=True))
+
+
+@writes(CLIENT)
+def finish_reload(step: Step) -> Result:
+    return step.call(_reload_call(step, wait_timeout=step.run.options["wait_timeout"]))
+
+
+@reads(QUERY_HOST)
+def verify_access(step: Step) -> Result:
+    """Returns how the authentication differs from the inventory."""
+    run = step.run
+    step.when(not run.check_mode, "this is not check mode")
+    step.require(restoration.access_problems(run))
+    return drift.access(step) if run.root_password and not run.snapshot["snapshot"]["authentication"] else {}
 
 
 def _api_servers(step: Step, state: str) -> None:
@@ -92,35 +162,16 @@ def stop_api_servers(step: Step) -> Result:
 
 @writes(EACH_HOST)
 def stop(step: Step) -> Result:
+    """Without quorum, a graceful stop waits 7 s for requests that cannot finish. The WAL has all acknowledged ones."""
     step.when(not step.run.staged_data["was_in_place"], "the member still has its old data")
-    step.calls(*members.stop_calls(step.run))
+    step.calls(*members.stop_calls(step.run, kill=True))
     return {}
 
 
 @writes(EACH_HOST)
 def activate(step: Step) -> Result:
-    run = step.run
-    # The unit deletes the marker when the member is ready. Until then, another restore may finish an interrupted one.
-    if not run.staged_data["was_in_place"]:
-        step.call(Call("etcd_host_files", {"files": [run.desired["unfinished_marker"]]}))
-    result = step.call(_restore(run, "restored"))
-    record = {"path": revision.host_file(run), "content": f"{result['revision']}\n"}
-    step.call(Call("etcd_host_files", {"directories": [{"path": STATE_DIR}], "files": [record]}))
-    return result
-
-
-@writes(CONTROLLER)
-def record_revision(step: Step) -> Result:
-    """All members are stopped, so a failure must not end the run."""
-    path = revision.controller_file(step.run)
-    step.when(path and step.may_write, "there is a backup directory")
-    try:
-        Path(path).parent.mkdir(0o700, parents=True, exist_ok=True)
-        replace_file(path, f"{step.run.activated['revision']}\n", 0o600)
-        step.changed = True
-    except OSError as error:
-        step.warn(f"Cannot write {path}: {error.strerror}. A later restore on other hosts may lower the revision.")
-    return {}
+    staged = step.run.staged_data
+    return {**staged, "kept": step.call(_activation_call(step.run, staged))["kept"]}
 
 
 @writes(EACH_HOST)
@@ -196,7 +247,10 @@ def save_survivor(step: Step, is_trial: bool = False) -> Result:
         Path(run.snapshot["snapshot"]["path"] + suffix).unlink(missing_ok=True)
     binary = survivor.desired["binary"]
     args = {"dest": run.options["backup_dir"], "database_only": run.recovery["database_only"], **data_paths(survivor)}
-    return step.call(step.etcd("etcd_backup", **args, program=binary, rehearse_with=binary if is_trial else None))
+    result = step.call(step.etcd("etcd_backup", **args, program=binary, rehearse_with=binary if is_trial else None))
+    if is_trial:
+        result.update(restore_plan.contents(step, result["snapshot"], result["snapshot"]["path"]))
+    return result
 
 
 @reads(EACH_HOST)

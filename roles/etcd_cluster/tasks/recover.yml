@@ -60,6 +60,16 @@
 
     - name: Start the API servers and remove the temporary files
       quorum.etcd.role_step: {name: restore.finish_foreign}
+
+    - name: Reload the clients that an interrupted run has marked
+      quorum.etcd.role_step: {name: restore.finish_reload}
+      loop: "{{ lookup('quorum.etcd.role_value', 'client_targets') }}"
+      loop_control:
+        loop_var: etcd_cluster__client
+        label: "{{ etcd_cluster__client.label }}"
+      when: etcd_cluster__recovery.action != 'recover'
+      ignore_unreachable: true
+      run_once: true
   always:
     - name: Release the lease
       ansible.builtin.import_tasks: phases/release.yml

@@ -46,6 +46,11 @@
     - name: Set up the clients and the timers
       ansible.builtin.include_tasks: phases/complete.yml
       when: etcd_cluster__plan.needs_completion
+
+    - name: Verify the access to the restored data
+      quorum.etcd.role_step: {name: restore.verify_access}
+      register: etcd_cluster__compared_access
+      run_once: true
   always:
     - name: Release the lease
       ansible.builtin.import_tasks: phases/release.yml

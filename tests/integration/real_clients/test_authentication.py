@@ -10,7 +10,7 @@ import json
 import pytest
 
 from etcd_testbed import waiting
-from tests.integration.real_clients import kube_apiserver
+from tests.integration.real_clients import kube_apiserver, patroni
 from tests.integration.real_clients.stack import stack
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1200)]
@@ -76,3 +76,14 @@ def test_the_api_server_cannot_read_the_keys_of_patroni(running):
     member.apply()
     assert etcdctl(member, "/opt/api-server", "get /registry/health").endswith("0")
     assert etcdctl(member, "/opt/api-server", "get /service/demo/leader").endswith("1")
+
+
+def test_both_clients_work_after_a_restore(running):
+    """A reload does not make Patroni log in again, so etcd must reject its old token."""
+    path = next(task.result["snapshot"]["path"] for task in running.play("backup") if "snapshot" in task.result)
+    running.play("restore", restore_from=path, forget=running.variables.get("etcd_cluster_name", "etcd"))
+    for host in running.client_hosts:
+        patroni.wait_for_etcd_contact(host)
+    assert stored(running, "/registry/events/default/leased")
+    running.api_servers[0].request("/api/v1/namespaces/default/events", {**EVENT, "metadata": {"name": "restored"}})
+    running.play("check")

@@ -33,6 +33,12 @@ def save(cluster: Cluster, path: Path) -> Path:
     return path
 
 
+def etcdctl_as_root(cluster, password, *arguments):
+    """For a password that the test bed does not know."""
+    login = ["--endpoints", cluster.members[0].client_url, "--user", "root", "--password", password]
+    return subprocess.check_output([releases.find(cluster.version).etcdctl, *login, *arguments], text=True)
+
+
 def restored(
     snapshot: Path, data_dir: Path, name: str = "n1", check_mode: bool = False, **options: Any
 ) -> dict[str, Any]:

@@ -15,8 +15,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.offli
     read_data_directory,
     read_database,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import paths
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import restore as operation
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import paths, swap
 
 from tests.integration.role.restoring import BUMP, URLS, refusal, restored, small_snapshot
 
@@ -58,7 +57,7 @@ def test_interrupted_restore_blocks_deploy_and_resumes(snapshot, monkeypatch, wa
         done.append(Path(path).rename(target))
 
     with monkeypatch.context() as patched, suppress(KeyboardInterrupt):
-        patched.setattr(operation, "_rename", rename)
+        patched.setattr(swap, "_rename", rename)
         restored(snapshot, "data", replace=True, wal_dir=wal_dir)
     directories = 2 if "wal" in wal_dir + link else 1
     if 0 < killed_at < 2 * directories:

@@ -59,5 +59,6 @@ class ClientState(t.TypedDict, total=False):
     due: str
     loses_trust: bool
     tls_problem: str
+    access_problem: str
     endpoints: list[str]
     processes: list[Process]

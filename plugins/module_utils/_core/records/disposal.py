@@ -20,6 +20,10 @@ class MemberData(t.TypedDict):
     member_ids: list[str]
     revision: int | None
     compacted_revision: int | None
+    raft_index: int | None
+    authentication: bool | None
+    # Of the database file, in seconds since the epoch.
+    modified: float | None
     size: int | None
     v2_keys: list[str] | None
     past_revisions: list[int]

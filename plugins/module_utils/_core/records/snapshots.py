@@ -15,6 +15,9 @@ class Snapshot(t.TypedDict):
     size: int
     sha256: str
     revision: int
+    cluster_id: str | None
+    taken_at: str | None
+    authentication: bool
 
 
 class Backup(t.TypedDict):
@@ -26,15 +29,27 @@ class Backup(t.TypedDict):
     removed: list[str]
 
 
+class Contents(t.TypedDict):
+    """What the controller has read in the snapshot to restore."""
+
+    time: str
+    key_count: int | None
+    # One of the constants in restore_password.
+    root_login: str
+
+
 class StoredMember(t.TypedDict):
     id: str
 
 
 class Restored(t.TypedDict):
     cluster_id: str
+    member: StoredMember
     members: list[StoredMember]
     revision: int
     snapshot_revision: int
+    authentication: bool
+    root_password_replaced: bool
     was_in_place: bool
     kept: list[str]
 

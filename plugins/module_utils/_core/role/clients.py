@@ -108,6 +108,15 @@ def client_request(run: Run) -> Data:
     }
 
 
+def access_request(run: Run) -> Data | None:
+    """A restore replaces the users and roles, so it verifies that the current target can still read."""
+    if not run.operation.restores:
+        return None
+    config = _config(run, run.client)
+    login = f"{config.name}:{config.password}" if config.password else ""
+    return {"endpoints": list(config.endpoints), "prefixes": run.client["prefixes"], "login": login}
+
+
 def _watch(run: Run, target: Target) -> int:
     """The other types are recognized by their program."""
     is_decisive = run.operation is CHECK or is_draining(run) or transition(run).closing

@@ -26,6 +26,7 @@ Found = t.List[t.Tuple[str, Difference]]
 
 _MEMBERS_FIRST = "Repair the members and their hosts first, and run quorum.etcd.check again."
 _NO_TLS = "etcd_cluster_tls is true, but etcd on {} accepts connections without a certificate."
+_ENABLE_ELSEWHERE = "Enable it with the tool that manages the cluster, or unset etcd_cluster_root_password."
 _CONSENTS = {
     codes.WOULD_LOCK_OUT_CLIENTS: "That locks out clients without an etcd user.",
     codes.ROOT_PASSWORD_UNKNOWN: "It overwrites the password of root.",
@@ -100,6 +101,17 @@ def repair_step(run: Run, job: str = "") -> Text:
         return f"Run quorum.etcd.{KINDS[job].entry_points[0]}."
     if _needs_migration(run):
         return "Run quorum.etcd.migrate_tls."
+    return _deploy_step(run)
+
+
+def enabling_step(run: Run) -> Text:
+    """How to enable authentication on a healthy cluster. Empty unless it was found disabled."""
+    if not _of_kind(run, AUTHENTICATION):
+        return ""
+    return _ENABLE_ELSEWHERE if _is_foreign(run) else _deploy_step(run)
+
+
+def _deploy_step(run: Run) -> Text:
     consents = run.compared_access["consents"] if run.compared_access else []
     if not consents:
         return "Run quorum.etcd.deploy."
@@ -121,8 +133,7 @@ def _authentication(run: Run) -> t.Iterator[Finding]:
         yield Finding("auth_failed", "etcd rejects etcd_cluster_root_password.", login_step(run))
     if _of_kind(run, AUTHENTICATION):
         message = "etcd_cluster_root_password is set, but authentication is disabled, so every client has full access."
-        foreign = "Enable it with the tool that manages the cluster, or unset etcd_cluster_root_password."
-        yield Finding("authentication_disabled", message, foreign if _is_foreign(run) else repair_step(run))
+        yield Finding("authentication_disabled", message, _ENABLE_ELSEWHERE if _is_foreign(run) else repair_step(run))
 
 
 def _access(run: Run) -> t.Iterator[Finding]:

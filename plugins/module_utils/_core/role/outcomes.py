@@ -12,7 +12,7 @@ import typing as t
 from ..discovery.pods import parked_path
 from ..tls.ca_state import SIGNING, TRUSTED
 from ..tls.expiry import expiring_on, expiry_lines
-from . import disposal, uninstall_summary
+from . import disposal, restoration, uninstall_summary
 from .changes import applied, is_new
 from .client_checks import client_notes
 from .clients import has_clients
@@ -169,6 +169,14 @@ def _recover(run: Run) -> Notes:
         yield _next(f"Prevent etcd from starting on {hosts}: it may have the old cluster's data.")
 
 
+def _restored_access(run: Run) -> Notes:
+    if run.restored and run.restored["root_password_replaced"] and any(one == "restore" for one, _name in applied(run)):
+        yield _change(
+            "Root has the password in etcd_cluster_root_password. Unmanaged users have those of the snapshot."
+        )
+    yield from map(_next, restoration.authentication_steps(run))
+
+
 def _remove(run: Run) -> Notes:
     name, is_removed = run.options["member"], run.removal["changed"]
     desired = run.of_member(name).desired if name in run.host_of else None
@@ -272,6 +280,8 @@ def preview_notes(run: Run) -> list[str]:
 
 def notes(run: Run) -> Notes:
     yield from _BY_OPERATION.get(run.operation, lambda _run: ())(run)
+    if run.operation.restores:
+        yield from _restored_access(run)
     if run.operation.restores or run.operation is UNINSTALL:
         yield from map(_change, disposal.warnings(run, disposal.planned(run)))
     if run.excluded and run.plan["deferred"] and not run.operation.selects_members:

@@ -15,6 +15,8 @@ from ..records.disposal import Disposal
 from ..service.jobs import STATE_DIR
 from .state import Run
 
+_LOWEST_RAISED_INDEX = 1_000_000_000
+
 
 def host_file(run: Run) -> str:
     """It has the initial revision of the last restore, and outlives the data directory."""
@@ -40,6 +42,16 @@ def initial_revision(disposal: Disposal, snapshot: int, cluster_id: str, bump: i
     # A damaged database can have any number.
     highest = max([snapshot, *(one for one in known if one and one < MAX_REVISION - 2 * bump)])
     return snapshot + ((highest + bump // 2 - snapshot) // bump + 1) * bump
+
+
+def initial_raft_index(disposal: Disposal, revision: int, cluster_id: str) -> int:
+    """etcd holds a request with an old token until it reaches the token's Raft index, so that must not fall either.
+
+    It grows with the revision, whose margin covers the other entries. A restore that an earlier release has begun
+    keeps its low index.
+    """
+    in_place = [data["raft_index"] for data in disposal["found"].values() if data["cluster_id"] == cluster_id]
+    return 0 if any(index and index < _LOWEST_RAISED_INDEX for index in in_place) else revision
 
 
 def plan_text(disposal: Disposal, revision: int) -> str:

@@ -19,7 +19,7 @@ from ..records.discovery import Data
 from ..records.disposal import Disposal
 from ..records.hosts import Change, Host, Observed
 from ..records.options import Options
-from ..records.snapshots import Backup, DataDirInfo, Recovery, Restored
+from ..records.snapshots import Backup, Contents, DataDirInfo, Recovery, Restored
 from ..records.steps import (
     CaImport,
     CaKeys,
@@ -124,6 +124,7 @@ class Run:
     uninstalled = _Optional[Uninstalled]("remaining")
     backup_run = _Required[Backup](shared=True)
     snapshot = _Required[Backup]("snapshot", shared=True)
+    snapshot_contents = _Required[Contents]("root_login", shared=True, name="snapshot")
     staged_data = _Required[Restored]("was_in_place")
     restored = _Optional[Restored]("cluster_id")
     activated = _Required[Restored]("cluster_id", name="restored")

@@ -49,6 +49,12 @@ class NewCluster(t.NamedTuple):
 
     cluster_id: int
     members: tuple[InitialMember, ...]
+    min_index: int = 0
+
+    @property
+    def raft_index(self) -> int:
+        """That of its first raft snapshot. Beyond the log, it is like one that a follower has received."""
+        return max(len(self.members), self.min_index)
 
     def member(self, name: str) -> InitialMember:
         return next(member for member in self.members if member.name == name)
@@ -84,7 +90,7 @@ def restored_cluster(
 
 def initial_wal(cluster: NewCluster, name: str) -> bytes:
     """A member's initial WAL: its metadata, and a committed entry that adds each member."""
-    last = len(cluster.members)
+    last = cluster.raft_index
     records = [
         *((_ENTRY, _add_member_entry(index, member)) for index, member in enumerate(cluster.members, 1)),
         (_STATE, encode("HardState", {"term": _TERM, "vote": cluster.voters[0], "commit": last})),
@@ -110,7 +116,7 @@ def new_wal(member_id: int, cluster_id: int, content: t.Iterable[tuple[int, byte
 
 def initial_snapshot(cluster: NewCluster) -> tuple[str, bytes]:
     """The name and content of the raft snapshot file. Up to 3.5, etcd loads the membership from it."""
-    index = len(cluster.members)
+    index = cluster.raft_index
     metadata = {"conf_state": _conf_state(cluster), "index": index, "term": _TERM}
     data = encode("Snapshot", {"data": _v2_store(cluster), "metadata": metadata})
     return f"{_TERM:016x}-{index:016x}.snap", encode("SnapshotFile", {"crc": crc32c(data), "data": data})
@@ -124,7 +130,7 @@ def members_bucket(cluster: NewCluster) -> dict[bytes, bytes]:
 def raft_state(cluster: NewCluster) -> dict[bytes, bytes]:
     """The raft state in the database: the consistent index, the term and the voters."""
     return {
-        b"consistent_index": _ID.pack(len(cluster.members)),
+        b"consistent_index": _ID.pack(cluster.raft_index),
         b"term": _ID.pack(_TERM),
         b"confState": _json({"voters": cluster.voters, "auto_leave": False}).encode(),
     }

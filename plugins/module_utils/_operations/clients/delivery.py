@@ -55,18 +55,26 @@ class Delivery:
         self._marker = f"{client.directory}/{RELOAD_MARKER}"
         self._manifest, self._new_manifest = _manifests(client)
         exists = os.path.isdir(client.directory)
-        self._directories = [] if exists else [Directory(client.directory, _own_access(0o755))]
+        self._directories = [] if exists or not self._files else [Directory(client.directory, _own_access(0o755))]
         self.differences = ensure_files(self._directories, self._files, check=True)
         if self._manifest != self._new_manifest:
             self.differences += (_manifest_difference(client.manifest, self._manifest, self._new_manifest),)
         marker = text_of(self._marker)
-        is_new = not any(os.path.lexists(file.path) for file in self._files)
+        is_new = bool(self._files) and not any(os.path.lexists(file.path) for file in self._files)
         self._is_first = is_new and not self._manifest
         self._was_optional = marker == _OPTIONAL and not self._manifest
         self.was_interrupted = marker is not None
         live = {f"{client.directory}/{name}" for name in client.live_files}
         is_stale = client.force_reload or self.was_interrupted or any(one.path not in live for one in self.differences)
         self.needs_reload = is_stale and bool(client.reload_command or self._manifest)
+
+    def request_reload(self, check: bool) -> bool:
+        """Makes the next `apply` reload an installed client. Returns whether that is a change."""
+        can_reload = bool(self._client.reload_command or self._manifest)
+        is_due = can_reload and not self.was_interrupted
+        if is_due and not check:
+            ensure_files([], [File(self._marker, _REQUIRED.encode(), _own_access(0o644))])
+        return is_due
 
     def apply(self, seconds: float) -> str:
         """Returns a warning, or an empty string."""

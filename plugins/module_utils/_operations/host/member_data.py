@@ -14,7 +14,10 @@ import typing as t
 
 from ..._core.state.model import hex_id
 from ..._core.state.versions import may_have_v2_keys
-from .data_dir import inspect_data_dir, real_directories
+from ..._formats.bbolt.database import InvalidDatabase
+from ..._formats.bbolt.database_pages import DamagedPage
+from ..._formats.bbolt.key_count import count_keys
+from .data_dir import inspect_data_dir, is_locked, real_directories
 from .host_files import sync_directory
 from .offline import database_path, read_database, read_database_file
 from .raft_files import read_v2_keys
@@ -33,9 +36,21 @@ def describe_data(data_dir: str, wal_dir: str) -> dict[str, t.Any]:
         "member_ids": [hex_id(one.member_id) for one in (content.members if content else None) or ()],
         "revision": content.revision if content else None,
         "compacted_revision": content.compacted_revision if content else None,
+        "raft_index": content.consistent_index if content else None,
+        "authentication": content.auth_enabled if content else None,
+        "modified": os.path.getmtime(database) if os.path.exists(database) else None,
         "size": os.path.getsize(database) if os.path.exists(database) else None,
         "v2_keys": None if keys is None else list(keys),
     }
+
+
+def stored_key_count(database: str) -> int | None:
+    """None if the database is damaged, or etcd is changing it."""
+    try:
+        with open(database, "rb") as file:
+            return None if is_locked(database) else count_keys(lambda at, size: os.pread(file.fileno(), size, at))
+    except (OSError, InvalidDatabase, DamagedPage):
+        return None
 
 
 def revisions_set_aside(data_dir: str) -> list[int]:

@@ -40,8 +40,9 @@ _DATA_DIR, _WAL_DIR = "ETCD_DATA_DIR", "ETCD_WAL_DIR"
 _REPLACED = " (deleted)"
 # systemctl fetches all properties anyway, so those that only unchanged.py reads cost nothing.
 _PROPERTIES = (
-    "LoadState,ActiveState,UnitFileState,MainPID,NeedDaemonReload,Type,FragmentPath,DropInPaths,ExecStart,Environment,"
-    "EnvironmentFiles,User,Group,SupplementaryGroups,ExecMainStartTimestamp,ExecMainStartTimestampMonotonic,BindsTo"
+    "LoadState,ActiveState,SubState,UnitFileState,MainPID,NeedDaemonReload,Type,FragmentPath,DropInPaths,ExecStart,"
+    "Environment,EnvironmentFiles,User,Group,SupplementaryGroups,ExecMainStartTimestamp,"
+    "ExecMainStartTimestampMonotonic,BindsTo"
 )
 
 # Linux's CAP_SYS_ADMIN (include/uapi/linux/capability.h).

@@ -12,24 +12,21 @@ renamed. An interrupted run is finished by the next.
 from __future__ import annotations
 
 import contextlib
-import itertools
 import os
 import shutil
-import time
 import typing as t
 
-from ..._core.backup.restore_checks import data_dir_not_empty, data_in_use
+from ..._core.backup.restore_checks import data_dir_not_empty
 from ..._core.backup.snapshot_refusals import check_disk_space
 from ..._core.state.hosts import DATA, DataDir
 from ..._core.state.model import hex_id
-from ..._formats.raft.bootstrap_files import WAL_NAME
-from ..._formats.raft.write_ahead_log import HEAD_BYTES, InvalidWalHeader, identity_of
 from ..cluster.exceptions import Refused
-from ..host.data_dir import KEPT_INFIX, STAGED_SUFFIX, inspect_data_dir, is_locked
-from ..host.host_files import sync_directory
+from ..host.data_dir import STAGED_SUFFIX, inspect_data_dir
 from ..host.offline import read_database_file
 from .paths import Layout, nearest_existing
 from .rehearsal import rehearse
+from .root_password import stored_hash
+from .swap import require_stopped, staged_database, swap
 from .writer import WAL_SEGMENT_BYTES, NewMember, write_member
 
 
@@ -83,42 +80,22 @@ def restore(wanted: RestoreRequest, check: bool = False) -> RestoreResult:
     found = inspect_data_dir(layout.data_dir, layout.wal_dir)
     if wanted.is_in(found):
         return RestoreResult(found, False, was_in_place=True)
-    _require_stopped(layout)
+    require_stopped(layout)
     staged = stage(wanted, check)
     # Staging can take minutes.
-    _require_stopped(layout)
-    due = [target for target in layout.replaced if staged.changed or os.path.isdir(target + STAGED_SUFFIX)]
-    when = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime())
-    old_paths = {target: _unused_path(target + KEPT_INFIX + when) for target in due if os.path.lexists(target)}
-    if not check:
-        for target in due:
-            _set_owner(layout, target + STAGED_SUFFIX)
-        for target, kept in old_paths.items():
-            _rename(target, kept)
-        for target in due:
-            _rename(target + STAGED_SUFFIX, target)
-    return staged._replace(changed=True, kept=tuple(old_paths.values()))
-
-
-def _require_stopped(layout: Layout) -> None:
-    if is_locked(layout.database):
-        raise Refused(data_in_use(layout.data_dir))
+    require_stopped(layout)
+    return staged._replace(changed=True, kept=swap(layout, check, assume_staged=staged.changed))
 
 
 def _is_staged(wanted: RestoreRequest) -> bool:
-    """Whether the new data is complete. Its database may already be in place, but only once the old WAL is gone."""
-    layout = wanted.layout
-    staged = layout.member + STAGED_SUFFIX
-    is_half_placed = not os.path.isdir(staged) and not os.path.exists(layout.wal)
-    content = read_database_file(layout.database if is_half_placed else os.path.join(staged, "snap", "db"))
-    # The IDs do not depend on min_revision, so an earlier run may have staged another revision.
-    if content is None or content.revision != wanted.member.revision:
+    """The IDs depend on neither the revision, the Raft index nor the password, so an earlier run may have others."""
+    member = wanted.member
+    path = staged_database(wanted.layout, member.identity)
+    content = read_database_file(path) if path else None
+    if content is None or content.problems:
         return False
-    try:
-        with open(os.path.join(layout.staged_wal, WAL_NAME), "rb") as file:
-            return identity_of(file.read(HEAD_BYTES)) == wanted.member.identity
-    except (OSError, InvalidWalHeader):
-        return False
+    expected = member.revision, member.cluster.raft_index, member.root_hash or stored_hash(member.snapshot.path)
+    return (content.revision, content.consistent_index, stored_hash(path)) == expected
 
 
 def _require_disk_space(wanted: RestoreRequest) -> None:
@@ -133,12 +110,6 @@ def _require_disk_space(wanted: RestoreRequest) -> None:
         refusal = check_disk_space(directory, size, shutil.disk_usage(directory).free)
         if refusal:
             raise Refused(refusal)
-
-
-def _unused_path(path: str) -> str:
-    """Appends a number to the path if another restore used it in the same second."""
-    numbered = (f"{path}-{number}" for number in itertools.count(2))
-    return next(name for name in itertools.chain((path,), numbered) if not os.path.lexists(name))
 
 
 def _remove_staged(layout: Layout) -> None:
@@ -156,19 +127,3 @@ def _write_staged(wanted: RestoreRequest) -> None:
     if layout.has_linked_wal:
         os.symlink(layout.wal, os.path.join(member, "wal"))
     write_member(wanted.member, member, layout.staged_wal)
-
-
-def _set_owner(layout: Layout, directory: str) -> None:
-    """Gives `directory` to the owner of the data directory or, if that is root, to the owner of the old data."""
-    candidates = [os.stat(path) for path in (layout.data_dir, layout.member, directory) if os.path.exists(path)]
-    owner = next((one for one in candidates if one.st_uid), candidates[0])
-    if os.geteuid() != 0:
-        return
-    for parent, _directories, files in os.walk(directory):
-        for path in (parent, *(os.path.join(parent, name) for name in files)):
-            os.lchown(path, owner.st_uid, owner.st_gid)
-
-
-def _rename(path: str, target: str) -> None:
-    os.rename(path, target)
-    sync_directory(os.path.dirname(target))

@@ -26,6 +26,7 @@ from ..._formats.raft.bootstrap_files import (
 )
 from ..backup.verification import CHECKSUM_BYTES, damaged_at_source
 from ..host.host_files import sync_directory
+from .root_password import store_hash
 
 # server/storage/wal/wal.go SegmentSizeBytes
 WAL_SEGMENT_BYTES = 64_000_000
@@ -40,6 +41,8 @@ class NewMember(t.NamedTuple):
     cluster: NewCluster
     bump: int
     disable_authentication: bool = False
+    # Replaces the hash of the root password.
+    root_hash: bytes | None = None
 
     @property
     def revision(self) -> int:
@@ -99,6 +102,8 @@ def _restore_transaction(wanted: NewMember, read_at: ReadAt) -> Transaction:
         database.append(b"key", key, b"")
         meta[b"scheduledCompactRev"] = key
     database.replace(b"meta", meta)
+    if wanted.root_hash:
+        store_hash(database, wanted.root_hash)
     if wanted.disable_authentication:
         database.replace(b"auth", {**database.values(b"auth"), b"authEnabled": b"\0"})
     return database

@@ -52,8 +52,9 @@ class StaticPod:
             self._rename(self._parked, self._manifest)
         self._wait(lambda: bool(self._pid()), "start", seconds)
 
-    def stop(self, seconds: float, _disable: bool = False) -> None:
-        """The pod stays stopped after a reboot."""
+    def stop(self, seconds: float, _disable: bool = False, *, kill: bool = False) -> None:
+        """The pod stays stopped after a reboot. It is not killed, because the kubelet could start it again."""
+        del kill
         if os.path.exists(self._manifest):
             self._rename(self._manifest, self._parked)
         if not kubelet_runs():

@@ -7,6 +7,9 @@
 
 from __future__ import annotations
 
+import contextlib
+import os
+import signal
 import time
 import typing as t
 
@@ -28,7 +31,8 @@ class Supervisor(t.Protocol):
     def start(self, seconds: float) -> None:
         """Does not wait until etcd is ready, which depends on the other members."""
 
-    def stop(self, seconds: float, disable: bool = False, /) -> None: ...
+    def stop(self, seconds: float, disable: bool = False, /, *, kill: bool = False) -> None:
+        """With `kill`, etcd gets no time to finish its requests or to transfer leadership, where that is possible."""
 
     def restart(self, seconds: float) -> None: ...
 
@@ -47,10 +51,12 @@ class SystemdUnit:
         self._run(["systemctl", "reset-failed", self._name])
         systemctl(self._run, "start", "--no-block", self._name)
 
-    def stop(self, seconds: float, disable: bool = False) -> None:
+    def stop(self, seconds: float, disable: bool = False, *, kill: bool = False) -> None:
         record_dependents(self._run, self._name)
         if disable:
             systemctl(self._run, "disable", self._name)
+        if kill:
+            self._kill_when_stopping(time.monotonic() + seconds)
         systemctl(lambda command: self._run(["timeout", f"{max(seconds, 0.1):g}", *command]), "stop", self._name)
         deadline = time.monotonic() + seconds
         while self._data_dir and is_in_use(self._data_dir):
@@ -64,6 +70,17 @@ class SystemdUnit:
         restart_unit(self._run, self._name, seconds)
         if before and before == database_holder(self._data_dir):
             raise self._survived("after the unit was restarted")
+
+    def _kill_when_stopping(self, deadline: float) -> None:
+        """Waits until systemd has stopped the dependent units and run ExecStop, so that nothing restarts etcd."""
+        pid = database_holder(self._data_dir)
+        systemctl(self._run, "stop", "--no-block", self._name)
+        while pid and (found := self.find()).pid == pid and time.monotonic() < deadline:
+            if found.shown("SubState") == "stop-sigterm":
+                with contextlib.suppress(ProcessLookupError):
+                    os.kill(pid, signal.SIGKILL)
+                return
+            time.sleep(_POLL_SECONDS)
 
     def _survived(self, when: str) -> EtcdError:
         return EtcdError(

@@ -35,3 +35,8 @@
 - name: Set up the clients and the timers
   ansible.builtin.include_tasks: phases/complete.yml
   when: etcd_cluster__plan.needs_completion
+
+- name: Verify the access to the restored data
+  quorum.etcd.role_step: {name: restore.verify_access}
+  register: etcd_cluster__compared_access
+  run_once: true

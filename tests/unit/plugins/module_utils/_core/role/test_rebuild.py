@@ -148,7 +148,17 @@ def test_a_restore_names_the_previous_data_and_a_backup_the_files_that_it_delete
     run.plan["restore"] = ["n1", "n2", "n3"]
     run.of["h2"]["restored"] = {"cluster_id": "c2", "kept": [KEPT]}
     assert KEPT in str(
-        summarized(run.context(restored={"cluster_id": "c2", "snapshot_revision": 7, "kept": []}))["next_steps"]
+        summarized(
+            run.context(
+                restored={
+                    "cluster_id": "c2",
+                    "authentication": False,
+                    "root_password_replaced": False,
+                    "snapshot_revision": 7,
+                    "kept": [],
+                }
+            )
+        )["next_steps"]
     )
     run = Run("backup")
     run.shared.update(

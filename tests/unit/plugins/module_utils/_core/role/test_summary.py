@@ -16,7 +16,13 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.summary imp
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, change, member, move, summarized
 
 BACKUP = {"backup_run": {"changed": True, "rehearsed": False, "snapshot": {"path": "/backups/1.db"}}}
-RESTORED = {"cluster_id": "c2", "snapshot_revision": 7, "kept": []}
+RESTORED = {
+    "cluster_id": "c2",
+    "authentication": False,
+    "root_password_replaced": False,
+    "snapshot_revision": 7,
+    "kept": [],
+}
 DEGRADED = {
     "quorum": {"voters": 3, "healthy": 2},
     "members": [member(1), member(2, healthy=False), member(4, is_learner=True)],

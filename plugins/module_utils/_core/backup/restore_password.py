@@ -1,0 +1,57 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Decides which root password a restored cluster gets."""
+
+from __future__ import annotations
+
+from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import Advice, advise
+from ..refusals.refusal import Refusal
+
+# Which of the given passwords root has in a snapshot. UNUSED: authentication is disabled, or none is given.
+CURRENT, PREVIOUS, NEITHER, UNUSED, UNVERIFIABLE = "current", "previous", "neither", "unused", "unverifiable"
+
+
+def replaces_password(match: str, may_reset: bool) -> bool | Refusal:
+    if match == NEITHER and not may_reset:
+        return Refusal(
+            codes.ROOT_PASSWORD_UNKNOWN,
+            "root has another password in the data to restore, so the new cluster would reject the login",
+            advise(
+                "Set {} to the password that root had in that data; the new cluster then gets {}. If nobody knows it, "
+                "use {}.",
+                terms.option("previous_root_password"),
+                terms.option("root_password"),
+                Advice("reset_root_password: true", terms.accept(codes.ROOT_PASSWORD_LOST)),
+            ),
+            binding=True,
+        )
+    return match in (PREVIOUS, NEITHER)
+
+
+def cannot_hash() -> Refusal:
+    return Refusal(
+        codes.ROOT_PASSWORD_UNKNOWN,
+        "cannot replace the root password in the snapshot: libcrypt on this host does not support bcrypt",
+        advise(
+            "Restore with only {} set, to the snapshot's password, and change the password afterwards.",
+            terms.option("root_password"),
+        ),
+        binding=True,
+    )
+
+
+def restored_with_another(data_dir: str) -> Refusal:
+    return Refusal(
+        codes.ROOT_PASSWORD_UNKNOWN,
+        f"the snapshot is already restored in {data_dir} with another root password, and all members need the same",
+        advise(
+            "Finish the restore with that password, or set {} to a new value to start it again.",
+            Advice("initial_cluster_token", "etcd_cluster_restore_again"),
+        ),
+        binding=True,
+    )

@@ -1,0 +1,108 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""What the plan and the summary of a restore say about the data, the root password and the clients."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..backup import restore_password
+from ..output.lines import wrap
+from ..records.disposal import Disposal
+from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import PLAYBOOK, advise, wording
+from ..refusals.refusal import Refusal
+from . import drift
+from .clients import client_targets, inspected
+from .disposal import Found, planned
+from .root_password import is_reset_confirmed
+from .state import Run
+
+_DISABLED = "Authentication is disabled, as in the restored data, so every client has full access."
+_LABELS = ("", "Time", "Cluster", "Revision", "Keys", "Authentication")
+
+
+class Column(t.NamedTuple):
+    """None is unknown."""
+
+    title: str
+    time: str | None
+    cluster_id: str | None
+    revision: int | None
+    keys: int | None
+    authentication: bool | None
+
+    @property
+    def cells(self) -> list[str]:
+        state = None if self.authentication is None else "enabled" if self.authentication else "disabled"
+        return ["unknown" if value is None else str(value) for value in (*self[:-1], state)]
+
+
+def newest_host(found: Found) -> str:
+    """The host whose data stands for all that is replaced. Empty if none has any."""
+    with_data = [host for host, data in found.items() if data["directories"]]
+    return max(with_data, key=lambda host: found[host]["revision"] or 0, default="")
+
+
+def comparison_text(run: Run, replaced: Column | None) -> str:
+    file, contents = run.snapshot["snapshot"], run.snapshot_contents
+    snapshot = Column(
+        "Snapshot",
+        contents["time"],
+        file["cluster_id"],
+        file["revision"],
+        contents["key_count"],
+        file["authentication"],
+    )
+    columns = [_LABELS, snapshot.cells, *([replaced.cells] if replaced else [])]
+    padded = ([cell.ljust(max(map(len, column))) for cell in column] for column in columns)
+    return "".join(f"\n    {'  '.join(row)}".rstrip() for row in zip(*padded)) + "\n"
+
+
+def replaces_password(run: Run) -> bool | Refusal:
+    return restore_password.replaces_password(run.snapshot_contents["root_login"], is_reset_confirmed(run))
+
+
+def access_text(run: Run) -> str:
+    """For the plan."""
+    reloaded = [one["label"] for one in client_targets(run) if one["reload_command"] or one["manifest"]]
+    is_unverified = run.snapshot_contents["root_login"] == restore_password.UNVERIFIABLE
+    notes = (
+        (replaces_password(run) is True, "The snapshot's root password is replaced with etcd_cluster_root_password."),
+        (
+            is_unverified,
+            "This controller cannot verify the root password. The hosts do so before any data is replaced.",
+        ),
+        (reloaded, f"These clients are reloaded: {', '.join(reloaded)}."),
+    )
+    return "".join(f"{line}\n" for applies, text in notes if applies for line in wrap(text))
+
+
+def access_problems(run: Run) -> t.Iterator[str]:
+    for target, state in (one for one in inspected(run) if one[1].get("access_problem")):
+        yield (
+            f"The data is restored, but the client {target['label']} cannot read it: {state['access_problem']}. Check "
+            f"its network, its files in {target['dest']}, and that its etcd user exists. Then run the playbook again."
+        )
+
+
+def authentication_steps(run: Run) -> t.Iterator[str]:
+    """For the summary, if the restore has left a cluster open that should not be."""
+    if run.root_password:
+        step = drift.enabling_step(run)
+    elif run.restored and not run.restored["authentication"] and _had_authentication(planned(run)):
+        deploy = terms.playbook("deploy", accept=f"{codes.WOULD_LOCK_OUT_CLIENTS},{codes.ROOT_PASSWORD_UNKNOWN}")
+        own = advise("To enable it again, set etcd_cluster_root_password and run {}.", deploy)
+        step = "Enable it again with the tool that manages the cluster." if run.desired["is_foreign"] else own
+    else:
+        step = ""
+    if step:
+        yield f"{_DISABLED} {wording(step, PLAYBOOK)}"
+
+
+def _had_authentication(disposal: Disposal) -> bool:
+    return any(data["authentication"] for data in disposal["found"].values())

@@ -1,0 +1,48 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Reads from etcd as a client does: from its host, and with its certificate and password."""
+
+from __future__ import annotations
+
+import contextlib
+import typing as t
+
+from ..._client import errors
+from ..._client.endpoint import Connection
+from ..._client.errors import EtcdError
+from ..._client.open_endpoint import open_endpoint
+from ..._core.config.client_config import CA_FILE, CERTIFICATE_FILE, KEY_FILE
+
+_DENIALS = (errors.PERMISSION_DENIED, errors.AUTH_REQUIRED)
+
+
+def access_problem(directory: str, urls: t.Sequence[str], login: str, prefixes: t.Sequence[str], timeout: float) -> str:
+    """Why no endpoint lets the client read its prefixes; empty if one does. `login` is USER:PASSWORD or empty."""
+    user, _colon, password = login.partition(":")
+    problem = ""
+    for url in urls:
+        uses_tls = url.startswith("https:")
+        ca, cert, key = (f"{directory}/{name}" if uses_tls else None for name in (CA_FILE, CERTIFICATE_FILE, KEY_FILE))
+        connection = Connection(
+            (url,),
+            ca_cert=ca,
+            client_cert=cert,
+            client_key=key,
+            username=user or None,
+            password=password,
+            request_timeout=timeout,
+        )
+        try:
+            with contextlib.closing(open_endpoint(url, connection)) as endpoint:
+                for prefix in prefixes or [""]:
+                    endpoint.count_keys(prefix.encode("utf-8") or b"\0")
+            return ""
+        except EtcdError as error:
+            # Without prefixes, the role manages neither the client's user nor its permissions.
+            if error.code in _DENIALS and not prefixes:
+                return ""
+            problem = problem or error.message
+    return problem

@@ -1,0 +1,110 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The plan and the summary of a restore."""
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup import restore_password
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role import (
+    clients,
+    differences,
+    outcomes,
+    restoration,
+    revision,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.disposal import NOTHING
+
+from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run
+
+SNAPSHOT = {"cluster_id": None, "revision": 15, "authentication": True}
+CLIENT = {
+    "name": "app",
+    "type": "generic",
+    "hosts": ["c1"],
+    "dest": "/etc/app",
+    "prefixes": ["/app/"],
+    "has_password": False,
+    "reload_command": ["reload"],
+    "manifest": "",
+}
+
+
+def restoring(login="current", **options):
+    run = Run("restore", **options)
+    run.variables["groups"]["all"] = [*HOSTS, "c1"]
+    run.shared["snapshot"] = {"snapshot": SNAPSHOT, "time": "T1", "key_count": 7, "root_login": login}
+    return run
+
+
+@pytest.mark.parametrize(
+    ("match", "may_reset", "expected"),
+    [("current", True, False), ("unused", True, False), ("previous", False, True), ("neither", True, True)],
+)
+def test_password_is_replaced_only_if_it_differs(match, may_reset, expected):
+    assert restore_password.replaces_password(match, may_reset) is expected
+
+
+def test_accepting_its_code_overrides_no_password_refusal():
+    wrong = restoration.replaces_password(restoring("neither").context())
+    for refusal in (wrong, restore_password.cannot_hash(), restore_password.restored_with_another("/data")):
+        assert (refusal.code, refusal.is_accepted([refusal.code])) == ("root_password_unknown", False)
+
+
+def test_snapshot_is_shown_beside_the_replaced_data():
+    text = restoration.comparison_text(restoring().context(), restoration.Column("Old", "T2", "c1", 90, 0, False))
+    rows = [line.split()[1:] for line in text.splitlines()[2:]]
+    assert rows == [["T1", "T2"], ["unknown", "c1"], ["15", "90"], ["7", "0"], ["enabled", "disabled"]]
+
+
+def test_newest_data_stands_for_all():
+    found = {host: {"directories": ["/d"], "revision": one} for host, one in zip(HOSTS, (None, 9, 8), strict=True)}
+    assert restoration.newest_host(found) == "h2"
+    assert restoration.newest_host({"h1": {"directories": []}}) == ""
+
+
+def test_plan_names_a_new_password_and_the_reloaded_clients():
+    assert restoration.access_text(restoring().context()) == ""
+    text = restoration.access_text(restoring("previous", clients=[CLIENT]).context())
+    assert "etcd_cluster_root_password" in text
+    assert "app on c1" in text
+
+
+def test_only_a_restore_verifies_the_access_of_clients():
+    run = restoring(clients=[CLIENT])
+    assert clients.access_request(Run().context(client=CLIENT)) is None
+    assert clients.access_request(run.context(client=CLIENT))["prefixes"] == ["/app/"]
+    for problem, count in (("", 0), ("permission denied", 1)):
+        context = run.context(client_states={"results": [{"access_problem": problem}]})
+        assert len(list(restoration.access_problems(context))) == count
+
+
+def test_disabled_authentication_gets_the_consents_that_deploy_needs():
+    run = restoring()
+    assert list(restoration.authentication_steps(run.context(root_password="secret"))) == []
+    found = {"differences": differences.authentication_differences(["enable"]), "consents": ["would_lock_out_clients"]}
+    (step,) = restoration.authentication_steps(run.context(root_password="secret", compared_access=found))
+    assert "quorum.etcd.deploy -e etcd_cluster_accept=would_lock_out_clients." in step
+
+
+@pytest.mark.parametrize("was_enabled", [False, True])
+def test_without_a_password_only_lost_authentication_is_reported(was_enabled):
+    run = restoring()
+    run.plan["disposal"] = {**NOTHING, "found": {"h1": {"authentication": was_enabled}}}
+    context = run.context(restored={"cluster_id": "new", "authentication": False})
+    assert len(list(restoration.authentication_steps(context))) == was_enabled
+
+
+def test_summary_reports_a_replaced_password():
+    restored = {"cluster_id": "new", "authentication": True, "root_password_replaced": True}
+    context = restoring().context(restored=restored, history={"reported": [], "applied": [["restore", "n1"]]})
+    assert any(
+        kind == outcomes.CHANGE and "etcd_cluster_root_password" in text for kind, text in outcomes.notes(context)
+    )
+
+
+@pytest.mark.parametrize(
+    ("cluster_id", "index", "is_raised"), [("old", 3, True), ("new", 10**9 + 5, True), ("new", 3, False)]
+)
+def test_all_members_start_at_the_same_raft_index(cluster_id, index, is_raised):
+    planned = {"found": {"h1": {"cluster_id": cluster_id, "raft_index": index}}}
+    assert revision.initial_raft_index(planned, 10**9 + 5, "new") == (10**9 + 5) * is_raised
