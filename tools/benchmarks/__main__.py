@@ -21,7 +21,18 @@ from .figures import Target
 from .role_rows import ROWS
 
 PLOT = Path(__file__).resolve().parents[2] / "docs" / "images" / "availability.svg"
-BENCHMARKS = ("tasks", "imports", "testbed", "availability", "snapshot", "role", "checks", "clients", "suite")
+BENCHMARKS = (
+    "tasks",
+    "imports",
+    "testbed",
+    "availability",
+    "snapshot",
+    "role",
+    "checks",
+    "restore",
+    "clients",
+    "suite",
+)
 RELEASES = ("3.7.3",)
 ROW_NAMES = tuple(row.name for row in ROWS)
 
@@ -43,6 +54,7 @@ def main() -> int:
         "snapshot": lambda: snapshot.measure(arguments.rounds or 5, arguments.size or snapshot.SIZES),
         "role": lambda: _role(arguments.rounds or 3, arguments),
         "checks": lambda: _checks(arguments.rounds or 3, arguments),
+        "restore": lambda: _restore(arguments.rounds or 3, arguments),
         "clients": lambda: _clients(arguments.rounds or 1),
         "suite": suite.measure,
     }
@@ -67,7 +79,7 @@ def _availability(rounds: int, versions: list[str], file: Path) -> list[Target]:
 
 
 def _role(rounds: int, arguments: argparse.Namespace) -> list[Target]:
-    # Only this benchmark and the next two need the Docker library.
+    # Only this benchmark and the next three need the Docker library.
     from . import role
 
     if arguments.baseline:
@@ -79,6 +91,12 @@ def _checks(rounds: int, arguments: argparse.Namespace) -> list[Target]:
     from . import checks
 
     return checks.measure(rounds, max(arguments.size or [checks.SIZE]), arguments.baseline or checks.BASELINE)
+
+
+def _restore(rounds: int, arguments: argparse.Namespace) -> list[Target]:
+    from . import restore
+
+    return restore.measure(rounds, arguments.size or snapshot.SIZES, arguments.profile)
 
 
 def _clients(rounds: int) -> list[Target]:
@@ -107,7 +125,7 @@ def _arguments() -> argparse.Namespace:
     parser.add_argument(
         "--rounds",
         type=int,
-        help="repetitions (default: 20 for tasks, imports and testbed, 3 for role and checks, 1 for clients, "
+        help="repetitions (default: 20 for tasks, imports and testbed, 3 for role, checks and restore, 1 for clients, "
         "otherwise 5)",
     )
     parser.add_argument(
@@ -128,14 +146,14 @@ def _arguments() -> argparse.Namespace:
         help=f"role: measure only these rows ({', '.join(ROW_NAMES)})",
     )
     parser.add_argument(
-        "--profile", action="store_true", help="role: print the time of each task even if the targets are met"
+        "--profile", action="store_true", help="role, restore: print the time of each task even if the targets are met"
     )
     parser.add_argument(
         "--size",
         type=_size,
         action="append",
         metavar="MIB",
-        help=f"snapshot: database size in MiB, may be repeated {snapshot.SIZES}; checks uses the largest",
+        help=f"snapshot, restore: database size in MiB, may be repeated {snapshot.SIZES}; checks uses the largest",
     )
     parser.add_argument("--baseline", metavar="COMMIT", help="role, checks: compare with the role of this commit")
     parser.add_argument("--plot", type=Path, default=PLOT, help="availability: output file for the plot")

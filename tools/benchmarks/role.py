@@ -93,7 +93,7 @@ def measure(rounds: int, only: Collection[str] = (), growth: bool = False, profi
     figures = _figures(SIZE, rows, rounds)
     for row, figure in figures.items():
         if profile or not all(target.is_met for target in figure.targets(row)):
-            _print_profile(row.name, figure.role)
+            print_profile(row.name, figure.role)
     _print_table(SIZE, rounds, figures)
     growing = [row for row in rows if row.setup == "plaintext" and row.plain]
     for size in GROWTH if growth and growing else ():
@@ -160,7 +160,7 @@ def _print_table(size: int, rounds: int, figures: Mapping[Row, Figure]) -> None:
         print(f"{row.name:24}{_median(figure.role):9.1f}{comparison:16}{figure.tasks:7}", flush=True)
 
 
-def _print_profile(name: str, runs: Sequence[Timing]) -> None:
+def print_profile(name: str, runs: Sequence[Timing]) -> None:
     median = sorted(runs, key=lambda run: run.seconds)[len(runs) // 2]
     print(f"\n{name}, median run, seconds; the last task includes the exit")
     for task, seconds in (("(start-up)", median.startup), *median.tasks, ("(total)", median.seconds)):
@@ -240,8 +240,8 @@ class Hosts:
             runs.append(self.run(*arguments))
             print(f"{row.name}, round {len(runs)}, {side}: {runs[-1].seconds:.1f} s", flush=True)
 
-    def run_tasks(self, tasks: Sequence[Mapping[str, Any]], hosts: str = "all") -> None:
-        self.run(str(self._write("tasks", [{"hosts": hosts, "gather_facts": False, "tasks": list(tasks)}])))
+    def run_tasks(self, tasks: Sequence[Mapping[str, Any]], hosts: str = "all") -> Timing:
+        return self.run(str(self._write("tasks", [{"hosts": hosts, "gather_facts": False, "tasks": list(tasks)}])))
 
     def _prepare(self, row: Row) -> list[str]:
         """Returns the role's additional arguments."""
