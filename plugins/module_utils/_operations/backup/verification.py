@@ -8,6 +8,7 @@
 from __future__ import annotations
 
 import hashlib
+import io
 import os
 import typing as t
 from concurrent.futures import ThreadPoolExecutor
@@ -123,12 +124,13 @@ def _require_checksum(path: str, size: int, meta: Meta) -> None:
     raise Refused(snapshot_refusals.damaged(path, why))
 
 
-def _verify_checksum(path: str, file: t.BinaryIO, size: int) -> str:
+def _verify_checksum(path: str, file: io.BufferedReader, size: int) -> str:
     """Verifies the trailing checksum, and returns the SHA-256 of the whole file."""
     checksum = hashlib.sha256()
     left = size - CHECKSUM_BYTES
+    buffer = memoryview(bytearray(min(left, _CHUNK_BYTES)))
     while left:
-        chunk = file.read(min(left, _CHUNK_BYTES))
+        chunk = buffer[: file.readinto(buffer[:left])]
         if not chunk:
             raise Refused(snapshot_refusals.damaged(path, "it was truncated while being read"))
         checksum.update(chunk)
