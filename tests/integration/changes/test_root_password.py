@@ -5,6 +5,7 @@
 
 import json
 import re
+import subprocess
 from contextlib import closing
 from pathlib import Path
 
@@ -46,6 +47,16 @@ def stored(site):
 def kill_after(site, name, *options):
     with closing(iter(site.start("deploy", *options))) as events:
         next(one for one in events if isinstance(one, TaskEnded) and name in one.name and one.changed)
+
+
+def follow_guide(site, host, step):
+    section = GUIDE.read_text().partition("# " + re.search(r'follow "(.*?)"', step)[1])[2]
+    create, reset = re.findall(r"(?s)```sh\n(.*?)```", section)
+    subprocess.run(["sh", "-c", create], cwd=site.folder, check=True)
+    for name in ("root.key", "root.crt"):
+        site.shell(host, f"echo '{(site.folder / name).read_text()}' > {name}")
+    typed = f"passwd root --interactive=false <<END\n{site.variables['root_password']}\nEND"
+    site.shell(host, "set -e\n" + reset.replace("passwd root", typed))
 
 
 def assert_works(site):
@@ -90,10 +101,6 @@ def test_the_guide_resets_it_without_the_ca_key(site):
     (key,) = site.folder.rglob("ca.key")
     key.unlink()
     refused = site.failure("deploy", accept=LOST)
-    heading = re.search(r'follow "(.*?)"', step_of(refused))[1]
-    script = re.search(rf"(?s)# {heading}\n.*?```sh\n(.*?)```", GUIDE.read_text())[1]
-    site.shell(
-        "n2", "set -e\n" + script.replace("passwd root", f"passwd root --interactive=false <<END\n{FOURTH}\nEND")
-    )
+    follow_guide(site, "n2", step_of(refused))
     site.run("deploy")
     assert_works(site)

@@ -10,16 +10,17 @@ from typing import Any
 import pytest
 
 from etcd_testbed import Cluster
+from etcd_testbed.certificates import ca_of_testbed
 from etcd_testbed.gateway import GatewayError
 from tests.integration.timing import NEVER
 
-from ..differences import oldest_and_newest
+from ..differences import oldest_and_newest, on_releases, one_of_each_minor
 from .driver import Run, run_main
 
 PASSWORD = "sesame-of-the-test"
 MARK = "quorum_etcd_unfinished"
 
-each_release = pytest.mark.parametrize("version", oldest_and_newest("3.4"))
+each_release = pytest.mark.parametrize("version", on_releases(oldest_and_newest("3.4")))
 each_transport = pytest.mark.parametrize("transport", ["gateway", "grpc"])
 
 
@@ -185,3 +186,37 @@ def test_root_without_a_password_is_not_made(cluster: Cluster):
     run = enable(cluster, root_password="")
     assert "root_password is empty" in run.message
     assert users(cluster) == []
+
+
+def reset(cluster: Cluster, cluster_id: str, check_mode: bool = False, **options: Any) -> Run:
+    leaf = ca_of_testbed().issue_cert("root@testbed.example", common_name="root")
+    arguments = {
+        **{name: cluster.connection[name] for name in ("endpoints", "ca_cert")},
+        "identity": leaf.private_key_and_cert_chain_pem.bytes().decode(),
+        "cluster_id": cluster_id,
+        "root_password": PASSWORD,
+    }
+    return run_main("root_password_reset", {**arguments, **options}, check_mode)
+
+
+@pytest.mark.parametrize("version", on_releases(one_of_each_minor("3.4")))
+@pytest.mark.etcd(size=3, tls=True)
+def test_the_password_is_changed_and_reset_while_a_member_is_down(cluster: Cluster, tmp_path):
+    cluster_id = run_main("etcd_cluster_info", cluster.connection)["cluster_id"]
+    assert not enable(cluster, previous_password="never-set")["password_changed"]
+    cluster.live[-1].stop()
+    change = {"root_password": " second ", "previous_password": PASSWORD}
+    assert enable(cluster, root_password="second", previous_password="wrong-too").error == "auth_failed"
+    assert enable(cluster, check_mode=True, **change)["password_changed"]
+    assert enable(cluster, **change).done == ["set_root_password"]
+    assert not enable(cluster, **change).changed
+
+    payload = tmp_path / "AnsiballZ_root_password_reset.py"
+    payload.touch()
+    assert reset(cluster, "abc", _ansible_tmpdir=str(tmp_path))["refusal"]["code"] == "cluster_id_mismatch"
+    assert not payload.exists()
+    assert reset(cluster, cluster_id, check_mode=True).changed
+    assert logs_in(cluster, " second ")
+    assert [reset(cluster, cluster_id).changed for _ in range(2)] == [True, False]
+    assert is_on(cluster)
+    assert logs_in(cluster, PASSWORD)

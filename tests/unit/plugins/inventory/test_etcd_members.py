@@ -90,7 +90,7 @@ def test_connection_options_match_the_modules(name):
 @pytest.mark.parametrize("name", CONNECTION)
 def test_connection_options_except_password_can_be_set_in_ansible_cfg(name):
     keys = [(entry["section"], entry["key"]) for entry in options()[name].get("ini", [])]
-    assert keys == ([] if name == "password" else [("quorum_etcd", name)])
+    assert keys == ([] if name.endswith("password") else [("quorum_etcd", name)])
 
 
 def test_standard_inventory_options_exist():

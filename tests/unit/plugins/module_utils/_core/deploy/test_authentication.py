@@ -19,6 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.authentic
     diff_text,
     enabled,
     plan_authentication,
+    plan_reset,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
 
@@ -90,3 +91,11 @@ def test_diff():
     assert diff_text(enabled(before)) == "authentication: enabled\nusers: root, zoe\n"
     assert enabled(enabled(before)) == enabled(before)
     assert diff_text(Authentication(False)) == "authentication: disabled\nusers: none\n"
+
+
+def test_another_password_is_replaced_only_in_the_expected_cluster():
+    state = Authentication(True, ("root",), has_other_password=True)
+    assert plan_authentication(state, ()) == plan_reset(state, "c1", "c1") == AuthenticationPlan((SET_ROOT_PASSWORD,))
+    assert plan_reset(state, "c2", "c1").code == "cluster_id_mismatch"
+    assert plan_reset(enabled(state), "c1", "c1").steps == ()
+    assert diff_text(state) != diff_text(enabled(state))
