@@ -21,7 +21,9 @@ from .snapshot import Interface
 Entries = Iterator[tuple[str, dict[str, Any]]]
 CODE_TABLES = {"CODES": "refusal", "PUBLIC_CODES": "error"}
 # These can change in any release. They have no snapshot entry, ansible-test target or per-module documentation test.
-PRIVATE_PLUGINS = frozenset({"ca_files", "host_cleanup", "member_data", "role_step", "root_password_reset"})
+PRIVATE_PLUGINS = frozenset(
+    {"ca_files", "expired_certificates", "host_cleanup", "member_data", "role_step", "root_password_reset"}
+)
 
 
 def extract(root: Path) -> Interface:

@@ -121,11 +121,13 @@ def ca_problems(run: Run, read: Reader) -> t.Iterator[Problem]:
     reason = next(stale_reasons(read_directory(run.ca["certificates"], read), host_cas(run, read)), "")
     if reason:
         place = run.options["ca_dir"] if run.desired["private_ca"] else "the inventory"
+        without = " Without the current ones, set etcd_cluster_ca_dir to a new directory: only signing needs them."
         step = advise(
             "Use the current CAs, from the controller that changed them last; {} on the hosts lists them. To "
-            "undo that change on purpose, use {}.",
+            "undo that change on purpose, use {}.{}",
             history_file(run),
             terms.accept(codes.CA_STALE),
+            without if run.desired["private_ca"] else "",
         )
         yield Problem(Guard.CAS, Refusal(codes.CA_STALE, f"the CAs in {place} are stale: {reason}", step))
 
