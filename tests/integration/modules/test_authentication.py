@@ -213,7 +213,8 @@ def test_the_password_is_changed_and_reset_while_a_member_is_down(cluster: Clust
 
     payload = tmp_path / "AnsiballZ_root_password_reset.py"
     payload.touch()
-    assert reset(cluster, "abc", _ansible_tmpdir=str(tmp_path))["refusal"]["code"] == "cluster_id_mismatch"
+    other = reset(cluster, "abc", _ansible_tmpdir=str(tmp_path))
+    assert other.json.get("refusal", {}).get("code") == "cluster_id_mismatch", other.json["msg"]
     assert not payload.exists()
     assert reset(cluster, cluster_id, check_mode=True).changed
     assert logs_in(cluster, " second ")

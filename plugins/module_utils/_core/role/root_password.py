@@ -90,8 +90,8 @@ def login_step(run: Run) -> str:
         return f"{log_in} To change it, use etcdctl user passwd root. If it is lost, {_MANUALLY}."
     reset = f"set a new one and run {reset_command(run)}" if run.desired["private_ca"] else _MANUALLY
     return (
-        f"{log_in} If it has a new password, also set etcd_cluster_previous_root_password to the old one, and the next "
-        f"deploy changes it. If the password is lost, {reset}."
+        f"{log_in} To change the password, also set etcd_cluster_previous_root_password to the old one, and "
+        f"deploy. If the password is lost, {reset}."
     )
 
 
