@@ -33,7 +33,7 @@ options:
     type: path
     required: true
   identity:
-    description: A certificate with the common name V(root) and its key, as PEM text. They are not written to disk.
+    description: A certificate with the common name V(root) and its key, as PEM text. They are not stored.
     type: str
     required: true
   cluster_id:

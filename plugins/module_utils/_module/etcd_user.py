@@ -11,14 +11,13 @@ import typing as t
 
 from .._client.errors import AUTH_FAILED, EtcdError
 from .._core.access.users import UserGoal, user_text
+from .._core.deploy.authentication import MAX_PASSWORD_BYTES
 from .._operations.admin.users import ensure_user
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .access import COMMON, plan_data
 from .arguments import KEEP_EMPTY, connection_of
 from .results import Result
 
-# bcrypt's limit. Depending on its version, etcd rejects a longer password or ignores the rest.
-_MAX_PASSWORD_BYTES = 72
 _WHICH_PASSWORD = "The option password belongs to the connection; the password of the managed user is user_password"
 
 ARGUMENTS: dict[str, dict[str, t.Any]] = {
@@ -43,8 +42,8 @@ def option_problem(params: t.Mapping[str, t.Any]) -> str:
         return "user_password and no_password: true are mutually exclusive: remove one"
     if not password:
         return "user_password is empty: set a password, or use no_password: true instead"
-    if len(password.encode("utf-8", "replace")) > _MAX_PASSWORD_BYTES:
-        return f"user_password is longer than etcd's limit of {_MAX_PASSWORD_BYTES} bytes: use a shorter one"
+    if len(password.encode("utf-8", "replace")) > MAX_PASSWORD_BYTES:
+        return f"user_password is longer than etcd's limit of {MAX_PASSWORD_BYTES} bytes: use a shorter one"
     return ""
 
 

@@ -3,15 +3,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""root_password_reset: sets the root password with a certificate that stays in memory."""
+"""root_password_reset: sets the root password with a certificate that is not stored."""
 
 from __future__ import annotations
 
-import os
 import typing as t
 from pathlib import Path
 
 from .._client.endpoint import Connection
+from .._client.net.tls_loading import as_file
 from .._core.deploy.authentication import diff_text
 from .._operations.admin.authentication import reset_root_password
 from .._operations.cluster.endpoint_pool import EndpointPool
@@ -45,9 +45,7 @@ def _delete_payload(directory: str | None) -> None:
 
 def reset(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     """Raises ApplyFailed, Refused, EtcdError, InvalidEndpoint."""
-    with os.fdopen(os.memfd_create("identity"), "wb", buffering=0) as file:
-        file.write(params["identity"].encode())
-        path = f"/proc/self/fd/{file.fileno()}"
+    with as_file(params["identity"]) as path:
         # The gateway rejects a common name, and the default transport then uses gRPC.
         connection = Connection(
             tuple(params["endpoints"]),

@@ -80,6 +80,7 @@ def test_a_change_is_planned_and_finishes_after_a_kill(site):
 
 @pytest.mark.follows("root_password_lost")
 def test_only_a_confirmation_for_this_run_resets_it(site):
+    before = stored(site)
     site.variables.update(root_password=THIRD)
     assert codes([site.failure("deploy", accept="root_password_unknown")]) == {"auth_failed"}
     confirmation = arguments_in(cause_in(site.run("check", exit_code=2), "auth_failed")["next_step"], "deploy")
@@ -88,7 +89,7 @@ def test_only_a_confirmation_for_this_run_resets_it(site):
     refused = site.failure("deploy")
     del site.variables["accept"]
     assert (codes([refused]), arguments_in(step_of(refused), "deploy")) == ({LOST}, confirmation)
-    assert stored(site) == {SECOND}
+    assert stored(site) == before
 
     site.shell("n1", "systemctl stop etcd")
     site.run("deploy", "-vvv", *confirmation)

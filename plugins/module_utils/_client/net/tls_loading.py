@@ -20,27 +20,30 @@ if t.TYPE_CHECKING:
 
 def load_identity(context: ssl.SSLContext, blocks: t.Iterable[Block]) -> None:
     """Loads a certificate chain and its key. Raises ssl.SSLError, OSError."""
-    with _as_file(blocks) as path:
+    with as_file(encode(blocks)) as path:
         context.load_cert_chain(path, password="")
 
 
 def load_cas(context: ssl.SSLContext, blocks: t.Iterable[Block]) -> None:
     """Unlike `cadata`, a file keeps the restrictions of a TRUSTED CERTIFICATE. Raises ssl.SSLError, OSError."""
-    with _as_file(blocks) as path:
+    with as_file(encode(blocks)) as path:
         context.load_verify_locations(path)
 
 
 @contextlib.contextmanager
-def _as_file(blocks: t.Iterable[Block]) -> t.Iterator[str]:
+def as_file(pem: str) -> t.Iterator[str]:
+    """A path with this text. On Linux, not even a killed process leaves the file behind."""
     with _private_file() as file:
-        file.write(encode(blocks).encode("ascii"))
+        file.write(pem.encode("ascii"))
         file.flush()
         yield file.name if isinstance(file.name, str) else f"/proc/self/fd/{file.fileno()}"
 
 
 def _private_file() -> t.IO[bytes]:
-    """In memory on Linux; elsewhere a temporary file that only this user can read."""
-    if hasattr(os, "memfd_create") and os.path.isdir("/proc/self/fd"):
+    """In memory if this Python supports that; otherwise a temporary file that only this user can read."""
+    if not os.path.isdir("/proc/self/fd"):
+        return tempfile.NamedTemporaryFile()
+    if hasattr(os, "memfd_create"):
         with contextlib.suppress(OSError):
             return os.fdopen(os.memfd_create("pem"), "wb")
-    return tempfile.NamedTemporaryFile()
+    return tempfile.TemporaryFile()

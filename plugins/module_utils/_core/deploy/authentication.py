@@ -25,6 +25,8 @@ ROOT = "root"
 UNFINISHED_ROLE = "quorum_etcd_unfinished"
 # The revision of a store that was never written to.
 FIRST_REVISION = 1
+# bcrypt's limit. Depending on its version, etcd rejects a longer password or ignores the rest.
+MAX_PASSWORD_BYTES = 72
 
 MARK_UNFINISHED = "mark_unfinished"
 ADD_ROOT = "add_root"

@@ -11,6 +11,8 @@ import typing as t
 from dataclasses import dataclass, replace
 
 from ..config import settings
+from ..deploy.authentication import MAX_PASSWORD_BYTES
+from ..refusals.refusal import ROOT_PASSWORD_LOST
 from . import clients, validation
 from . import controller as role_controller
 from .converters import QUOTE_IT
@@ -19,6 +21,7 @@ from .variables import VARIABLES, Use
 
 _TARGET_VERSION_VARIABLES = {"upgrade": "etcd_cluster_upgrade_to", "downgrade": "etcd_cluster_downgrade_to"}
 _PASSPHRASE = "etcd_cluster_ca_passphrase"
+_PREVIOUS_PASSWORD = "etcd_cluster_previous_root_password"
 _ROOT_PASSWORD = "etcd_cluster_root_password"
 _MIN_PASSPHRASE_LENGTH = 8
 
@@ -96,13 +99,20 @@ def problems(
         *validation.secret_problems(secrets, checked),
     ]
     if secrets.get(_ROOT_PASSWORD):
-        found += clients.login_problems(checked)
+        found += [*clients.login_problems(checked), *_new_password_problems(secrets, checked)]
         # The settings are empty if a variable is invalid.
         found += clients.compaction_problems(checked, all_settings) if all_settings else ()
     length = len(str(secrets.get(_PASSPHRASE) or ""))
     if role_controller.uses_certificates(checked, "private_ca") and 0 < length < _MIN_PASSPHRASE_LENGTH:
         found.append(f"{_PASSPHRASE} is shorter than {_MIN_PASSPHRASE_LENGTH} characters. Set a longer one.")
     return found
+
+
+def _new_password_problems(secrets: t.Mapping[str, t.Any], values: t.Mapping[str, t.Any]) -> t.Iterator[str]:
+    """A longer password that is already in use keeps working."""
+    is_new = secrets.get(_PREVIOUS_PASSWORD) or ROOT_PASSWORD_LOST in values.get("etcd_cluster_accept", ())
+    if is_new and len(str(secrets[_ROOT_PASSWORD]).encode("utf-8", "replace")) > MAX_PASSWORD_BYTES:
+        yield f"{_ROOT_PASSWORD} is longer than etcd's limit of {MAX_PASSWORD_BYTES} bytes. Set a shorter one."
 
 
 def comparison_problems(parsed: Parsed, discovered: t.Container[str], is_foreign: bool) -> list[str]:

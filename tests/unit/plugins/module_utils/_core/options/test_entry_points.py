@@ -92,3 +92,9 @@ def test_clients_must_work_with_authentication_only_if_it_is_enabled(password, c
     ]
     given = inputs("main", {"clients": listed, "tls": True, "root_password": password})
     assert len(entry_points.problems(*given, {"name": "n1"}, CONTROLLER)) == count
+
+
+@pytest.mark.parametrize("change", [{}, {"previous_root_password": "old-secret"}, {"accept": "root_password_lost"}])
+def test_only_a_new_root_password_must_fit_bcrypt(change):
+    given = inputs("main", {"root_password": "é" * 37, **change})
+    assert len(entry_points.problems(*given, {}, CONTROLLER)) == len(change)
