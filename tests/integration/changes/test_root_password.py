@@ -5,6 +5,7 @@
 
 import json
 import re
+import subprocess
 from contextlib import closing
 from pathlib import Path
 
@@ -48,6 +49,16 @@ def kill_after(site, name, *options):
         next(one for one in events if isinstance(one, TaskEnded) and name in one.name and one.changed)
 
 
+def follow_guide(site, host, step):
+    section = GUIDE.read_text().partition("# " + re.search(r'follow "(.*?)"', step)[1])[2]
+    create, reset = re.findall(r"(?s)```sh\n(.*?)```", section)
+    subprocess.run(["sh", "-c", create], cwd=site.folder, check=True)
+    for name in ("root.key", "root.crt"):
+        site.shell(host, f"echo '{(site.folder / name).read_text()}' > {name}")
+    typed = f"passwd root --interactive=false <<END\n{site.variables['root_password']}\nEND"
+    site.shell(host, "set -e\n" + reset.replace("passwd root", typed))
+
+
 def assert_works(site):
     assert "Sesame" not in site.output
     assert stored(site) == {site.variables["root_password"]}
@@ -69,6 +80,7 @@ def test_a_change_is_planned_and_finishes_after_a_kill(site):
 
 @pytest.mark.follows("root_password_lost")
 def test_only_a_confirmation_for_this_run_resets_it(site):
+    before = stored(site)
     site.variables.update(root_password=THIRD)
     assert codes([site.failure("deploy", accept="root_password_unknown")]) == {"auth_failed"}
     confirmation = arguments_in(cause_in(site.run("check", exit_code=2), "auth_failed")["next_step"], "deploy")
@@ -77,7 +89,7 @@ def test_only_a_confirmation_for_this_run_resets_it(site):
     refused = site.failure("deploy")
     del site.variables["accept"]
     assert (codes([refused]), arguments_in(step_of(refused), "deploy")) == ({LOST}, confirmation)
-    assert stored(site) == {SECOND}
+    assert stored(site) == before
 
     site.shell("n1", "systemctl stop etcd")
     site.run("deploy", "-vvv", *confirmation)
@@ -90,10 +102,6 @@ def test_the_guide_resets_it_without_the_ca_key(site):
     (key,) = site.folder.rglob("ca.key")
     key.unlink()
     refused = site.failure("deploy", accept=LOST)
-    heading = re.search(r'follow "(.*?)"', step_of(refused))[1]
-    script = re.search(rf"(?s)# {heading}\n.*?```sh\n(.*?)```", GUIDE.read_text())[1]
-    site.shell(
-        "n2", "set -e\n" + script.replace("passwd root", f"passwd root --interactive=false <<END\n{FOURTH}\nEND")
-    )
+    follow_guide(site, "n2", step_of(refused))
     site.run("deploy")
     assert_works(site)
