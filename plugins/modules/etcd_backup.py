@@ -89,8 +89,8 @@ options:
     type: path
   database_only:
     description:
-      - Whether to back up the database in O(data_dir) without its WAL. Use this if the WAL is damaged. Writes that
-        exist only in the WAL are lost.
+      - Whether the database in O(data_dir) is sufficient if its WAL cannot be replayed to the end. Entries that can be
+        replayed are still included, and a warning states the loss.
     type: bool
     default: false
   wait_timeout:

@@ -102,6 +102,7 @@ directory:
     database_keys: null
     damaged: []
     database_readable: true
+    replay: null
   contains:
     in_use:
       description: Whether an etcd process has the database open.
@@ -317,6 +318,26 @@ directory:
       type: bool
       returned: always
       sample: true
+    replay:
+      description:
+        - What M(quorum.etcd.etcd_data_dir_snapshot) can recover from damaged data, or with a database that the leader
+          has sent. V(null) for other data, and if nothing can be recovered.
+        - C(database) is the file to start from, or V(null) for an empty database. It ends with the entry
+          C(start_index), at C(revision).
+        - The WAL continues it up to the entry C(last_index) of C(last_term), with C(size) bytes.
+        - Unless C(is_complete) is V(true), later entries are lost. The readable ones concern C(lost_keys) keys.
+      type: dict
+      returned: always
+      version_added: 0.2.0
+      sample:
+        database: /var/lib/etcd/member/snap/db
+        start_index: 30
+        revision: 27
+        last_index: 75
+        last_term: 2
+        is_complete: true
+        size: 2115
+        lost_keys: 0
     damaged:
       description:
         - The errors found while reading, such as a corrupt WAL record, a missing WAL segment, or a WAL that ends before

@@ -15,6 +15,8 @@ description:
     playbook performs the whole procedure.
   - The snapshot includes every write in the member's WAL, even those that are not marked as committed, because the
     cluster may have acknowledged them. C(etcd --force-new-cluster) discards these writes.
+  - The member need not be able to start. Its WAL must reach back to its database or, if that is missing or damaged, to
+    the creation of the cluster. No C(.snap) file is needed.
   - The member's data is not modified. The module works on a temporary copy in C(snapshot.work) inside O(data_dir),
     which needs disk space for the database and the WAL. It briefly runs etcd on this copy, without opening a network
     port or contacting other members.
@@ -58,8 +60,9 @@ options:
     default: false
   database_only:
     description:
-      - Whether to create the snapshot from the database only. Use this if the WAL is damaged or missing.
-      - Writes that exist only in the WAL are lost, even if they were acknowledged.
+      - Whether the database is sufficient if the WAL is damaged, is missing or does not reach back to it, or if
+        O(program) fails. Entries that can be replayed are still included.
+      - The other writes are lost, even if they were acknowledged. A warning states the loss.
       - Without a readable WAL, C(cluster_id) and C(member) in RV(snapshot) can be V(null).
     type: bool
     default: false

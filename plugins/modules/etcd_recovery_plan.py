@@ -77,9 +77,9 @@ options:
     type: str
   database_only:
     description:
-      - Whether to use only the database of O(survivor) if its WAL is damaged or missing. Writes that exist only in the
-        WAL are lost. If set to V(false), such a survivor is refused with V(data_damaged).
-      - Has no effect if the WAL is intact.
+      - Whether to use O(survivor) even if its WAL is damaged, is missing or does not reach back to its database. Writes
+        that cannot be replayed are lost. If set to V(false), such a survivor is refused with V(data_damaged).
+      - Has no effect if the whole WAL can be replayed.
     type: bool
     default: false
 seealso:
@@ -128,7 +128,7 @@ survivor:
   returned: success
   sample: n1
 database_only:
-  description: Whether the survivor's database must be used without its WAL. Pass this to
+  description: Whether the survivor's WAL cannot be replayed to its end. Pass this to
     M(quorum.etcd.etcd_data_dir_snapshot).
   type: bool
   returned: success

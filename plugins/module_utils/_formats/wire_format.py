@@ -193,8 +193,15 @@ MESSAGES: dict[str, dict[str, Field]] = {
         "range": Field(3, BYTES),
         "put": Field(4, BYTES),
         "delete_range": Field(5, BYTES),
+        "txn": Field(6, BYTES),
+        "cluster_version_set": Field(1300, BYTES),
         "cluster_member_attr_set": Field(1301, "ClusterMemberAttrSetRequest"),
+        "downgrade_info_set": Field(1302, BYTES),
     },
+    "TxnRequest": {"success": Field(2, "RequestOp", repeated=True), "failure": Field(3, "RequestOp", repeated=True)},
+    "RequestOp": {"put": Field(2, BYTES), "delete_range": Field(3, BYTES), "txn": Field(4, BYTES)},
+    # PutRequest and DeleteRangeRequest.
+    "KeyRequest": {"key": Field(1, BYTES)},
     "ClusterMemberAttrSetRequest": {
         "member_ID": Field(1, UINT64),
         "member_attributes": Field(2, "MemberAttributes"),

@@ -11,7 +11,7 @@ import typing as t
 from dataclasses import asdict
 
 from .._core.state.model import Member, hex_id
-from .._operations.host.offline import read_data_directory
+from .._operations.host.replay import read_with_replay
 from .etcd_module import EtcdModule
 
 Result = t.Dict[str, t.Any]
@@ -31,7 +31,7 @@ def main() -> None:
 
 def describe_data_dir(params: t.Mapping[str, t.Any]) -> Result:
     """Returns the state of the data directory."""
-    found = read_data_directory(params["data_dir"], params["wal_dir"] or "", params["count_keys"])
+    found = read_with_replay(params["data_dir"], params["wal_dir"] or "", params["count_keys"])
     as_they_are = asdict(found)
     return {
         "changed": False,

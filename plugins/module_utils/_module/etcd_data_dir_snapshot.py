@@ -10,7 +10,6 @@ from __future__ import annotations
 import os
 import typing as t
 
-from .._core.backup.snapshots import Snapshot
 from .._operations.backup.snapshot_records import record_warnings, snapshot_data
 from .._operations.backup.verification import read_snapshot
 from .._operations.restore.data_dir_snapshot import StoppedMember, save_stopped_member
@@ -23,14 +22,14 @@ def provide_snapshot(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     exists = os.path.lexists(path)
     is_due = params["force"] or not exists
     member = StoppedMember(params["data_dir"], params["wal_dir"] or "", params["program"], params["database_only"])
-    snapshot: Snapshot | None = (
+    snapshot, warnings = (
         save_stopped_member(member, path, params["wait_timeout"], check_mode, params["rehearse_with"])
         if is_due
-        else read_snapshot(path)
+        else (read_snapshot(path), [])
     )
     return {
         "changed": is_due,
         "snapshot": snapshot_data(snapshot) if snapshot else None,
         "diff": {"before": f"{path}\n" if exists else "", "after": f"{path}\n"},
-        "warnings": record_warnings(snapshot or path),
+        "warnings": [*warnings, *record_warnings(snapshot or path)],
     }

@@ -11,7 +11,7 @@ import typing as t
 from dataclasses import replace
 
 from .._core.backup.recovery import NOTHING, Consent, SurvivingData
-from .._core.state.data_directory import DataDirectory
+from .._core.state.data_directory import DataDirectory, Replay
 from .._core.state.model import Member
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.restore.recovery import decide
@@ -74,6 +74,7 @@ def _remains(found: t.Mapping[str, t.Any]) -> SurvivingData:
             torn=directory.get("torn") or "",
             v2_keys=tuple(directory.get("v2_keys") or ()),
             damaged=tuple(directory.get("damaged") or ()),
+            replay=Replay(**directory["replay"]) if directory.get("replay") else None,
             **{name: directory.get(name) for name in _FIGURES},
         ),
     )

@@ -196,8 +196,8 @@ def finish_foreign(step: Step) -> Result:
 
 
 def _read_call(run: Run) -> Call:
-    """A member with one damaged page cannot return. The survivor's pages are verified when its data is saved."""
-    return Call("etcd_data_dir_info", {**data_paths(run), "count_keys": run.member_name != run.options["recover_from"]})
+    """A member with one damaged page cannot return."""
+    return Call("etcd_data_dir_info", {**data_paths(run), "count_keys": True})
 
 
 @reads(EACH_HOST)

@@ -787,7 +787,7 @@ argument_specs:
         default: ""
       etcd_cluster_recover_database_only:
         description:
-          - Whether to ignore a damaged WAL and use only the database. Writes that were only in the WAL are lost.
+          - Whether to use a survivor whose WAL cannot be replayed to its end. The remaining writes are lost.
         type: bool
         default: false
 

@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import shlex
 from contextlib import closing
 
 import pytest
@@ -17,21 +16,8 @@ pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1200)
 
 MEMBER = "/var/lib/etcd/data/member"
 VALUE = "x" * 500
-ZERO_PAGES = f"""
-import re
-with open("{MEMBER}/snap/db", "r+b") as file:
-    for match in re.finditer(b"key25", file.read()):
-        file.seek(match.start() // 4096 * 4096)
-        file.write(bytes(512))
-"""
 # The host, the commands that cause and undo the fault, and the code of the failure.
 FAULTS = {
-    "database": (
-        "n1",
-        f"cp {MEMBER}/snap/db /root/db && python3 -c {shlex.quote(ZERO_PAGES)}",
-        f"dd if=/root/db of={MEMBER}/snap/db conv=notrunc",
-        "data_damaged",
-    ),
     "binary": ("n1", "mv /opt/etcd/bin/etcd /root/", "mv /root/etcd /opt/etcd/bin/", "server_error"),
     "log": ("n1", f"cd {MEMBER} && mv wal/*.wal .", f"cd {MEMBER} && mv *.wal wal/", "data_damaged"),
     "space": (

@@ -42,7 +42,8 @@ def restore(members: list[Member], initial: list[Member], path: Path) -> None:
     initial_cluster = {member.name: [member.peer_url] for member in initial}
     for member in members:
         options = {"data_dir": str(member.data_dir), "name": member.name, "snapshot": str(path), "replace": True}
-        assert run_main("etcd_snapshot_restore", {**options, "initial_cluster": initial_cluster}).changed
+        options.update(initial_cluster=initial_cluster, min_raft_index=1_000_000_000)
+        assert run_main("etcd_snapshot_restore", options).changed
 
 
 def start(members: list[Member]) -> None:

@@ -29,6 +29,8 @@ NOTHING = "nothing"
 START = "start"
 RECOVER = "recover"
 
+_START_EACH = Advice("systemctl start", "quorum.etcd.status prints the commands, and then that for the other members")
+
 
 class SurvivingData(t.NamedTuple):
     """The data on a reachable host, by member name. `is_vacant` means that it never had data or has lost it."""
@@ -41,23 +43,30 @@ class SurvivingData(t.NamedTuple):
     @property
     def position(self) -> tuple[int, int]:
         """The last term and index, in the order in which raft compares logs."""
+        replay = self.directory.replay
+        if replay and replay.is_complete:
+            return replay.last_term, replay.last_index
         return self.directory.last_term or 0, self.directory.last_index or 0
 
     @property
     def has_data(self) -> bool:
         """Whether a new cluster can be made from its data."""
         found = self.directory
-        return bool(found.cluster_id and found.member_id and found.members_at_last_index and not found.damaged)
+        return bool(found.cluster_id and found.member_id and found.members_at_last_index and found.is_recoverable)
+
+    @property
+    def can_start(self) -> bool:
+        return self.has_data and not self.directory.damaged
 
     @property
     def has_database_only(self) -> bool:
-        """Whether its WAL is damaged or missing but its database is readable."""
+        """Whether it has a readable database, but its WAL cannot be replayed to the end."""
         return not self.is_vacant and has_database_only(self.directory)
 
     @property
     def is_untouched(self) -> bool:
-        """Whether its data was restored from a snapshot and never used. The log then has one entry per member."""
-        return self.has_data and self.position == (1, len(self.directory.members_at_last_index or ()))
+        """Whether its data was restored from a snapshot and never used. The first leader has term 2."""
+        return self.can_start and self.position[0] == 1
 
 
 class Consent(t.NamedTuple):
@@ -92,6 +101,17 @@ class Assessment(t.NamedTuple):
     best: SurvivingData
     loss: Loss
 
+    def possible_quorum(self, cluster: Cluster | None = None) -> Quorum:
+        """If every member that can start did. Running members count even if their hosts are unreachable."""
+        down = [one for one in self.unstartable if not (cluster and cluster.is_running(one.member_id))]
+        return Quorum(len(self.loss.voters), len(self.loss.voters) - len(down))
+
+    @property
+    def unstartable(self) -> list[Member]:
+        """The voting members whose data is unavailable, or can be used only on a copy."""
+        startable = {host.directory.member_id for host in self.candidates if host.can_start}
+        return [voter for voter in self.loss.voters if voter.member_id not in startable]
+
 
 class Recovery(t.NamedTuple):
     """The recovery action and the host whose data it uses."""
@@ -112,10 +132,10 @@ def recover(cluster: Cluster | None, hosts: t.Sequence[SurvivingData], consent: 
     chosen = named or found.best
     can_return = None if codes.QUORUM_CAN_RETURN in consent.accept else _check_quorum_lost(cluster, found)
     if chosen.has_database_only and not (named and consent.database_only):
-        return can_return or _damaged_wal(chosen, found)
+        return can_return or _damaged_wal(next(host for host in hosts if host.name == chosen.name), found)
     if named is None:
         return can_return or _unconfirmed(found)
-    if named.is_untouched and len(found.candidates) == len(hosts) and not found.loss.unread:
+    if named.is_untouched and len(found.candidates) == len(hosts) and not found.unstartable:
         return Recovery(START, named)
     # No host has used the restored data yet, so the named host is not behind.
     if found.best.is_untouched:
@@ -128,8 +148,8 @@ def recover(cluster: Cluster | None, hosts: t.Sequence[SurvivingData], consent: 
 
 def assess(hosts: t.Sequence[SurvivingData], survivor: str = "") -> Assessment | Refusal:
     """Assesses the survivor's cluster or, if no survivor is named, the only cluster that has data on the hosts."""
-    # Intact logs come first, so that they win a tie.
-    with_data = [host for host in hosts if host.has_data]
+    # Intact data comes first, so that it wins a tie.
+    with_data = sorted((host for host in hosts if host.has_data), key=lambda host: not host.can_start)
     with_data += [_from_database(host, hosts) for host in hosts if host.has_database_only]
     named = next((host for host in with_data if host.name == survivor), None)
     if not with_data or (survivor and named is None):
@@ -148,28 +168,30 @@ def assess(hosts: t.Sequence[SurvivingData], survivor: str = "") -> Assessment |
 
 
 def has_database_only(found: DataDirectory) -> bool:
-    """Whether the WAL is damaged or missing but the member's database is readable."""
-    return bool(found.damaged and found.database_readable and found.stored_members)
+    """The database that etcd creates in place of a missing one has no members, and does not count."""
+    is_usable = (found.database_readable and found.stored_members) or (found.replay and found.replay.start_index)
+    return bool(is_usable and found.newest_members and not found.is_recoverable)
 
 
 def _from_database(host: SurvivingData, hosts: t.Sequence[SurvivingData]) -> SurvivingData:
-    """Takes the host's identity, log position and member list from its database instead of its WAL."""
+    """Takes the host's identity, log position and member list from the part of its data that can be used."""
     found = host.directory
-    members = found.stored_members or ()
-    if found.storage_version is None:
+    members = found.newest_members
+    if found.storage_version is None and members != found.members_at_last_index:
         # Before 3.6, the database may still list a promoted member as a learner.
         members = tuple(replace(member, is_learner=False) for member in members)
     ids = {member.member_id for member in members}
     peers = [one.directory for one in hosts if one.directory.member_id in ids]
-    # 3.4 stores no term in the database. With the highest known term, the index decides.
+    # 3.4 stores no term in the database, or keeps that of a restore. With the highest known term, the index decides.
+    term = found.replay.last_term if found.replay else found.database_term or 0
     highest_term = max(one.directory.last_term or 0 for one in hosts)
     return host._replace(
         directory=replace(
             found,
             cluster_id=found.cluster_id or next((peer.cluster_id for peer in peers), None),
             member_id=found.member_id or next((one.member_id for one in members if one.name == host.name), None),
-            last_term=found.database_term or highest_term,
-            last_index=found.consistent_index,
+            last_term=term if term > 1 else highest_term,
+            last_index=found.replay.last_index if found.replay else found.consistent_index,
             members=members,
             members_at_last_index=members,
         )
@@ -189,14 +211,18 @@ def _loss(best: SurvivingData, candidates: t.Sequence[SurvivingData]) -> Loss:
 def _with_quorum(cluster: Cluster, hosts: t.Sequence[SurvivingData], consent: Consent) -> Recovery | Refusal:
     """No data is lost, but an interrupted recovery may have left members to start."""
     own = [cluster.member(host.directory.member_id or 0) for host in hosts]
-    if all(member and is_healthy(cluster, member) for member in own):
+    unhealthy = [host for host, member in zip(hosts, own) if not (member and is_healthy(cluster, member))]
+    if not unhealthy:
         return Recovery(NOTHING)
-    if consent.survivor and all(own):
+    damaged = [host.name for host in unhealthy if host.directory.damaged and not host.is_vacant]
+    if consent.survivor and all(own) and not damaged:
         return Recovery(START)
     return Refusal(
         codes.QUORUM_ALIVE,
         f"the cluster {hex_id(cluster.cluster_id)} has quorum, so there is nothing to recover",
-        advise(
+        advise("The data of {} is damaged. Rebuild it from the others ({}).", damaged[0], terms.rebuild(damaged[0]))
+        if len(damaged) == len(unhealthy) == 1
+        else advise(
             "Start the stopped members ({}), and rebuild those that have lost their data ({}).",
             terms.START,
             terms.rebuild("NAME"),
@@ -223,17 +249,17 @@ def _evidence(host: SurvivingData) -> Evidence:
 
 
 def _check_quorum_lost(cluster: Cluster | None, found: Assessment) -> Refusal | None:
-    """Refuses if quorum can return. Running members count even if their hosts are unreachable."""
-    lost = [voter for voter in found.loss.unread if not (cluster and cluster.is_running(voter.member_id))]
-    quorum = Quorum(len(found.loss.voters), len(found.loss.voters) - len(lost))
+    quorum = found.possible_quorum(cluster)
     if not quorum.holds:
         return None
-    stopped = [host.name for host in found.candidates if host.has_data and not host.is_running]
+    stopped = [host.name for host in found.candidates if host.can_start and not host.is_running]
+    # A playbook would try to start the damaged members too.
+    start = terms.START if all(host.can_start for host in found.candidates) else _START_EACH
     return Refusal(
         codes.QUORUM_CAN_RETURN,
         f"{quorum.healthy} of {quorum.voters} voting members still have their data, and quorum requires "
         f"{quorum.size}, so the cluster can resume without data loss",
-        advise("Start {} ({}).", ", ".join(stopped), terms.START)
+        advise("Start {} ({}).", ", ".join(stopped), start)
         if stopped
         else "etcd is running on all of them. Check their logs to see why they cannot reach each other.",
         before=quorum,
@@ -244,13 +270,16 @@ def _unconfirmed(found: Assessment) -> Refusal:
     """Only the user can know that the other members are lost: they may be running behind a network partition."""
     lost = ", ".join(voter.label for voter in found.loss.unread)
     cause, condition = f"there is no quorum without {lost}, whose data cannot be read", f"{lost} will never return"
-    if found.loss.quorum.holds:
+    if found.possible_quorum().holds:
         cause, condition = "there is no quorum", "the members cannot regain it"
+    elif len(found.unstartable) > len(found.loss.unread):
+        cause = f"there is no quorum without {', '.join(one.label for one in found.unstartable)}, which cannot start"
+    step = f"Only if {condition}, create" if lost or found.possible_quorum().holds else "Create"
     return Refusal(
         codes.RECOVERY_UNCONFIRMED,
         f"{cause}; {found.best.name} has the newest data left",
-        f"Only if {condition}, create a new cluster with " + terms.setting("survivor", found.best.name),
-        before=found.loss.quorum,
+        f"{step} a new cluster with " + terms.setting("survivor", found.best.name),
+        before=found.possible_quorum(),
     )
 
 
@@ -277,23 +306,27 @@ def _arguments(host: SurvivingData) -> Advice:
 
 
 def database_loss(found: DataDirectory) -> str:
-    """Describes the possible data loss if the database is used without the WAL."""
-    return (
-        f"The database holds the writes up to revision {found.revision} (entry {found.consistent_index}). Later writes "
-        "are lost without the WAL, even if they were acknowledged."
-    )
+    """Describes the data loss if the WAL cannot be replayed to its end."""
+    replay = found.replay
+    revision, start = (replay.revision, replay.start_index) if replay else (found.revision, found.consistent_index or 0)
+    end, known = replay.last_index if replay else start, max(found.last_index or 0, found.known_commit or 0)
+    text = f"The database holds the writes up to revision {revision} (entry {start})"
+    text += f", and the WAL adds those up to entry {end}." if end > start else "."
+    text += " Later writes are lost, even if they were acknowledged"
+    text += f": at least the entries {end + 1} to {known}." if known > end else "; their number is unknown."
+    return text + (f" The readable ones concern {replay.lost_keys} keys." if replay and replay.lost_keys else "")
 
 
 def _damaged_wal(host: SurvivingData, found: Assessment) -> Refusal:
     best = found.best
     return Refusal(
         codes.DATA_DAMAGED,
-        f"the WAL of {host.name} cannot be used: {'; '.join(host.directory.damaged)}",
+        f"the WAL of {host.name} cannot be replayed to its end: {'; '.join(host.directory.damaged)}",
         f"Recover from {best.name}, whose WAL is intact: " + _arguments(best)
         if best.has_data
-        else f"{database_loss(host.directory)} If no other member will ever return, recover from the database "
-        "alone: " + _arguments(host),
-        before=found.loss.quorum,
+        else f"{database_loss(host.directory)} If no other member will ever return, accept this loss: "
+        + _arguments(host),
+        before=found.possible_quorum(),
     )
 
 
@@ -303,7 +336,7 @@ def unusable_directory(data_dir: str, found: DataDirectory) -> Refusal:
     if not has_database_only(found):
         return refusal
     offer = advise(
-        "Use the data of another member, or the database alone ({}). {}",
+        "Use the data of another member, or accept a loss ({}). {}",
         terms.setting("database_only", "true"),
         database_loss(found),
     )

@@ -12,6 +12,7 @@ import typing as t
 
 from ..backup.recovery import Assessment, Loss, SurvivingData, assess, database_loss
 from ..refusals.refusal import Refusal
+from ..state.data_directory import Replay
 
 _COLUMNS = 80
 _GAP = "  "
@@ -30,11 +31,20 @@ def recovery_text(hosts: t.Sequence[SurvivingData], unreachable: t.Sequence[str]
         for host in hosts
         if host.has_data and host.directory.torn
     ]
+    damage += [_replay(host.name, host.directory.replay) for host in hosts if host.has_data and host.directory.replay]
     found = assess(hosts, survivor)
-    outcome = [] if isinstance(found, Refusal) else [*_outcome(found, survivor), *_known_loss(found.best, hosts)]
+    outcome = [] if isinstance(found, Refusal) else [*_outcome(found, hosts, survivor), *_known_loss(found.best, hosts)]
     for paragraph in (*damage, *outcome):
         lines += ["", *textwrap.wrap(paragraph, _COLUMNS, break_long_words=False, break_on_hyphens=False)]
     return "\n".join(lines) + "\n"
+
+
+def _replay(name: str, replay: Replay) -> str:
+    target = f"a copy of {replay.database}" if replay.database else "an empty database"
+    return (
+        f"{name}: its whole log can be recovered. etcd replays {replay.last_index - replay.start_index} "
+        f"entries into {target}."
+    )
 
 
 def _row(host: SurvivingData) -> tuple[str, ...]:
@@ -53,13 +63,14 @@ def _row(host: SurvivingData) -> tuple[str, ...]:
     )
 
 
-def _outcome(found: Assessment, survivor: str) -> list[str]:
+def _outcome(found: Assessment, hosts: t.Sequence[SurvivingData], survivor: str) -> list[str]:
     chosen = next((host for host in found.candidates if host.name == survivor), found.best)
     keys = sorted({key for host in found.candidates for key in host.directory.v2_keys or ()})
     v2 = [f"The new cluster has none of the v2 keys, such as {', '.join(keys)}."] if keys else []
     for host in (chosen, found.best):
         if host.has_database_only:
-            return [f"Only the database of {host.name} can be used. {database_loss(host.directory)}", *v2]
+            loss = database_loss(next(one.directory for one in hosts if one.name == host.name))
+            return [f"The WAL of {host.name} cannot be replayed to its end. {loss}", *v2]
     if chosen.position < found.best.position:
         return [_choice(found), f"The writes that are not in the log of {chosen.name} are lost.", *v2]
     outcome = "only the writes to v2 keys are lost" if keys else "no acknowledged write is lost"
@@ -70,7 +81,7 @@ def _known_loss(best: SurvivingData, hosts: t.Sequence[SurvivingData]) -> t.Iter
     """Damaged data may still show how far the cluster had come."""
     for host in hosts:
         missing = (host.directory.known_commit or 0) - best.position[1]
-        if missing > 0 and host.directory.cluster_id == best.directory.cluster_id:
+        if missing > 0 and host.name != best.name and host.directory.cluster_id == best.directory.cluster_id:
             yield f"The unusable data of {host.name} has {missing} more committed entries. Their writes are lost."
 
 

@@ -13,6 +13,25 @@ from .model import Member
 
 
 @dataclass(frozen=True)
+class Replay:
+    """What etcd can recover on a copy, from a database and the WAL entries that continue it.
+
+    `database` is its path, or None to start from an empty one. It ends with the entry `start_index`, at `revision`.
+    `size` is that of the entries in bytes. Unless the replay `is_complete`, later entries are lost; the readable ones
+    among them write to `lost_keys` keys.
+    """
+
+    database: str | None
+    start_index: int
+    revision: int | None
+    last_index: int
+    last_term: int
+    is_complete: bool
+    size: int = 0
+    lost_keys: int = 0
+
+
+@dataclass(frozen=True)
 class DataDirectory:
     """The contents of a data directory. None means unknown; `damaged` lists the read errors.
 
@@ -61,6 +80,18 @@ class DataDirectory:
     damaged: tuple[str, ...] = ()
     database_readable: bool = False
     v2_keys: tuple[str, ...] | None = None
+    replay: Replay | None = None
+
+    @property
+    def is_recoverable(self) -> bool:
+        """Whether every entry of its log can be recovered, even if the member cannot start."""
+        return self.replay.is_complete if self.replay else not self.damaged
+
+    @property
+    def newest_members(self) -> tuple[Member, ...]:
+        """From the WAL, unless the database is ahead of its readable part."""
+        uses_log = self.is_recoverable or (self.last_index or 0) >= (self.consistent_index or 0)
+        return (self.members_at_last_index if uses_log else None) or self.stored_members or ()
 
     @property
     def known_commit(self) -> int | None:

@@ -38,6 +38,12 @@ class Write(t.NamedTuple):
     content: bytes
 
 
+def empty_database(page_size: int) -> bytes:
+    """Two meta pages, and a root without buckets."""
+    metas = (meta_page(Meta(page_size, root=2, pages=3, transaction=number))[1] for number in (0, 1))
+    return b"".join(page.ljust(page_size, b"\0") for page in (*metas, _PAGE.pack(2, _LEAF_PAGE, 0, 0)))
+
+
 class Transaction:
     """Replaces small buckets and appends to large ones.
 

@@ -20,7 +20,7 @@ from .crc32c import all_match, crc32c
 from .stored_members import InvalidMember, MemberChange, attribute_change, configuration_change, v2_attribute_change
 from .write_ahead_log import Torn, end_of_frame, frames
 
-_METADATA, ENTRY, STATE, _CHECKSUM, _SNAPSHOT = 1, 2, 3, 4, 5
+_METADATA, ENTRY, STATE, _CHECKSUM, SNAPSHOT = 1, 2, 3, 4, 5
 _NORMAL_ENTRY, _CONFIGURATION_ENTRY = 0, 1
 _SECTOR_BYTES = 512
 _BATCH_BYTES = 1 << 20
@@ -68,7 +68,8 @@ class RaftLog:
     `last_index`, `last_term`: from the last entry, or from the newest snapshot if no entry follows it.
     `term`, `vote`, `commit`: the HardState.
     `torn`: describes a partially written last record, which a host crash leaves and etcd truncates at startup.
-    `end`, `checksum`: the segment offset and running checksum after the last complete record, needed for appending.
+    `end`: the segment offset after the last complete record.
+    `skipped`: the index of the last entry that the WAL lacks, because it was purged or came in a snapshot.
     """
 
     snapshots: tuple[tuple[int, int], ...]
@@ -81,15 +82,15 @@ class RaftLog:
     changes: tuple[MemberChange, ...] = ()
     torn: str = ""
     end: int = field(default=0, compare=False)
-    checksum: int = field(default=0, compare=False)
+    skipped: int = field(default=0, compare=False)
 
 
-def read_wal(segments: t.Iterable[tuple[str, t.Iterable[bytes]]]) -> RaftLog:
+def read_wal(segments: t.Iterable[tuple[str, t.Iterable[bytes]]], reader: LogReader | None = None) -> RaftLog:
     """Parses consecutive WAL segments, each given as its name and its chunks. Raises Damaged.
 
     The last segment may end in a partial record, if etcd is writing it or the host crashed.
     """
-    reader = _Reader()
+    reader = reader or LogReader()
     name = problem = ""
     try:
         for next_name, chunks in segments:
@@ -144,7 +145,7 @@ def _parse(content: bytes) -> tuple[int, int, bytes]:
     return record.get("type", 0), record.get("crc", 0) & _CHECKSUM_MASK, record.get("data", b"")
 
 
-class _Reader:
+class LogReader:
     """Accumulates state across WAL segments.
 
     `_checksum` is the running checksum. `_state` and `_entry` hold the data of the last record of each type.
@@ -156,7 +157,7 @@ class _Reader:
         self._requests: list[V2Request] = []
         self._changes: list[MemberChange] = []
         self._state = self._entry = self._metadata = b""
-        self._last_entry = 0
+        self._last_entry = self._skipped = 0
         self._checksum = 0
         self._end = 0
 
@@ -180,7 +181,7 @@ class _Reader:
             changes=tuple(self._changes),
             torn=torn,
             end=self._end,
-            checksum=self._checksum,
+            skipped=self._skipped if last[0] == self._last_entry else last[0],
         )
 
     def read(self, chunks: t.Iterable[bytes]) -> str:
@@ -200,7 +201,7 @@ class _Reader:
             (data, before, checksum) for (kind, checksum, data), before in zip(records, previous) if kind != _CHECKSUM
         )
         for (position, content), (kind, checksum, data) in zip(batch, records):
-            if not _METADATA <= kind <= _SNAPSHOT:
+            if not _METADATA <= kind <= SNAPSHOT:
                 raise _record_error(position, content, "is malformed")
             # The first record of a segment continues the checksum of the one before, which may not have been read.
             if kind == _CHECKSUM:
@@ -219,7 +220,7 @@ class _Reader:
             self._read_entry(data)
         elif kind == STATE:
             self._state = data
-        elif kind == _SNAPSHOT:
+        elif kind == SNAPSHOT:
             snapshot = decode("SnapshotRecord", data)
             self._snapshots.append((snapshot.get("term", 0), snapshot.get("index", 0)))
             self._newest_snapshot = max(self._newest_snapshot, snapshot.get("index", 0))
@@ -265,6 +266,8 @@ class _Reader:
             _drop_from(index, self._changes)
         elif last and index > last + 1 and index > 1 + self._newest_snapshot:
             raise Damaged(f"entry {index} follows entry {last}, and the entries between them are missing")
+        elif index > last + 1:
+            self._skipped = index - 1
         self._last_entry = index
         self._entry = data
 

@@ -14,7 +14,7 @@ import fcntl
 import os
 import time
 import typing as t
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import replace
 
 from ..._core.state import versions
@@ -23,7 +23,6 @@ from ..._core.state.model import Member
 from ..._formats.bbolt.database import InvalidDatabase, ReadAt, newest_meta
 from ..._formats.bbolt.database_content import DatabaseContent, read_content
 from ..._formats.bbolt.database_pages import DamagedPage
-from ..._formats.raft.raft_log import RaftLog
 from ..._formats.raft.stored_members import InvalidMember, Members, StoredMember, applied, members_in_v2
 from .data_dir import inspect_data_dir
 from .raft_files import Raft, Unreadable, read_raft
@@ -38,15 +37,8 @@ def read_data_directory(data_dir: str, wal_dir: str = "", counts_keys: bool = Fa
 
     `counts_keys` verifies every page and record, and fills in `database_keys` and `database_in_use`.
     """
-    return read_directory_and_log(data_dir, wal_dir, counts_keys)[0]
-
-
-def read_directory_and_log(
-    data_dir: str, wal_dir: str = "", counts_keys: bool = False
-) -> tuple[DataDirectory, RaftLog | None]:
-    """Like `read_data_directory`, but also returns the raft log, or None if it is unreadable."""
     found = inspect_data_dir(data_dir, wal_dir)
-    content, directory = _with_database(DataDirectory(), database_path(data_dir), counts_keys)
+    content, directory = inspect_database(database_path(data_dir), counts_keys)
     directory = replace(
         directory,
         cluster_id=found.cluster_id or None,
@@ -61,9 +53,9 @@ def read_directory_and_log(
             time.sleep(_LOG_WRITE_SECONDS)
             raft = read_raft(data_dir, wal_dir)
     except Unreadable as error:
-        return directory if str(error) in directory.damaged else _damaged(directory, str(error)), None
+        return directory if str(error) in directory.damaged else _damaged(directory, str(error))
     missing = _why_incomplete(raft, directory) or _gap(data_dir, raft, directory)
-    return _with_log(_damaged(directory, missing) if missing else directory, raft, content), raft.log
+    return _with_log(_damaged(directory, missing) if missing else directory, raft, content)
 
 
 def _why_incomplete(raft: Raft, directory: DataDirectory) -> str:
@@ -71,16 +63,23 @@ def _why_incomplete(raft: Raft, directory: DataDirectory) -> str:
     committed = known_commit(raft.log.commit, directory.consistent_index) or 0
     if raft.log.last_index < committed:
         return f"the WAL ends with entry {raft.log.last_index}, but entry {committed} was committed"
-    minor = versions.minor_of(directory.cluster_version or "")
-    # From 3.7 on, etcd starts without this file.
-    if raft.snapshot is None and not raft.is_unpurged and minor is not None and minor < (3, 7):
+    is_covered = raft.log.skipped <= raft.snapshot.index if raft.snapshot else raft.is_unpurged and not raft.log.skipped
+    if not is_covered and _reads_snap_files(directory):
         return "the .snap file from which the WAL continues is missing or damaged"
     return ""
+
+
+def _reads_snap_files(directory: DataDirectory) -> bool:
+    """From 3.7 on, etcd starts from the newest snapshot that the WAL records."""
+    minor = versions.minor_of(directory.cluster_version or "")
+    return minor is not None and minor < (3, 7)
 
 
 def _gap(data_dir: str, raft: Raft, directory: DataDirectory) -> str:
     """Why etcd cannot continue from the database to the log (server/storage/backend.go RecoverSnapshotBackend)."""
     applied_index, start = directory.consistent_index or 0, raft.snapshot.index if raft.snapshot else 0
+    if raft.log.snapshots and not _reads_snap_files(directory):
+        start = raft.log.snapshots[-1][1]
     received = os.path.join(data_dir, "member", "snap", f"{start:016x}.snap.db")
     if applied_index >= start or not directory.database_readable or os.path.exists(received):
         return ""
@@ -88,12 +87,11 @@ def _gap(data_dir: str, raft: Raft, directory: DataDirectory) -> str:
     current = read_database(data_dir)
     if current is None or current.consistent_index != directory.consistent_index:
         return ""
-    return f"the WAL continues from entry {start}, but the database ends with entry {applied_index}"
+    return f"etcd starts from the snapshot at entry {start}, but the database ends with entry {applied_index}"
 
 
-def _with_database(
-    directory: DataDirectory, path: str, counts_keys: bool
-) -> tuple[DatabaseContent | None, DataDirectory]:
+def inspect_database(path: str, counts_keys: bool) -> tuple[DatabaseContent | None, DataDirectory]:
+    directory = DataDirectory()
     try:
         with _open_database(path) as (read_at, size, in_use):
             directory = replace(directory, in_use=in_use)
@@ -138,6 +136,15 @@ def read_database_file(path: str) -> DatabaseContent | None:
 
 def database_path(data_dir: str) -> str:
     return os.path.join(data_dir, "member", "snap", "db")
+
+
+@contextmanager
+def etcd_locked_out(data_dir: str) -> t.Iterator[None]:
+    """Delays the next attempt of a restart loop, which would write to the database. A running etcd is not affected."""
+    with ExitStack() as stack:
+        with suppress(OSError):
+            stack.enter_context(_open_database(database_path(data_dir)))
+        yield
 
 
 @contextmanager

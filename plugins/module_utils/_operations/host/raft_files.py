@@ -16,7 +16,7 @@ import typing as t
 from dataclasses import dataclass
 
 from ..._core.state.hosts import RaftFiles
-from ..._formats.raft.raft_log import Damaged, RaftLog, read_wal, synced_beyond
+from ..._formats.raft.raft_log import Damaged, LogReader, RaftLog, read_wal, synced_beyond
 from ..._formats.raft.snapshot_file import SnapshotFile, named, read_snapshot
 from ..._formats.raft.stored_members import ATTRIBUTES
 from ..._formats.raft.v2_store import InvalidV2Store, client_keys, custom_keys, is_custom, key_of, only_reads
@@ -41,9 +41,13 @@ class _Segment:
     first_index: int
 
     def chunks(self, start: int = 0) -> t.Iterator[bytes]:
-        with open(self.path, "rb") as file:
-            file.seek(start)
-            yield from iter(lambda: file.read(_CHUNK_BYTES), b"")
+        """Raises Damaged, so that a failed read differs from a failed write of the caller."""
+        try:
+            with open(self.path, "rb") as file:
+                file.seek(start)
+                yield from iter(lambda: file.read(_CHUNK_BYTES), b"")
+        except OSError as error:
+            raise Damaged(error.strerror) from error
 
 
 class Raft(t.NamedTuple):
@@ -90,6 +94,25 @@ def read_v2_keys(data_dir: str, wal_dir: str = "") -> tuple[str, ...] | None:
         return _read_with_retries(data_dir, wal_dir, _read_recent).v2_keys
     except Unreadable:
         return None
+
+
+def read_entries(data_dir: str, wal_dir: str, start: int, reader: LogReader) -> int:
+    """Gives the reader the segments with the entries after `start`, up to any damage. Raises Unreadable.
+
+    Returns the index of the last entry.
+    """
+    directory = wal_directory(data_dir, wal_dir)
+    try:
+        wanted = _covering(_segments(directory), start + 1)
+    except OSError as error:
+        raise Unreadable(f"{directory} cannot be read: {error.strerror}") from error
+    try:
+        log = _read_to_end(wanted, reader)
+    except Damaged as error:
+        raise Unreadable(str(error)) from error
+    if not log.end:
+        raise Unreadable(f"the end of the WAL in {directory} is missing")
+    return log.last_index or max(0, wanted[-1].first_index - 1)
 
 
 def _read_with_retries(data_dir: str, wal_dir: str, read: t.Callable[[list[_Segment], str], T]) -> T:
@@ -166,19 +189,25 @@ def _summarize(segments: list[_Segment], snap: str) -> RaftFiles:
 
 def _read(segments: list[_Segment], index: int) -> RaftLog:
     """Reads the segments that cover the entries after `index`. Raises OSError, Damaged and Unreadable."""
-    before = [segment for segment in segments if segment.first_index <= index]
-    wanted = segments[max(0, len(before) - 1) :]
+    wanted = _covering(segments, index)
     for segment, following in zip(wanted, wanted[1:]):
         if following.sequence != segment.sequence + 1:
             raise Damaged(f"the segment between {segment.path} and {following.path} is missing")
-    log = read_wal((segment.path, segment.chunks()) for segment in wanted)
+    return _read_to_end(wanted, LogReader())
+
+
+def _covering(segments: list[_Segment], index: int) -> list[_Segment]:
+    before = (number for number, segment in enumerate(segments) if segment.first_index <= index)
+    return segments[max(before, default=0) :]
+
+
+def _read_to_end(wanted: list[_Segment], reader: LogReader) -> RaftLog:
+    log = read_wal(((segment.path, segment.chunks()) for segment in wanted), reader)
+    if not log.torn:
+        return log
     last = wanted[-1]
     # A running member may have completed the record in the meantime, so the segment is read again.
-    if (
-        log.torn
-        and synced_beyond(log.last_index, last.chunks(log.end))
-        and read_wal([(last.path, last.chunks())]).end == log.end
-    ):
+    if synced_beyond(log.last_index, last.chunks(log.end)) and read_wal([(last.path, last.chunks())]).end == log.end:
         raise Unreadable(f"{last.path} is damaged after entry {log.last_index}, and has later entries: {log.torn}")
     return log
 

@@ -3,100 +3,86 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Copies a member's data directory so that another etcd process can start from it."""
+"""Copies a member's data as that of a new cluster, from which another etcd process can start.
+
+The copy has a raft snapshot at the last entry of the database, and a WAL with the later entries. It does not depend on
+the member's .snap files, which may be missing, or newer than the database.
+"""
 
 from __future__ import annotations
 
-import contextlib
 import fcntl
 import os
 import shutil
-import typing as t
 
+from ..._core.state.data_directory import Replay
+from ..._formats.bbolt.database import newest_meta
+from ..._formats.bbolt.database_changes import Transaction, empty_database
+from ..._formats.raft.bootstrap_files import WAL_NAME, NewCluster, initial_snapshot, members_bucket, raft_state
+from ..._formats.raft.continuation import Continuation, ReplayWriter
 from ..host.data_dir import wal_directory
 from ..host.offline import database_path
+from ..host.raft_files import Unreadable, read_entries
+from .writer import WAL_SEGMENT_BYTES
 
-# etcd deletes these files but never modifies them, so a hard link is sufficient.
-_IMMUTABLE_SUFFIX = ".snap"
-_SEGMENT = ".wal"
-# etcd preallocates this much for the next WAL segment (server/storage/wal/wal.go SegmentSizeBytes).
-_RESERVED_BYTES = 64_000_000
+# Once in the WAL, and once in database pages that may be half empty.
+_BYTES_PER_ENTRY_BYTE = 3
 _CHUNK_BYTES = 1 << 20
 # Linux's FICLONE creates a copy-on-write clone if the file system supports it.
 _CLONE = 0x40049409
 
 
-class LogEnd(t.NamedTuple):
-    """The end offset of the last WAL segment, and the bytes to append to its copy."""
-
-    position: int
-    addition: bytes
-
-
-def max_copy_size(data_dir: str, wal_dir: str, end: LogEnd) -> int:
-    """The maximum size of the copy in bytes, including database growth while etcd replays the WAL."""
-    snap = _snap(data_dir)
-    databases = sum(os.stat(os.path.join(snap, name)).st_size for name in os.listdir(snap) if _is_mutable(name))
-    return databases + len(_segments(wal_directory(data_dir, wal_dir))) * _RESERVED_BYTES + end.position
+def max_copy_size(replay: Replay) -> int:
+    """The size of the copy in bytes after the replay. etcd preallocates the next WAL segment."""
+    log = WAL_SEGMENT_BYTES + _BYTES_PER_ENTRY_BYTE * replay.size if replay.size or replay.is_complete else 0
+    return (os.path.getsize(replay.database) if replay.database else 0) + log
 
 
-def copy_data_dir(data_dir: str, wal_dir: str, copy: str, end: LogEnd, in_use: bool = False) -> None:
-    """Creates the directory `copy`, which must not exist, with the WAL inside it. Raises OSError.
-
-    A running etcd locks its segments, and a hard link would share the lock, so they are copied if `in_use`.
-    """
-    snap, log, copied_log = _snap(data_dir), wal_directory(data_dir, wal_dir), wal_directory(copy)
-    os.makedirs(_snap(copy), 0o700)
-    os.mkdir(copied_log, 0o700)
-    for name in os.listdir(snap):
-        (_copy if _is_mutable(name) else _link)(os.path.join(snap, name), os.path.join(_snap(copy), name))
-    *finished, last = _segments(log)
-    for name in finished:
-        (_copy if in_use else _link)(os.path.join(log, name), os.path.join(copied_log, name))
-    with open(os.path.join(log, last), "rb") as source, open(os.path.join(copied_log, last), "xb") as target:
+def copy_database(path: str | None, copy: str) -> None:
+    """Creates the data directory `copy` with this database, or an empty one. Raises OSError and InvalidDatabase."""
+    os.makedirs(os.path.dirname(database_path(copy)), 0o700)
+    with open(database_path(copy), "x+b") as target:
         os.fchmod(target.fileno(), 0o600)
-        for size in _chunk_sizes(end.position):
-            target.write(source.read(size))
-        target.write(end.addition)
+        if path is None:
+            target.write(empty_database(os.sysconf("SC_PAGE_SIZE")))
+            return
+        with open(path, "rb") as source:
+            try:
+                fcntl.ioctl(target.fileno(), _CLONE, source.fileno())
+            except OSError:
+                shutil.copyfileobj(source, target, _CHUNK_BYTES)
+        target.flush()
+        # etcd preallocates space after the last page.
+        meta = newest_meta(lambda position, size: os.pread(target.fileno(), size, position))
+        target.truncate(meta.pages * meta.page_size)
 
 
-def copy_database(data_dir: str, copy: str) -> None:
-    """Copies only the database. Raises OSError."""
-    os.makedirs(_snap(copy), 0o700)
-    _copy(database_path(data_dir), database_path(copy))
-
-
-def _snap(data_dir: str) -> str:
-    return os.path.join(data_dir, "member", "snap")
-
-
-def _is_mutable(name: str) -> bool:
-    """Whether the file is the database, or a replacement for it that the leader has sent."""
-    return not name.endswith(_IMMUTABLE_SUFFIX)
-
-
-def _segments(log: str) -> list[str]:
-    return sorted(name for name in os.listdir(log) if name.endswith(_SEGMENT))
-
-
-def _chunk_sizes(size: int) -> t.Iterator[int]:
-    while size:
-        yield min(size, _CHUNK_BYTES)
-        size -= min(size, _CHUNK_BYTES)
-
-
-def _link(path: str, copy: str) -> None:
-    # Hard links fail across file systems.
-    with contextlib.suppress(OSError):
-        os.link(path, copy)
-        return
-    _copy(path, copy)
-
-
-def _copy(path: str, copy: str) -> None:
-    with open(path, "rb") as source, open(copy, "xb") as target:
-        os.fchmod(target.fileno(), 0o600)
+def copy_entries(data_dir: str, wal_dir: str, copy: str, replay: Replay, cluster: NewCluster) -> bool:
+    """Returns whether an entry concerns the data. Raises OSError, and Unreadable if the WAL has changed."""
+    os.mkdir(wal_directory(copy), 0o700)
+    with open(os.path.join(wal_directory(copy), WAL_NAME), "xb") as file:
+        writer = ReplayWriter(file.write, cluster)
+        reader = Continuation(replay.start_index, 0, writer.add)
         try:
-            fcntl.ioctl(target.fileno(), _CLONE, source.fileno())
-        except OSError:
-            shutil.copyfileobj(source, target, _CHUNK_BYTES)
+            read_entries(data_dir, wal_dir, replay.start_index, reader)
+        except Unreadable:
+            if replay.is_complete:
+                raise
+        if reader.end(replay.is_complete)[1] < replay.last_index:
+            raise Unreadable(f"the WAL no longer has entry {replay.last_index}")
+        writer.commit(replay.last_index)
+    return writer.has_requests
+
+
+def assign_cluster(copy: str, cluster: NewCluster) -> None:
+    """Unlike a restore, this keeps the alarms, which decide whether etcd rejects a write. Raises OSError."""
+    with open(database_path(copy), "r+b") as file:
+        database = Transaction(lambda position, size: os.pread(file.fileno(), size, position))
+        database.replace(b"members", members_bucket(cluster))
+        database.replace(b"members_removed", {})
+        database.replace(b"meta", {**database.values(b"meta"), **raft_state(cluster)})
+        for piece in database.pieces():
+            os.pwrite(file.fileno(), piece.content, piece.position)
+    name, content = initial_snapshot(cluster)
+    with open(os.path.join(os.path.dirname(database_path(copy)), name), "xb") as snapshot:
+        snapshot.write(content)

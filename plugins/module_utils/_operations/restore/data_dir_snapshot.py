@@ -5,35 +5,37 @@
 # Do not use this from other collections or standalone plugins/modules!
 """Creates a snapshot from a stopped member's data, including its entire WAL.
 
-etcd replays the WAL on a copy, which shares files with the original where possible. The original data is never
-modified, even on failure.
+etcd replays the WAL on a copy. The original data is never modified, even on failure.
 """
 
 from __future__ import annotations
 
+import contextlib
 import errno
 import os
 import shutil
 import time
 import typing as t
+from dataclasses import replace
 
-from ..._core.backup.recovery import data_damaged, unusable_directory
+from ..._client.errors import EtcdError
+from ..._core.backup.recovery import database_loss, unusable_directory
 from ..._core.backup.restore_checks import data_in_use
 from ..._core.backup.snapshots import Snapshot
-from ..._core.state.data_directory import DataDirectory
+from ..._core.state.data_directory import DataDirectory, Replay
 from ..._core.state.model import Member, hex_id
 from ..._formats.bbolt.database import InvalidDatabase
-from ..._formats.bbolt.database_pages import DamagedPage
-from ..._formats.bbolt.database_records import verify_database
-from ..._formats.raft.committed_log import commit_records
-from ..._formats.raft.stored_members import StoredMember
+from ..._formats.raft.bootstrap_files import InitialMember, NewCluster
 from ..backup.snapshot import partial_file, require_disk_space
 from ..backup.snapshot_input import append_checksum
 from ..backup.snapshot_records import PARTIAL_SUFFIX, require_replaceable, time_text, write_record
 from ..backup.verification import path_error, verify_contents
 from ..cluster.exceptions import Refused
-from ..host.offline import database_path, read_database, read_directory_and_log
-from .data_dir_copy import LogEnd, copy_data_dir, copy_database, max_copy_size
+from ..host.offline import database_path, etcd_locked_out, read_database
+from ..host.raft_files import Unreadable
+from ..host.replay import read_with_replay
+from ..host.throwaway import UNREACHABLE_URL
+from .data_dir_copy import assign_cluster, copy_database, copy_entries, max_copy_size
 from .isolated_member import apply_log
 from .rehearsal import rehearse
 
@@ -44,7 +46,7 @@ _COPY_ATTEMPTS = 3
 
 
 class StoppedMember(t.NamedTuple):
-    """A member's directories, the etcd binary that it ran, and whether to ignore its WAL."""
+    """A member's directories, the etcd binary that it ran, and whether to omit entries that cannot be replayed."""
 
     data_dir: str
     wal_dir: str
@@ -52,35 +54,53 @@ class StoppedMember(t.NamedTuple):
     database_only: bool = False
 
 
+class _Source(t.NamedTuple):
+    found: DataDirectory
+    replay: Replay
+
+    @property
+    def local(self) -> Member | None:
+        return next((one for one in self.found.newest_members if one.member_id == self.found.member_id), None)
+
+    @property
+    def cluster(self) -> NewCluster:
+        """That of the temporary etcd."""
+        local = self.local or Member(1, "replay", (UNREACHABLE_URL,), ())
+        member = InitialMember(local.member_id, local.name, local.peer_urls)
+        return NewCluster(self.found.cluster_id or 1, (member,), self.replay.start_index)
+
+    @property
+    def warnings(self) -> list[str]:
+        return [] if self.replay.is_complete else [database_loss(replace(self.found, replay=self.replay))]
+
+
 def save_stopped_member(
     member: StoppedMember, path: str, seconds: float, check: bool = False, rehearse_with: str | None = None
-) -> Snapshot | None:
+) -> tuple[Snapshot | None, list[str]]:
     """Writes the snapshot to `path`, replacing any existing file. With `check`, changes nothing.
 
     With the etcd binary `rehearse_with`, the snapshot must pass a rehearsal, and the member may still be running.
-    Raises Refused and EtcdError.
+    Also returns warnings about lost writes. Raises Refused and EtcdError.
     """
     require_replaceable(path)
     work = os.path.join(member.data_dir, _WORK)
     copy = os.path.join(work, "data")
     try:
         if check:
-            _inspect(member, path, bool(rehearse_with))
-            return None
-        found = _consistent_copy(member, path, copy, bool(rehearse_with))
-        _verify(member, database_path(copy))
-        if member.database_only:
-            # etcd preallocates space after the last page.
-            os.truncate(database_path(copy), found.database_size or 0)
-        else:
-            apply_log(member.program, work, copy, found.last_index or 0, seconds)
-        snapshot = _as_snapshot(member, database_path(copy), found)
+            return None, _inspect(member, path, bool(rehearse_with)).warnings
+        source, warnings = _replayed_copy(member, path, copy, bool(rehearse_with), seconds)
+        snapshot = _as_snapshot(database_path(copy), source)
+        if (snapshot.revision or 0) < (source.found.revision or 0):
+            warnings.append(
+                f"The snapshot ends at revision {snapshot.revision}, but the unusable database had reached "
+                f"{source.found.revision}. Keys that were never in this member's WAL are missing."
+            )
         if rehearse_with:
             rehearse(snapshot, rehearse_with, work)
         snapshot = snapshot._replace(path=path)
         write_record(snapshot)
         move(database_path(copy), path)
-        return snapshot
+        return snapshot, warnings
     except OSError as error:
         raise path_error(path, error) from error
     finally:
@@ -88,69 +108,68 @@ def save_stopped_member(
             shutil.rmtree(work, ignore_errors=True)
 
 
-def _inspect(member: StoppedMember, path: str, may_run: bool) -> tuple[DataDirectory, LogEnd | None]:
-    """The data directory, and the end of the log unless that is ignored. Raises Refused if no copy can be made."""
-    found, log = read_directory_and_log(member.data_dir, member.wal_dir)
+def _inspect(member: StoppedMember, path: str, may_run: bool) -> _Source:
+    """Verifies every page, because etcd can crash or hang on a damaged one. Raises Refused if no copy can be made."""
+    found = read_with_replay(member.data_dir, member.wal_dir, counts_keys=True, always=True)
     if found.in_use and not may_run:
         raise Refused(data_in_use(member.data_dir))
-    local = _local_member(found, found.members_at_last_index)
-    if member.database_only and found.database_readable:
-        end, needed = None, os.path.getsize(database_path(member.data_dir))
-    elif found.damaged or log is None or local is None:
+    source = _Source(found, found.replay) if found.replay else None
+    if source is None or not (member.database_only or (found.is_recoverable and source.local)):
         raise Refused(unusable_directory(member.data_dir, found))
-    else:
-        end = LogEnd(log.end, commit_records(log, _promoted(local)))
-        needed = max_copy_size(member.data_dir, member.wal_dir, end)
     for destination in (os.path.join(member.data_dir, _WORK), path):
-        require_disk_space(destination, needed)
-    return found, end
+        require_disk_space(destination, max_copy_size(source.replay))
+    return source
 
 
-def _consistent_copy(member: StoppedMember, path: str, copy: str, may_run: bool) -> DataDirectory:
-    """Copies the data between two database transactions, and returns its description. Raises Refused, OSError."""
+def _replayed_copy(
+    member: StoppedMember, path: str, copy: str, may_run: bool, seconds: float
+) -> tuple[_Source, list[str]]:
+    source, needs_etcd = _consistent_copy(member, copy, lambda: _inspect(member, path, may_run))
+    if not needs_etcd:
+        return source, source.warnings
+    assign_cluster(copy, source.cluster)
+    try:
+        apply_log(member.program, os.path.dirname(copy), copy, source.replay.last_index, seconds)
+    except EtcdError as error:
+        if not (member.database_only and source.replay.start_index):
+            raise
+        source = _consistent_copy(member, copy, lambda: _without_entries(_inspect(member, path, may_run)))[0]
+        return source, [f"The WAL was not replayed: {error.message}", *source.warnings]
+    return source, source.warnings
+
+
+def _without_entries(source: _Source) -> _Source:
+    return source._replace(replay=replace(source.replay, last_index=source.replay.start_index, is_complete=False))
+
+
+def _consistent_copy(member: StoppedMember, copy: str, inspect: t.Callable[[], _Source]) -> tuple[_Source, bool]:
+    """Copies the data between two database transactions. Also returns whether etcd must run on it."""
     work = os.path.dirname(copy)
     for _attempt in range(_COPY_ATTEMPTS):
         # A run that was killed may have left it behind.
         shutil.rmtree(work, ignore_errors=True)
-        before = read_database(member.data_dir)
-        found, end = _inspect(member, path, may_run)
-        os.mkdir(work, 0o700)
-        if end is None:
-            copy_database(member.data_dir, copy)
-        else:
-            copy_data_dir(member.data_dir, member.wal_dir, copy, end, found.in_use)
-        if read_database(member.data_dir) == before:
-            return found
+        # These errors mean that a running member has changed its files since the inspection.
+        with etcd_locked_out(member.data_dir), contextlib.suppress(InvalidDatabase, Unreadable):
+            before, source = read_database(member.data_dir), inspect()
+            replay = source.replay
+            os.mkdir(work, 0o700)
+            copy_database(replay.database, copy)
+            has_requests = copy_entries(member.data_dir, member.wal_dir, copy, replay, source.cluster)
+            is_final = replay.database and not (has_requests and replay.last_index > replay.start_index)
+            if read_database(member.data_dir) == before:
+                return source, not (member.database_only and is_final)
     raise Refused(data_in_use(member.data_dir))
 
 
-def _verify(member: StoppedMember, database: str) -> None:
-    """etcd can crash or hang on a damaged page, so the copy is verified first. Raises Refused."""
-    with open(database, "rb") as file:
-        try:
-            verify_database(lambda position, size: os.pread(file.fileno(), size, position))
-        except (InvalidDatabase, DamagedPage) as error:
-            raise Refused(data_damaged(member.data_dir, [f"the database is damaged: {error}"])) from error
-
-
-def _local_member(found: DataDirectory, members: t.Iterable[Member] | None) -> Member | None:
-    return next((one for one in members or () if one.member_id == found.member_id), None)
-
-
-def _promoted(local: Member) -> StoredMember | None:
-    return StoredMember(local.member_id, local.name, local.peer_urls) if local.is_learner else None
-
-
-def _as_snapshot(member: StoppedMember, database: str, found: DataDirectory) -> Snapshot:
-    # The replay removes the other members from the copy.
-    members = found.stored_members if member.database_only else found.members_at_last_index
-    local = _local_member(found, members)
+def _as_snapshot(database: str, source: _Source) -> Snapshot:
+    """The copy lists only the local member."""
+    found, local = source.found, source.local
     checksum = append_checksum(database)
     with open(database, "rb") as file:
         return verify_contents(database, file.fileno(), checksum)._replace(
             cluster_id=hex_id(found.cluster_id) if found.cluster_id else None,
             member=local.name if local else None,
-            members=members,
+            members=found.newest_members,
             taken_at=time_text(time.time()),
         )
 

@@ -19,6 +19,7 @@ from ..._client.errors import EtcdError
 from ..._client.gateway.http1 import HttpConnection, NotHttp
 from ..._core.service.etcd_log import failure_cause
 from ..._formats.prometheus_text import samples
+from ..host.offline import read_database
 from ..host.throwaway import UNREACHABLE_URL, NotReady, NotStarted, Throwaway, running
 
 _APPLIED = "etcd_server_proposals_applied_total"
@@ -33,15 +34,21 @@ _CLIENTS, _PEERS = "clients:0", "peers:0"
 def apply_log(binary: str, directory: str, data_dir: str, last_index: int, seconds: float) -> None:
     """Runs etcd until it has applied the WAL, which must be committed up to `last_index`. Raises EtcdError.
 
-    The process serves no clients and removes all other members. `directory` is its private working directory.
+    The process serves no clients and discards uncommitted entries. `directory` is its private working directory.
     """
+    # etcd 3.4 stores the applied index only with a write or a raft snapshot.
+    settings = {"ETCD_FORCE_NEW_CLUSTER": "true", "ETCD_SNAPSHOT_COUNT": "1"}
     try:
-        with running([binary], directory, {**isolated_environment(data_dir), "ETCD_FORCE_NEW_CLUSTER": "true"}) as etcd:
+        with running([binary], directory, {**isolated_environment(data_dir), **settings}) as etcd:
             _apply(etcd, directory, last_index, time.monotonic() + seconds)
     except NotStarted as error:
         raise EtcdError(
             errors.SERVER_ERROR, str(error), next_step="Install the etcd version that the member ran at that path."
         ) from error
+    content = read_database(data_dir)
+    stored = (content.consistent_index if content else None) or 0
+    if stored < last_index:
+        raise _replay_failed(f"its database ends with entry {stored} of {last_index}")
 
 
 def _apply(etcd: Throwaway, directory: str, last_index: int, deadline: float) -> None:
@@ -51,11 +58,16 @@ def _apply(etcd: Throwaway, directory: str, last_index: int, deadline: float) ->
         # etcd flushes pending writes to the database on shutdown.
         etcd.process.wait(_STOP_SECONDS)
     except (NotReady, subprocess.TimeoutExpired) as error:
-        raise EtcdError(
-            errors.SERVER_ERROR,
-            f"etcd failed to replay the WAL on a copy of the data: {error}; its log: {logged_cause(etcd)}",
-            next_step="Nothing was changed. If this data is damaged, use another host's data.",
-        ) from error
+        raise _replay_failed(f"{error}; its log: {logged_cause(etcd)}") from error
+
+
+def _replay_failed(cause: str) -> EtcdError:
+    return EtcdError(
+        errors.SERVER_ERROR,
+        f"etcd failed to replay the WAL on a copy of the data: {cause}",
+        next_step="Nothing was changed. Check the etcd version and the free disk space, or use another host's data or "
+        "a backup.",
+    )
 
 
 def isolated_environment(data_dir: str) -> dict[str, str]:

@@ -19,7 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.recovery 
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.recovery_text import recovery_text
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
-from ansible_collections.quorum.etcd.plugins.module_utils._core.state.data_directory import DataDirectory
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.data_directory import DataDirectory, Replay
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Member
 
 from tests.next_steps import playbook_step
@@ -356,3 +356,39 @@ def test_the_text_reports_a_torn_tail():
 def test_the_text_rules_out_a_loss_only_if_there_is_none(index, keys, is_lossless):
     text = recovery_text([left("m1", index, v2_keys=keys), left("m2", 100)], [], "m1")
     assert ("no acknowledged write is lost" in " ".join(text.split())) == is_lossless
+
+
+# Data that can be used only on a copy
+
+
+def cut(name, index=100, members=THREE, reaches=None):
+    """Its database ends with entry 30. The WAL continues it to the end, or up to `reaches`."""
+    replay = Replay("db", 30, 27, reaches or index, 3, reaches is None, lost_keys=45 if reaches else 0)
+    return left(name, index, members, damaged=("the database is older than the snapshot",), replay=replay)
+
+
+@pytest.mark.parametrize("size", [1, 3])
+def test_members_that_cannot_start_lose_no_write_but_are_no_quorum(size):
+    hosts = [cut(member.name, members=THREE[:size]) for member in THREE[:size]]
+    found = refused(hosts)
+    assert (found.code, found.before.healthy) == ("recovery_unconfirmed", 0)
+    assert "no acknowledged write is lost" in words(hosts)
+    assert verdict(hosts, "m1") == "recover m1"
+    assert not recover(None, hosts, Consent("m1", database_only=True)).survivor.has_database_only
+
+
+@pytest.mark.parametrize(("index", "best"), [(100, "m3"), (101, "m2")])
+def test_the_survivor_is_selected_by_what_can_be_recovered(index, best):
+    assert playbook_step(refused([cut("m1", 200, reaches=60), cut("m2", index), left("m3")])).endswith(f"={best}")
+
+
+def test_a_partial_replay_states_its_loss():
+    hosts = [cut("m1", reaches=60), left("m2", 50)]
+    assert verdict(hosts, "m1") == "data_damaged"
+    for text in (playbook_step(refused(hosts)), words(hosts)):
+        assert [part for part in ("revision 27", "61 to 100", "45 keys") if part not in text] == []
+
+
+def test_a_member_that_cannot_start_is_replaced_while_there_is_quorum():
+    found = refused([cut("m1"), left("m2"), left("m3")], "m1", cluster(healthy("m2"), healthy("m3"), dead("m1")))
+    assert (found.code, "replace -e etcd_cluster_member=m1" in playbook_step(found)) == ("quorum_alive", True)

@@ -1,0 +1,158 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Finds the WAL entries that continue a database, and writes them as a WAL that every etcd release can apply to it."""
+
+from __future__ import annotations
+
+import contextlib
+import typing as t
+
+from ..wire_format import Fields, Malformed, decode, encode
+from .bootstrap_files import NewCluster, new_wal
+from .crc32c import crc32c
+from .raft_log import ENTRY, SNAPSHOT, STATE, Damaged, LogReader
+from .write_ahead_log import framed, frames
+
+# No leader has this term, so only a restore takes a snapshot in it.
+_RESTORE_TERM = 1
+_CLUSTER_REQUESTS = frozenset(("v2", "cluster_version_set", "cluster_member_attr_set", "downgrade_info_set"))
+# etcd skips a read for which no client waits. An empty entry would make leases expire during a long replay
+# (server/etcdserver/server.go applyEntryNormal).
+_NO_EFFECT = encode("InternalRaftRequest", {"ID": 1, "range": encode("KeyRequest", {"key": b"\0"})})
+
+Visit = t.Callable[[Fields], None]
+
+
+class EntryReader(LogReader):
+    """Calls `visit` for each entry after the index `start`, including those that a later term overwrites."""
+
+    def __init__(self, start: int, visit: Visit) -> None:
+        super().__init__()
+        self.start, self._visit = start, visit
+
+    def _append(self, index: int, data: bytes) -> None:
+        super()._append(index, data)
+        if index > self.start:
+            self._visit(decode("Entry", data))
+
+
+class Continuation(EntryReader):
+    """Raises Damaged where the entries no longer continue a database that ends with entry `start` of `term`."""
+
+    def __init__(self, start: int, term: int, visit: Visit | None = None) -> None:
+        super().__init__(start, self._add)
+        self.size = 0
+        self._start_term, self._forward = term, visit
+        self._terms: list[int] = []
+        self._commit = self._received = 0
+
+    @property
+    def identity(self) -> tuple[int | None, int | None]:
+        """The member ID and the cluster ID."""
+        with contextlib.suppress(Malformed):
+            metadata = decode("Metadata", self._metadata)
+            return metadata.get("NodeID"), metadata.get("ClusterID")
+        return None, None
+
+    def end(self, is_whole: bool) -> tuple[int, int]:
+        """The term and index of the last entry to apply.
+
+        An entry may be acknowledged before the WAL records it as committed, so all of a whole WAL counts. Otherwise
+        only committed entries do, because the unreadable rest may have overwritten the others.
+        """
+        count = len(self._terms) if is_whole else min(len(self._terms), self._commit - self.start)
+        # A snapshot from the leader supersedes the uncommitted entries of earlier terms.
+        if count <= 0 or (self._commit <= self.start and self._terms[0] < self._start_term):
+            return self._start_term, self.start
+        return self._terms[count - 1], self.start + count
+
+    def _append(self, index: int, data: bytes) -> None:
+        if index > self.start + len(self._terms) + 1:
+            raise Damaged(f"it lacks the entries {self.start + len(self._terms) + 1} to {index - 1}")
+        del self._terms[max(0, index - self.start - 1) :]
+        self.size += len(data) if index > self.start else 0
+        # The member did not accept that snapshot before it stopped, and is sent the entries instead.
+        if index <= self._received:
+            self._received = 0
+        super()._append(index, data)
+
+    def _add(self, entry: Fields) -> None:
+        self._terms.append(entry.get("Term", 0))
+        if self._forward:
+            self._forward(entry)
+
+    def _read_record(self, kind: int, data: bytes) -> None:
+        super()._read_record(kind, data)
+        if kind == SNAPSHOT:
+            self._read_snapshot(*self._snapshots[-1])
+        commit = decode("HardState", data).get("commit", 0) if kind == STATE else self._commit
+        if 0 < self._received <= commit:
+            raise Damaged(f"the writes up to entry {self._received} came in a snapshot, and were never in the WAL")
+        self._commit = commit
+
+    def _read_snapshot(self, term: int, index: int) -> None:
+        """A snapshot that the member has taken itself ends with an entry of its log."""
+        count = index - self.start
+        if count <= 0:
+            self._start_term = max(self._start_term, term)
+        elif term == _RESTORE_TERM or self._terms[count - 1 : count] != [term]:
+            self._received = index
+
+
+class ReplayWriter:
+    """Writes the WAL of a cluster of one member, which starts with a snapshot at `cluster.raft_index`.
+
+    Entries keep their indexes. Those that concern members, versions or v2 keys lose their content, because they depend
+    on the old cluster's .snap files and etcd version.
+    """
+
+    def __init__(self, write: t.Callable[[bytes], object], cluster: NewCluster) -> None:
+        self.has_requests = False
+        self._write, self._start, self._term = write, cluster.raft_index, _RESTORE_TERM
+        snapshot = {"index": cluster.raft_index, "term": _RESTORE_TERM, "conf_state": {"voters": cluster.voters}}
+        head = new_wal(cluster.voters[0], cluster.cluster_id, [(SNAPSHOT, encode("SnapshotRecord", snapshot))])
+        self._checksum = decode("Record", list(frames((head,)))[-1][1])["crc"]
+        write(head)
+
+    def add(self, entry: Fields) -> None:
+        # An empty database starts after the first entry, which only adds a member.
+        if entry["Index"] <= self._start:
+            return
+        is_kept = _request(entry) is not None
+        self.has_requests |= is_kept
+        self._term = max(self._term, entry.get("Term", 0))
+        self._record(ENTRY, encode("Entry", {**entry, "Type": 0, "Data": entry["Data"] if is_kept else _NO_EFFECT}))
+
+    def commit(self, index: int) -> None:
+        """`--force-new-cluster` discards later entries."""
+        self._record(STATE, encode("HardState", {"term": self._term, "vote": 0, "commit": max(index, self._start)}))
+
+    def _record(self, kind: int, data: bytes) -> None:
+        self._checksum = crc32c(data, self._checksum)
+        self._write(framed(encode("Record", {"type": kind, "crc": self._checksum, "data": data})))
+
+
+def written_keys(entry: Fields) -> t.Iterator[bytes]:
+    """The keys that an entry may put or delete; for a range, its start. Raises Malformed."""
+    pending = [_request(entry) or {}]
+    while pending:
+        request = pending.pop()
+        for name in request.keys() & {"put", "delete_range"}:
+            yield decode("KeyRequest", request[name]).get("key", b"")
+        for branch in decode("TxnRequest", request.get("txn", b"")).values():
+            pending += branch
+
+
+def _request(entry: Fields) -> Fields | None:
+    """The request of an entry if it concerns the v3 data: keys, leases, alarms or authentication."""
+    if entry.get("Type") or not entry.get("Data"):
+        return None
+    try:
+        request = decode("InternalRaftRequest", entry["Data"])
+    except Malformed:
+        # A v2 request.
+        return None
+    return request if _CLUSTER_REQUESTS.isdisjoint(request) else None
