@@ -48,6 +48,12 @@ options:
     description:
       - A directory whose C(ca.crt), C(client.crt) and C(client.key) are preferred if an instance accepts them.
     type: path
+  client_files:
+    description:
+      - The paths C(ca_cert) and C(client_cert), if they replace the discovered ones. Their expiry is checked too.
+    type: dict
+    default: {}
+    version_added: 0.2.0
   settings_file:
     description:
       - The environment file of the role's member, for RV(address).

@@ -29,7 +29,7 @@ NOT_CAUSED = {"not_a_learner"}
 NOT_ON_FOREIGN = """
     below_min_fault_tolerance invalid_peer_url peer_url_unreachable not_a_voter user_not_found role_not_found
     data_in_use revision_too_large transport_unavailable address_unusable data_dir_changed wal_dir_changed
-    untrusted_certificate unusable_certificate ca_lost would_lock_out_clients v2_requests_in_log
+    untrusted_certificate ca_lost would_lock_out_clients v2_requests_in_log
     members_not_stored member_marked_removed raft_files_unread preflight_failed rollback_failed rollback_unsafe
     uninstall_unconfirmed cluster_name_mismatch ca_stale root_password_lost
 """

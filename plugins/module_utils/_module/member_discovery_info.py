@@ -47,6 +47,7 @@ def main() -> None:
             "wal_dir": {"type": "path"},
             "program": {"type": "path"},
             "pki_dir": {"type": "path"},
+            "client_files": {"type": "dict", "default": {}},
             "settings_file": {"type": "path"},
             "urls": {"type": "dict"},
             "certificate": {"type": "path"},
@@ -146,7 +147,7 @@ def _instance(instance: Instance, params: t.Mapping[str, t.Any], run: Runner, fi
     # The role's own members do not need the database and certificate parsers.
     from .._operations.discovery.details import describe  # pylint: disable=import-outside-toplevel
 
-    return {**found, **describe(instance, params["pki_dir"] or "", run, files)}
+    return {**found, **describe(instance, params["pki_dir"] or "", params["client_files"], run, files)}
 
 
 def _detached(instance: Instance) -> list[str]:

@@ -6,14 +6,11 @@
 from __future__ import annotations
 
 import pytest
-from cryptography import x509
 
-from tests.integration.changes.incidents import START, STOP, fails_after, until
+from tests.integration.changes.incidents import STOP, fails_after, until
 from tests.integration.findings import cause_in, evidence_of, follow
 from tests.integration.origins import day_two
 from tests.integration.origins.cluster import origin
-from tests.integration.origins.kubespray import SSL
-from tests.private_cas import redated
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
@@ -60,28 +57,6 @@ def test_two_damaged_members_of_five(cluster, is_adopted):
         cluster.shell(name, fails_after(f"truncate --size=5000 {cluster.layout.data_dir}/member/snap/db"))
     assert repair(cluster, "data_damaged", "node1", "node4")[:2] == ["remove", "replace"]
     assert cluster.shell("node4", "systemctl is-enabled etcd") == "enabled"
-
-
-def test_expired_certificates(tmp_path):
-    with origin("kubespray", tmp_path) as cluster:
-        cluster.put("kept", "value")
-        valid = {f"{SSL}/{name}.pem": pair[0] for name, pair in cluster.layout.certificates.items() if name != "ca"}
-        expired = {path: redated(text, cluster.layout.ca.key, -86400) for path, text in valid.items()}
-
-        def install(files):
-            for name in cluster.names:
-                cluster.shell(name, "; ".join(f"echo '{text}' > {path}" for path, text in files.items()))
-
-        install(expired)
-        cluster.shell("node3", f"{STOP}; {START}")
-        path = f"{SSL}/member-node2.pem"
-        date = f"{x509.load_pem_x509_certificate(expired[path].encode()).not_valid_after_utc:%Y-%m-%d}"
-        for playbook in ("status", "check"):
-            cause = cause_in(cluster.play(playbook), "certificate_expired")
-            assert any(path in line and date in line for line in cause["evidence"]), cause
-        install(valid)
-        cluster.wait_healthy()
-        assert (cluster.failures("check"), cluster.get("kept")) == ([], "value")
 
 
 def test_the_log_of_a_static_pod(tmp_path):

@@ -13,6 +13,7 @@ from etcd_testbed import waiting
 from tests.ansible_playbook import PlaybookRun, TaskEnded
 from tests.integration.origins import day_two
 from tests.integration.origins.cluster import origin
+from tests.private_cas import redated
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1200)]
 
@@ -45,6 +46,17 @@ def test_status_check_maintain_and_monitor(cluster):
 def test_a_second_supervisor_is_refused(cluster, playbook, variables, code):
     with day_two.undisturbed(cluster):
         assert day_two.refusals(cluster, playbook, **variables) == {code}
+
+
+def test_an_expired_certificate_gets_the_command_of_kubeadm(cluster):
+    pki = "/etc/kubernetes/pki/etcd"
+    text, key = (cluster.shell("node1", f"cat {pki}/{name}") for name in ("server.crt", "ca.key"))
+    cluster.shell("node1", f"echo '{redated(text, key, -60)}' > {pki}/server.crt")
+    try:
+        for playbook in ("adopt", "rotate_certificates", "check"):
+            assert "kubeadm certs renew" in str(day_two.failures(cluster, playbook))
+    finally:
+        cluster.shell("node1", f"echo '{text}' > {pki}/server.crt")
     assert cluster.shell("node1", "find /etc/systemd/system -name 'etcd*'") == ""
 
 

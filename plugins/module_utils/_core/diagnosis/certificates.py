@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ..discovery.renewal import renewal_advice
 from ..records.evidence import CertificateFile
 from ..tls.expiry import expiring_on, expiry_lines
 from .finding import Finding
@@ -65,11 +66,10 @@ def expiring_certificates(seen: Observation) -> t.Iterator[Finding]:
 
 def _renewal(seen: Observation, host: MemberHost, of_ca: bool) -> str:
     first = "Bring back the unreachable hosts, or take them out of the group. " if seen.unreachable else ""
+    if host.instance:
+        return first + renewal_advice([one.instance for one in seen.hosts if one.instance], of_ca)
     if host.certificates == "private_ca":
         return first + ("Run quorum.etcd.rotate_certificates." if of_ca else "Run quorum.etcd.deploy.")
     if host.certificates == "given":
         return f"{first}Provide valid certificates in the inventory, and run quorum.etcd.deploy."
-    if host.distribution and not of_ca:
-        return f"Stop {host.distribution.unit}, run {host.distribution.command} certificate rotate, and start it again."
-    example = ", for example kubeadm certs renew all" if host.manifest and not of_ca else ""
-    return f"Renew the files with the tool that issued them{example}."
+    return "Renew the files with the tool that issued them."

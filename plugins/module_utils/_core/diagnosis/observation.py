@@ -13,6 +13,7 @@ from functools import cached_property
 
 from ..backup.backups import HostBackups
 from ..discovery.origins import Distribution
+from ..records.discovery import Instance
 from ..records.evidence import Evidence, KnownMember
 from ..records.hosts import DataDir, Observed
 from ..refusals.advice import PLAYBOOK
@@ -36,6 +37,8 @@ class MemberHost(t.NamedTuple):
     is_operable: bool
     # etcd_cluster_certificates, and empty on another tool's cluster.
     certificates: str
+    # Empty unless another tool has installed the member.
+    instance: Instance
     # The IP address of its default route, if known.
     address: str
 

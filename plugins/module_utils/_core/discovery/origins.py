@@ -15,8 +15,20 @@ MANIFEST_DIRS = ("/etc/kubernetes/manifests",)
 KUBELET_CONFIG = "/var/lib/kubelet/config.yaml"
 # Patterns for client certificates, in the directory of the server certificate: kubeadm, k3s and RKE2, Kubespray.
 CLIENT_CERTIFICATES = ("healthcheck-client.crt", "client.crt", "admin-*.pem")
+# Those of Kubespray's API servers, which the playbooks do not connect with.
+NODE_CERTIFICATES = "node-*.pem"
 # The root password, in the directory of the configuration file: Pigsty.
 PASSWORD_FILE = "etcd.pass"
+# The suffix of the copy that `adopt` keeps of an expired certificate.
+BEFORE_RENEWAL = ".before-renewal"
+_KUBEADM = "With kubeadm, run kubeadm certs renew all on each control plane node, and restart its static pods."
+# By the start of the default path of the server certificate.
+_RENEWALS = {
+    "/etc/kubernetes/pki/etcd/server.crt": _KUBEADM,
+    "/etc/ssl/etcd/ssl/member-": "With Kubespray, run cluster.yml --tags etcd -e force_etcd_cert_refresh=true.",
+    "/etc/etcd/tls/server.crt": "With autobase, run vitabaks.autobase.etcd_cluster -e etcd_tls_cert_regenerate=true.",
+    "/etc/etcd/server.crt": "With Pigsty, run ./etcd.yml -t etcd_cert.",
+}
 
 
 class Distribution(t.NamedTuple):
@@ -34,6 +46,11 @@ class Distribution(t.NamedTuple):
     def config_file(self) -> str:
         return f"{self.data_dir}/config"
 
+    def renewal(self, of_ca: bool = False) -> str:
+        if of_ca:
+            return f"Replace the CAs with {self.command} certificate rotate-ca, as the {self.name} manual describes."
+        return f"On one server at a time, stop {self.unit}, run {self.command} certificate rotate, and start it again."
+
     def alternative(self, entry_point: str) -> str:
         """The distribution's own way to do what an entry point does."""
         restore = f"Run {self.command} server --cluster-reset"
@@ -44,7 +61,7 @@ class Distribution(t.NamedTuple):
             f"{self.data_dir}. Then join the host with {self.command} server --server URL, without --cluster-init.",
             "restore": f"{restore} --cluster-reset-restore-path=SNAPSHOT.",
             "recover": f"{restore} on the server whose data you want to keep.",
-            "rotate_certificates": f"Run {self.command} certificate rotate --service etcd.",
+            "rotate_certificates": self.renewal(),
             "monitor": f"Start {self.command} server with --etcd-expose-metrics, and scrape port 2381.",
         }.get(entry_point, f"Change or upgrade {self.name} instead, and run systemctl restart {self.unit}.")
 
@@ -52,6 +69,12 @@ class Distribution(t.NamedTuple):
 DISTRIBUTIONS = {
     one.name: one for one in (Distribution("k3s", "k3s", "k3s"), Distribution("RKE2", "rke2", "rke2-server"))
 }
+
+
+def renewal_command(server_certificate: str, is_static_pod: bool) -> str:
+    """How the tool with this layout renews the certificates, but not their CA. Empty for an unknown layout."""
+    known = (text for prefix, text in _RENEWALS.items() if server_certificate.startswith(prefix))
+    return _KUBEADM if is_static_pod else next(known, "")
 
 
 def key_paths(certificate: str) -> tuple[str, ...]:

@@ -34,6 +34,17 @@ class FoundCa(Bundle):
     names: list[str]
 
 
+class ExpiredFile(Bundle):
+    """`text` is the expired certificate alone."""
+
+    date: str
+    is_ca: bool
+    # Whether the member or the playbooks cannot work without it.
+    required: bool
+    # `ca` or `peer-ca` if the first CA of that bundle has signed it; otherwise empty.
+    signer: str
+
+
 class Instance(t.TypedDict, total=False):
     """Empty if there is none."""
 
@@ -67,6 +78,9 @@ class Instance(t.TypedDict, total=False):
     password_file: str
     client: dict[str, str]
     cas: dict[str, FoundCa]
+    expired: list[ExpiredFile]
+    # The process was started before its expired CA was renewed.
+    has_stale_ca: bool
     next_settings: dict[str, str]
     start_problem: str
     companions: list[str]

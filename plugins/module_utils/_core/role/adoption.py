@@ -82,7 +82,7 @@ def _issuing_obstacles(instance: Instance) -> t.Iterator[str]:
 
 def keeps_certificates(run: Run) -> bool:
     """Whether the group is adopted with the certificates on its hosts, because the role cannot issue them."""
-    instances = _instances(run).values()
+    instances = instances_of(run).values()
     if not run.desired["private_ca"] or any("certificates" in one["explicit"] for one in run.options_of.values()):
         return False
     is_short_lived = any(ca["certificate_days"] <= _SHORT_LIVED_DAYS for one in instances for ca in one["cas"].values())
@@ -93,13 +93,13 @@ def _missing_keys(run: Run) -> list[CaImport]:
     return [one for one in ca_imports(run) if not one["key"] and one["name"] not in run.ca["keys"]]
 
 
-def _instances(run: Run) -> dict[str, Instance]:
+def instances_of(run: Run) -> dict[str, Instance]:
     return {host: one["instance"] for host, one in run.options_of.items() if one.get("instance")}
 
 
 def ca_imports(run: Run) -> list[CaImport]:
     """The CAs to copy to the CA directory."""
-    instances = _instances(run)
+    instances = instances_of(run)
     if not (instances and run.desired["private_ca"]) or run.ca["exists"]:
         return []
     imports: list[CaImport] = []
@@ -113,8 +113,7 @@ def ca_imports(run: Run) -> list[CaImport]:
     return imports
 
 
-def adoptable_group(run: Run) -> t.Iterator[Refusal]:
-    """Every host needs a member, and the role needs the keys of the CAs."""
+def check_members(run: Run) -> t.Iterator[Refusal]:
     for host, options in run.options_of.items():
         if not (options["instance"] or options["is_deployed"]):
             yield Refusal(
@@ -122,6 +121,18 @@ def adoptable_group(run: Run) -> t.Iterator[Refusal]:
                 f"no etcd instance that matches the inventory was found on {host}",
                 "Check the variables that select one, or add the host to the group after the adoption.",
             )
+
+
+def adoptable_group(run: Run) -> t.Iterator[Refusal]:
+    """Every host needs a member, and the role needs a client certificate and the keys of the CAs."""
+    yield from check_members(run)
+    is_queried = run.desired["manages_tls"] and any(one["running"] for one in instances_of(run).values())
+    if is_queried and not any(one["is_deployed"] or one["host_client_cert"] for one in run.options_of.values()):
+        yield Refusal(
+            codes.NOT_ADOPTABLE,
+            "etcd requires a client certificate, and no valid one was found on the hosts",
+            "Set etcd_cluster_host_client_cert and etcd_cluster_host_client_key. An expired one is renewed.",
+        )
     missing = _missing_keys(run)
     if missing:
         copies = (f"that of {one['path']} to {run.options['ca_dir']}/{one['name']}.key" for one in missing)

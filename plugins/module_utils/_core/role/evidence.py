@@ -105,5 +105,6 @@ def _member_host(run: Run, found: Observed) -> MemberHost | None:
         distribution=_distribution(run),
         is_operable=not desired["is_foreign"] or is_operable(options["instance"]),
         certificates="" if desired["is_foreign"] else options.get("certificates", ""),
+        instance=options["instance"],
         address=HostNetwork(**options["addressing"]["host"]).default_address(must_be_local=True),
     )

@@ -13,6 +13,7 @@ import typing as t
 from ..config.architecture import UNSUPPORTED_ARCH
 from ..config.environment import environment_of
 from ..diagnosis.finding import Finding
+from ..discovery.renewal import blocking_files, renewal_advice
 from ..records.options import Options
 from ..records.snapshots import Directory, Restored
 from ..refusals import refusal as codes
@@ -20,7 +21,7 @@ from ..refusals.refusal import Refusal
 from ..state.sizes import size_text
 from ..state.versions import same_release
 from .addresses import check_own_address
-from .adoption import check_trusted_cas
+from .adoption import check_trusted_cas, instances_of
 from .installation import check_source
 from .state import Run
 
@@ -39,7 +40,9 @@ _VERSION_REMEDIES = {
 
 def client_certificate(host: str, options: Options) -> t.Iterator[str]:
     if options["desired"]["lacks_client_certificate"]:
-        yield f"etcd requires a client certificate, and no valid one was found on {host}. {_NAME_CLIENT_CERTIFICATE}"
+        instance = options["instance"]
+        step = renewal_advice([instance]) if blocking_files(instance) else _NAME_CLIENT_CERTIFICATE
+        yield f"etcd requires a client certificate, and no valid one was found on {host}. {step}"
 
 
 def host_preflight(run: Run, settings_problems: t.Callable[[], list[str]]) -> t.Iterator[str | Refusal]:
@@ -105,8 +108,8 @@ def _foreign_files(run: Run) -> t.Iterator[str]:
     for one in run.observed["expiring"]:
         if one["days"] < 0 and not one["ca"]:
             yield (
-                f"{one['path']} on {run.host} has expired, so the member could not rejoin after a restart. Renew "
-                "it with the tool that issued it."
+                f"{one['path']} on {run.host} has expired, so the member could not rejoin after a restart. "
+                + renewal_advice(list(instances_of(run).values()))
             )
     if run.desired["restores"] and not (run.observed["version"] or run.desired["image"]):
         yield f"There is no etcd at {run.desired['binary']} on {run.host}. Set etcd_cluster_program_dir."

@@ -241,6 +241,9 @@ def _version_change(run: Run) -> Notes:
 
 
 def _adopt(run: Run) -> Notes:
+    if run.expired and run.expired["is_due"]:
+        yield _change("Renewed the previous tool's expired certificates in their own files.")
+        yield from map(_next, run.expired["notes"])
     yield _next("The role now manages this cluster. Do not let the previous tool change etcd on these hosts again.")
     if run.desired["host_certificates"]:
         yield _next("The members keep their certificates, which the role does not renew. See docs/guides/tls.md.")

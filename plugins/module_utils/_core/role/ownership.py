@@ -12,20 +12,23 @@ import typing as t
 from ..config.environment import is_on
 from ..discovery.launch import normal_path
 from ..discovery.origins import DISTRIBUTIONS
+from ..discovery.renewal import blocking_files, is_adoptable, renewal_advice, tool_renewal
 from ..discovery.supervisors import NONE, STATIC_POD, SYSTEMD
 from ..records.discovery import Discovery, Instance
 from ..records.options import Options, Variables
 from ..refusals import refusal as codes
+from ..refusals.advice import advise
 from ..refusals.refusal import Refusal, run_checks
 from ..service.jobs import KINDS
 from .adoption import adoption_obstacles
-from .operations import ADOPT, OPERATIONS, REPLACE, UNINSTALL, Operation, operation_of
+from .operations import ADOPT, OPERATIONS, REPLACE, ROTATE_CERTIFICATES, UNINSTALL, Operation, operation_of
 from .references import installation_conflicts, shared_directories, shared_urls
 from .selection import describe, is_unconfigured, is_unit, is_unused
 from .startable import check_hidden_unit
 from .takeover import check_losses, has_member, replaces_unit
 from .unknown import check_understood, unknown_warnings
 
+_OF_ANOTHER_TOOL = (codes.MANAGED_ELSEWHERE, codes.DATA_DIR_CHANGED, codes.WAL_DIR_CHANGED, codes.WOULD_DROP_SETTINGS)
 _REMOVE_ELSEWHERE = "Remove it with the tool that installed it. docs/guides/uninstall.md says how to remove the timers."
 
 
@@ -55,8 +58,26 @@ def check_ownership(
         checks.append(lambda: check_losses(options, unit))
     verdict = run_checks([*checks, lambda: check_job_units(options)], options.get("accept", ()))
     if isinstance(verdict, Refusal):
-        return verdict
+        return _with_renewal(verdict, options, instances)
     return (*verdict, *unknown_warnings(options, unknown), *_warnings(options))
+
+
+def _with_renewal(refusal: Refusal, options: Options, instances: t.Sequence[Instance]) -> Refusal:
+    """Says how to renew the certificates, if that is what the user is after."""
+    operation, selected = operation_of(options), options["instance"]
+    candidates = [selected] if selected else [] if options["is_deployed"] else instances
+    instance = next((one for one in candidates if not one["managed"] and _has_certificates(one)), None)
+    if instance and operation is ROTATE_CERTIFICATES and refusal.code in _OF_ANOTHER_TOOL:
+        return refusal._replace(next_step=renewal_advice([instance]))
+    if operation is ADOPT and blocking_files(selected):
+        first = advise("{} Without an adoption: ", refusal.next_step) if is_adoptable(selected) else ""
+        message = f"{refusal.message}; also, {blocking_files(selected)[0]['path']} has expired"
+        return refusal._replace(message=message, next_step=advise("{}{}", first, tool_renewal(selected)))
+    return refusal
+
+
+def _has_certificates(instance: Instance) -> bool:
+    return any(name.endswith("cert-file") for name in instance["settings"])
 
 
 def _warnings(options: Options) -> t.Iterator[str]:

@@ -38,6 +38,10 @@ def check_hidden_unit(options: Options, found: Discovery) -> Refusal | None:
 def check_disks(run: Run) -> t.Iterator[Refusal]:
     """Only for the members that the plan stops. An attempt to start a stopped one does no harm."""
     stopped = {*run.plan["restart"], *run.plan.get("upgrade", ()), *run.plan.get("downgrade", ())}
+    return check_disks_of(run, stopped)
+
+
+def check_disks_of(run: Run, stopped: t.Container[str]) -> t.Iterator[Refusal]:
     hosts = (one for one in run.everywhere if one.member_name in stopped and one.observed["host"]["running"])
     return _refusals(run, (finding for one in hosts for finding in disk_findings(one.member_name, one.observed)))
 

@@ -133,6 +133,7 @@ class Run:
     before_migration = _Required[Migration]("members", shared=True)
     saved = _Optional[Saved]("files", shared=True)
     imported_keys = _Optional[CaKeys]("results", shared=True)
+    expired = _Optional[Data]("renewals", shared=True)
     client_states = _Optional[ClientStates]("results", shared=True)
     client_plan = _Optional[Outcome]("handover", shared=True)
     client_results = _Optional[ClientStates]("results", shared=True)

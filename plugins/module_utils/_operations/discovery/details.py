@@ -30,14 +30,16 @@ from ..host.offline import read_database
 from ..host.service import Runner, binary_version
 from ..service.static_pod import kubelet_runs
 from .configuration import manifests
-from .credentials import client_files, describe_ca
+from .credentials import client_files, describe_ca, expired_files, has_stale_ca
 from .host_files import read_text
 from .schedule import job_variables
 
 Data = t.Dict[str, t.Any]
 
 
-def describe(instance: Instance, preferred_dir: str, run: Runner, files: Files) -> Data:
+def describe(
+    instance: Instance, preferred_dir: str, credentials: t.Mapping[str, str], run: Runner, files: Files
+) -> Data:
     """See the return values of member_discovery_info. An instance with a problem has only its directories."""
     database = read_database(instance.data_dir)
     member_id = inspect_data_dir(instance.data_dir, instance.settings.get("wal-dir", "")).member_id
@@ -54,6 +56,7 @@ def describe(instance: Instance, preferred_dir: str, run: Runner, files: Files) 
     known, unit = known_to(version), instance.unit or Unit("")
     has_contents = instance.unit and not instance.problem
     contents = contents_of(instance, unit, files, known if version else None) if has_contents else Contents()
+    client = client_files(instance, preferred_dir)
     return {
         # etcd ignores the variables and keys of flags that its version lacks.
         "settings": {name: value for name, value in settings.items() if name in known},
@@ -63,7 +66,9 @@ def describe(instance: Instance, preferred_dir: str, run: Runner, files: Files) 
         "has_keys": has_stored_keys(instance.data_dir),
         "authentication": bool(database and database.auth_enabled),
         "password_file": password_file if CONFIG_FILE in settings and read_text(password_file) else "",
-        "client": client_files(instance, preferred_dir),
+        "client": client,
+        "expired": expired_files(instance, {**client, **credentials}),
+        "has_stale_ca": has_stale_ca(instance),
         "cas": {"ca": describe_ca(settings, ""), "peer-ca": describe_ca(settings, "peer-")},
         "next_settings": {name: value for name, value in instance.next_settings.items() if name in known},
         "start_problem": instance.start_problem,

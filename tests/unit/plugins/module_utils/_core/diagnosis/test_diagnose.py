@@ -233,7 +233,7 @@ def test_clock_skew_from_the_log():
         (Incident(), False, ["deploy"]),
         (Incident(), True, ["rotate_certificates"]),
         (Incident(certificates="given"), True, ["deploy"]),
-        *((Incident(origin), False, []) for origin in ORIGINS),
+        *((Incident(origin), False, ["adopt"] if origin == "unit" else []) for origin in ORIGINS),
     ],
 )
 def test_expired_certificate_is_named_once_with_its_date(incident, is_ca, offered):

@@ -81,6 +81,7 @@ UNDOCUMENTED = [
     (clients.Process, ["module_utils/_core/config/client_processes.py"]),
     (cluster.MemberIdentity, ["module_utils/_core/output/report.py"]),
     (discovery.Bundle, [DISCOVERY]),
+    (discovery.ExpiredFile, ["module_utils/_operations/discovery/credentials.py"]),
     (discovery.FoundCa, ["module_utils/_operations/discovery/credentials.py"]),
     (discovery.Instance, [DISCOVERY, "module_utils/_operations/discovery/details.py"]),
     (discovery.LastRun, [DISCOVERY]),

@@ -67,6 +67,8 @@ def instance(unit="etcd", flags=None, scheme="https", ports=(2379, 2380), **fiel
         **dict.fromkeys(("distribution", "image", "password_file", "problem", "start_problem"), ""),
         **{name: [] for name in ("api_servers", "overriding_drop_ins", "companions", "overrides")},
         **{name: [] for name in ("directives", "losses", "unused", "drop_ins", "drop_in_keys")},
+        "expired": [],
+        "has_stale_ca": False,
         "next_settings": {},
         "variables": {},
         "schedule": {},

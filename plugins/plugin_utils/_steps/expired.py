@@ -1,0 +1,85 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The steps with which `adopt` renews the other tool's expired certificates."""
+
+from __future__ import annotations
+
+import base64
+
+from ...module_utils._core.role import adoption, expired
+from ...module_utils._core.role.startable import check_disks_of
+from .._action import Result
+from .._scope import CA_HOST, EACH_HOST, QUERY_HOST, reads, writes
+from .._step import Call, Step
+from .members import gate, service
+
+
+@reads(CA_HOST)
+def plan(step: Step) -> Result:
+    """Signs in memory, so that a wrong key is found before any change, and in check mode."""
+    run, files = step.run, expired.expired_files(step.run)
+    signed: Result = {}
+    for key in dict.fromkeys(one.key for one in files if one.key):
+        signed.update(_sign(step, key, sorted({one.file["text"] for one in files if one.key == key})))
+    step.require(expired.check_renewed(run, {old: one["problem"] for old, one in signed.items()}))
+    renewals = {old: one["certificate"] for old, one in signed.items() if one["certificate"]}
+    is_cut_off = expired.is_cut_off(run)
+    result = {"renewals": renewals, "is_cut_off": is_cut_off, "is_due": is_cut_off or bool(renewals)}
+    step.when(result["is_due"], "a certificate of the previous tool has expired", keep=result)
+    step.require(adoption.check_members(run))
+    return {**result, "notes": expired.client_notes(run, renewals), **step.show(expired.plan_text(run, renewals))}
+
+
+def _sign(step: Step, key: expired.Key, texts: list[str]) -> Result:
+    with step.secret():
+        content = step.lookup("ansible.builtin.file", key.path) if key.is_vaulted else None
+        if key.host:
+            read = step.call(Call("ansible.legacy.slurp", {"src": key.path}, host=key.host))
+            content = base64.b64decode(read["content"]).decode()
+        args = {"ca_key": key.path, "ca_key_content": content, "passphrase": step.run.ca_passphrase or None}
+        call = Call("expired_certificates", {**args, "sign": texts, "known_cas": expired.known_cas(step.run)})
+        return dict(zip(texts, step.call(call)["signed"]))
+
+
+def _renewals(step: Step) -> Result:
+    return dict(step.run.expired["renewals"]) if step.run.expired else {}
+
+
+@writes(CA_HOST)
+def prepare(step: Step) -> Result:
+    """The CA directory may have a copy of the expired CA."""
+    run = step.run
+    step.require(check_disks_of(run, expired.restarted(run)))
+    paths = [f"{run.options['ca_dir']}/{name}.crt" for name in run.ca["certificates"] if run.desired["private_ca"]]
+    step.when(paths, "the CA directory has certificates")
+    return step.call(Call("expired_certificates", {"paths": paths, "renewals": _renewals(step)}))
+
+
+@writes(EACH_HOST)
+def install(step: Step) -> Result:
+    """etcd reads its certificate for each new connection."""
+    paths = [one.file["path"] for one in expired.renewed_files(step.run, _renewals(step)) if one.host == step.host]
+    step.when(paths, "this host has an expired certificate")
+    return step.call(Call("expired_certificates", {"paths": paths, "renewals": _renewals(step)}))
+
+
+@writes(EACH_HOST)
+def start(step: Step) -> Result:
+    run = step.run
+    step.when(expired.is_cut_off(run) and expired.may_start(run), "the member has its data, and may be cut off")
+    if not expired.has_expired_ca(run):
+        return step.call(service(run, "started"))
+    step.call(service(run, "dependents_recorded"))
+    # One job, so that an interrupted run leaves no member stopped. It ends only when the others have started too.
+    step.command("systemctl", "restart", "--no-block", run.options["service"])
+    return {}
+
+
+@writes(QUERY_HOST)
+def await_members(step: Step) -> Result:
+    """The plan reports a member without data."""
+    step.calls(*(gate(step, "running", one.member_name) for one in step.run.everywhere if expired.may_start(one)))
+    return {}
