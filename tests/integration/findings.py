@@ -41,7 +41,7 @@ def evidence_of(finding):
 
 def follow(finding, shell, failures):
     """Calls `shell(host, command)` or `failures(playbook, *options)` for each command. Returns their names."""
-    commands = list(_COMMAND.finditer(finding["next_step"]))
+    commands = list(_COMMAND.finditer(finding["next_step"].partition("If the CA keys are lost")[0]))
     for one in commands:
         if one["shell"]:
             shell(one["host"], one["shell"])

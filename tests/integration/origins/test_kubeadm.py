@@ -49,7 +49,7 @@ def test_a_second_supervisor_is_refused(cluster, playbook, variables, code):
 
 
 def test_an_expired_certificate_gets_the_command_of_kubeadm(cluster):
-    pki = "/etc/kubernetes/pki/etcd"
+    pki = cluster.layout.certificate_dir
     text, key = (cluster.shell("node1", f"cat {pki}/{name}") for name in ("server.crt", "ca.key"))
     cluster.shell("node1", f"echo '{redated(text, key, -60)}' > {pki}/server.crt")
     try:

@@ -69,7 +69,11 @@ def _renewal(seen: Observation, host: MemberHost, of_ca: bool) -> str:
     if host.instance:
         return first + renewal_advice([one.instance for one in seen.hosts if one.instance], of_ca)
     if host.certificates == "private_ca":
-        return first + ("Run quorum.etcd.rotate_certificates." if of_ca else "Run quorum.etcd.deploy.")
+        return (
+            f"{first}Run quorum.etcd.{'rotate_certificates' if of_ca else 'deploy'}. If the CA keys are lost, replace "
+            "the CAs with quorum.etcd.rotate_certificates -e etcd_cluster_rotate_ca=true -e "
+            "etcd_cluster_accept=ca_lost."
+        )
     if host.certificates == "given":
         return f"{first}Provide valid certificates in the inventory, and run quorum.etcd.deploy."
     return "Renew the files with the tool that issued them."

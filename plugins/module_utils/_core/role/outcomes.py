@@ -158,7 +158,8 @@ def _recover(run: Run) -> Notes:
         yield _change("Started the members that an interrupted run had stopped.")
     if recovery["action"] != "recover" or not run.restored:
         return
-    snapshot, source = run.snapshot["snapshot"], "database" if recovery["database_only"] else "database and WAL"
+    snapshot = run.snapshot["snapshot"]
+    source = "database and any usable WAL entries" if recovery["database_only"] else "database and WAL"
     yield _change(
         f"The cluster {run.restored['cluster_id']} was recovered from the {source} of {recovery['survivor']}, "
         f"up to revision {snapshot['revision']}. The same data is saved in {snapshot['path']}."

@@ -230,8 +230,9 @@ def test_clock_skew_from_the_log():
 @pytest.mark.parametrize(
     ("incident", "is_ca", "offered"),
     [
-        (Incident(), False, ["deploy"]),
-        (Incident(), True, ["rotate_certificates"]),
+        (Incident(), False, ["deploy", "rotate_certificates"]),
+        (Incident(), True, ["rotate_certificates"] * 2),
+        (Incident(certificates="host"), False, []),
         (Incident(certificates="given"), True, ["deploy"]),
         *((Incident(origin), False, ["adopt"] if origin == "unit" else []) for origin in ORIGINS),
     ],
