@@ -158,7 +158,8 @@ def _recover(run: Run) -> Notes:
         yield _change("Started the members that an interrupted run had stopped.")
     if recovery["action"] != "recover" or not run.restored:
         return
-    snapshot, source = run.snapshot["snapshot"], "database" if recovery["database_only"] else "database and WAL"
+    snapshot = run.snapshot["snapshot"]
+    source = "database and any usable WAL entries" if recovery["database_only"] else "database and WAL"
     yield _change(
         f"The cluster {run.restored['cluster_id']} was recovered from the {source} of {recovery['survivor']}, "
         f"up to revision {snapshot['revision']}. The same data is saved in {snapshot['path']}."
@@ -241,6 +242,9 @@ def _version_change(run: Run) -> Notes:
 
 
 def _adopt(run: Run) -> Notes:
+    if run.expired and run.expired["is_due"]:
+        yield _change("Renewed the previous tool's expired certificates in their own files.")
+        yield from map(_next, run.expired["notes"])
     yield _next("The role now manages this cluster. Do not let the previous tool change etcd on these hosts again.")
     if run.desired["host_certificates"]:
         yield _next("The members keep their certificates, which the role does not renew. See docs/guides/tls.md.")
