@@ -22,6 +22,7 @@ options:
     choices:
       - another_learner
       - below_min_fault_tolerance
+      - ca_lost
       - ca_stale
       - cluster_name_mismatch
       - corruption_passed

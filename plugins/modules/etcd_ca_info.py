@@ -181,6 +181,18 @@ problems:
   elements: str
   returned: success
   sample: ["/home/ops/etcd-ca/orders/ca.key is encrypted. Set etcd_cluster_ca_passphrase to its passphrase."]
+creation_problems:
+  description: Problems that would prevent creating new CAs in O(path), each with a recommended action.
+  type: list
+  elements: str
+  returned: success
+  sample: ["The CAs cannot be created in /srv/ca, because this user has no write permission."]
+usable:
+  description: The CAs that can sign, by their path relative to O(path) without the suffix.
+  type: list
+  elements: str
+  returned: success
+  sample: [ca, peer-ca]
 exposed:
   description: World-accessible directories and keys that are owned by the current user. Empty unless O(path) is set.
   type: list

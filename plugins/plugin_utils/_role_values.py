@@ -9,7 +9,17 @@ from __future__ import annotations
 
 import typing as t
 
-from ..module_utils._core.role import adoption, clients, deployment, files, group, reachability, requests, sequence
+from ..module_utils._core.role import (
+    adoption,
+    clients,
+    deployment,
+    files,
+    group,
+    reachability,
+    requests,
+    sequence,
+    signing,
+)
 from ..module_utils._core.role.state import Run
 from . import _leases
 
@@ -27,6 +37,7 @@ VALUES: t.Mapping[str, t.Callable[[Run], t.Any]] = {
     "extra_environment": files.extra_environment,
     "has_clients": clients.has_clients,
     "keeps_certificates": adoption.keeps_certificates,
+    "lacks_ca_keys": signing.lacks_keys,
     "lease_host": group.lease_host,
     "leased_after_failure": lambda _run: _leases.hosts() if _has_failed() else [],
     "leased_hosts": lambda _run: _leases.hosts(),

@@ -11,7 +11,7 @@ import contextlib
 import os
 import typing as t
 
-from .._core.tls.ca_directory import is_vault, problems_of, warnings_of
+from .._core.tls.ca_directory import creation_problems, is_vault, problems_of, usable_cas, warnings_of
 from .._core.tls.ca_state import CA_PATHS, CAS, CaState, given_cas, private_cas
 from .._formats.pki.pem import PemError
 from .._formats.pki.tls_files import BUNDLE, normalize
@@ -95,12 +95,22 @@ def _private(params: t.Mapping[str, t.Any]) -> Result:
         "exposed": list(directory.exposed),
         "access": access_to(ca_dir),
         "problems": list(problems_of(directory, ca)),
+        "creation_problems": creation_problems(directory),
+        "usable": usable_cas(directory, ca),
         "warnings": list(warnings_of(directory, ca)),
         "elsewhere": {path: text for path, text in former.items() if text},
     }
 
 
-_NO_DIRECTORY: t.Mapping[str, t.Any] = {"keys": {}, "exposed": [], "access": {}, "problems": [], "elsewhere": {}}
+_NO_DIRECTORY: t.Mapping[str, t.Any] = {
+    "keys": {},
+    "exposed": [],
+    "access": {},
+    "problems": [],
+    "creation_problems": [],
+    "usable": [],
+    "elsewhere": {},
+}
 
 
 def _certificates(paths: t.Mapping[str, str]) -> dict[str, str]:

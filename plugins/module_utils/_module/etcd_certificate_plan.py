@@ -16,7 +16,7 @@ from .._client import errors
 from .._client.errors import EtcdError
 from .._core.refusals.refusal import Refusal
 from .._core.state.hosts import DATA
-from .._core.tls.ca_state import CA_OF, LEAF_FILES, given_cas, private_cas
+from .._core.tls.ca_state import CA_OF, CA_PATHS, LEAF_FILES, given_cas, private_cas
 from .._core.tls.certificate_plan import CertificatePlan, HostCertificates, Intent
 from .._core.tls.certificates import plan_certificates
 from .._core.tls.expiry import expiring_on
@@ -31,7 +31,9 @@ from .results import Result
 def plan_for_hosts(params: t.Mapping[str, t.Any], now: float | None = None) -> Result:
     """Returns the certificate plan. Raises Refused, EtcdError."""
     certificates = params["ca_certificates"]
-    ca = private_cas(certificates, params["elsewhere"]) if params["private"] else given_cas(certificates)
+    # Only the role knows which CAs can sign.
+    usable = params.get("usable", CA_PATHS)
+    ca = private_cas(certificates, params["elsewhere"], usable) if params["private"] else given_cas(certificates)
     hosts = [_host(found) for found in params["hosts"]]
     intent = Intent(params["private"], params["renew"], params["keep_old_ca"], params["pause"])
     plan = plan_certificates(ca, hosts, intent, functools.partial(_read_intact, intent.is_private), now or time.time())
@@ -64,6 +66,7 @@ def _data(plan: CertificatePlan, hosts: t.Sequence[HostCertificates], found: t.S
             for host in plan.hosts
             for file, reason in host.reasons.items()
         ],
+        **({"keyless": plan.keyless._asdict()} if plan.keyless else {}),
         "warnings": list(plan.warnings),
         "has_arrived": plan.has_arrived,
         "text": plan.text,

@@ -12,7 +12,7 @@ import posixpath
 import typing as t
 
 from ...module_utils._core.refusals.refusal import Refusal
-from ...module_utils._core.role import certificates, pending
+from ...module_utils._core.role import certificates, pending, signing
 from ...module_utils._core.role.adoption import ca_imports
 from ...module_utils._core.role.clients import certificates_to_issue
 from ...module_utils._core.role.directories import check_ca_directory
@@ -127,7 +127,11 @@ def issue(step: Step, for_clients: bool = False, only_unusable: bool = False) ->
     step.when(is_due, "a certificate is due")
     if only_unusable:
         step.when(run.member_name in run.certificate_plan["unusable"], "this host has an unusable certificate")
-    requests = certificates.certificate_requests(run, for_clients)
+    return sign(step, certificates.certificate_requests(run, for_clients))
+
+
+def sign(step: Step, requests: t.Sequence[Result], **validity: t.Any) -> Result:
+    run = step.run
     args = {
         "certificates": requests,
         "organization": run.options["name"],
@@ -135,7 +139,7 @@ def issue(step: Step, for_clients: bool = False, only_unusable: bool = False) ->
         "passphrase": run.ca_passphrase or None,
         "ca_keys": {path: _vaulted(step, path) for path in certificates.vaulted_keys(run, requests)},
     }
-    return step.call(Call("member_certificates", args))
+    return step.call(Call("member_certificates", {**args, **validity}))
 
 
 @reads(CA_KEY_HOST)
@@ -168,7 +172,12 @@ def _rename(step: Step, old: str, new: str) -> None:
 
 @writes(CA_HOST)
 def prepare_new(step: Step) -> Result:
-    directory = step.run.options["ca_dir"]
+    directory, lost = step.run.options["ca_dir"], signing.keyless(step.run)
+    if lost:
+        # First, because they include the new CAs of an earlier rotation that the hosts depend on.
+        _make_directory(step, directory)
+        for name, text in lost.common_cas.items():
+            _write(step, f"{name}.crt", text)
     step.remove(*(f"{directory}/new-{stage}" for stage in ("prepared", "trusted", "signing")))
     _create(step, f"{directory}/new-prepared")
     # Tells this result from that of an earlier rotation in the same play.

@@ -7,10 +7,13 @@
 
 from __future__ import annotations
 
+import typing as t
+
 from ...filter.option_problems import option_problems
 from ...module_utils._core.records.discovery import Data
+from ...module_utils._core.records.hosts import Observed
 from ...module_utils._core.refusals.refusal import Refusal
-from ...module_utils._core.role import addresses, certificates, cluster_checks, files, jobs, pending
+from ...module_utils._core.role import addresses, certificates, cluster_checks, files, jobs, pending, signing
 from ...module_utils._core.role.differences import host_differences
 from ...module_utils._core.role.group import first_host, needs_raft_files
 from ...module_utils._core.role.host_history import history_file
@@ -67,6 +70,12 @@ def inspection(run: Run) -> Call:
     return Call("etcd_host_info", args)
 
 
+def with_own_trust(run: Run, result: Result) -> Result:
+    """Completes the result of `inspection` for a run without the CA keys."""
+    observed = t.cast(Observed, result)
+    return dict(signing.with_trust(observed, signing.own_bundles(run, observed))) if signing.lacks_keys(run) else result
+
+
 def _observe(step: Step, call: Call) -> Result:
     """A run that holds the lease on the first host takes it here too."""
     if _leases.hosts():
@@ -76,7 +85,7 @@ def _observe(step: Step, call: Call) -> Result:
 
 @writes(EACH_HOST)
 def inspect(step: Step) -> Result:
-    return _observe(step, inspection(step.run))
+    return with_own_trust(step.run, _observe(step, inspection(step.run)))
 
 
 @writes(EACH_HOST)
@@ -133,6 +142,8 @@ def check(step: Step, is_prepared: bool = False) -> Result:
     if run.desired["manages_certificates"]:
         step.calls(*calendar_checks(run))
     step.require(cluster_checks.preflight(run, lambda: settings_problems(run)))
+    if run.operation.deploys and signing.keyless(run) and run.host == first_host(run):
+        step.warn(signing.signing_note(run))
     return {**checked, "differences": host_differences(run, identity.read) if run.operation in (DEPLOY, PLAN) else []}
 
 
@@ -152,6 +163,7 @@ def _plan_certificates(step: Step) -> Result:
     request = {
         "ca_certificates": run.ca["certificates"],
         "elsewhere": run.ca["elsewhere"],
+        "usable": run.ca["usable"],
         "hosts": hosts,
         "private": run.desired["private_ca"],
         "renew": run.desired["renew"],

@@ -77,7 +77,7 @@ def host(step: Step) -> Result:
         packages.install(step)
     else:
         _unpack(step, run.options["program_dir"])
-    observed = step.call(hosts.inspection(run))
+    observed = hosts.with_own_trust(run, step.call(hosts.inspection(run)))
     # The version is known only now. A refusal still comes before any membership change.
     installed = run.updated(observed=observed)
     step.require(host_preflight(installed, lambda: hosts.settings_problems(installed)))

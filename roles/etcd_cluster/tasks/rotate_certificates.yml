@@ -14,6 +14,12 @@
     - name: Preflight
       ansible.builtin.import_tasks: phases/preflight.yml
 
+    - name: Replace the lost CAs first, because a member has no usable certificate
+      ansible.builtin.include_tasks: rotation/switch_first.yml
+      when:
+        - etcd_cluster__checked.certificates.keyless.cut_off | default([]) | length > 0
+        - not etcd_cluster__desired.check_mode
+
     - name: Extend the expired CAs
       ansible.builtin.include_tasks: rotation/extend_ca.yml
       when: etcd_cluster__checked.certificates.expired_cas | length > 0

@@ -24,6 +24,8 @@ class Ca(t.TypedDict):
     keys: dict[str, str]
     trust_mark: str
     problems: list[str]
+    creation_problems: list[str]
+    usable: list[str]
     exposed: list[str]
     access: dict[str, str]
     # Input for the plan of the certificates.

@@ -19,6 +19,7 @@ from ..tls.key_types import ECDSA, required_key_type
 from .clients import certificates_to_issue
 from .host_certificates import key_pair
 from .operations import CHECK
+from .signing import keeps_trust, lacks_keys
 from .state import Run, find_named, unique
 
 CA_BY_KIND = {"server": "ca", "peer": "peer-ca", "client": "ca"}
@@ -26,6 +27,7 @@ _Urls = t.Literal["peer_urls", "client_urls"]
 # The results of etcd_ca_info and etcd_certificate_plan if the role does not manage TLS.
 NO_CA: Ca = {
     "exists": False, "stage": "", "trust_mark": "", "exposed": [], "problems": [], "access": {},
+    "creation_problems": [], "usable": [],
     "keys": {}, "signing": {}, "signers": {}, "bundles": {}, "certificates": {}, "elsewhere": {},
 }  # fmt: skip
 NO_CERTIFICATES: CertificatePlan = {
@@ -41,7 +43,7 @@ def planned_certificates(run: Run) -> HostCertificates:
 
 def keys_to_encrypt(run: Run) -> list[str]:
     plain = [name for name, protection in run.ca["keys"].items() if protection == "plain"]
-    return plain if plain and run.ca_passphrase else []
+    return plain if plain and run.ca_passphrase and not keeps_trust(run) else []
 
 
 def _current_urls(run: Run, kind: _Urls) -> list[str]:
@@ -118,14 +120,16 @@ def required_certificates(run: Run) -> list[Data]:
     if run.desired["given_certificates"]:
         given, keys = run.given_certificates, run.given_keys
     key_type = _desired_key_type(run)
+    # Without the keys, a certificate is kept for as long as it works.
+    renews = not lacks_keys(run)
     return [
         {
             "path": f"{run.desired['pki']}/{kind}.crt",
             "key": f"{run.desired['pki']}/{kind}.key",
             "names": _subject_names(run, kind),
             **({"key_type": key_type} if key_type and kind != "client" else {}),
-            "renew_before_days": run.options["renew_before_days"],
-            "ca": run.ca["signing"].get(ca, ""),
+            "renew_before_days": run.options["renew_before_days"] if renews else 0,
+            "ca": run.ca["signing"].get(ca, "") if renews else "",
             "given": certificate,
             "given_key": hashlib.sha256(key.encode()).hexdigest(),
         }

@@ -17,13 +17,26 @@ from ..refusals import terms
 from ..refusals.advice import PLAYBOOK, advise
 from ..refusals.refusal import Refusal
 from ..tls.ca_state import TAKING_OVER, TRUSTED
+from ..tls.certificate_plan import ROTATE_CA
 from .client_use import Found, describe, how_to_restart, outdated, with_old_ca, without_endpoint
-from .clients import client_updates, endangered, has_clients, inspected, is_draining, unreachable_clients
+from .clients import (
+    client_updates,
+    endangered,
+    has_clients,
+    inspected,
+    is_draining,
+    postpones_certificates,
+    unreachable_clients,
+    unsigned_clients,
+)
 from .drift import repair_step
 from .endpoints import remaining_urls, transition
 from .operations import CHECK
 from .pending import changed_parts
+from .signing import signing_refusal
 from .state import Run
+
+_WITHOUT_CLIENTS = "To run without the clients, add -e etcd_cluster_clients=[]."
 
 
 def _has_failed(result: ClientState) -> bool:
@@ -41,12 +54,15 @@ def inspected_clients(run: Run) -> t.Iterator[str]:
     failed = [(target, state) for target, state in inspected(run) if _has_failed(state)]
     if failed and run.operation is not CHECK:
         yield from (f"Cannot update the client {target['label']}: {state['msg']}" for target, state in failed)
-        yield "To run without the clients, add -e etcd_cluster_clients=[]."
+        yield _WITHOUT_CLIENTS
 
 
 def client_preflight(run: Run) -> t.Iterator[str | Refusal]:
-    if any(update["issued"] is not None for update in client_updates(run)):
-        yield from run.ca["problems"]
+    unsigned = ", ".join(f"{label} ({reason})" for label, reason in unsigned_clients(run).items())
+    # A rotation signs them with its new CAs.
+    if unsigned and run.desired["renew"] != ROTATE_CA:
+        refusal = signing_refusal(run, f"certificates for the clients {unsigned}")
+        yield refusal._replace(next_step=advise("{} {}", refusal.next_step, _WITHOUT_CLIENTS))
     # The role replaces the certificates of a private CA itself.
     rejected = [target["label"] for target, state in inspected(run) if state.get("loses_trust")]
     if rejected and not run.desired["private_ca"]:
@@ -168,6 +184,12 @@ def client_notes(run: Run) -> str:
             for target, state in inspected(run)
             if state.get("due")
         ]
+    elif postpones_certificates(run) and run.desired["renew"] != ROTATE_CA:
+        due = {target["label"]: state["due"] for target, state in inspected(run) if state.get("due")}
+        notes += [
+            f"{label} needs a new certificate: {reason}. Run quorum.etcd.deploy with the CA keys."
+            for label, reason in {**due, **unsigned_clients(run)}.items()
+        ]
     return "\n".join(notes)
 
 
@@ -204,7 +226,8 @@ def _findings(run: Run, target: Target, state: ClientState) -> t.Iterator[Findin
 def _file_findings(run: Run, target: Target, state: ClientState) -> t.Iterator[Finding]:
     client, deploy = f"The client {target['label']}", repair_step(run)
     pair = f"client.crt and client.key in {target['dest']}"
-    renew = deploy if run.desired["private_ca"] else f"Install a new certificate as {pair}."
+    signs = advise("{} {}", deploy, terms.IF_CAS_ARE_LOST)
+    renew = signs if run.desired["private_ca"] else f"Install a new certificate as {pair}."
     if state["due"]:
         yield Finding("client_certificate_due", f"{client} needs a new certificate: {state['due']}.", renew)
     if state["changed_paths"]:

@@ -13,10 +13,13 @@ from ..options.clients import hosts_of, passwords
 from ..records.clients import Client, ClientState, Target, Update
 from ..records.discovery import Data
 from ..refusals.refusal import WOULD_LOCK_OUT_CLIENTS
+from ..tls.renewal import EXPIRES_SOON
 from .client_use import Found, outdated, without_endpoint
 from .endpoints import client_endpoints, transition
 from .host_certificates import ca_bundle
 from .operations import CHECK, DEPLOY, REMOVE
+from .pending import certificates_are_due
+from .signing import cannot_sign, keeps_trust, own_bundles
 from .state import Run
 
 # Long enough to see a client that connects for each request, and to tell a connection that a member rejects.
@@ -78,11 +81,11 @@ def _changes_certificates(run: Run) -> bool:
 
 
 def _bundle(run: Run) -> str:
-    if run.operation is not CHECK or run.desired["host_certificates"]:
+    if run.desired["host_certificates"] or not (run.operation is CHECK or keeps_trust(run)):
         return ca_bundle(run, "ca")
-    # A health check has no access to the CA directory, but the members have the same bundle.
-    bundles = (text for result in run.reachable.values() for text in result["contents"].values())
-    return next(filter(None, bundles), "")
+    # While the members disagree, a rotation is unfinished, and the clients keep what they have.
+    bundles = {text for host, one in run.reachable.items() for text in own_bundles(run.of(host), one)[:1] if text}
+    return bundles.pop() if len(bundles) == 1 else ""
 
 
 def client_request(run: Run) -> Data:
@@ -134,19 +137,38 @@ def _requirements(run: Run, config: ClientConfig) -> Data:
         required["accepted_by"] = [url for url in config.endpoints if url.startswith("https:")]
     if not run.desired["private_ca"]:
         return required
-    return {**required, "ca": run.ca["signing"].get("ca", ""), "common_name": config.common_name}
+    signing = "" if postpones_certificates(run) else run.ca["signing"].get("ca", "")
+    return {**required, "ca": signing, "common_name": config.common_name}
+
+
+def postpones_certificates(run: Run) -> bool:
+    """Whether the CA that would have to sign them exists, but not for this run or this stage of a rotation."""
+    return _changes_certificates(run) and (keeps_trust(run) or (cannot_sign(run) and run.ca["exists"]))
+
+
+def unsigned_clients(run: Run) -> dict[str, str]:
+    """The targets that do not work without a certificate that cannot be signed, by label, each with the reason."""
+    reasons = {
+        target["label"]: "the members do not trust its CA" if state.get("loses_trust") else state.get("due", "")
+        for target, state in (inspected(run) if postpones_certificates(run) else ())
+    }
+    return {label: reason for label, reason in reasons.items() if reason and not reason.startswith(EXPIRES_SOON)}
 
 
 def client_updates(run: Run) -> list[Update]:
     """The targets to update, in order. One whose reload failed is first, so that a second one is not taken down."""
-    issues = run.desired["private_ca"] and _changes_certificates(run)
+    issues = run.desired["private_ca"] and _changes_certificates(run) and not postpones_certificates(run)
+    # CAs that are yet to be created have signed no certificate.
+    issues_all = issues and (run.desired["renew"] == "all" or not run.ca["exists"])
+    # Their reload would fail.
+    skipped = {*unreachable_clients(run), *unsigned_clients(run)}
     updates: list[Update] = []
     issued = 0
     # A handover reloads an endangered client even if it has its files, because its reload command may have changed.
     forced = {target["label"] for target, _process in endangered(run)} if run.handover else set()
     is_selective = run.handover and not transition(run).affects_all
     for target, state in inspected(run):
-        if state.get("unreachable") or (run.operation is REMOVE and not state["installed"]):
+        if target["label"] in skipped or (run.operation is REMOVE and not state["installed"]):
             continue
         update: Update = {
             **target,
@@ -156,7 +178,7 @@ def client_updates(run: Run) -> list[Update]:
         }
         if is_selective and not (update["force"] or state["interrupted"]):
             continue
-        if issues and (state["due"] or run.desired["renew"] == "all"):
+        if issues_all or (issues and state["due"]):
             updates.append({**update, "issued": issued})
             issued += 1
         elif state["changed_paths"] or state["interrupted"] or update["force"]:
@@ -182,14 +204,15 @@ def client_accounts(run: Run) -> list[Data]:
 def clients_need_work(run: Run) -> bool:
     states = inspected(run)
     needs_attention = outdated(run, states) or any(one.get("unreachable") or one.get("due") for _key, one in states)
-    return bool(client_updates(run) or needs_attention)
+    return bool(client_updates(run) or needs_attention or unsigned_clients(run))
 
 
 def client_phase(run: Run) -> str:
     """When to update the clients: `before` or `after` authentication is enabled, or empty for not at all."""
     if run.check_mode or not has_clients(run):
         return ""
-    if run.operation is DEPLOY and not (run.plan["plan"] or clients_need_work(run)):
+    # The clients were inspected before any new CAs existed, and a second plan may have no moves.
+    if run.operation is DEPLOY and not (run.plan["plan"] or certificates_are_due(run) or clients_need_work(run)):
         return ""
     # Running clients need their credentials first. New ones must not write before, or the cluster would count as used.
     return "before" if WOULD_LOCK_OUT_CLIENTS in run.options["accept"] else "after"

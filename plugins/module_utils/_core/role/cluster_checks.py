@@ -14,13 +14,13 @@ from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.refusal import Refusal
 from . import limit
-from .certificates import keys_to_encrypt
 from .client_checks import unattended_clients
 from .group import first_host, query_host
 from .host_checks import client_certificate, host_preflight
 from .neighbors import check_neighbors
 from .operations import ADOPT, MIGRATE_TLS, REBOOT, REPLACE, RESTART, ROTATE_CERTIFICATES
 from .rebuild import check_same_host, mixed_group_steps, rebuilds_foreign
+from .signing import check_signing, keyless, lacks_keys
 from .startable import check_disks, check_units
 from .state import Run, find_named, label
 
@@ -75,7 +75,7 @@ def preflight(run: Run, settings_problems: t.Callable[[], list[str]]) -> list[st
 
 
 def cluster_preflight(run: Run) -> t.Iterator[str | Refusal]:
-    desired, ca, certificates = run.desired, run.ca, run.certificate_plan
+    desired, certificates = run.desired, run.certificate_plan
     yield from check_units(run)
     foreign = [host for host in run.reachable if run.options_of[host]["desired"]["is_foreign"]]
     others = [host for host in run.reachable if host not in foreign]
@@ -90,9 +90,7 @@ def cluster_preflight(run: Run) -> t.Iterator[str | Refusal]:
     yield from check_same_host(run)
     yield from limit.check_hosts(run)
     if desired["manages_certificates"] and desired["private_ca"]:
-        # A run that signs nothing does not need the keys.
-        if not ca["exists"] or keys_to_encrypt(run) or certificates["renews"] or desired["renew"] != "due":
-            yield from ca["problems"]
+        yield from _private_cas(run)
     elif not desired["manages_certificates"] and certificates["ca_problem"]:
         yield certificates["ca_problem"]
     unknown = [name for name in run.options["members"] if name not in run.host_of]
@@ -101,6 +99,17 @@ def cluster_preflight(run: Run) -> t.Iterator[str | Refusal]:
             f"etcd_cluster_members names {', '.join(unknown)}, but the members of the group "
             f"{run.options['group']} are {', '.join(sorted(run.host_of))}. Correct the names."
         )
+
+
+def _private_cas(run: Run) -> t.Iterator[str | Refusal]:
+    found = keyless(run)
+    if found:
+        yield from check_signing(run, found)
+    elif lacks_keys(run):
+        # No host has certificates yet.
+        yield from run.ca["problems"]
+        if run.ca["exists"]:
+            yield "If the keys are lost, set etcd_cluster_ca_dir to a new directory. The role creates new CAs there."
 
 
 def started_members(run: Run, members: t.Sequence[Member]) -> t.Iterator[str]:

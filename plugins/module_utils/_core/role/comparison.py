@@ -10,18 +10,17 @@ from __future__ import annotations
 import typing as t
 
 from ..discovery.instance import urls_of
-from ..records.certificates import Ca
 from ..records.hosts import Observed
 from ..records.steps import Difference
 from ..service.jobs import KINDS
 from ..state.hosts import DATA
 from ..tls.ca_state import CAS, Reader
-from ..tls.trust import TRUST_MARK, bundle_digest
 from . import jobs
 from .certificates import NO_CA, NO_CERTIFICATES
 from .desired import desired_state
 from .differences import CA, DEPENDENTS, HISTORY, JOB_STATE, difference, due_job, host_differences, job_differences
 from .operations import PLAN
+from .signing import own_bundles, with_trust
 from .state import Run
 
 # `migrate_tls` ends with both schemes, so that the clients can move.
@@ -65,13 +64,9 @@ def reason_not_to_compare(run: Run) -> str:
 
 
 def with_inspection(run: Run, observed: Observed, given_bundles: t.Sequence[str]) -> Run:
-    """The host's own bundles stand in for private CAs."""
-    bundles = given_bundles or [observed["contents"][path] or "" for path in run.desired["bundle_files"]]
-    ca: Ca = {**NO_CA, "bundles": dict(zip(CAS, bundles)), "trust_mark": bundle_digest(bundles)}
-    # The inspection did not know the mark yet.
-    is_current = observed["service"]["marks"].get(TRUST_MARK) == ca["trust_mark"]
-    outdated = [name for name in observed["host"]["outdated"] if name != TRUST_MARK or not is_current]
-    return run.updated(observed={**observed, "host": {**observed["host"], "outdated": outdated}}, ca=ca)
+    """The host's own bundles stand in for private CAs, as in every run without their keys."""
+    bundles = given_bundles or own_bundles(run, observed)
+    return run.updated(observed=with_trust(observed, bundles), ca={**NO_CA, "bundles": dict(zip(CAS, bundles))})
 
 
 def missing_protections(run: Run) -> list[Difference]:

@@ -16,6 +16,7 @@ from ..service.jobs import STATE_DIR
 from ..state.hosts import ABSENT, EMPTY
 from ..tls.ca_state import Reader
 from .operations import UNINSTALL
+from .signing import keeps_trust
 from .state import Run
 
 NO_RECORD = HistoryRecord(name="", cluster_id="", replaced_ids=[], trusted_cas=[], incoming_cas=[], retired_cas=[])
@@ -108,7 +109,8 @@ def due_record(run: Run, cluster_id: str | None, read: Reader) -> HistoryRecord 
         return None
     cas = _ca_history(_valid_record(run))
     if run.desired["manages_tls"] and run.desired["manages_certificates"]:
-        cas = next_history(read_directory(run.ca["certificates"], read), host_cas(run, read))
+        directory = read_directory(run.ca["certificates"], read)
+        cas = _ca_history(_own_record(run)) if keeps_trust(run) else next_history(directory, host_cas(run, read))
     record = HistoryRecord(
         name=run.options["name"],
         cluster_id=cluster_id,

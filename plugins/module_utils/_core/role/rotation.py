@@ -10,14 +10,18 @@ from __future__ import annotations
 import typing as t
 
 from ..tls.ca_state import SETTLED, SIGNING, TAKING_OVER, TRUSTED
+from .changes import applied
 from .clients import client_updates, has_clients, trusts_old_ca, unreachable_clients
+from .signing import keyless
 from .state import Run
 
 
 def _only_clients_remain(run: Run) -> bool:
     """Whether an earlier rotation was interrupted after the members had finished it."""
     is_settled = run.ca["stage"] == SETTLED and run.certificate_plan["has_arrived"]
-    return bool(run.options["rotate_ca"] and is_settled and trusts_old_ca(run))
+    # The clients also lack a CA that this run has extended.
+    has_begun = any(action == "trust" for action, _name in applied(run))
+    return bool(run.options["rotate_ca"] and is_settled and trusts_old_ca(run) and not (has_begun or keyless(run)))
 
 
 class Stages(t.NamedTuple):
@@ -31,7 +35,8 @@ class Stages(t.NamedTuple):
 
 
 def rotation_stages(run: Run) -> Stages:
-    options, stage = run.options, run.ca["stage"]
+    # A rotation whose keys are lost begins again.
+    options, stage = run.options, SETTLED if keyless(run) else run.ca["stage"]
     if run.check_mode:
         return Stages()
     if not options["rotate_ca"]:
@@ -51,7 +56,8 @@ def rotation_text(run: Run) -> str:
     plan = run.certificate_plan
     if _only_clients_remain(run):
         return "The clients would finish an earlier rotation. No new CAs would be created."
-    lines = [plan["cut_off"] + plan["text"]]
+    lost = f"The lost CAs would be read from the hosts, and replaced with new ones in {run.options['ca_dir']}."
+    lines = [lost if keyless(run) else "", plan["cut_off"] + plan["text"]]
     if has_clients(run) and (plan["text"] or client_updates(run)):
         lines.append("The clients would follow each stage, one host at a time.")
     if run.options["rotate_ca"] and unreachable_clients(run):

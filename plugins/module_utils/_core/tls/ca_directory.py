@@ -104,6 +104,17 @@ def problems_of(directory: CaDirectory, ca: CaState) -> tuple[str, ...]:
     return tuple(dict.fromkeys(problem for problem in (directory.unable, *found) if problem))
 
 
+def creation_problems(directory: CaDirectory) -> list[str]:
+    """The problems that prevent creating CAs in this directory."""
+    return list(filter(None, (directory.unable, *_location_problems(directory))))
+
+
+def usable_cas(directory: CaDirectory, ca: CaState) -> list[str]:
+    """The paths of the CAs that can sign."""
+    tested = {} if directory.unable else directory.keys
+    return [path for path, key in tested.items() if path in ca.certificates and not key.problem]
+
+
 def _location_problems(directory: CaDirectory) -> t.Iterator[str]:
     if directory.collection:
         yield (

@@ -12,6 +12,7 @@ level while they replace the old ones.
 
 from __future__ import annotations
 
+import posixpath
 import typing as t
 from dataclasses import dataclass, field
 
@@ -46,7 +47,7 @@ class CaState:
 
     By CA name, `trusted` has the certificates that members must trust, `signers` the signing CA's path, and `signing`
     its certificate. `elsewhere` has CAs in other directories, to help locate lost ones. `certificates` has all private
-    CAs by path.
+    CAs by path, and `usable` the paths of those whose key this run can use.
     """
 
     stage: str = SETTLED
@@ -55,6 +56,22 @@ class CaState:
     signing: t.Mapping[str, str] = field(default_factory=dict)
     elsewhere: t.Mapping[str, str] = field(default_factory=dict)
     certificates: t.Mapping[str, str] = field(default_factory=dict)
+    usable: t.Collection[str] = CA_PATHS
+
+    def has_keys(self, folder: str = "") -> bool:
+        """Whether both CAs in this folder of the directory can sign."""
+        return all(posixpath.join(folder, name) in self.usable for name in CAS)
+
+    @property
+    def can_sign(self) -> bool:
+        return all(path in self.usable for path in self.signers.values())
+
+    @property
+    def can_rotate(self) -> bool:
+        """A rotation that has created its CAs no longer needs the old keys."""
+        if self.stage == TRUSTED:
+            return self.has_keys(NEW_TRUSTED) and all(name in self.certificates for name in CAS)
+        return self.can_sign
 
     @property
     def exists(self) -> bool:
@@ -70,7 +87,9 @@ class CaState:
         return bundle_digest(self.bundle(name) for name in CAS) if self.exists else ""
 
 
-def private_cas(found: t.Mapping[str, str], elsewhere: t.Mapping[str, str] | None = None) -> CaState:
+def private_cas(
+    found: t.Mapping[str, str], elsewhere: t.Mapping[str, str] | None = None, usable: t.Collection[str] = CA_PATHS
+) -> CaState:
     """The state of private CAs, from the PEM certificates that exist at CA_PATHS."""
     signers = {name: _signer(found, name) for name in CAS}
     return CaState(
@@ -81,6 +100,7 @@ def private_cas(found: t.Mapping[str, str], elsewhere: t.Mapping[str, str] | Non
         signing={name: found[path] for name, path in signers.items() if path in found},
         elsewhere=elsewhere or {},
         certificates=found,
+        usable=usable,
     )
 
 

@@ -13,6 +13,7 @@ from dataclasses import dataclass, field
 from ..state.quorum import Quorum
 from .ca_expiry import CaExpiry
 from .ca_state import (
+    CAS,
     LEAF_FILES,
 )
 from .expiry import Expiring
@@ -48,6 +49,14 @@ class HostCertificates:
     expiring: tuple[Expiring, ...] = ()
     starts_at_boot: bool = False
     ca_expiry: CaExpiry = field(default_factory=CaExpiry)
+
+    @property
+    def is_member(self) -> bool:
+        return self.is_running or self.starts_at_boot
+
+    @property
+    def has_bundle(self) -> bool:
+        return any(self.files.get(f"{name}.crt") for name in CAS)
 
     @property
     def serves_tls(self) -> bool:
@@ -115,10 +124,26 @@ class CaRecovery:
         lines = [f"The expired CA {path}.crt would be extended with the same key.\n" for path in self.extend]
         if self.restart:
             lines.append(
-                f"Because a CA on the hosts has expired, {', '.join(self.restart)} would be restarted at the same time "
-                "with valid CAs and certificates. The remaining steps can be checked only after that.\n"
+                f"Because a CA on the hosts has expired or is lost, {', '.join(self.restart)} would be restarted at "
+                "the same time with valid CAs and certificates. The remaining steps can be checked only after that.\n"
             )
         return "".join(lines)
+
+
+class Keyless(t.NamedTuple):
+    """The state of hosts that trust CAs with which the run cannot sign."""
+
+    # By CA name, the certificates that every host trusts.
+    common_cas: dict[str, str]
+    # By member name, why it needs a new certificate now.
+    unsigned: dict[str, str]
+    # The hosts that cannot connect with their files: those with a member, and the others.
+    cut_off: list[str]
+    vacant: list[str]
+    # Whether the other members have a quorum.
+    is_serving: bool
+    # Another directory that has the CAs, if one is known.
+    found_in: str
 
 
 @dataclass(frozen=True)
@@ -138,6 +163,7 @@ class CertificatePlan:
     warnings: tuple[str, ...] = ()
     recovery: CaRecovery = field(default_factory=CaRecovery)
     changes_trust: bool = False
+    keyless: Keyless | None = None
 
     @property
     def rolling(self) -> tuple[str, ...]:

@@ -12,7 +12,7 @@ from dataclasses import replace
 
 from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal
-from .ca_expiry import ca_expiry_of, has_expired
+from .ca_expiry import CaExpiry, ca_expiry_of, has_expired
 from .ca_state import (
     CA_OF,
     CA_SOURCE,
@@ -36,12 +36,14 @@ from .certificate_plan import (
     changes_trust,
 )
 from .expiry import expiry_lines
+from .keyless import assess
 from .lost_ca import refuse_lost_ca
 from .renewal import CA_REPLACED
 from .rotation_text import rotation_text
 from .trust import TRUST_MARK, TlsFiles, bundle_digest, check_mutual_trust
 
 _REPLACE_PRIVATE_CA = "Run quorum.etcd.rotate_certificates -e etcd_cluster_rotate_ca=true."
+_NEEDS_KEYS = "Its renewal needs the CA keys."
 _PROVIDE_NEW = "Provide a new one."
 
 
@@ -50,14 +52,55 @@ def plan_certificates(
 ) -> CertificatePlan | Refusal:
     """`read` takes a host name, a file name and the file's contents. `now` is in seconds since the epoch."""
     refusal = refuse_lost_ca(ca, hosts, read) if intent.is_private else None
+    if refusal is not None:
+        return refusal
+    has_keys = ca.can_sign and (intent.renew != ROTATE_CA or ca.can_rotate)
+    if has_keys or not any(host.has_bundle for host in hosts):
+        return _plan(ca, hosts, intent, read, now)
+    return _plan_without_keys(ca, hosts, intent, read, now)
+
+
+def _plan_without_keys(
+    ca: CaState, hosts: t.Sequence[HostCertificates], intent: Intent, read: Reader, now: float
+) -> CertificatePlan | Refusal:
+    """Nothing is renewed or extended, and only a rotation changes the bundles."""
+    rotates = intent.renew == ROTATE_CA
+    only_trusted = replace(ca, signing={}, certificates={})
+    hosts = [_with_ca_expiry(only_trusted, host, read, now) for host in hosts]
+    found = assess(ca, hosts, read)
+    if isinstance(found, Refusal):
+        return found
+    if rotates and ca.can_rotate and not (found.cut_off or found.vacant):
+        # The next stage renews every certificate.
+        return _plan(only_trusted, [replace(host, due={}) for host in hosts], intent, read, now)
+    plans = tuple(HostPlan(host.name, installs_ca=False, renews=False, has_arrived=True) for host in hosts)
+    # A member that is cut off needs a certificate from a CA that no running member trusts yet.
+    restart = tuple(host.name for host in hosts if host.is_member and rotates and found.cut_off)
+    return CertificatePlan(
+        plans,
+        restarts_all=rotates,
+        text=rotation_text(SIGNING if restart else SETTLED, hosts, plans, intent),
+        renew=intent.renew,
+        warnings=() if rotates else expiry_lines((one for host in hosts for one in host.expiring), _NEEDS_KEYS),
+        recovery=CaRecovery(restart=restart, problem=_plan_recovery((), hosts, intent).problem),
+        keyless=found,
+    )
+
+
+def _plan(
+    ca: CaState, hosts: t.Sequence[HostCertificates], intent: Intent, read: Reader, now: float
+) -> CertificatePlan | Refusal:
     expired = _expired_cas(ca, read, now)
-    refusal = refusal or _refuse_expired_ca(ca, expired, intent)
+    refusal = _refuse_expired_ca(ca, expired, intent)
     if refusal is not None:
         return refusal
     if intent.is_private:
         hosts = [_with_ca_expiry(ca, host, read, now) for host in hosts]
+    behind = {host.name: _bundles_without_signer(ca, host, read) for host in hosts}
+    hosts = [replace(host, ca_expiry=CaExpiry(behind[host.name])) if behind[host.name] else host for host in hosts]
     plans = tuple(_plan_host(ca, host, intent) for host in hosts)
     installed = [_installed_files(host, read) for host in hosts]
+    installed = [replace(files, bundles={}) if behind[files.name] else files for files in installed]
     for host, plan in zip(hosts, plans):
         refusal = check_mutual_trust(_planned_files(ca, host, plan, intent, read), installed) if plan.is_due else None
         if refusal is not None:
@@ -106,6 +149,18 @@ def _with_ca_expiry(ca: CaState, host: HostCertificates, read: Reader, now: floa
         return host
     signing = {f"{name}.crt": read(CA_SOURCE, f"{name}.crt", text)[:1] for name, text in ca.signing.items()}
     return replace(host, ca_expiry=ca_expiry_of(_installed_files(host, read), reported, signing, now))
+
+
+def _bundles_without_signer(ca: CaState, host: HostCertificates, read: Reader) -> tuple[str, ...]:
+    """The successors of lost CAs sign at once if a member is cut off. These bundles are then like expired ones."""
+    if ca.stage != SIGNING or ca.has_keys() or not host.is_member:
+        return ()
+    bundles = _installed_files(host, read).bundles
+    return tuple(
+        file
+        for file, text in ((f"{name}.crt", text) for name, text in ca.signing.items())
+        if not any(one.is_same_ca(other) for one in read(CA_SOURCE, file, text) for other in bundles.get(file, ()))
+    )
 
 
 def _plan_recovery(expired: tuple[str, ...], hosts: t.Sequence[HostCertificates], intent: Intent) -> CaRecovery:

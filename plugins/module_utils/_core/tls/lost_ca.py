@@ -10,6 +10,8 @@ from __future__ import annotations
 import typing as t
 
 from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import advise
 from ..refusals.refusal import Refusal
 from .ca_state import (
     CA_SOURCE,
@@ -20,10 +22,11 @@ from .ca_state import (
 from .certificate_plan import (
     HostCertificates,
 )
-from .trust import Signed
+from .trust import Chain, Signed
 
 
 def refuse_lost_ca(ca: CaState, hosts: t.Sequence[HostCertificates], read: Reader) -> Refusal | None:
+    """A run that is known to lack the keys needs no certificates either, but those that it has must match."""
     for host in hosts:
         for name in CAS:
             refusal = _refuse_bundle(ca, host, name, read)
@@ -47,7 +50,7 @@ def _refuse_bundle(ca: CaState, host: HostCertificates, name: str, read: Reader)
     def holds(place: str, text: str, matches: t.Callable[[Signed, Signed], bool]) -> bool:
         return bool(text) and any(matches(one, other) for one in read(place, file, text) for other in trusted)
 
-    if holds(CA_SOURCE, ca.bundle(name), Signed.is_same_ca):
+    if not (ca.can_sign or ca.bundle(name)) or holds(CA_SOURCE, ca.bundle(name), Signed.is_same_ca):
         return None
     message = f"{host.name} trusts a CA ({file}) that is not among the private CAs of this cluster"
     if holds(CA_SOURCE, ca.bundle(name), Signed.has_key_of):
@@ -57,17 +60,28 @@ def _refuse_bundle(ca: CaState, host: HostCertificates, name: str, read: Reader)
             f"{file} in etcd_cluster_ca_dir has the same key, but a different subject, key identifier or CA flag. "
             "Restore the previous certificate, and extend it with quorum.etcd.etcd_ca_extend.",
         )
-    places = [place for place, text in ca.elsewhere.items() if holds(place, text, Signed.is_same_ca)]
     return Refusal(
         codes.CA_LOST,
         message,
-        f"{_lost_ca_advice(places)} If the certificates are externally managed, set etcd_cluster_certificates to "
-        "given. The running members would not trust new CAs.",
+        advise(
+            "{} If the CAs are lost, set etcd_cluster_ca_dir to a new directory, and run {}.",
+            how_to_locate(find_elsewhere(ca, trusted, read)),
+            terms.REPLACE_CAS,
+        ),
     )
 
 
-def _lost_ca_advice(places: t.Sequence[str]) -> str:
+def find_elsewhere(ca: CaState, trusted: Chain, read: Reader) -> str:
+    """Another directory that has one of these CAs, or an empty string."""
+    found = ((place, one) for place, text in ca.elsewhere.items() for one in read(place, "ca.crt", text))
+    return next((place for place, one in found if any(map(one.is_same_ca, trusted))), "")
+
+
+def how_to_locate(place: str) -> str:
     """Advice on locating the CA that the hosts trust."""
-    if places:
-        return f"It is in {places[0]}. Move that directory to a persistent location, and set etcd_cluster_ca_dir to it."
-    return "Set etcd_cluster_ca_host and etcd_cluster_ca_dir to the location of the CAs, or restore them from a backup."
+    if place:
+        return f"It is in {place}. Move that directory to a persistent location, and set etcd_cluster_ca_dir to it."
+    return (
+        "Set etcd_cluster_ca_host and etcd_cluster_ca_dir to the location of the CAs or, if they are externally "
+        "managed, etcd_cluster_certificates to given."
+    )

@@ -31,11 +31,12 @@ def _chain(text: str | None) -> Chain:
 def renewal_reason(directory: str, signing_ca: str, common_name: str | None, within_days: float, now: float) -> str:
     """Why the certificate must be issued; empty if it need not. With `common_name` None, any name is accepted."""
     path = f"{directory}/{CERTIFICATE_FILE}"
-    spec = CertificateSpec(renew_before_days=within_days, key=f"{directory}/{KEY_FILE}", ca=signing_ca)
+    spec = CertificateSpec(renew_before_days=0, key=f"{directory}/{KEY_FILE}", ca=signing_ca)
     reason = certificate_due(path, spec, now)
     if not reason and common_name not in (None, _read(text_of(path))[0].common_name):
         return "its common name has changed"
-    return reason
+    # Last, because it is the only reason that can wait.
+    return reason or certificate_due(path, CertificateSpec(renew_before_days=within_days), now)
 
 
 def would_lose_trust(directory: str, bundle: str) -> bool:

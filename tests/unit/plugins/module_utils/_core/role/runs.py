@@ -20,6 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.files impor
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.host_history import NO_RECORD
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.selection import discovered_variables
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.summary import known_state, summary
+from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.ca_state import CA_PATHS
 
 ROLE = Path(__file__).resolve().parents[6] / "roles" / "etcd_cluster"
 DEFAULTS = {
@@ -80,6 +81,8 @@ class Run:
             "stage": "settled",
             "exposed": [],
             "problems": [],
+            "creation_problems": [],
+            "usable": list(CA_PATHS),
             "keys": {"ca": "plain", "peer-ca": "vault"},
             "signers": {"ca": "ca", "peer-ca": "peer-ca"},
             "signing": {"ca": "CA", "peer-ca": "PEER CA"},
