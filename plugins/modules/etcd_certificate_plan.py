@@ -221,6 +221,11 @@ due:
       type: str
       returned: always
       sample: it expires in 12 days
+switches_ca:
+  description: Whether a running member is given a server certificate from another CA, which clients must trust first.
+  type: bool
+  returned: success
+  sample: false
 has_arrived:
   description: Whether RV(hosts[].has_arrived) is true for every host, which allows the next rotation stage to begin.
   type: bool

@@ -68,6 +68,7 @@ def _data(plan: CertificatePlan, hosts: t.Sequence[HostCertificates], found: t.S
         ],
         **({"keyless": plan.keyless._asdict()} if plan.keyless else {}),
         "warnings": list(plan.warnings),
+        "switches_ca": plan.switches_ca,
         "has_arrived": plan.has_arrived,
         "text": plan.text,
         "planned_hosts": [{**one["host"], "outdated": list(plan.outdated(host))} for host, one in zip(hosts, found)],

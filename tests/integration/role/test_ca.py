@@ -184,6 +184,7 @@ def test_where_the_inventory_is_in_no_one_place_a_directory_has_to_be_named(cont
 
 @pytest.mark.expensive
 def test_cas_of_running_members_are_found_where_they_were_and_no_others_are_created(later):
+    leave_out(later)
     [failure] = later.run(etcd_cluster_ca_dir=str(later.folder / "elsewhere")).failures
     assert "ca_lost" in failure
     assert f"It is in {later.ca}." in failure

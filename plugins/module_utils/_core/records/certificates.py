@@ -51,6 +51,7 @@ class CertificatePlan(t.TypedDict):
     cut_off: str
     due: list[Data]
     has_arrived: bool
+    switches_ca: bool
     text: str
     planned_hosts: list[Host]
 

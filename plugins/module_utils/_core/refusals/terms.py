@@ -88,7 +88,7 @@ START = Advice("systemctl start", playbook("deploy"), playbook("restart"))
 ADD_MEMBER = managed(
     Advice("etcd_member with state: present, then state: promoted", "quorum.etcd.deploy, with a new host in the group")
 )
-REPLACE_CAS = playbook("rotate_certificates", rotate_ca="true", accept="ca_lost")
+REPLACE_CAS = managed(playbook("rotate_certificates", rotate_ca="true", accept="ca_lost"))
 IF_CAS_ARE_LOST = advise("If the CA keys are lost, replace the CAs with {}.", REPLACE_CAS)
 DISARM = Advice("etcd_alarm with state: absent", playbook("maintain"))
 CANCEL_DOWNGRADE = Advice(

@@ -71,6 +71,8 @@ def client_preflight(run: Run) -> t.Iterator[str | Refusal]:
             f"the new CA bundle lacks the CA that signed the certificate of {', '.join(rejected)}",
             "Keep that CA in etcd_cluster_ca_cert until these clients have new certificates.",
         )
+    if run.certificate_plan["switches_ca"]:
+        yield from reachable_clients(run)
     yield from _closing_endpoints(run)
 
 
@@ -156,7 +158,7 @@ def reachable_clients(run: Run) -> t.Iterator[Refusal]:
             "etcd_cluster_clients.",
         )
     found = with_old_ca(inspected(run))
-    if found and run.ca["stage"] == TRUSTED:
+    if found and (run.ca["stage"] == TRUSTED or run.certificate_plan["switches_ca"]):
         yield from _lock_out(
             run,
             f"{describe(found)} has not been restarted since it got the new CA",

@@ -18,7 +18,6 @@ from .client_use import Found, outdated, without_endpoint
 from .endpoints import client_endpoints, transition
 from .host_certificates import ca_bundle
 from .operations import CHECK, DEPLOY, REMOVE
-from .pending import certificates_are_due
 from .signing import cannot_sign, keeps_trust, own_bundles
 from .state import Run
 
@@ -212,7 +211,8 @@ def client_phase(run: Run) -> str:
     if run.check_mode or not has_clients(run):
         return ""
     # The clients were inspected before any new CAs existed, and a second plan may have no moves.
-    if run.operation is DEPLOY and not (run.plan["plan"] or certificates_are_due(run) or clients_need_work(run)):
+    changes_cas = any(host["installs_ca"] for host in run.certificate_plan["hosts"])
+    if run.operation is DEPLOY and not (run.plan["plan"] or changes_cas or clients_need_work(run)):
         return ""
     # Running clients need their credentials first. New ones must not write before, or the cluster would count as used.
     return "before" if WOULD_LOCK_OUT_CLIENTS in run.options["accept"] else "after"

@@ -19,6 +19,7 @@ from .etcdctl import script_path
 from .group import query_host
 from .operations import ADOPT, BACKUP, RECOVER, REMOVE, RESTART, UNINSTALL, UPGRADE
 from .outcomes import CHANGE, NEXT_STEP, notes, preview_notes
+from .signing import keyless
 from .state import Run, label, unique
 from .uninstall_summary import affected, remains
 
@@ -38,7 +39,7 @@ def known_state(run: Run) -> Membership | None:
 
 def _to_back_up(run: Run) -> t.Iterator[str]:
     options, desired = run.options, run.desired
-    if desired["private_ca"]:
+    if desired["private_ca"] and not (run.maybe_checked and keyless(run)):
         host = f" on {desired['ca_host']}" if desired["ca_is_remote"] else ""
         yield from [f"The CA keys: {options['ca_dir']}{host}"] if options.get("ca_dir") else ()
     if run.operation is ADOPT and run.saved and run.saved["files"]:

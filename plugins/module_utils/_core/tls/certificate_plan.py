@@ -152,7 +152,7 @@ class CertificatePlan:
 
     `restarts_all` is whether every member needs a restart for its CAs. `text` describes the rotation, if any.
     `warnings` name expiring certificates that are not renewed. `changes_trust` is whether a running member needs a
-    rolling restart for a new CA bundle.
+    rolling restart for a new CA bundle, and `switches_ca` whether one is given a server certificate of another CA.
     """
 
     hosts: tuple[HostPlan, ...]
@@ -163,6 +163,7 @@ class CertificatePlan:
     warnings: tuple[str, ...] = ()
     recovery: CaRecovery = field(default_factory=CaRecovery)
     changes_trust: bool = False
+    switches_ca: bool = False
     keyless: Keyless | None = None
 
     @property

@@ -40,7 +40,7 @@ from .keyless import assess
 from .lost_ca import refuse_lost_ca
 from .renewal import CA_REPLACED
 from .rotation_text import rotation_text
-from .trust import TRUST_MARK, TlsFiles, bundle_digest, check_mutual_trust
+from .trust import TRUST_MARK, TlsFiles, bundle_digest, check_mutual_trust, is_trusted
 
 _REPLACE_PRIVATE_CA = "Run quorum.etcd.rotate_certificates -e etcd_cluster_rotate_ca=true."
 _NEEDS_KEYS = "Its renewal needs the CA keys."
@@ -115,7 +115,14 @@ def _plan(
         warnings=_warnings(hosts, plans, intent),
         recovery=_plan_recovery(expired, hosts, intent),
         changes_trust=changes_trust(hosts, plans),
+        switches_ca=any(_switches_ca(host, read) for host in hosts if host.serves_tls),
     )
+
+
+def _switches_ca(host: HostCertificates, read: Reader) -> bool:
+    texts = ("ca.crt", host.files), ("server.crt", host.files), ("server.crt", host.given)
+    cas, old, new = (read(host.name, file, files[file]) if files.get(file) else () for file, files in texts)
+    return bool(old and new) and not is_trusted(new, (one for one in cas if is_trusted(old, [one])))
 
 
 def _expired_cas(ca: CaState, read: Reader, now: float) -> tuple[str, ...]:

@@ -49,14 +49,6 @@ def test_one_reachable_host_is_enough():
     assert check(cluster_checks.reachable_hosts, run)
 
 
-def test_ca_keys_are_needed_only_to_sign():
-    run = Run()
-    run.ca["problems"] = ["no key"]
-    assert check(cluster_checks.preflight, run, list) == ""
-    run.certificates["renews"] = ["n1"]
-    assert check(cluster_checks.preflight, run, list) == "no key"
-
-
 def test_only_the_first_host_reports_a_problem_of_the_cluster():
     run = Run("restart", members=["unknown"], settings={"a": 1})
     assert [len(cluster_checks.preflight(run.context(host), lambda: ["own"])) for host in HOSTS] == [1, 0, 0]

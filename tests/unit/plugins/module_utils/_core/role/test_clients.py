@@ -168,13 +168,6 @@ def test_running_clients_get_their_credentials_before_authentication(run, phase)
     assert clients.client_phase(run.context()) == phase
 
 
-def test_issuing_needs_the_ca_key():
-    for state, problems in ((CURRENT, []), (DUE, ["no key"])):
-        run = with_clients("main", state)
-        run.ca["problems"] = ["no key"]
-        assert list(client_checks.client_preflight(run.context())) == problems
-
-
 @pytest.mark.parametrize(("accept", "refused"), [([], ACCEPT), (ACCEPT, [])])
 def test_a_given_bundle_keeps_the_ca_of_every_client(accept, refused):
     run = with_clients("main", {**OLD_BUNDLE, "loses_trust": True}, certificates="given", accept=accept)

@@ -39,6 +39,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.trust import
     bundle_digest,
 )
 
+from tests.next_steps import playbook_step
+
 # A certificate is written `subject<issuer` and a CA `subject<subject`, one per line.
 OLD = {"ca": "old<old\n", "peer-ca": "old peers<old peers\n"}
 NEW = {"ca": "new<new\n", "peer-ca": "new peers<new peers\n"}
@@ -201,7 +203,7 @@ def test_ca_is_lost_if_a_host_trusts_no_existing_ca(where, trusts, lost):
     assert isinstance(made, Refusal) == bool(lost), made
     if lost:
         assert (made.code, lost in made.message, "n1" in made.message) == ("ca_lost", True, True)
-        assert "backup" in made.next_step
+        assert "accept=ca_lost" in playbook_step(made)
 
 
 def test_refusal_names_the_location_of_a_lost_ca():
@@ -209,7 +211,7 @@ def test_refusal_names_the_location_of_a_lost_ca():
     elsewhere = {"/other": NEW["ca"], "/former": NEW["ca"] + OLD["ca"]}
     made = plan_certificates(private_cas({}, elsewhere), [found], Intent(), read)
     assert isinstance(made, Refusal)
-    assert (made.code, "It is in /former." in made.next_step) == ("ca_lost", True)
+    assert (made.code, "It is in /former." in playbook_step(made)) == ("ca_lost", True)
 
 
 def test_a_new_certificate_of_a_ca_that_a_running_member_does_not_trust_yet_is_refused():
