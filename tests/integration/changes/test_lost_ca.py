@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import shutil
-from contextlib import closing
+from contextlib import closing, contextmanager
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.ca_state import CA_OF
@@ -56,6 +56,13 @@ def kill_after(site, task, *options):
         next(one for one in events if isinstance(one, TaskEnded) and one.changed and task in one.name)
 
 
+@contextmanager
+def writing(site):
+    site.shell("c1", f": > /failures; systemd-run --unit writer sh -c '{WRITER}'")
+    yield
+    assert site.shell("c1", "systemctl is-active writer && systemctl stop writer && cat /failures") == "active"
+
+
 def assert_works(site):
     assert site.shell("c1", "client orders get --print-value-only /orders/kept") == "value"
     site.shell("n1", "systemctl start etcd-backup.service")
@@ -91,15 +98,19 @@ def test_lost_cas_are_replaced_without_downtime(site):
     assert site.changes(ROTATE, *command, "--check")
     assert (tls_files(site), (site.folder / "ca").exists()) == (before, False)
 
-    site.shell("c1", f"touch /failures; systemd-run --unit writer sh -c '{WRITER}'")
-    # One member has certificates from the new CAs when one of their keys is lost too.
-    kill_after(site, "Replace and verify the certificates", *command)
-    (site.folder / "ca" / "new-signing" / "peer-ca.key").unlink()
-    kill_after(site, " : Restart n", *command)
-    site.run(ROTATE, *command)
-    assert site.shell("c1", "systemctl stop writer && cat /failures") == ""
+    with writing(site):
+        kill_after(site, " : Restart n", *command)
+        site.run(ROTATE, *command)
     assert_only_new_cas(site)
     refusal(site, "ca_stale", ROTATE, *command, ca_dir=str(site.folder / "old"))
+
+
+def test_one_key_is_lost_while_both_cas_are_in_use(site):
+    with writing(site):
+        kill_after(site, "Replace and verify the certificates", "-e", "etcd_cluster_rotate_ca=true")
+        (site.folder / "ca" / "new-signing" / "peer-ca.key").unlink()
+        site.run(ROTATE, *arguments_in(refusal(site, "ca_lost", ROTATE, rotate_ca=True), ROTATE))
+    assert_only_new_cas(site)
 
 
 def test_expired_certificates_get_new_cas(site):

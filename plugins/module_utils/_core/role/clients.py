@@ -142,7 +142,8 @@ def _requirements(run: Run, config: ClientConfig) -> Data:
 
 def postpones_certificates(run: Run) -> bool:
     """Whether the CA that would have to sign them exists, but not for this run or this stage of a rotation."""
-    return _changes_certificates(run) and (keeps_trust(run) or (cannot_sign(run) and run.ca["exists"]))
+    has_read_cas = run.maybe_checked is not None and _changes_certificates(run)
+    return has_read_cas and (keeps_trust(run) or (cannot_sign(run) and run.ca["exists"]))
 
 
 def unsigned_clients(run: Run) -> dict[str, str]:
