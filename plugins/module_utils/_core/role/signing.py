@@ -68,7 +68,7 @@ def _ways(run: Run) -> Text:
     found = keyless(run)
     problems = run.ca["problems"] if run.ca["exists"] else []
     locate = " ".join([*problems, how_to_locate(found.found_in if found else "")])
-    if found and found.unsigned and run.operation.restores:
+    if found and found.unsigned and (run.operation.restores or len(found.vacant) == len(run.hosts)):
         # A rotation needs a cluster.
         return (
             f"{locate} If the keys are lost, stop etcd and move {run.desired['pki']} away on every host, and run this "
