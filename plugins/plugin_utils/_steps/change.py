@@ -66,7 +66,7 @@ def stage_files(step: Step, unpacked: t.Sequence[str] = (), live_settings: str =
         "program": desired["former_binary"] or desired["binary"],
         "settings_file": desired["settings_file"],
         "data_dir": run.options["data_dir"],
-        "directories": desired["directories"] if "unit" in pending.changed_parts(run) else [],
+        "directories": files.staged_directories(run),
         "files": files.staged_files(run, live_settings),
         "secrets": files.staged_keys(run),
         "renames": files.staged_binaries(run, unpacked),

@@ -53,7 +53,9 @@ def refusal(site, code, playbook, *options, **variables):
 
 def kill_after(site, task, *options):
     with closing(iter(site.start(ROTATE, *options))) as events:
-        next(one for one in events if isinstance(one, TaskEnded) and one.changed and task in one.name)
+        ended = (one for one in events if isinstance(one, TaskEnded))
+        last = next(one for one in ended if one.outcome == "failed" or (one.changed and task in one.name))
+    assert last.outcome == "ok", last.result
 
 
 @contextmanager
@@ -118,7 +120,7 @@ def test_expired_certificates_get_new_cas(site):
         for kind, ca in CA_OF.items():
             key, path = (site.folder / "ca" / f"{ca}.key").read_text(), f"{PKI}/{kind}.crt"
             site.shell(name, f"printf %s '{redated(site.shell(name, f'cat {path}'), key, -60)}' > {path}")
-    site.shell("n3", "systemctl stop etcd")
+    site.shell("n3", f"systemctl stop etcd; rm -r {PKI}")
     lose_cas(site)
     command = arguments_in(refusal(site, "ca_lost", "deploy"), ROTATE)
     assert site.changes(ROTATE, *command, "--check")

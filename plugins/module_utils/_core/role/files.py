@@ -118,6 +118,14 @@ def _access(item: File, mode: str) -> str:
     return f"{item.get('owner', 'root')}:{item.get('group', 'root')} {item.get('mode', mode)}"
 
 
+def staged_directories(run: Run) -> list[File]:
+    """A member that only gets certificates may have lost their directory too."""
+    directories, pki = run.desired["directories"], run.desired["pki"]
+    if run.certificates_only:
+        return [one for one in directories if one["path"] == pki and not run.observed["access"][pki]]
+    return directories if "unit" in changed_parts(run) else []
+
+
 def staged_files(run: Run, live_settings: str = "") -> list[File]:
     """`live_settings` is the text of the settings file, if only its mark of the trusted CAs is to change."""
     certificates = _certificate_files(run) if stages_certificates(run) else []

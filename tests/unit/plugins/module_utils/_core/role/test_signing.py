@@ -13,7 +13,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.certificate
     required_certificates,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.cluster_checks import cluster_preflight
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.files import extra_environment
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.files import extra_environment, staged_directories
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.host_history import due_record
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.rotation import rotation_stages
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.certificate_plan import Keyless
@@ -94,6 +94,11 @@ def test_the_history_the_keys_and_valid_certificates_stay():
     run.observed()["history"]["record"].update(trusted_cas=["a", "b"], incoming_cas=["b"], retired_cas=["c"])
     assert (due_record(run.context(), "c1", None), keys_to_encrypt(run.context(ca_passphrase="x"))) == (None, [])
     assert {one["renew_before_days"] for one in required_certificates(run.context())} == {0}
+
+
+def test_certificates_come_with_their_directory():
+    assert [one["path"] for one in staged_directories(Run(ROTATE).context(certificates_only=True))] == [PKI]
+    assert staged_directories(Run("restart").context()) == []
 
 
 def test_clients_get_only_a_bundle_that_all_members_have():
