@@ -125,7 +125,7 @@ def test_running_members_recover_from_both_cas(site):
     for playbook in ("restart", "status", "check", "backup"):
         reported = json.dumps([one["msg"] for one in site.failures(playbook)])
         assert ("ca.crt" in reported, ROTATE in reported) == (True, True), reported
-    assert codes(site.failures(ROTATE, ca_passphrase="wrong")) == {"ca_lost"}
+    assert codes(site.failures(ROTATE, ca_passphrase="wrong horse")) == {"ca_lost"}
     checked = site.run(ROTATE, "--check", rotate_ca=True, backup_before_change=True)
     assert {task.outcome for task in checked} == {"ok", "skipped"}
     assert any(task.changed for task in checked)
