@@ -12,7 +12,6 @@ level while they replace the old ones.
 
 from __future__ import annotations
 
-import posixpath
 import typing as t
 from dataclasses import dataclass, field
 
@@ -60,7 +59,7 @@ class CaState:
 
     def has_keys(self, folder: str = "") -> bool:
         """Whether both CAs in this folder of the directory can sign."""
-        return all(posixpath.join(folder, name) in self.usable for name in CAS)
+        return all(f"{folder}/{name}".lstrip("/") in self.usable for name in CAS)
 
     @property
     def can_sign(self) -> bool:
