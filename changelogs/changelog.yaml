@@ -183,6 +183,8 @@ releases:
         with ``split_brain`` if several processes run with one member ID, such as
         hosts that were started with etcd's defaults, or a cloned host. ``status``,
         ``check`` and ``etcd_cluster_info`` report it.
+      - etcd_backup, etcd_data_dir_snapshot - replay the WAL whenever it reaches back
+        to the database, also in ``recover``.
       - etcd_certificate_check - reports a negative serial number, a duplicate extension
         and a critical key identifier, which OpenSSL accepts and etcd rejects.
       - etcd_cluster - ``check`` reports a managed client whose processes do not use
@@ -211,6 +213,8 @@ releases:
         the cluster that they replace.
       - etcd_cluster role - ``restore`` and ``recover`` treat a member that rejects
         the login or the TLS handshake as running.
+      - etcd_cluster role - ``restore`` detects a wrong root password before it stops
+        a member.
       - etcd_cluster role - ``restore`` warns if it cannot back up a cluster without
         quorum, and continues if all databases are damaged.
       - etcd_cluster role - ``restore``, ``recover`` and ``uninstall`` lose v2 keys
@@ -258,6 +262,10 @@ releases:
         starting no longer fails with ``Permission denied``.
       - etcd_cluster role - installing or removing packages no longer masks, enables
         or stops the ``etcd.service`` of another cluster, and does not run needrestart.
+      - etcd_cluster role - logged-in clients no longer hang after a restore. Managed
+        clients are reloaded and verified.
+      - etcd_cluster role - managed clients keep working when ``deploy`` creates CAs
+        or switches provided ones.
       - etcd_cluster role - no playbook changes or backs up a group whose hosts run
         several clusters, or a cluster with another name (``cluster_name_mismatch``).
         ``uninstall`` could wipe such hosts.
@@ -295,6 +303,7 @@ releases:
       - etcd_cluster role - timers keep working after a distribution upgrade removes
         their Python interpreter. The playbook that installed a timer corrects it
         in its next run.
+      - etcd_cluster role - timers no longer get a login that etcd rejects.
       - etcd_cluster role - use the host's own address if ``ansible_host`` is a floating
         IP, and refuse an ``etcd_cluster_address`` on which the host cannot listen
         before anything is installed.
@@ -362,8 +371,12 @@ releases:
         room is refused.
       - etcd_cluster role - ``--limit`` selects the members to change in ``deploy``,
         ``plan``, ``restart``, ``reboot`` and ``upgrade``.
+      - etcd_cluster role - ``adopt`` renews another tool's expired certificates if
+        it has the CA key.
       - etcd_cluster role - ``check`` compares the members' data (see ``etcd_cluster_check_hashes``),
         and warns about etcd versions with a known fault.
+      - etcd_cluster role - ``deploy`` changes the root password with ``etcd_cluster_previous_root_password``,
+        resets a lost one, and updates the timers.
       - etcd_cluster role - ``etcd_cluster_maintain_schedule`` runs maintenance from
         a timer on the hosts.
       - etcd_cluster role - ``etcd_cluster_validate_certs`` allows the playbooks to
@@ -381,6 +394,8 @@ releases:
         tool manages its systemd unit, and leaves that tool's files unchanged.
       - etcd_cluster role - ``restart`` does not test the configuration of a member
         that is unchanged since its start.
+      - etcd_cluster role - ``restore`` compares the snapshot with the data that it
+        replaces, can replace its root password, and stops writes for a shorter time.
       - etcd_cluster role - ``status`` and ``check`` show every cluster in the group,
         with its hosts and revision.
       - etcd_cluster role - ``status``, ``check`` and failed starts name the cause,
@@ -415,6 +430,8 @@ releases:
         its quorum.
       - etcd_cluster role - runs fewer tasks, and ``-v`` shows why each one ran or
         was skipped. Some task names have changed.
+      - etcd_cluster role - the CA directory is needed only for signing, and ``rotate_certificates``
+        replaces lost CAs.
       - etcd_cluster role - the new playbook ``uninstall`` removes a cluster from
         its hosts.
       - etcd_cluster role - the plan names the host, directory, cluster ID, revision
@@ -422,8 +439,10 @@ releases:
       - etcd_cluster role - with ``etcd_cluster_textfile_dir``, the hosts export metrics
         about certificates, backups, maintenance and alarms. The alert rules and the
         dashboard use them.
+      - etcd_cluster_info - add ``count_keys``.
       - etcd_cluster_info - return ``findings``, compare the members' revisions, and
         report slow disks, slow peers and frequent leader changes.
+      - etcd_data_dir_info - return ``directory.replay``.
       - etcd_data_dir_info - return ``v2_keys``.
       - etcd_host_info - ``certificates[].key_type`` makes a certificate with another
         type of key due for renewal.
@@ -436,9 +455,13 @@ releases:
       - etcd_host_info - return the host's ``time``.
       - etcd_member - return a learner's progress in ``refusal.progress`` when its
         promotion is refused.
+      - etcd_snapshot_restore - add ``min_raft_index``, and options that verify or
+        replace the root password.
       - etcd_snapshot_restore - add the option ``min_revision``.
       - member_service - ``state=enabled`` enables a unit, and reloads systemd if
         necessary.
+      - modules - add the connection option ``previous_password``, with which ``etcd_authentication``
+        changes the password.
       - plugins - the short description of each building block of the role starts
         with ``Internal:``.
       - status_table filter - add the option ``findings``.
@@ -454,6 +477,7 @@ releases:
     - 0.2.0.yml
     - client-verification.yml
     - diagnosis.yml
+    - disaster-recovery.yml
     - discarded-data.yml
     - everyday-jobs.yml
     - existing-hosts.yml
@@ -480,6 +504,10 @@ releases:
       namespace: ''
     - description: Manage an etcd user, its password and its roles
       name: etcd_user
+      namespace: ''
+    - description: 'Internal: Sign another tool''s expired certificates again, or
+        install the results'
+      name: expired_certificates
       namespace: ''
     - description: 'Internal: Stop units and delete files'
       name: host_cleanup
@@ -523,6 +551,9 @@ releases:
       namespace: ''
     - description: 'Internal: Show the summary of a run of the etcd\_cluster role'
       name: role_summary
+      namespace: ''
+    - description: 'Internal: Reset the root password with a certificate'
+      name: root_password_reset
       namespace: ''
     plugins:
       connection:

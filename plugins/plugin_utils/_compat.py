@@ -59,7 +59,8 @@ class _Failure(AnsibleActionFail):  # type: ignore[misc]
 
 
 def is_extra_variable(task: t.Any, name: str) -> bool:
-    return name in task.get_variable_manager().extra_vars
+    manager = task.get_variable_manager()
+    return manager is not None and name in manager.extra_vars
 
 
 def host_variables(task: t.Any, templar: t.Any, host: str) -> Data:

@@ -15,6 +15,7 @@ from .._action import Result
 from .._scope import CA_HOST, EACH_HOST, QUERY_HOST, writes
 from .._step import Call, Step
 from .._strategy import strategy_problems
+from . import ca
 
 
 def plan_reset(step: Step) -> bool:
@@ -35,16 +36,7 @@ def plan_reset(step: Step) -> bool:
 def issue(step: Step) -> Result:
     run = step.run
     client = next(one for one in certificates.certificate_requests(run, for_clients=False) if one["unit"] == "client")
-    vaulted = certificates.vaulted_keys(run, [client])
-    args = {
-        "certificates": [{**client, "common_name": ROOT}],
-        "organization": run.options["name"],
-        "days": 0,
-        "minutes": root_password.CERTIFICATE_MINUTES,
-        "passphrase": run.ca_passphrase or None,
-        "ca_keys": {path: step.lookup("ansible.builtin.file", path, rstrip=False) for path in vaulted},
-    }
-    return step.call(Call("member_certificates", args))
+    return ca.sign(step, [{**client, "common_name": ROOT}], days=0, minutes=root_password.CERTIFICATE_MINUTES)
 
 
 @writes(QUERY_HOST)

@@ -93,7 +93,15 @@ UNDOCUMENTED = [
     (options.Adopted, ["plugin_utils/_role_variables.py"]),
 ]
 # The rules build these, so mypy checks them.
-BUILT = {hosts.Evidence, clients.Target, clients.Update, options.Addressing, options.HostFacts, options.Interfaces}
+BUILT = {
+    snapshots.Contents,
+    hosts.Evidence,
+    clients.Target,
+    clients.Update,
+    options.Addressing,
+    options.HostFacts,
+    options.Interfaces,
+}
 
 
 def annotations(record):
