@@ -170,7 +170,7 @@ class ActionModule(Action):
         excluded = outside_limit(self._task_vars, OPERATIONS[arguments["entry_point"]], group)
         controller = self._controller(parsed, [*arguments["unreachable"], *excluded])
         parsed.values.update(role_controller.absolute_paths(parsed.values, controller))
-        secrets = {name: self._variables.evaluate(name, parsed.values) for name in parser.SECRETS}
+        secrets = self._variables.secrets(parsed.values)
         options = t.cast(Options, {**_options(parsed), **facts})
         check_mode = self._task.check_mode if arguments["check_mode"] is None else arguments["check_mode"]
         options["desired"] = desired_state(options, arguments["entry_point"], check_mode)

@@ -19,6 +19,8 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._compat import as_data
 DEFAULT_ADDRESS = "etcd_cluster__default_address"
 _DEFAULTS = Path(__file__).parents[2] / "roles" / "etcd_cluster" / "defaults" / "main.yml"
 
+_PREVIOUS_PASSWORD = "etcd_cluster_previous_root_password"
+
 
 class RoleVariables:
     """`raw` has all variables of the task. `discovered` replaces some of them, by their full names."""
@@ -34,6 +36,11 @@ class RoleVariables:
             return self.evaluate(name, {**values, DEFAULT_ADDRESS: default_address})
 
         return parser.parse(self._raw, read)
+
+    def secrets(self, values: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+        """Outside the role, the previous password need not be defined."""
+        unset = () if _PREVIOUS_PASSWORD in self._raw else (_PREVIOUS_PASSWORD,)
+        return {name: "" if name in unset else self.evaluate(name, values) for name in parser.SECRETS}
 
     def evaluate(self, name: str, values: t.Mapping[str, t.Any]) -> t.Any:
         """A variable as plain data. `values` replace the variables of the same names and are not templated again."""
