@@ -83,7 +83,7 @@
       - playbook: quorum.etcd.recover
         arguments: "{{ consent }}"
         changes: false
-        says: There is nothing to do
+        says: There is nothing to recover
 
 - name: Remove the unreachable host
   hosts: localhost

@@ -45,7 +45,7 @@ def install(step: Step) -> Result:
     due = jobs.to_install(run) if run.maybe_observed else []
     step.when(due, "a job is new, has changed or has failed")
     if has_unverified_login(run):
-        _verify_login(step)
+        verify_login(step)
     # A deployment has checked the schedules before its first change.
     checks = calendar_checks(run) if run.desired["is_foreign"] else []
     moved = [job for job in due if jobs.written_textfile(run, job) not in ("", textfile(run))]
@@ -56,7 +56,7 @@ def install(step: Step) -> Result:
     return {"jobs": [job["name"] for job in due], "time": run.observed["time"]}
 
 
-def _verify_login(step: Step) -> None:
+def verify_login(step: Step) -> None:
     args = {"name": ROOT, "previous_password": None, "wait_timeout": 0}
     result = step.probe(step.etcd("etcd_user", **args)._replace(required=False))
     if result.get("error", {}).get("code") in PASSWORD_ERRORS:

@@ -11,8 +11,9 @@ import os
 import typing as t
 from pathlib import Path
 
+from ...module_utils._core.records.cluster import Membership
 from ...module_utils._core.records.snapshots import Restored
-from ...module_utils._core.role import disposal, host_checks, restoration, revision
+from ...module_utils._core.role import deployment, disposal, host_checks, restoration, revision
 from ...module_utils._core.role.group import first_host
 from ...module_utils._core.role.operations import BACKUP
 from ...module_utils._core.role.requests import recovery_hosts
@@ -118,31 +119,22 @@ def record_revision(step: Step) -> Result:
     return {}
 
 
-def _reload_call(step: Step, **args: t.Any) -> Call:
-    """Changes none of the client's files."""
-    client = step.run.client
-    shared = {name: client[name] for name in ("dest", "reload_command", "health_command")}
-    return Call("client_files", {**shared, "manifest": client["manifest"] or None, **args})
-
-
 @writes(CLIENT)
 def request_reload(step: Step) -> Result:
     """A client has cached the replaced data. The request stays on its host, so it survives a kill of this run."""
-    return step.call(_reload_call(step, request_reload=True))
-
-
-@writes(CLIENT)
-def finish_reload(step: Step) -> Result:
-    return step.call(_reload_call(step, wait_timeout=step.run.options["wait_timeout"]))
+    client = step.run.client
+    args = {"dest": client["dest"], "reload_command": client["reload_command"], "manifest": client["manifest"] or None}
+    return step.call(Call("client_files", {**args, "request_reload": True}))
 
 
 @reads(QUERY_HOST)
 def verify_access(step: Step) -> Result:
     """Returns how the authentication differs from the inventory."""
     run = step.run
-    step.when(not run.check_mode, "this is not check mode")
+    step.when(run.maybe_plan and not run.check_mode, "the data is restored")
     step.require(restoration.access_problems(run))
-    return drift.access(step) if run.root_password and not run.snapshot["snapshot"]["authentication"] else {}
+    is_enabled = run.plan["restore"] and run.activated["authentication"]
+    return drift.access(step) if run.root_password and not is_enabled else {}
 
 
 def _api_servers(step: Step, state: str) -> None:
@@ -228,10 +220,19 @@ def plan_recovery(step: Step, after_stop: bool = False) -> Result:
         step.extend_plan(text)
         result["text"] += text
     if not result["changed"]:
-        result.update(
-            step.show("The cluster has quorum and a healthy member on every reachable host. There is nothing to do.")
-        )
+        text = "The cluster has quorum and a healthy member on every reachable host. There is nothing to recover."
+        result.update(step.show(text))
     return result
+
+
+@reads(QUERY_HOST)
+def resume_recovery(step: Step) -> Result:
+    """Returns a plan without moves, with which the run sets up the history, the clients and the timers."""
+    run = step.run
+    step.when(restoration.is_resumed(run), "the data is already recovered", keep={"needs_completion": False})
+    status = step.call(step.etcd("etcd_cluster_info", expires_within_days=0))
+    planned = restoration.plan_without_moves(run, t.cast(Membership, status))
+    return {**planned, **deployment.conditions(run.updated(plan=planned))}
 
 
 @writes(SURVIVOR)

@@ -11,11 +11,13 @@ from ...module_utils._client.errors import AUTH_FAILED
 from ...module_utils._core.deploy.authentication import ROOT
 from ...module_utils._core.role import certificates, jobs, root_password
 from ...module_utils._core.role.changes import has_changed_password
+from ...module_utils._core.role.deployment import has_unverified_login
 from .._action import Result
 from .._scope import CA_HOST, EACH_HOST, QUERY_HOST, writes
 from .._step import Call, Step
 from .._strategy import strategy_problems
 from . import ca
+from .jobs import verify_login
 
 
 def plan_reset(step: Step) -> bool:
@@ -52,6 +54,8 @@ def store(step: Step, is_reset: bool = False) -> Result:
     is_new = is_reset or has_changed_password(run) or run.operation.restores
     edits = jobs.password_edits(run) if is_new and run.maybe_observed else []
     step.when(edits, "the run has set the root password, and this host has timers")
+    if has_unverified_login(run):
+        verify_login(step)
     with step.secret():
         step.calls(*(Call("ansible.legacy.replace", edit) for edit in edits))
     return {}

@@ -48,27 +48,35 @@
       diff: true
       run_once: true
 
-    - name: Rebuild the cluster
-      ansible.builtin.include_tasks: phases/rebuild.yml
-      when: etcd_cluster__recovery.action == 'recover' and not etcd_cluster__desired.check_mode
-
     - name: Start the members that an interrupted run stopped
       ansible.builtin.include_tasks: moves/start.yml
       when: etcd_cluster__recovery.action == 'start' and not etcd_cluster__desired.check_mode
       vars:
         etcd_cluster__move: {action: start_all, name: ""}
 
+    - name: Plan the rest of an interrupted recovery
+      quorum.etcd.role_step: {name: restore.resume_recovery}
+      register: etcd_cluster__plan
+      run_once: true
+
+    - name: Rebuild the cluster
+      ansible.builtin.include_tasks: phases/rebuild.yml
+      when: etcd_cluster__recovery.action == 'recover' and not etcd_cluster__desired.check_mode
+
     - name: Start the API servers and remove the temporary files
       quorum.etcd.role_step: {name: restore.finish_foreign}
 
-    - name: Reload the clients that an interrupted run has marked
-      quorum.etcd.role_step: {name: restore.finish_reload}
-      loop: "{{ lookup('quorum.etcd.role_value', 'client_targets') }}"
-      loop_control:
-        loop_var: etcd_cluster__client
-        label: "{{ etcd_cluster__client.label }}"
-      when: etcd_cluster__recovery.action != 'recover'
-      ignore_unreachable: true
+    - name: Commit the change and verify the result
+      quorum.etcd.role_step: {name: change.finish, options: {release: false}}
+      register: etcd_cluster__history
+
+    - name: Set up the clients and the timers
+      ansible.builtin.include_tasks: phases/complete.yml
+      when: etcd_cluster__plan.needs_completion
+
+    - name: Verify the access to the restored data
+      quorum.etcd.role_step: {name: restore.verify_access}
+      register: etcd_cluster__compared_access
       run_once: true
   always:
     - name: Release the lease

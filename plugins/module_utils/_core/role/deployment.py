@@ -45,9 +45,10 @@ def authenticates(run: Run) -> bool:
 def has_unverified_login(run: Run) -> bool:
     """Whether the timers could get a login that etcd rejects.
 
-    The run's own queries may have used the previous password, or none: older versions respond to anybody.
+    The run's own queries may have used the previous password, or none: older versions respond to anybody. A restore
+    verifies the password in the data that it stages, and a repeated one stages none.
     """
-    if authenticates(run) or run.operation.restores:
+    if authenticates(run) or (run.operation.restores and run.plan["restore"]):
         return False
     return bool(run.root_password or (not run.desired["is_foreign"] and jobs.installed(run)))
 

@@ -3,14 +3,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What the plan and the summary of a restore say about the data, the root password and the clients."""
+"""What a restore or recovery plans and reports about the data, the root password and the clients."""
 
 from __future__ import annotations
 
 import typing as t
 
-from ..backup import restore_password
+from ..backup import recovery, restore_password
 from ..output.lines import wrap
+from ..records.cluster import Membership, Plan
 from ..records.disposal import Disposal
 from ..refusals import refusal as codes
 from ..refusals import terms
@@ -19,6 +20,7 @@ from ..refusals.refusal import Refusal
 from . import drift
 from .clients import client_targets, inspected
 from .disposal import Found, planned
+from .pending import certificates_are_due
 from .root_password import is_reset_confirmed
 from .state import Run
 
@@ -80,6 +82,30 @@ def access_text(run: Run) -> str:
         (reloaded, f"These clients are reloaded: {', '.join(reloaded)}."),
     )
     return "".join(f"{line}\n" for applies, text in notes if applies for line in wrap(text))
+
+
+def is_resumed(run: Run) -> bool:
+    """Whether an earlier `recover` has replaced the data, and may have been interrupted afterwards.
+
+    It has installed the certificates before that. Any that are due now belong to a deployment.
+    """
+    if run.desired["read_only"] or run.recovery["action"] == recovery.RECOVER or certificates_are_due(run):
+        return False
+    return any(one["set_aside"] for one in run.reachable.values())
+
+
+def plan_without_moves(run: Run, found: Membership) -> Plan:
+    return {
+        "changed": False, "complete": True, "text": "", "initial_cluster": "",
+        "plan": [], "sequence": [], "bootstrap": [], "start": [], "restart": [], "restore": [],
+        "upgrade": [], "downgrade": [], "deferred": [], "snapshots": [],
+        "cluster_id": found["cluster_id"],
+        "quorum": found["quorum"],
+        "members": found["members"],
+        "healthy": all(member["healthy"] for member in found["members"]),
+        "connected": [member["name"] for member in found["members"] if member["healthy"]],
+        "unlisted": [member for member in found["members"] if member["name"] not in run.host_of],
+    }  # fmt: skip
 
 
 def access_problems(run: Run) -> t.Iterator[str]:

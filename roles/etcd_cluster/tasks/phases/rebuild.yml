@@ -27,16 +27,3 @@
   loop_control:
     loop_var: etcd_cluster__move
     label: "{{ etcd_cluster__move.label }}"
-
-- name: Commit the change and verify the result
-  quorum.etcd.role_step: {name: change.finish, options: {release: false}}
-  register: etcd_cluster__history
-
-- name: Set up the clients and the timers
-  ansible.builtin.include_tasks: phases/complete.yml
-  when: etcd_cluster__plan.needs_completion
-
-- name: Verify the access to the restored data
-  quorum.etcd.role_step: {name: restore.verify_access}
-  register: etcd_cluster__compared_access
-  run_once: true

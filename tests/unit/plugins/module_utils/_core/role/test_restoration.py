@@ -5,16 +5,19 @@
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup import restore_password
+from ansible_collections.quorum.etcd.plugins.module_utils._core.records.cluster import Plan
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role import (
     clients,
     differences,
+    endpoints,
     outcomes,
     restoration,
     revision,
+    sequence,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.disposal import NOTHING
 
-from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run
+from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, member
 
 SNAPSHOT = {"cluster_id": None, "revision": 15, "authentication": True}
 CLIENT = {
@@ -108,3 +111,39 @@ def test_summary_reports_a_replaced_password():
 def test_all_members_start_at_the_same_raft_index(cluster_id, index, is_raised):
     planned = {"found": {"h1": {"cluster_id": cluster_id, "raft_index": index}}}
     assert revision.initial_raft_index(planned, 10**9 + 5, "new") == (10**9 + 5) * is_raised
+
+
+def recovered(action="nothing", set_aside=("/data/member-before-restore-1",), **options):
+    run = Run("recover", **{"recover_from": "n1", **options})
+    run.shared["recovery"] = {"action": action}
+    run.observed()["set_aside"] = list(set_aside)
+    return run
+
+
+@pytest.mark.parametrize(
+    ("run", "is_resumed"),
+    [
+        (recovered(), True),
+        (recovered("start"), True),
+        (recovered("recover"), False),
+        (recovered(set_aside=()), False),
+        (recovered(recover_from=""), False),
+        (recovered(check_mode=True), False),
+    ],
+)
+def test_only_a_confirmed_run_on_recovered_data_resumes(run, is_resumed):
+    assert restoration.is_resumed(run.context()) is is_resumed
+
+
+def test_a_resumed_recovery_gives_the_clients_no_cas_that_the_members_lack():
+    run = recovered()
+    run.certificates["hosts"][1].update(due=True, installs_ca=True)
+    assert not restoration.is_resumed(run.context())
+
+
+def test_a_resumed_recovery_has_no_moves_and_keeps_unlisted_members():
+    run = recovered()
+    plan = restoration.plan_without_moves(run.context(), {**run.plan, "members": [*run.plan["members"], member(4)]})
+    assert set(plan) == set(Plan.__annotations__)
+    assert sequence.moves(run.context(plan=plan)) == []
+    assert len(endpoints.client_endpoints(run.context(plan=plan))) == 4

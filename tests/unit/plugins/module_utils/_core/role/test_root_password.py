@@ -38,6 +38,13 @@ def test_a_login_that_no_step_has_verified_is_tested_before_timers_get_it():
     assert not deployment.has_unverified_login(Run().context())
 
 
+@pytest.mark.parametrize(("restored", "is_unverified"), [(["n1"], False), ([], True)])
+def test_a_restore_has_verified_the_password_only_if_it_has_staged_data(restored, is_unverified):
+    run = Run("restore")
+    run.plan["restore"] = restored
+    assert deployment.has_unverified_login(run.context(**BOTH)) is is_unverified
+
+
 def test_only_a_deployment_with_a_password_and_this_code_requests_a_reset():
     assert not deployment.can_plan_first(Run(**CONFIRMED).context(**BOTH))
     assert not root_password.is_reset_requested(Run(**CONFIRMED).context())
