@@ -11,6 +11,8 @@ import typing as t
 
 from ..discovery.renewal import renewal_advice
 from ..records.evidence import CertificateFile
+from ..refusals import terms
+from ..refusals.advice import PLAYBOOK, wording
 from ..tls.expiry import expiring_on, expiry_lines
 from .finding import Finding
 from .observation import MemberHost, Observation
@@ -69,11 +71,8 @@ def _renewal(seen: Observation, host: MemberHost, of_ca: bool) -> str:
     if host.instance:
         return first + renewal_advice([one.instance for one in seen.hosts if one.instance], of_ca)
     if host.certificates == "private_ca":
-        return (
-            f"{first}Run quorum.etcd.{'rotate_certificates' if of_ca else 'deploy'}. If the CA keys are lost, replace "
-            "the CAs with quorum.etcd.rotate_certificates -e etcd_cluster_rotate_ca=true -e "
-            "etcd_cluster_accept=ca_lost."
-        )
+        playbook = "rotate_certificates" if of_ca else "deploy"
+        return f"{first}Run quorum.etcd.{playbook}. {wording(terms.IF_CAS_ARE_LOST, PLAYBOOK)}"
     if host.certificates == "given":
         return f"{first}Provide valid certificates in the inventory, and run quorum.etcd.deploy."
     return "Renew the files with the tool that issued them."
