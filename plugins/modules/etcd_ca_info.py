@@ -211,6 +211,11 @@ elsewhere:
   type: dict
   returned: success
   sample: {}
+permission_denied:
+  description: Whether the cause of the failure is that the current user may not read a file.
+  type: bool
+  returned: if a file cannot be read
+  sample: true
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_ca_info import ARGUMENTS, describe_cas

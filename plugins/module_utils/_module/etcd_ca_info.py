@@ -53,7 +53,8 @@ def describe_cas(module: AnsibleModule) -> None:
         )
     except OSError as error:
         next_step = "Change its owner, or run this as a user with read access."
-        module.fail_json(msg=f"{error.filename} cannot be read: {error.strerror}. {next_step}")
+        message = f"{error.filename} cannot be read: {error.strerror}. {next_step}"
+        module.fail_json(msg=message, permission_denied=isinstance(error, PermissionError))
     except UnusableFiles as problem:
         module.fail_json(msg=str(problem))
     for warning in result.pop("warnings", ()):

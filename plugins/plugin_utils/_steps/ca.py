@@ -19,7 +19,7 @@ from ...module_utils._core.role.directories import check_ca_directory
 from ...module_utils._core.tls.ca_state import CAS
 from .._action import Result
 from .._scope import CA_HOST, CA_KEY_HOST, reads, writes
-from .._step import Call, Step
+from .._step import Call, End, Step
 
 
 @reads(CA_HOST)
@@ -33,7 +33,13 @@ def read(step: Step) -> Result:
     else:
         paths = {"ca": options["ca_cert"], "peer_ca": options["peer_ca_cert"]}
         args["bundles"] = {name: step.lookup("quorum.etcd.pem", path, kind="bundle") for name, path in paths.items()}
-    return step.call(Call("etcd_ca_info", args))
+    result = step.call(Call("etcd_ca_info", args, required=False))
+    if result.get("permission_denied"):
+        step.warn(result["msg"])
+        return dict(certificates.unreadable_cas(result["msg"]))
+    if result.get("failed"):
+        raise End(result)
+    return result
 
 
 def _check_directory(step: Step) -> None:

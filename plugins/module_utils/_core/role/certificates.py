@@ -15,6 +15,7 @@ from ..config.environment import text_of
 from ..config.flags import flag_name
 from ..records.certificates import Ca, CertificatePlan, HostCertificates
 from ..records.discovery import Data
+from ..tls.ca_state import CAS, SETTLED
 from ..tls.key_types import ECDSA, required_key_type
 from .clients import certificates_to_issue
 from .host_certificates import key_pair
@@ -34,6 +35,18 @@ NO_CERTIFICATES: CertificatePlan = {
     "hosts": [], "due": [], "renews": [], "rolling": [], "unusable": [], "expired_cas": [], "restart_together": [],
     "planned_hosts": [], "has_arrived": True, "switches_ca": False, "cut_off": "", "ca_problem": "", "text": "",
 }  # fmt: skip
+
+
+def unreadable_cas(problem: str) -> Ca:
+    """A directory that this user may not read. As without one, nothing is signed. No CA is created there either."""
+    return {
+        **NO_CA,
+        "stage": SETTLED,
+        "bundles": dict.fromkeys(CAS, ""),
+        "signers": dict(zip(CAS, CAS)),
+        "problems": [problem],
+        "creation_problems": [problem],
+    }
 
 
 def planned_certificates(run: Run) -> HostCertificates:

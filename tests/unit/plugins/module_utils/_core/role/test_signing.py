@@ -11,6 +11,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.certificate
     NO_CA,
     keys_to_encrypt,
     required_certificates,
+    unreadable_cas,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.cluster_checks import cluster_preflight
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.files import extra_environment, staged_directories
@@ -66,7 +67,7 @@ def test_the_advice_has_the_problem_and_both_ways():
 
 def test_the_place_of_the_directory_matters_only_for_new_cas():
     for run, problems in ((Run(), []), (Run(ROTATE, **REPLACE_CAS), ["read-only"])):
-        lost(run).ca.update(problems=["read-only"], creation_problems=["read-only"])
+        lost(run).ca.update(unreadable_cas("read-only"))
         assert list(cluster_preflight(run.context())) == problems
 
 
