@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import json
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 
 import yaml
 
@@ -33,6 +33,21 @@ END
 chmod +x /usr/local/bin/client /usr/local/bin/reload
 touch /reloads
 """
+NEIGHBOR = r"""
+set -e
+install -D /usr/bin/etcd /opt/events/etcd
+cat > /etc/systemd/system/events.service <<END
+[Service]
+Type=notify
+ExecStart=/opt/events/etcd --data-dir /srv/events --unsafe-no-fsync --listen-peer-urls http://127.0.0.1:2480 \
+  --listen-client-urls http://127.0.0.1:2479 --advertise-client-urls http://127.0.0.1:2479
+[Install]
+WantedBy=multi-user.target
+END
+systemctl enable --now events
+etcdctl --endpoints 127.0.0.1:2479 put key value
+"""
+NEIGHBOR_STATE = "systemctl show --property=InvocationID events && etcdctl --endpoints 127.0.0.1:2479 get key -w json"
 
 
 def client(name, **options):
@@ -60,6 +75,12 @@ class ClientSite:
         self.unreachable = ()
         self.output = ""
         self.succeeded = set()
+        self._neighbors = {}
+
+    def add_neighbor(self, name):
+        """Starts a second cluster on this host. Every later run must leave it alone."""
+        self.shell(name, NEIGHBOR)
+        self._neighbors[name] = self.shell(name, NEIGHBOR_STATE)
 
     def shell(self, name, command):
         return printed_by(self.containers[name], command).strip()
@@ -100,9 +121,18 @@ class ClientSite:
         self.output = "".join(run.text) + json.dumps([task.result for task in tasks], ensure_ascii=False)
         failed = [(task.name, task.result) for task in tasks if task.outcome == "failed"]
         assert run.exit_code == exit_code, f"{failed} {''.join(run.text)}"
+        assert {name: self.shell(name, NEIGHBOR_STATE) for name in self._neighbors} == self._neighbors
         if exit_code == 0:
             self.succeeded.add(playbook)
         return tasks
+
+    def kill_after(self, task, playbook, *options, results=1, **variables):
+        """Kills the run once tasks with this name have ended so many times. Skipped ones do not count."""
+        with closing(iter(self.start(playbook, *options, **variables))) as events:
+            ended = (one for one in events if isinstance(one, TaskEnded) and one.outcome != "skipped")
+            for _ in range(results):
+                last = next(one for one in ended if one.outcome == "failed" or task in one.name)
+                assert last.outcome == "ok", last
 
     def changes(self, playbook, *options, **variables):
         return [task.name for task in self.run(playbook, *options, **variables) if task.changed]
@@ -114,8 +144,8 @@ class ClientSite:
 
 
 @contextmanager
-def client_site(folder, members, spares=(), **variables):
-    with hosts_with_systemd(folder, *members, *spares, *CLIENT_HOSTS) as hosts:
+def client_site(folder, members, spares=(), capabilities=(), **variables):
+    with hosts_with_systemd(folder, *members, *spares, *CLIENT_HOSTS, capabilities=capabilities) as hosts:
         site = ClientSite(folder, hosts, members, variables)
         site.on_clients(PREPARE)
         yield site

@@ -5,13 +5,15 @@
 
 from __future__ import annotations
 
+import os
 import shutil
+import sys
 from contextlib import closing, contextmanager
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.ca_state import CA_OF
 
-from tests.ansible_playbook import TaskEnded
+from tests.ansible_playbook import PROGRAM, TaskEnded
 from tests.integration.changes.client_site import client, client_site
 from tests.integration.changes.deployment import NAMES
 from tests.next_steps import arguments_in, step_of
@@ -22,6 +24,8 @@ pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1200)
 PKI = "/etc/etcd/pki"
 ROTATE = "rotate_certificates"
 CLIENT = client("orders", hosts=["c1"])
+# Root then obeys the permissions of files.
+WITHOUT_ACCESS = "setpriv --bounding-set=-dac_override,-dac_read_search"
 # A request that meets a restarting member is sent again.
 WRITER = "while sleep 1; do client orders put /orders/w 1 || client orders put /orders/w 1 || date >> /failures; done"
 
@@ -33,6 +37,7 @@ def site(tmp_path_factory):
     with client_site(folder, NAMES, clients=[CLIENT], root_password="secret", backup_schedule="daily", **paths) as made:
         made.run("deploy")
         made.shell("c1", "client orders put /orders/kept value")
+        made.add_neighbor("n1")
         yield made
 
 
@@ -92,6 +97,21 @@ def test_runs_that_sign_nothing_need_no_directory(site):
     assert site.changes("plan") == []
 
 
+@pytest.mark.skipif("CI" not in os.environ and os.geteuid() != 0, reason="needs root to give a directory away")
+def test_the_directory_of_another_user_is_neither_needed_nor_replaced(site, tmp_path, monkeypatch):
+    theirs, program = shutil.copytree(site.folder / "ca", tmp_path / "ca"), tmp_path / "ansible-playbook"
+    shutil.chown(theirs, "nobody")
+    program.write_text(f'#!/bin/sh\nexec {WITHOUT_ACCESS} {sys.executable} -m ansible playbook "$@"')
+    program.chmod(0o755)
+    monkeypatch.setenv(PROGRAM, str(program))
+    before = tls_files(site)
+    site.run("restart", members=["n1"], ca_dir=str(theirs))
+    assert site.changes("deploy", ca_dir=str(theirs)) == []
+    assert f"{theirs}/ca.crt" in site.output
+    assert str(theirs) in site.failure(ROTATE, rotate_ca=True, accept=["ca_lost"], ca_dir=str(theirs))["msg"]
+    assert tls_files(site) == before
+
+
 @pytest.mark.follows("ca_lost")
 def test_lost_cas_are_replaced_without_downtime(site):
     (site.folder / "ca").rename(site.folder / "old")
@@ -141,6 +161,8 @@ def test_restore_needs_no_directory(site):
     lose_cas(site)
     before = tls_files(site)
     site.run("backup")
-    site.run("restore", restore_from=str(max((site.folder / "backups").glob("*.db"))), forget="etcd")
+    snapshot = {"restore_from": str(max((site.folder / "backups").glob("*.db"))), "forget": "etcd"}
+    tasks = site.run("restore", clients=[CLIENT, client("new", hosts=["c2"])], **snapshot)
+    assert any("new on c2" in step for step in tasks[-1].result["summary"]["next_steps"])
     assert (tls_files(site), (site.folder / "ca").exists()) == (before, False)
     assert_works(site)

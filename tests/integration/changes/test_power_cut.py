@@ -22,6 +22,7 @@ def test_recover_returns_every_key(tmp_path):
     variables = {"clients": [client("app")], "root_password": "root-secret", "settings": {"snapshot-count": 20}}
     with client_site(tmp_path, ["n1"], **variables) as site:
         site.run("deploy")
+        site.add_neighbor("n1")
         site.shell("c1", WRITE.format(1, 26))
         site.shell("n1", f"systemctl stop etcd && cp {MEMBER}/snap/db /root/db && systemctl start etcd")
         site.shell("c1", WRITE.format(27, 71))

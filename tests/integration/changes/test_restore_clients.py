@@ -4,12 +4,10 @@
 """A restore ends with a cluster that its clients and timers can use."""
 
 import re
-from contextlib import closing
 
 import pytest
 
 from etcd_testbed import Cluster
-from tests.ansible_playbook import TaskEnded
 from tests.integration.changes.client_site import PASSWORD, client, client_site
 from tests.integration.role.restoring import etcdctl_as_root, save
 
@@ -39,8 +37,9 @@ def snapshots(tmp_path_factory):
 def site(tmp_path_factory):
     clients = [client("orders", password=PASSWORD), client("billing", hosts="c2", health_command=[])]
     variables = {"clients": clients, "root_password": STAGING, "backup_schedule": "daily"}
-    with client_site(tmp_path_factory.mktemp("staging"), MEMBERS, **variables) as made:
+    with client_site(tmp_path_factory.mktemp("staging"), MEMBERS, ["n4"], ("NET_ADMIN",), **variables) as made:
         made.run("deploy")
+        made.add_neighbor("n1")
         yield made
 
 
@@ -48,15 +47,10 @@ def pids(site):
     return [site.shell(name, "systemctl show --property=MainPID etcd") for name in MEMBERS]
 
 
-def kill_after(run, name):
-    with closing(iter(run)) as events:
-        assert any(isinstance(one, TaskEnded) and name in one.name and one.outcome == "ok" for one in events)
-
-
 def assert_usable(site):
     assert site.on_clients("client orders get /orders/6 --print-value-only") == ["from production"] * 2
     assert site.shell("c2", "client billing put /billing/key value") == "OK"
-    site.shell("n1", "systemctl start etcd-backup.service")
+    site.shell(site.members[-1], "systemctl start etcd-backup.service")
     site.run("check")
 
 
@@ -73,7 +67,7 @@ def test_killed_restore_of_production_ends_with_the_passwords_of_staging(site, s
     variables = {**snapshots["protected"], "previous_root_password": PRODUCTION}
     site.reloads()
     for task in ("Stop etcd", "Verify the restored data"):
-        kill_after(site.start("restore", **variables), task)
+        site.kill_after(task, "restore", **variables)
     site.run("restore", **variables)
     assert PRODUCTION not in site.output
     assert [one[:2] for one in site.reloads()] == ALL_CLIENTS
@@ -83,6 +77,22 @@ def test_killed_restore_of_production_ends_with_the_passwords_of_staging(site, s
     assert site.changes("restore", **snapshots["protected"]) == []
 
 
+def test_a_repeated_restore_fails_for_a_client_without_access(site, snapshots):
+    rule = "OUTPUT --protocol tcp --dport 2379 --jump REJECT --reject-with tcp-reset"
+    site.shell("c1", f"iptables --insert {rule}")
+    try:
+        failure = site.failure("restore", **snapshots["protected"])
+    finally:
+        site.shell("c1", f"iptables --delete {rule}")
+    assert re.findall(r"\w+ on c\d", failure["msg"]) == ["orders on c1"]
+
+
+def test_a_repeated_restore_gives_the_timers_no_future_password(site, snapshots):
+    failure = site.failure("restore", **snapshots["protected"], root_password="future", previous_root_password=STAGING)
+    assert failure["error"]["code"] == "auth_failed"
+    site.shell("n1", f"grep -q {STAGING} /etc/etcd/backup.conf")
+
+
 def test_disabled_authentication_is_reported_with_the_command_that_enables_it(site, snapshots):
     summary = next(one.result["summary"] for one in site.run("restore", **snapshots["open"]) if "summary" in one.result)
     (accept,) = re.findall(r"quorum.etcd.deploy -e (\S*\w)", " ".join(summary["next_steps"]))
@@ -90,12 +100,14 @@ def test_disabled_authentication_is_reported_with_the_command_that_enables_it(si
     assert_usable(site)
 
 
-def test_killed_recovery_still_reloads_the_clients(site):
+def test_killed_recovery_onto_a_new_host_sets_up_the_clients_and_timers(site):
     site.reloads()
     for name in MEMBERS[1:]:
         site.shell(name, "systemctl stop etcd; rm -r /var/lib/etcd/data/member")
-    consent = {"recover_from": "n1"}
-    kill_after(site.start("recover", **consent), "Verify the restored data")
-    site.run("recover", **consent)
+    site.members[-1] = "n4"
+    site.kill_after("Activate the restored data", "recover", recover_from="n1", results=3)
+    site.kill_after("Start etcd", "recover", recover_from="n1", results=3)
+    site.run("recover", recover_from="n1")
     assert [one[:2] for one in site.reloads()] == ALL_CLIENTS
     assert_usable(site)
+    assert site.changes("recover", recover_from="n1") == site.changes("deploy") == []

@@ -6,12 +6,10 @@
 import json
 import re
 import subprocess
-from contextlib import closing
 from pathlib import Path
 
 import pytest
 
-from tests.ansible_playbook import TaskEnded
 from tests.integration.changes.client_site import PASSWORD, client, client_site
 from tests.integration.changes.deployment import NAMES, codes
 from tests.integration.findings import cause_in, findings_in
@@ -36,17 +34,13 @@ def site(tmp_path_factory):
     with client_site(tmp_path_factory.mktemp("password"), NAMES, **variables) as made:
         made.run("deploy")
         made.shell("c1", "client app put /app/kept yes")
+        made.add_neighbor("n1")
         yield made
 
 
 def stored(site):
     lines = (site.shell(name, "grep -h password /etc/etcd/*.conf").splitlines() for name in NAMES)
     return {json.loads(line.partition(":")[2].rstrip(",")) for some in lines for line in some}
-
-
-def kill_after(site, name, *options):
-    with closing(iter(site.start("deploy", *options))) as events:
-        next(one for one in events if isinstance(one, TaskEnded) and name in one.name and one.changed)
 
 
 def follow_guide(site, host, step):
@@ -71,7 +65,7 @@ def test_a_change_is_planned_and_finishes_after_a_kill(site):
     assert "~ change the root password" in [line for one in site.run("plan") for line in one.result.get("changes", ())]
     assert codes([site.failure("deploy", "--limit", "n1")]) == {"needs_all_hosts"}
     site.shell("n3", "systemctl stop etcd")
-    kill_after(site, "change the root password")
+    site.kill_after("change the root password", "deploy")
     site.run("deploy")
     assert_works(site)
     assert site.changes("deploy") == []
@@ -94,6 +88,13 @@ def test_only_a_confirmation_for_this_run_resets_it(site):
     site.shell("n1", "systemctl stop etcd")
     site.run("deploy", "-vvv", *confirmation)
     assert "PRIVATE KEY" not in site.output
+    assert_works(site)
+
+
+def test_a_reset_finishes_after_a_kill(site):
+    site.variables.update(root_password=FIRST)
+    site.kill_after("Reset the root password", "deploy", accept=LOST)
+    site.run("deploy", accept=LOST)
     assert_works(site)
 
 

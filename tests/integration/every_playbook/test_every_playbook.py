@@ -76,6 +76,10 @@ def restarted(site, playbook, *options, **variables):
     return [name for name, invocation in invocations(site).items() if invocation != before[name]]
 
 
+def without_cas(site):
+    return {"ca_dir": str(site.folder / "absent")}
+
+
 def read_by_client(site):
     return site.shell("c1", "client orders get /orders/key --print-value-only")
 
@@ -159,7 +163,7 @@ def test_restart_with_a_limit(site):
 
 def test_reboot_with_a_limit(site):
     reboots.allow([site.containers["n3"]])
-    assert restarted(site, "reboot", "--limit=n3", reboot_options=reboots.OPTIONS) == ["n3"]
+    assert restarted(site, "reboot", "--limit=n3", reboot_options=reboots.OPTIONS, **without_cas(site)) == ["n3"]
 
 
 def test_rotate_certificates(site):
@@ -172,10 +176,19 @@ def test_rotate_certificates(site):
     assert read_by_client(site) == "saved"
 
 
+def test_backup_and_restore(site, tmp_path):
+    """The version changes and the join follow it, because a restored cluster has a high Raft index."""
+    site.run("backup", backup_dir=str(tmp_path))
+    (snapshot,) = tmp_path.rglob("*.db")
+    site.shell("c1", "client orders put /orders/key later")
+    site.run("restore", restore_from=str(snapshot), forget="etcd")
+    assert read_by_client(site) == "saved"
+
+
 def test_downgrade_and_upgrade(site):
     site.run("downgrade", downgrade_to=OLD, **release(site, OLD))
     assert versions(site) == {OLD}
-    site.run("upgrade", upgrade_to=NEW)
+    site.run("upgrade", upgrade_to=NEW, **without_cas(site))
     assert versions(site) == {NEW}
 
 
@@ -191,14 +204,6 @@ def test_remove(site):
     site.members.remove("n3")
     assert sorted(member_ids(site)) == site.members
     assert site.reloads()[-1] == ("orders", "c2", site.endpoints("n1", "n2"))
-
-
-def test_backup_and_restore(site, tmp_path):
-    site.run("backup", backup_dir=str(tmp_path))
-    (snapshot,) = tmp_path.rglob("*.db")
-    site.shell("c1", "client orders put /orders/key later")
-    site.run("restore", restore_from=str(snapshot), forget="etcd")
-    assert read_by_client(site) == "saved"
 
 
 def test_recover(site):
