@@ -3,6 +3,7 @@ requires_ansible: '>=2.18.0'
 action_groups:
   etcd:
     - etcd_alarm
+    - etcd_alarm_info
     - etcd_authentication
     - etcd_backup
     - etcd_cluster_info

@@ -7,11 +7,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_alarm
-short_description: List and safely disarm the alarms of an etcd cluster
+short_description: Safely disarm the alarms of an etcd cluster
 version_added: 0.1.0
 description:
-  - Lists or disarms alarms. Unlike C(etcdctl alarm disarm), the module only disarms an alarm after verifying that its
-    cause is resolved.
+  - Unlike C(etcdctl alarm disarm), the module only disarms an alarm after verifying that its cause is resolved.
   - A member raises V(NOSPACE) when its database exceeds the quota. etcd then rejects all writes except deletions. The
     module defragments the members that use more than 90 percent of their quota, one at a time and the leader last. It
     disarms the alarm once all members are below 90 percent, and otherwise refuses with V(space_not_freed).
@@ -40,8 +39,9 @@ attributes:
 options:
   state:
     description:
-      - V(listed) returns the active alarms and each member's quota usage without making changes.
       - V(absent) performs the required maintenance and checks, and disarms the alarms.
+      - V(listed) only returns the alarms. It is deprecated, and will be removed in version 10.0.0. Use
+        M(quorum.etcd.etcd_alarm_info) instead.
     type: str
     choices:
       - listed
@@ -63,18 +63,12 @@ options:
     type: path
     version_added: 0.2.0
 seealso:
+  - module: quorum.etcd.etcd_alarm_info
   - module: quorum.etcd.etcd_defrag
   - module: quorum.etcd.etcd_cluster_info
 """
 
 EXAMPLES = r"""
-- name: List active alarms
-  quorum.etcd.etcd_alarm:
-    endpoints:
-      - http://10.0.0.1:2379
-      - http://10.0.0.2:2379
-  register: alarms
-
 - name: Free database space and disarm NOSPACE
   quorum.etcd.etcd_alarm:
     endpoints:
@@ -240,6 +234,9 @@ def main() -> None:
         required_together=CONNECTION_TOGETHER,
         supports_check_mode=True,
     )
+    if module.params["state"] == "listed":
+        message = "state=listed, the default of etcd_alarm, is deprecated. Use quorum.etcd.etcd_alarm_info."
+        module.deprecate(message, version="10.0.0", collection_name="quorum.etcd")
     run_module(module, lambda: manage_alarms(module.params, module.check_mode))
 
 

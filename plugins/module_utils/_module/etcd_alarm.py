@@ -11,16 +11,14 @@ import typing as t
 
 from .._core.health.alarms import DisarmOptions, Hash, alarms_text, plan_disarming
 from .._core.member.plan import Plan, Verdict
-from .._core.output.report import cluster_data, member_data, member_status_data, sorted_members
 from .._core.state.model import CORRUPT, Cluster
-from .._core.state.quorum import alarms_of, has_alarm
+from .._core.state.quorum import has_alarm
 from .._core.state.steps import Step
 from .._operations.admin.maintenance import Outcome, maintain
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.keyspace import compare_keyspaces
-from .._operations.cluster.observe import observe
-from .._operations.cluster.unauthenticated import with_metrics
 from .arguments import connection_of
+from .etcd_alarm_info import alarm_data, observe_with_quotas
 from .maintenance import check_mode_diff, maintenance_data, under_lease, within_space
 from .results import Result
 
@@ -29,18 +27,14 @@ def manage_alarms(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     """Lists or disarms the alarms. Raises ApplyFailed, EtcdError, InvalidEndpoint."""
     with EndpointPool(connection_of(params)) as pool:
         if params["state"] == "listed":
-            cluster = _observe(pool)
+            cluster = observe_with_quotas(pool)
             nothing = Outcome(cluster, cluster, Plan(), (), (), (), ())
             return _result(nothing, check_mode)
         allowed = DisarmOptions(params["compact"], frozenset(params["accept"]))
         planner = within_space(params, lambda cluster, done: _disarming(pool, cluster, allowed, done))
         with under_lease(params, check_mode, planner) as plan:
-            outcome = maintain(pool, plan, params["wait_timeout"], check_mode, _observe)
+            outcome = maintain(pool, plan, params["wait_timeout"], check_mode, observe_with_quotas)
     return _result(outcome, check_mode)
-
-
-def _observe(pool: EndpointPool) -> Cluster:
-    return with_metrics(pool, observe(pool))
 
 
 def _disarming(pool: EndpointPool, cluster: Cluster, allowed: DisarmOptions, done: t.Sequence[Step]) -> Verdict:
@@ -55,14 +49,7 @@ def _result(outcome: Outcome, check_mode: bool) -> Result:
     after = outcome.after
     return {
         **maintenance_data(outcome, check_mode),
-        **cluster_data(after),
-        "members": [member_status_data(after, member) for member in sorted_members(after)],
-        "alarms": [
-            {"kind": alarm.kind, "member": member_data(after, member) if member else None}
-            for alarm in alarms_of(after)
-            for member in (after.member(alarm.member_id),)
-        ],
-        "text": alarms_text(after),
+        **alarm_data(after),
         "diff": {
             "before": alarms_text(outcome.before),
             "after": alarms_text(after) + check_mode_diff(outcome, check_mode),

@@ -203,7 +203,7 @@ def test_connection_is_completed_option_by_option(cluster):
     right, given = cluster.connection, {"endpoints": cluster.endpoints}
 
     def list_alarms():
-        return run_main("etcd_alarm", given)
+        return run_main("etcd_alarm_info", given)
 
     for code in ("tls_error", "tls_error", "auth_required"):
         advice = step(list_alarms(), code)
@@ -246,12 +246,12 @@ def test_endpoint_and_transport_are_corrected(cluster):
     (member,) = cluster.members
     member.restart(wait=False, enable_grpc_gateway=False)
     wait_listening(member.client_url)
-    assert "endpoints" in step(run_main("etcd_alarm", {"endpoints": ["ftp://localhost"]}), "not_etcd")
+    assert "endpoints" in step(run_main("etcd_alarm_info", {"endpoints": ["ftp://localhost"]}), "not_etcd")
     given = {"endpoints": [member.client_url], "transport": "gateway", "request_timeout": 1}
-    assert "transport auto" in step(run_main("etcd_alarm", given), "transport_unavailable")
+    assert "transport auto" in step(run_main("etcd_alarm_info", given), "transport_unavailable")
     given["transport"] = "auto"
     member.pause()
-    assert "request_timeout" in step(run_main("etcd_alarm", given), "timeout")
+    assert "request_timeout" in step(run_main("etcd_alarm_info", given), "timeout")
     member.resume()
     assert run_main("etcd_cluster_info", {**given, "request_timeout": 15})["healthy"]
 

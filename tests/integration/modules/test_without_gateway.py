@@ -81,7 +81,7 @@ def test_status_backup_and_maintenance(start: Start, tmp_path: Path):
         cluster.leader.gateway.call("/maintenance/alarm", request)
 
     site = start(prepare=raise_alarm)
-    assert [alarm["kind"] for alarm in succeeds(site, "etcd_alarm")["alarms"]] == ["NOSPACE"]
+    assert [alarm["kind"] for alarm in succeeds(site, "etcd_alarm_info")["alarms"]] == ["NOSPACE"]
     assert succeeds(site, "etcd_alarm", state="absent", accept=["quota_unknown"]).changed
     revision = site.etcdctl("put", "key", "d")["header"]["revision"]
     assert succeeds(site, "etcd_defrag", **DEFRAGMENT_ALL).done == ["defragment"]

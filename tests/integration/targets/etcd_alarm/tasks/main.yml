@@ -8,12 +8,21 @@
       body_format: json
   block:
     - name: List the alarms
-      quorum.etcd.etcd_alarm:
+      quorum.etcd.etcd_alarm_info:
       register: before
 
     - name: Raise one
       ansible.builtin.uri:
         body: {action: ACTIVATE, alarm: NOSPACE, memberID: "{{ before.leader.id | int(base=16) }}"}
+
+    - name: List it
+      quorum.etcd.etcd_alarm_info:
+      check_mode: true
+      register: raised
+
+    - name: List it with the deprecated state
+      quorum.etcd.etcd_alarm: {state: listed}
+      register: listed
 
     - name: Disarm it in check mode
       quorum.etcd.etcd_alarm: {state: absent}
@@ -32,6 +41,8 @@
       ansible.builtin.assert:
         that:
           - before.alarms == []
+          - raised is not changed and raised.alarms | map(attribute='kind') == ['NOSPACE']
+          - listed is not changed and listed.alarms == raised.alarms
           - planned is changed and planned.done == []
           - disarmed is changed and disarmed.done == planned.plan
           - again is not changed
