@@ -92,7 +92,7 @@ def measure(rounds: int, releases: Sequence[str]) -> tuple[list[Sample], list[Ta
     for sample in _samples(rounds, releases):
         samples.append(sample)
         print(
-            f"{len(samples):3}/{total} etcd {sample.release:7} {sample.change:22} {sample.operator:12} "
+            f"{len(samples):3}/{total} etcd {sample.release:7} {sample.change:22} {sample.operator:17} "
             f"{_summary(sample.report)}",
             flush=True,
         )
@@ -143,7 +143,7 @@ def _print_table(samples: Sequence[Sample]) -> None:
         for change in CHANGES:
             for operator in change.operators:
                 reports = reports_for(samples, release, change.name, operator.name)
-                print(f"  {change.name:30}{operator.name:16}  {_row(reports)}")
+                print(f"  {change.name:28}{operator.name:18}  {_row(reports)}")
 
 
 def _row(reports: Sequence[Report]) -> str:

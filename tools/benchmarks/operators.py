@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The two membership procedures under comparison: playbooks with etcd_member, and etcdctl."""
+"""The membership procedures under comparison: playbooks with etcd_member, and two ways to use etcdctl."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from tests.ansible_playbook import run
 from tools.demo.hosts import Hosts
 
 PLAYBOOKS = Path(__file__).parents[2] / "examples"
-UNHEALTHY = "etcdserver: unhealthy cluster"
+TEMPORARY = re.compile("unhealthy cluster|in sync with leader|not supported for learner")
 RETRY_TIMEOUT = 30.0
 SECONDS_BETWEEN_ATTEMPTS = 0.5
 
@@ -101,7 +101,10 @@ class Etcdctl(Operator):
     name = "etcdctl"
 
     def join(self, host: Member) -> None:
-        printed = self._etcdctl("member", "add", host.name, f"--peer-urls={host.peer_url}")
+        self._add(host)
+
+    def _add(self, host: Member, *options: str) -> None:
+        printed = self._etcdctl("member", "add", host.name, f"--peer-urls={host.peer_url}", *options)
         host.start(dict(re.findall(r'^(ETCD_\w+)="(.*)"$', printed, re.MULTILINE)))
 
     def remove(self, member: Member) -> None:
@@ -121,15 +124,30 @@ class Etcdctl(Operator):
         }
 
     def _etcdctl(self, *arguments: str) -> str:
-        """Retries while etcd reports an unhealthy cluster, as it does for five seconds after a change."""
+        """Retries temporary errors. etcd reports an unhealthy cluster for five seconds after a change."""
         end = time.monotonic() + RETRY_TIMEOUT
         while True:
             try:
                 return self._cluster.etcdctl(*arguments)
             except EtcdctlFailed as failed:
-                if UNHEALTHY not in str(failed) or time.monotonic() > end:
+                if not TEMPORARY.search(str(failed)) or time.monotonic() > end:
                     raise
             time.sleep(SECONDS_BETWEEN_ATTEMPTS)
 
 
-OPERATORS: tuple[type[Operator], ...] = (MemberModule, Etcdctl)
+class EtcdctlWithLearners(Etcdctl):
+    """Uses `member add --learner` and `member promote`, and `move-leader` before it removes the leader."""
+
+    name = "etcdctl, learners"
+
+    def join(self, host: Member) -> None:
+        self._add(host, "--learner")
+        self._etcdctl("member", "promote", f"{self._member_ids()[host.name]:x}")
+
+    def remove(self, member: Member) -> None:
+        if member is self._cluster.leader:
+            self._etcdctl("move-leader", f"{self._member_ids()[self._cluster.followers[0].name]:x}")
+        super().remove(member)
+
+
+OPERATORS: tuple[type[Operator], ...] = (MemberModule, EtcdctlWithLearners, Etcdctl)

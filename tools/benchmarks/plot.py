@@ -14,11 +14,17 @@ import matplotlib
 matplotlib.use("agg")
 from matplotlib import pyplot as plt  # after selecting the backend
 
+from ..figure_files import save_figure
 from .availability import CHANGES, ELECTION_SECONDS, Sample, reports_for
-from .operators import Baseline, Etcdctl, MemberModule
+from .operators import Baseline, Etcdctl, EtcdctlWithLearners, MemberModule
 
-COLOURS = {Baseline.name: "#6e7781", MemberModule.name: "#1a7f37", Etcdctl.name: "#cf222e"}
-ABOVE = {Baseline.name: 0.0, MemberModule.name: 0.16, Etcdctl.name: -0.16}
+COLOURS = {
+    Baseline.name: "#6e7781",
+    MemberModule.name: "#1a7f37",
+    EtcdctlWithLearners.name: "#0969da",
+    Etcdctl.name: "#cf222e",
+}
+ABOVE = {Baseline.name: 0.0, MemberModule.name: 0.26, EtcdctlWithLearners.name: 0.0, Etcdctl.name: -0.26}
 
 
 def draw(samples: Sequence[Sample], file: Path) -> None:
@@ -38,12 +44,10 @@ def draw(samples: Sequence[Sample], file: Path) -> None:
     axes[0][0].set_yticks(range(len(CHANGES)), [change.name for change in reversed(CHANGES)])
     figure.suptitle("The longest time without an acknowledged write while the membership changes", fontsize=11)
     figure.legend(
-        *axes[0][0].get_legend_handles_labels(), loc="outside lower center", ncols=4, frameon=False, fontsize=9
+        *axes[0][0].get_legend_handles_labels(), loc="outside lower center", ncols=5, frameon=False, fontsize=9
     )
     file.parent.mkdir(parents=True, exist_ok=True)
-    # Omit the date to keep the file reproducible.
-    figure.savefig(file, metadata={"Date": None} if file.suffix == ".svg" else None, dpi=150)
-    plt.close(figure)
+    save_figure(figure, file, dpi=150)
 
 
 def _draw_release(axis: plt.Axes, samples: Sequence[Sample], release: str) -> None:
@@ -54,7 +58,7 @@ def _draw_release(axis: plt.Axes, samples: Sequence[Sample], release: str) -> No
                 continue
             gaps = [report.longest_gap for report in reports]
             place = row + ABOVE[operator]
-            axis.barh(place, statistics.median(gaps), height=0.3, color=colour, alpha=0.25)
+            axis.barh(place, statistics.median(gaps), height=0.24, color=colour, alpha=0.25)
             axis.plot(
                 gaps,
                 [place] * len(gaps),

@@ -22,6 +22,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.steps impo
 from matplotlib import pyplot as plt  # must follow matplotlib.use
 from matplotlib.patches import Circle, FancyBboxPatch
 
+from ..figure_files import save_figure
+
 CLUSTER_ID, RELEASE = 0xC1, "3.6.16"
 INK, LINE = "#1f2328", "#7d8590"
 GREEN, BLUE, YELLOW, RED, WHITE = "#7ad08a", "#9cc8ff", "#ffd65c", "#ff9a92", "#ffffff"
@@ -117,10 +119,7 @@ def draw(frames: Sequence[Frame], file: Path) -> None:
         if number:
             arrow = {"arrowstyle": "-|>", "color": LINE, "lw": 1.4, "shrinkA": 0, "shrinkB": 0}
             axis.annotate("", (left - 0.04, HEIGHT / 2), (left - GAP + 0.04, HEIGHT / 2), arrowprops=arrow)
-    # A fixed salt and no date make the file reproducible.
-    with plt.rc_context({"svg.hashsalt": "quorum.etcd"}):
-        figure.savefig(file, metadata={"Date": None}, transparent=True)
-    plt.close(figure)
+    save_figure(figure, file, transparent=True)
 
 
 def _card(axis: plt.Axes, left: float, frame: Frame) -> None:

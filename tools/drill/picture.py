@@ -14,6 +14,8 @@ matplotlib.use("agg")
 from matplotlib import pyplot as plt  # must follow matplotlib.use
 from matplotlib.patches import FancyBboxPatch
 
+from ..figure_files import save_figure
+
 WIDTH, HEIGHT = 8.0, 5.9
 INK, LINE = "#1f2328", "#7d8590"
 """LINE is legible on white and on black. INK is used only inside boxes."""
@@ -81,10 +83,7 @@ def draw(file: Path) -> None:
         if number < len(ROWS) - 1:
             start = (QUESTIONS + QUESTION_WIDTH / 2, bottom)
             _arrow(axis, start, (start[0], bottom - step + BOX_HEIGHT), "no" if row.is_question else "")
-    # A fixed salt and no date make the file reproducible.
-    with plt.rc_context({"svg.hashsalt": "quorum.etcd"}):
-        figure.savefig(file, metadata={"Date": None}, transparent=True)
-    plt.close(figure)
+    save_figure(figure, file, transparent=True)
 
 
 def _question(axis: plt.Axes, bottom: float, row: Row) -> None:
