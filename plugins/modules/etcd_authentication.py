@@ -66,7 +66,10 @@ EXAMPLES = r"""
 - name: Enable authentication in a cluster whose clients already have credentials
   quorum.etcd.etcd_authentication:
     endpoints:
-      - http://10.0.0.1:2379
+      - https://10.0.0.1:2379
+    ca_cert: /etc/etcd/pki/ca.crt
+    client_cert: /etc/etcd/pki/client.crt
+    client_key: /etc/etcd/pki/client.key
     root_password: "{{ vaulted_password }}"
     accept:
       - would_lock_out_clients

@@ -101,7 +101,10 @@ EXAMPLES = r"""
 - name: Create a role with exactly these permissions
   quorum.etcd.etcd_role:
     endpoints:
-      - http://10.0.0.1:2379
+      - https://10.0.0.1:2379
+    ca_cert: /etc/etcd/pki/ca.crt
+    client_cert: /etc/etcd/pki/client.crt
+    client_key: /etc/etcd/pki/client.key
     username: root
     password: "{{ vaulted_root_password }}"
     name: patroni

@@ -108,7 +108,10 @@ EXAMPLES = r"""
 - name: Create a user with a password and exactly one role
   quorum.etcd.etcd_user:
     endpoints:
-      - http://10.0.0.1:2379
+      - https://10.0.0.1:2379
+    ca_cert: /etc/etcd/pki/ca.crt
+    client_cert: /etc/etcd/pki/client.crt
+    client_key: /etc/etcd/pki/client.key
     username: root
     password: "{{ vaulted_root_password }}"
     name: patroni
