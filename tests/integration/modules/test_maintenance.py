@@ -18,12 +18,12 @@ from etcd_testbed.filling import MIB, fill, fragment
 from etcd_testbed.gateway import GatewayError
 from tests.integration.timing import under_writes
 
-from ..differences import HASH_OVER_THE_GATEWAY, oldest_and_newest
+from ..differences import HASH_OVER_THE_GATEWAY, oldest_and_newest, on_releases
 from .driver import PATIENCE, Run, run_main
 
 QUOTA = 16 * MIB
 small_quota = pytest.mark.etcd(size=3, flags={"quota_backend_bytes": QUOTA})
-each_release = pytest.mark.parametrize("version", oldest_and_newest("3.4"))
+each_release = pytest.mark.parametrize("version", on_releases(oldest_and_newest("3.4")))
 each_transport = pytest.mark.parametrize("transport", ["gateway", "grpc"])
 
 
