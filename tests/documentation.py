@@ -244,9 +244,15 @@ ADDED_BY_ANSIBLE = {
 }
 
 
+@functools.cache
+def _returns(name: str) -> Mapping[str, Any]:
+    """Unlike `read`, this is fast and includes the private modules."""
+    return yaml.load(getattr(_imported(name), "RETURN", ""), yaml.CSafeLoader) or {}
+
+
 def errors_of_result(name: str, result: Mapping[str, Any]) -> list[str]:
     """Differences between an actual module result and its RETURN block."""
-    returns = read(name).returns
+    returns = _returns(name)
     unknown = [
         found
         for key, value in result.items()

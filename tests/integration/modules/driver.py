@@ -24,6 +24,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.testing import patch_module_args
 
 from etcd_testbed import Cluster, Member, waiting
+from tests.documentation import errors_of_result
 
 MODULES = "ansible_collections.quorum.etcd.plugins.modules"
 
@@ -94,7 +95,7 @@ class Run:
 
 
 def run_main(module: str, arguments: dict[str, Any], check_mode: bool = False) -> Run:
-    """Runs `main()` of a module of the collection."""
+    """Runs `main()` of a module of the collection, and requires the result to match its RETURN block."""
     main = importlib.import_module(f"{MODULES}.{module}").main
     printed = io.StringIO()
     warned: list[str] = []
@@ -106,7 +107,9 @@ def run_main(module: str, arguments: dict[str, Any], check_mode: bool = False) -
     result = json.loads(printed.getvalue())
     # Since 2.22, modules return the secrets to mask, and the controller removes them from the result.
     result.pop("_ansible_new_secrets", None)
-    return Run(result, time.monotonic() - began, "\n".join(warned))
+    seconds = time.monotonic() - began
+    assert errors_of_result(module, result) == [], result
+    return Run(result, seconds, "\n".join(warned))
 
 
 def ensure(cluster: Cluster | None, host: Member | None = None, check_mode: bool = False, **options: Any) -> Run:
