@@ -2,6 +2,58 @@ ancestor: null
 releases:
   0.1.0:
     changes:
+      breaking_changes:
+      - A cluster is not bootstrapped beside unused data, and a takeover that would
+        drop a setting is refused. Action or override - ``etcd_cluster_accept``.
+      - A concurrent run is refused. Action or override - ``etcd_cluster_wait_for_run``.
+      - A new host whose distribution has no etcd 3.4 or newer is refused. Fedora
+        and SUSE get their own package names and holds. Action or override - ``etcd_cluster_version``,
+        ``etcd_cluster_packages``.
+      - Empty hosts do not bootstrap if they were members, or if private CAs for the
+        cluster name exist. Action or override - ``etcd_cluster_forget``.
+      - Enabling authentication on a cluster in use is refused. Action or override
+        - ``etcd_cluster_accept``.
+      - Fact ``etcd_cluster__backup`` - Has a public alias. Action or override - Use
+        ``etcd_cluster_backup_result``.
+      - For restarts, accepting ``would_lose_quorum`` applies only to two-member clusters.
+      - Module and inventory options - Misspelled booleans, and booleans given for
+        numbers or names, are refused. Action or override - Use an accepted form.
+      - Passwords and the CA passphrase - A value that Ansible would mask in a result
+        is refused (``masked_result``). Action or override - Choose another.
+      - Playbooks fail on an empty group, and the role refuses to plan for part of
+        a group.
+      - Presets - ``wan`` sets ``snapshot-catchup-entries`` instead of ``snapshot-count``.
+        ``small`` no longer sets ``max-snapshots``. Action or override - Expect a
+        rolling restart.
+      - 'Upgrades, downgrades, restores and CA rotations take a backup first. Action
+        or override - ``etcd_cluster_backup_before_change: false``.'
+      - With ``ETCDCTL_CACERT`` or ``ETCDCTL_CERT`` set, the default endpoint uses
+        TLS. Action or override - Set ``endpoints``.
+      - With only ``https`` endpoints, no password is sent to an advertised ``http``
+        URL. Action or override - Add the URL to ``endpoints``.
+      - With the default callback, the playbooks print a failure as text instead of
+        JSON. Action or override - ``-v``.
+      - '``etcd_ca_info`` - Has no ``names`` option. Action or override - Use ``path``
+        or ``files``.'
+      - '``etcd_cluster_ca_dir`` - Must be absolute. Has no default without an inventory
+        file, or with inventories in several directories. Action or override - Set
+        it.'
+      - '``etcd_cluster_data_dir``, ``etcd_cluster_wal_dir`` - Relative paths and
+        system directories are refused. Action or override - Use a dedicated directory.'
+      - '``etcd_cluster_restore_again`` - ``false`` no longer repeats a restore. Action
+        or override - Use a new label.'
+      - '``etcd_cluster_root_password`` - A number is refused. Action or override
+        - Quote it.'
+      - '``etcd_cluster_settings`` - Unknown, duplicate and role-managed flags are
+        refused. Action or override - Follow the message. Move ``listen-metrics-urls``
+        to ``etcd_cluster_metrics_urls``.'
+      - '``etcd_cluster_wal_dir`` - Names the parent of the ``wal`` directory, not
+        the WAL itself. Action or override - Move the WAL, or set the parent.'
+      - '``restore`` and ``recover`` leave the unit of another tool in place, and
+        ``restart`` no longer reads the role''s settings for it. Action or override
+        - Run ``adopt`` first.'
+      - 'apt holds the etcd packages, and needrestart skips etcd. Action or override
+        - ``etcd_cluster_hold_packages: false``.'
       deprecated_features:
       - etcd_certificate_check - ``wanted`` and ``hosts`` will be removed in 10.0.0.
         Use ``certificates`` or ``etcd_certificate_plan``.
@@ -36,9 +88,10 @@ releases:
         etcd bugs and translation of renamed flags.
       release_summary: The first release.
     fragments:
+    - 0.1.0-porting.yml
     - 0.1.0.yml
     modules:
-    - description: List and safely disarm the alarms of an etcd cluster
+    - description: Safely disarm the alarms of an etcd cluster
       name: etcd_alarm
       namespace: ''
     - description: Enable authentication in an etcd cluster
@@ -176,15 +229,54 @@ releases:
     release_date: '2026-12-26'
   0.2.0:
     changes:
+      breaking_changes:
+      - A CA rotation stops after its first stage while a managed client's process
+        is older than the new CA. Action or override - Restart the client, or ``etcd_cluster_accept``.
+      - A provided certificate or CA with a negative serial number is refused, because
+        current etcd versions reject it. Action or override - none; reissue it.
+      - A takeover that would drop a unit directive or a variable is refused, also
+        for a unit without data. Action or override - ``etcd_cluster_unit_settings``,
+        ``etcd_cluster_accept``.
+      - 'The role''s tasks use pipelining, which fails with sudo''s ``requiretty``.
+        Action or override - ``ansible_pipelining: false``, or ``pipelining`` in ``ansible.cfg``.'
+      - 'Your own tasks in a play with the role, and reboot hooks, no longer get pipelining
+        from it. Action or override - ``ansible_pipelining: true``.'
+      - '``ETCDCTL_USER`` - With ``ETCDCTL_PASSWORD``, the whole value is the name,
+        as in etcdctl. Action or override - Remove ``:PASSWORD`` from it.'
+      - '``adopt`` does not add the role''s sandbox, and keeps the certificates if
+        it cannot issue them. Action or override - ``etcd_cluster_sandbox``, ``etcd_cluster_certificates``.'
+      - '``ansible_become`` - No longer applies to tasks on the controller. Action
+        or override - If root owns the CA or monitoring directory, ``chown -R`` it
+        to your user.'
+      - '``backup`` and ``maintain`` show differences only on request. Action or override
+        - ``--diff``.'
+      - '``deploy`` refuses a drop-in that sets other ``ETCD_*`` variables than the
+        inventory. Action or override - Move them to ``etcd_cluster_settings``.'
+      - '``etcd_cluster_address`` - A new member uses the network of the existing
+        ones, or is refused. A new cluster prefers ``ansible_host`` to the default
+        route. Existing members keep their address. Action or override - Set it, or
+        ``etcd_cluster_network``, for another network.'
+      - '``etcd_cluster_backup_dir``, ``etcd_cluster_monitoring_dir`` - If the hosts
+        are listed in a subdirectory of ``-i DIRECTORY``, the defaults are beside
+        that directory, not inside it. Action or override - Move the files, and update
+        Prometheus.'
+      - '``etcd_cluster_ca_dir``, with ``-i DIRECTORY`` - New CAs are stored beside
+        the directory. Existing ones inside it stay in use. Action or override - To
+        stop Ansible''s warnings about them, move ``etcd-ca`` beside the directory.'
+      - '``etcd_cluster_info`` does not report a split cluster as ``healthy``.'
+      - '``etcd_cluster_settings`` - Spaces after commas are removed from list flags
+        such as ``cipher-suites``. Action or override - Expect a rolling restart if
+        a value has any.'
+      - '``etcd_cluster_unit_settings`` - ``WatchdogSec``, ``RuntimeMaxSec`` and ``LimitCPU``
+        are refused unless they are off. So is an empty ``Environment``, ``EnvironmentFile``
+        or ``ExecStartPost``. Action or override - Remove them.'
+      - '``etcd_member`` does not update a member by name while its registered host
+        is an endpoint that does not respond. Action or override - ``member_id``.'
       bugfixes:
-      - Modules detect the endpoints of a second cluster also when authentication
-        is enabled.
       - all modules and playbooks that change a cluster or store a backup - refuse
         with ``split_brain`` if several processes run with one member ID, such as
         hosts that were started with etcd's defaults, or a cloned host. ``status``,
         ``check`` and ``etcd_cluster_info`` report it.
-      - etcd_backup, etcd_data_dir_snapshot - replay the WAL whenever it reaches back
-        to the database, also in ``recover``.
       - etcd_certificate_check - reports a negative serial number, a duplicate extension
         and a critical key identifier, which OpenSSL accepts and etcd rejects.
       - etcd_cluster - ``check`` reports a managed client whose processes do not use
@@ -199,35 +291,8 @@ releases:
       - etcd_cluster role - ``adopt`` keeps all unit directives, environment variables,
         certificate lifetimes and the backup schedule, refuses what it would lose,
         and keeps a copy of the unit.
-      - etcd_cluster role - ``adopt`` restores the role's unit if the previous tool
-        has overwritten it without a restart.
       - etcd_cluster role - ``check`` and ``status`` report a member that has no data,
         or that runs on deleted or replaced files. ``restart`` refuses it with ``data_lost``.
-      - etcd_cluster role - ``deploy`` starts a stopped majority with authentication
-        enabled, and restores edited or deleted files of scheduled jobs.
-      - etcd_cluster role - ``maintain`` and its timer no longer fill a disk with
-        a failed defragmentation. Each timer defragments only its own member.
-      - etcd_cluster role - ``recover`` does not count a member with a damaged database
-        towards a quorum that could return.
-      - etcd_cluster role - ``restore`` and ``recover`` start above the revision of
-        the cluster that they replace.
-      - etcd_cluster role - ``restore`` and ``recover`` treat a member that rejects
-        the login or the TLS handshake as running.
-      - etcd_cluster role - ``restore`` detects a wrong root password before it stops
-        a member.
-      - etcd_cluster role - ``restore`` warns if it cannot back up a cluster without
-        quorum, and continues if all databases are damaged.
-      - etcd_cluster role - ``restore``, ``recover`` and ``uninstall`` lose v2 keys
-        only if ``v2_keys`` is accepted.
-      - etcd_cluster role - ``status`` and ``check`` do not report another cluster's
-        backup as the newest one.
-      - etcd_cluster role - ``upgrade`` and ``downgrade`` refuse to replace a binary
-        that another etcd on the host uses (``would_affect_other_etcd``), and a rollback
-        keeps a binary that another process runs.
-      - etcd_cluster role - a client's ``systemctl`` reload command no longer starts
-        a stopped etcd on its host.
-      - etcd_cluster role - a member is not stopped if its disk is full or read-only,
-        or its unit is masked.
       - etcd_cluster role - a member that stops or restarts during discovery is no
         longer taken for a process without a unit, which caused a wrong ``managed_elsewhere``
         refusal.
@@ -237,52 +302,18 @@ releases:
       - etcd_cluster role - a package installation no longer leaves the link ``etcd.service.replaced``.
       - etcd_cluster role - a replacement on the same host no longer asks you to update
         the clients.
-      - etcd_cluster role - a wipe sets aside data that may be the only copy, and
-        a wipe after an earlier ``uninstall`` takes a backup.
-      - etcd_cluster role - accept an inline ``!vault`` password or passphrase with
-        ``roles`` on ansible-core 2.18.
-      - etcd_cluster role - by default, ``check`` no longer pauses writes to hash
-        a large database.
-      - etcd_cluster role - connection variables that depend on ``inventory_hostname``
-        no longer send a step to the wrong host, and no connection variable applies
-        to the steps on the controller.
       - etcd_cluster role - do not escalate privileges on the controller if ``ansible_become``
         is set.
       - etcd_cluster role - do not remove or replace another tool's ``etcd-backup.timer``.
-      - etcd_cluster role - do not write file contents to the journal of a host.
-      - etcd_cluster role - every entry point obeys the keyword ``check_mode`` as
-        it does ``--check``. ``uninstall`` removed packages in such a play.
-      - etcd_cluster role - every playbook refuses ports, endpoints and directories
-        that belong to another instance on the host than the selected one. ``backup``
-        and ``check`` could work on the wrong cluster.
       - etcd_cluster role - if the hosts are listed in a subdirectory of the inventory,
         store backups and monitoring files beside the inventory, and save adopted
         variables where Ansible loads them.
       - etcd_cluster role - in a container, inspecting a member that systemd is just
         starting no longer fails with ``Permission denied``.
-      - etcd_cluster role - installing or removing packages no longer masks, enables
-        or stops the ``etcd.service`` of another cluster, and does not run needrestart.
-      - etcd_cluster role - logged-in clients no longer hang after a restore. Managed
-        clients are reloaded and verified.
-      - etcd_cluster role - managed clients keep working when ``deploy`` creates CAs
-        or switches provided ones.
-      - etcd_cluster role - no playbook changes or backs up a group whose hosts run
-        several clusters, or a cluster with another name (``cluster_name_mismatch``).
-        ``uninstall`` could wipe such hosts.
-      - etcd_cluster role - on ansible-core 2.21 and 2.22, ``--limit`` works, a failure
-        prints one error, and a run prints no deprecation warning.
       - etcd_cluster role - pipelining applies only to the role's own tasks, and no
         longer overrides ``ansible.cfg``.
-      - etcd_cluster role - programs such as ``ctr`` and the clients' reload commands
-        are also found in ``/usr/local/bin``, ``/opt/bin``, ``/snap/bin`` and the
-        ``sbin`` directories if ``PATH`` omits them.
-      - etcd_cluster role - refuse every strategy that is derived from ``free``, such
-        as ``mitogen_free``.
       - etcd_cluster role - refuse with ``not_understood`` instead of replacing a
         unit whose settings cannot be read.
-      - etcd_cluster role - server and peer certificates get RSA keys if ``cipher-suites``
-        allows no others. ECDSA keys locked out TLS 1.2 clients, and ``deploy`` now
-        replaces them without a restart.
       - etcd_cluster role - set ``ETCD_UNSUPPORTED_ARCH`` where etcd needs it.
       - etcd_cluster role - spaces after commas in list settings such as ``cipher-suites``
         no longer reach etcd.
@@ -290,55 +321,27 @@ releases:
         stopped.
       - etcd_cluster role - store new CAs beside an inventory that is a directory.
         Existing ones inside it stay in use.
-      - etcd_cluster role - the backup and maintenance timers no longer start a stopped
-        etcd. Installed timers are corrected without a restart, also by runs that
-        do not set their schedule.
-      - etcd_cluster role - the backup before a change is rehearsed with the member's
-        present binary, and the backup timer follows a version change to another directory.
-      - etcd_cluster role - the default CA and backup directories are found whether
-        the inventory is given as a file, a directory or a link.
-      - etcd_cluster role - the host of a removed member can rejoin after a CA rotation.
       - etcd_cluster role - the summary lists the data that ``remove`` deletes, the
         backups that the retention deletes, and the data that remains on the hosts.
-      - etcd_cluster role - timers keep working after a distribution upgrade removes
-        their Python interpreter. The playbook that installed a timer corrects it
-        in its next run.
-      - etcd_cluster role - timers no longer get a login that etcd rejects.
       - etcd_cluster role - use the host's own address if ``ansible_host`` is a floating
         IP, and refuse an ``etcd_cluster_address`` on which the host cannot listen
         before anything is installed.
       - etcd_cluster role - verify that a restarted member runs with its new settings,
         and refuse a drop-in that overrides them with ``settings_overridden``.
-      - etcd_cluster role - when lost hosts return after a recovery or restore, the
-        new cluster is known as their successor.
       - etcd_cluster_info - a split cluster is no longer ``healthy``.
       - etcd_cluster_info, etcd_alarm - members are hashed one at a time, so that
         damaged databases cannot crash several at once. The comparison also works
         during a compaction and at the compacted revision.
       - etcd_cluster_plan - remove a learner whose host has another address now, and
         add the host again.
-      - etcd_member - ``state=promoted`` no longer creates a Raft entry to test the
-        learner in check mode.
       - etcd_member - a repeated removal by ``name`` and ``peer_urls`` succeeds if
         the members share a name, and an addition under a shared name asks for a unique
         one.
       - etcd_member - refuse to add a host that runs on a copy of a member's data,
         or to move that member's peer URLs to it. A change of peer URLs needs ``member_id``
         if an endpoint on the member's former host does not respond.
-      - etcd_member, etcd_gate, etcd_restart, etcd_cluster role - a member that catches
-        up by snapshot becomes ready although no client writes. In your own join playbook,
-        start etcd with ``no_block``.
-      - etcd_recovery_plan - do not report that no write is lost if there are v2 keys,
-        or if the survivor is behind.
-      - etcd_served_certificate - an unreachable port is no longer reported as a rejected
-        certificate.
-      - etcd_snapshot - do not hash more than 150,000 key revisions, which paused
-        writes.
-      - etcd_snapshot, etcd_backup - warn that v2 keys are left out.
       - modules - if ``ETCDCTL_PASSWORD`` is set, the whole value of ``ETCDCTL_USER``
         is the user name, as in etcdctl.
-      - modules - if members advertise only wildcard or loopback client URLs, refusals
-        say to list all endpoints or to correct the URLs.
       - modules - with ``transport=grpc``, an unreadable trust store is a ``tls_error``
         instead of a traceback.
       - modules - with ansible-core 2.22, an ``ETCDCTL_USER`` that may contain a password
@@ -346,8 +349,6 @@ releases:
       - modules, etcd_cluster role - lists that are given as text have one syntax.
         Modules read ``[a,b]`` as two items, and role variables may have one item
         per line.
-      - release_archive - download in a module process, because a network call can
-        crash Ansible's worker on macOS.
       deprecated_features:
       - evaluate, role_check - the role no longer uses these modules. They will be
         removed in 10.0.0.
@@ -367,25 +368,14 @@ releases:
         if your own playbooks use it.
       - client_files - add the options ``processes`` and ``force_reload``, and the
         return values ``endpoints`` and ``processes``.
-      - etcd_alarm, etcd_defrag - add ``disks``, with which a defragmentation without
-        room is refused.
       - etcd_cluster role - ``--limit`` selects the members to change in ``deploy``,
         ``plan``, ``restart``, ``reboot`` and ``upgrade``.
-      - etcd_cluster role - ``adopt`` renews another tool's expired certificates if
-        it has the CA key.
       - etcd_cluster role - ``check`` compares the members' data (see ``etcd_cluster_check_hashes``),
         and warns about etcd versions with a known fault.
-      - etcd_cluster role - ``deploy`` changes the root password with ``etcd_cluster_previous_root_password``,
-        resets a lost one, and updates the timers.
       - etcd_cluster role - ``etcd_cluster_maintain_schedule`` runs maintenance from
         a timer on the hosts.
       - etcd_cluster role - ``etcd_cluster_validate_certs`` allows the playbooks to
         operate members with ``auto-tls``.
-      - etcd_cluster role - ``maintain`` names the largest key prefixes if live data
-        fills the quota.
-      - etcd_cluster role - ``plan`` lists everything that ``deploy`` would change.
-        ``check`` fails if a timer, authentication, TLS or a client's access from
-        the inventory is missing, and warns about other differences.
       - etcd_cluster role - ``remove`` takes a member ID in ``etcd_cluster_member``,
         for a member that has never started.
       - etcd_cluster role - ``replace`` also rebuilds other members that have lost
@@ -394,19 +384,8 @@ releases:
         tool manages its systemd unit, and leaves that tool's files unchanged.
       - etcd_cluster role - ``restart`` does not test the configuration of a member
         that is unchanged since its start.
-      - etcd_cluster role - ``restore`` compares the snapshot with the data that it
-        replaces, can replace its root password, and stops writes for a shorter time.
-      - etcd_cluster role - ``status`` and ``check`` show every cluster in the group,
-        with its hosts and revision.
-      - etcd_cluster role - ``status``, ``check`` and failed starts name the cause,
-        its evidence and the repair. Plays get them in ``etcd_cluster_diagnosis.findings``.
-      - etcd_cluster role - ``upgrade`` and ``downgrade`` move a member to another
-        ``etcd_cluster_program_dir`` with every installation source.
       - etcd_cluster role - a failed task's message is its cause, and ``backup`` and
         ``maintain`` show differences only with ``--diff``.
-      - etcd_cluster role - a new cluster gets CA and backup directories with a suffix,
-        such as ``etcd-ca/etcd@prod``, if a sibling inventory or another etcd on the
-        hosts would have the same ones.
       - etcd_cluster role - add ``etcd_cluster_network``, the subnet or interface
         on which new members get their address.
       - etcd_cluster role - add ``etcd_cluster_sandbox``, and allow ``Install``, ``EnvironmentFile``
@@ -414,88 +393,47 @@ releases:
       - etcd_cluster role - add the value ``host`` of ``etcd_cluster_certificates``,
         for files that something else maintains on the hosts. ``adopt`` uses it if
         the role cannot issue certificates.
-      - etcd_cluster role - an unreachable host is refused with the possible next
-        steps (``host_unreachable``).
       - etcd_cluster role - every member gets ``etcdctl.sh``, which runs etcdctl with
         its endpoints and certificates.
-      - etcd_cluster role - managed hosts record the cluster's name, its ID, the IDs
-        that it replaced and its retired CAs.
       - etcd_cluster role - next steps name role variables and playbook commands instead
         of module options, and on another tool's cluster only playbooks that work
         there. Modules name their own options.
       - etcd_cluster role - operate members that systemd starts through a script,
         a launcher or ``docker run``.
-      - etcd_cluster role - plans name the other etcd instances that a run starts
-        or stops. ``reboot`` waits for their units, and refuses to cost their cluster
-        its quorum.
       - etcd_cluster role - runs fewer tasks, and ``-v`` shows why each one ran or
         was skipped. Some task names have changed.
-      - etcd_cluster role - the CA directory is needed only for signing, and ``rotate_certificates``
-        replaces lost CAs.
       - etcd_cluster role - the new playbook ``uninstall`` removes a cluster from
         its hosts.
-      - etcd_cluster role - the plan names the host, directory, cluster ID, revision
-        and size of the data that a run discards.
       - etcd_cluster role - with ``etcd_cluster_textfile_dir``, the hosts export metrics
         about certificates, backups, maintenance and alarms. The alert rules and the
         dashboard use them.
-      - etcd_cluster_info - add ``count_keys``.
-      - etcd_cluster_info - return ``findings``, compare the members' revisions, and
-        report slow disks, slow peers and frequent leader changes.
-      - etcd_data_dir_info - return ``directory.replay``.
-      - etcd_data_dir_info - return ``v2_keys``.
-      - etcd_host_info - ``certificates[].key_type`` makes a certificate with another
-        type of key due for renewal.
       - etcd_host_info - ``service.unchanged_since_start`` reports whether a restart
         would start what is already running.
-      - etcd_host_info - return ``disks``, ``service.masked`` and, on request, ``evidence``.
-      - etcd_host_info - return ``enabled`` and ``starts_member`` for each timer.
       - etcd_host_info - return ``set_aside``, the directories in which restores have
         kept the previous data.
-      - etcd_host_info - return the host's ``time``.
       - etcd_member - return a learner's progress in ``refusal.progress`` when its
         promotion is refused.
-      - etcd_snapshot_restore - add ``min_raft_index``, and options that verify or
-        replace the root password.
-      - etcd_snapshot_restore - add the option ``min_revision``.
       - member_service - ``state=enabled`` enables a unit, and reloads systemd if
         necessary.
-      - modules - add the connection option ``previous_password``, with which ``etcd_authentication``
-        changes the password.
       - plugins - the short description of each building block of the role starts
         with ``Internal:``.
       - status_table filter - add the option ``findings``.
       release_summary: Operates the clusters of other tools, manages clients, and
         adds timers and alerts. If you used an earlier version, read ``docs/reference/upgrade-notes.md``
         before you install it.
-      security_fixes:
-      - etcd_cluster role - ``remove`` and ``replace`` delete the role's private keys,
-        timers and copies of the root password on the host that leaves.
-      - etcd_cluster role - an older copy of the CA directory no longer makes the
-        members trust a retired CA (``ca_stale``).
     fragments:
+    - 0.2.0-porting.yml
     - 0.2.0.yml
     - client-verification.yml
-    - diagnosis.yml
-    - disaster-recovery.yml
-    - discarded-data.yml
     - everyday-jobs.yml
     - existing-hosts.yml
-    - identification.yml
-    - idle-joins.yml
-    - instance-selection.yml
     - internal-plugins.yml
     - lost-data.yml
     - member-identity.yml
     - member-network.yml
     - next-steps.yml
     - role-steps.yml
-    - side-effects.yml
-    - step-scopes.yml
     modules:
-    - description: 'Internal: Create private CAs, or encrypt their keys'
-      name: ca_files
-      namespace: ''
     - description: 'Internal: Install the files of an etcd client and reload it'
       name: client_files
       namespace: ''
@@ -504,13 +442,6 @@ releases:
       namespace: ''
     - description: Manage an etcd user, its password and its roles
       name: etcd_user
-      namespace: ''
-    - description: 'Internal: Sign another tool''s expired certificates again, or
-        install the results'
-      name: expired_certificates
-      namespace: ''
-    - description: 'Internal: Stop units and delete files'
-      name: host_cleanup
       namespace: ''
     - description: 'Internal: Copy a large file to a host, and show progress'
       name: host_copy
@@ -523,9 +454,6 @@ releases:
       namespace: ''
     - description: 'Internal: Issue keys and certificates from the private CAs'
       name: member_certificates
-      namespace: ''
-    - description: 'Internal: Describe a member''s data, or set it aside'
-      name: member_data
       namespace: ''
     - description: 'Internal: Discover the etcd instances on a host'
       name: member_discovery_info
@@ -552,9 +480,6 @@ releases:
     - description: 'Internal: Show the summary of a run of the etcd\_cluster role'
       name: role_summary
       namespace: ''
-    - description: 'Internal: Reset the root password with a certificate'
-      name: root_password_reset
-      namespace: ''
     plugins:
       connection:
       - description: 'Internal: Run tasks on the controller as the user who runs Ansible'
@@ -573,4 +498,272 @@ releases:
           role'
         name: role_value
         namespace: null
+    release_date: '2026-12-28'
+  0.3.0:
+    changes:
+      breaking_changes:
+      - A maintenance timer defragments only its own member, so every host needs one.
+        Action or override - Run ``maintain``.
+      - A restore starts above the revision that it replaces, which can add several
+        billion.
+      - A wipe keeps data that is not a replica of the running cluster as ``member-before-wipe-TIME``.
+        Action or override - Delete it afterwards.
+      - If a playbook needs a host that is unreachable, it fails with ``host_unreachable``
+        and exit code 2, not 4.
+      - Playbooks refuse a masked unit, and ``deploy`` overwrites manual edits of
+        a job's units. Action or override - ``systemctl unmask``; use drop-ins.
+      - Playbooks refuse hosts of a cluster with another ``etcd_cluster_name``, and
+        CAs that a rotation has retired. Action or override - ``etcd_cluster_accept``,
+        in ``deploy``.
+      - Playbooks refuse to restart a member whose disk is full or read-only. Action
+        or override - ``etcd_cluster_accept``.
+      - Several etcd instances on a host - Ports, endpoints or directories of another
+        instance are refused, also by ``status``, ``check`` and ``backup``. Action
+        or override - Correct them, or give each cluster its own inventory.
+      - Steps on the controller use Ansible's own Python, even with ``-e ansible_python_interpreter``.
+      - The ``hash`` of a snapshot with over 150,000 key revisions is ``null``, because
+        hashing pauses writes.
+      - 'The keyword ``check_mode`` applies to the whole role, so ``check_mode: false``
+        makes changes under ``--check``. Action or override - Remove the keyword.'
+      - The second run of a change of provided CAs refuses to lock out a managed client.
+        Action or override - ``etcd_cluster_accept``.
+      - Timers no longer start etcd. ``deploy`` corrects installed ones, and so does
+        ``backup`` on another tool's cluster.
+      - Without usable CA keys, ``deploy`` warns about due certificates and installs
+        no CA bundles. A run that must sign refuses with ``ca_lost``. Action or override
+        - Provide the CA directory.
+      - '``adopt`` renews expired certificates in the previous tool''s files. Action
+        or override - none; it keeps ``*.before-renewal``.'
+      - '``check`` fails for a wrong root password, even if etcd responds without
+        a login. Action or override - Correct the password.'
+      - '``check`` fails for more findings, such as a timer or authentication that
+        the inventory asks for and the cluster lacks. Jobs of an earlier release are
+        a ``drift`` warning until their playbook runs. Action or override - Run it
+        with the variables of the deployment.'
+      - '``cipher-suites`` with only RSA suites - ``deploy`` replaces ECDSA server
+        and peer keys, without a restart.'
+      - '``database_only`` permits a loss instead of ignoring the WAL: entries that
+        can be replayed are included.'
+      - '``etcd_alarm`` warns that ``state: listed``, its default, is deprecated.
+        Action or override - Use ``etcd_alarm_info``.'
+      - '``etcd_cluster_ca_dir``, ``etcd_cluster_backup_dir`` - A new cluster gets
+        a suffix if a sibling inventory has the same cluster name. A cluster that
+        shares its backup directory with a sibling continues in its own. Action or
+        override - Update jobs that copy that directory. If two clusters share CAs,
+        copy the directory and set ``etcd_cluster_ca_dir`` for each before a CA rotation.'
+      - '``etcd_cluster_check_hashes`` - By default, ``check`` hashes only a small
+        database. Action or override - Set it to ``true`` to hash at any size, which
+        pauses writes.'
+      - '``reboot`` awaits the other etcd units of a host, and refuses to cost their
+        cluster its quorum. Action or override - ``etcd_cluster_accept``.'
+      - '``remove`` and ``replace`` delete the role''s keys, certificates and timers
+        on the host that leaves. Action or override - none; give other programs their
+        own keys.'
+      - '``restore`` and ``recover`` refuse a wrong password with ``root_password_unknown``,
+        reload the managed clients, and fail if one cannot read. Action or override
+        - ``etcd_cluster_previous_root_password``; ``etcd_cluster_clients: []``.'
+      - '``restore`` kills the old members, and a restored cluster starts at a high
+        Raft index. Do not finish such a restore with an earlier release.'
+      - '``restore`` refuses members that reject the login or the TLS handshake, because
+        it cannot back them up. Action or override - ``etcd_cluster_backup_before_change:
+        false``.'
+      - '``restore``, ``recover`` and ``uninstall`` with a wipe refuse to lose v2
+        keys. Action or override - ``etcd_cluster_accept``.'
+      - '``upgrade`` and ``downgrade`` refuse to replace a binary that another etcd
+        uses. Action or override - Its own directory, or ``etcd_cluster_accept``.'
+      bugfixes:
+      - Modules detect the endpoints of a second cluster also when authentication
+        is enabled.
+      - etcd_backup, etcd_data_dir_snapshot - replay the WAL whenever it reaches back
+        to the database, also in ``recover``.
+      - etcd_cluster role - ``adopt`` restores the role's unit if the previous tool
+        has overwritten it without a restart.
+      - etcd_cluster role - ``deploy`` starts a stopped majority with authentication
+        enabled, and restores edited or deleted files of scheduled jobs.
+      - etcd_cluster role - ``maintain`` and its timer no longer fill a disk with
+        a failed defragmentation. Each timer defragments only its own member.
+      - etcd_cluster role - ``recover`` does not count a member with a damaged database
+        towards a quorum that could return.
+      - etcd_cluster role - ``restore`` and ``recover`` start above the revision of
+        the cluster that they replace.
+      - etcd_cluster role - ``restore`` and ``recover`` treat a member that rejects
+        the login or the TLS handshake as running.
+      - etcd_cluster role - ``restore`` detects a wrong root password before it stops
+        a member.
+      - etcd_cluster role - ``restore`` warns if it cannot back up a cluster without
+        quorum, and continues if all databases are damaged.
+      - etcd_cluster role - ``restore``, ``recover`` and ``uninstall`` lose v2 keys
+        only if ``v2_keys`` is accepted.
+      - etcd_cluster role - ``status`` and ``check`` do not report another cluster's
+        backup as the newest one.
+      - etcd_cluster role - ``upgrade`` and ``downgrade`` refuse to replace a binary
+        that another etcd on the host uses (``would_affect_other_etcd``), and a rollback
+        keeps a binary that another process runs.
+      - etcd_cluster role - a client's ``systemctl`` reload command no longer starts
+        a stopped etcd on its host.
+      - etcd_cluster role - a member is not stopped if its disk is full or read-only,
+        or its unit is masked.
+      - etcd_cluster role - a repeated ``recover`` sets up the clients and timers
+        that an interrupted one has left.
+      - etcd_cluster role - a wipe sets aside data that may be the only copy, and
+        a wipe after an earlier ``uninstall`` takes a backup.
+      - etcd_cluster role - accept an inline ``!vault`` password or passphrase with
+        ``roles`` on ansible-core 2.18.
+      - etcd_cluster role - by default, ``check`` no longer pauses writes to hash
+        a large database.
+      - etcd_cluster role - connection variables that depend on ``inventory_hostname``
+        no longer send a step to the wrong host, and no connection variable applies
+        to the steps on the controller.
+      - etcd_cluster role - do not write file contents to the journal of a host.
+      - etcd_cluster role - every entry point obeys the keyword ``check_mode`` as
+        it does ``--check``. ``uninstall`` removed packages in such a play.
+      - etcd_cluster role - every playbook refuses ports, endpoints and directories
+        that belong to another instance on the host than the selected one. ``backup``
+        and ``check`` could work on the wrong cluster.
+      - etcd_cluster role - installing or removing packages no longer masks, enables
+        or stops the ``etcd.service`` of another cluster, and does not run needrestart.
+      - etcd_cluster role - logged-in clients no longer hang after a restore. Managed
+        clients are reloaded and verified.
+      - etcd_cluster role - managed clients keep working when ``deploy`` creates CAs
+        or switches provided ones.
+      - etcd_cluster role - no playbook changes or backs up a group whose hosts run
+        several clusters, or a cluster with another name (``cluster_name_mismatch``).
+        ``uninstall`` could wipe such hosts.
+      - etcd_cluster role - on ansible-core 2.21 and 2.22, ``--limit`` works, a failure
+        prints one error, and a run prints no deprecation warning.
+      - etcd_cluster role - programs such as ``ctr`` and the clients' reload commands
+        are also found in ``/usr/local/bin``, ``/opt/bin``, ``/snap/bin`` and the
+        ``sbin`` directories if ``PATH`` omits them.
+      - etcd_cluster role - refuse every strategy that is derived from ``free``, such
+        as ``mitogen_free``.
+      - etcd_cluster role - server and peer certificates get RSA keys if ``cipher-suites``
+        allows no others. ECDSA keys locked out TLS 1.2 clients, and ``deploy`` now
+        replaces them without a restart.
+      - etcd_cluster role - the backup and maintenance timers no longer start a stopped
+        etcd. Installed timers are corrected without a restart, also by runs that
+        do not set their schedule.
+      - etcd_cluster role - the backup before a change is rehearsed with the member's
+        present binary, and the backup timer follows a version change to another directory.
+      - etcd_cluster role - the default CA and backup directories are found whether
+        the inventory is given as a file, a directory or a link.
+      - etcd_cluster role - the host of a removed member can rejoin after a CA rotation.
+      - etcd_cluster role - timers keep working after a distribution upgrade removes
+        their Python interpreter. The playbook that installed a timer corrects it
+        in its next run.
+      - etcd_cluster role - timers no longer get a login that etcd rejects.
+      - etcd_cluster role - when lost hosts return after a recovery or restore, the
+        new cluster is known as their successor.
+      - etcd_member - ``state=promoted`` no longer creates a Raft entry to test the
+        learner in check mode.
+      - etcd_member, etcd_gate, etcd_restart, etcd_cluster role - a member that catches
+        up by snapshot becomes ready although no client writes. In your own join playbook,
+        start etcd with ``no_block``.
+      - etcd_recovery_plan - do not report that no write is lost if there are v2 keys,
+        or if the survivor is behind.
+      - etcd_served_certificate - an unreachable port is no longer reported as a rejected
+        certificate.
+      - etcd_snapshot - do not hash more than 150,000 key revisions, which paused
+        writes.
+      - etcd_snapshot, etcd_backup - warn that v2 keys are left out.
+      - modules - if members advertise only wildcard or loopback client URLs, refusals
+        say to list all endpoints or to correct the URLs.
+      - release_archive - download in a module process, because a network call can
+        crash Ansible's worker on macOS.
+      deprecated_features:
+      - etcd_alarm - ``state=listed`` will be removed in 10.0.0. Use ``etcd_alarm_info``.
+      major_changes:
+      - Diagnosis - ``status`` and ``check`` name the cause, its evidence and the
+        repair.
+      - Identification - no run changes another cluster than the inventory's, or undoes
+        a newer state.
+      - Recovery - replace lost CAs, reset the root password, and replay the WAL after
+        a power cut.
+      minor_changes:
+      - etcd_alarm, etcd_defrag - add ``disks``, with which a defragmentation without
+        room is refused.
+      - etcd_cluster role - ``adopt`` renews another tool's expired certificates if
+        it has the CA key.
+      - etcd_cluster role - ``deploy`` changes the root password with ``etcd_cluster_previous_root_password``,
+        resets a lost one, and updates the timers.
+      - etcd_cluster role - ``maintain`` names the largest key prefixes if live data
+        fills the quota.
+      - etcd_cluster role - ``plan`` lists everything that ``deploy`` would change.
+        ``check`` fails if a timer, authentication, TLS or a client's access from
+        the inventory is missing, and warns about other differences.
+      - etcd_cluster role - ``restore`` compares the snapshot with the data that it
+        replaces, can replace its root password, and stops writes for a shorter time.
+      - etcd_cluster role - ``status`` and ``check`` show every cluster in the group,
+        with its hosts and revision.
+      - etcd_cluster role - ``status``, ``check`` and failed starts name the cause,
+        its evidence and the repair. Plays get them in ``etcd_cluster_diagnosis.findings``.
+      - etcd_cluster role - ``upgrade`` and ``downgrade`` move a member to another
+        ``etcd_cluster_program_dir`` with every installation source.
+      - etcd_cluster role - a new cluster gets CA and backup directories with a suffix,
+        such as ``etcd-ca/etcd@prod``, if a sibling inventory or another etcd on the
+        hosts would have the same ones.
+      - etcd_cluster role - an unreachable host is refused with the possible next
+        steps (``host_unreachable``).
+      - etcd_cluster role - managed hosts record the cluster's name, its ID, the IDs
+        that it replaced and its retired CAs.
+      - etcd_cluster role - plans name the other etcd instances that a run starts
+        or stops. ``reboot`` waits for their units, and refuses to cost their cluster
+        its quorum.
+      - etcd_cluster role - the CA directory is needed only for signing, and ``rotate_certificates``
+        replaces lost CAs.
+      - etcd_cluster role - the plan names the host, directory, cluster ID, revision
+        and size of the data that a run discards.
+      - etcd_cluster_info - add ``count_keys``.
+      - etcd_cluster_info - return ``findings``, compare the members' revisions, and
+        report slow disks, slow peers and frequent leader changes.
+      - etcd_data_dir_info - return ``directory.replay``.
+      - etcd_data_dir_info - return ``v2_keys``.
+      - etcd_host_info - ``certificates[].key_type`` makes a certificate with another
+        type of key due for renewal.
+      - etcd_host_info - return ``disks``, ``service.masked`` and, on request, ``evidence``.
+      - etcd_host_info - return ``enabled`` and ``starts_member`` for each timer.
+      - etcd_host_info - return the host's ``time``.
+      - etcd_snapshot_restore - add ``min_raft_index``, and options that verify or
+        replace the root password.
+      - etcd_snapshot_restore - add the option ``min_revision``.
+      - modules - add the connection option ``previous_password``, with which ``etcd_authentication``
+        changes the password.
+      release_summary: Protects a cluster with a past, names the cause of a failure,
+        and recovers from lost CAs, passwords and disks. If you used an earlier version,
+        read ``docs/reference/upgrade-notes.md`` before you install it.
+      security_fixes:
+      - etcd_cluster role - ``remove`` and ``replace`` delete the role's private keys,
+        timers and copies of the root password on the host that leaves.
+      - etcd_cluster role - an older copy of the CA directory no longer makes the
+        members trust a retired CA (``ca_stale``).
+    fragments:
+    - 0.3.0-porting.yml
+    - 0.3.0.yml
+    - diagnosis.yml
+    - disaster-recovery.yml
+    - discarded-data.yml
+    - identification.yml
+    - idle-joins.yml
+    - instance-selection.yml
+    - side-effects.yml
+    - step-scopes.yml
+    modules:
+    - description: 'Internal: Create private CAs, or encrypt their keys'
+      name: ca_files
+      namespace: ''
+    - description: List the alarms of an etcd cluster
+      name: etcd_alarm_info
+      namespace: ''
+    - description: 'Internal: Sign another tool''s expired certificates again, or
+        install the results'
+      name: expired_certificates
+      namespace: ''
+    - description: 'Internal: Stop units and delete files'
+      name: host_cleanup
+      namespace: ''
+    - description: 'Internal: Describe a member''s data, or set it aside'
+      name: member_data
+      namespace: ''
+    - description: 'Internal: Reset the root password with a certificate'
+      name: root_password_reset
+      namespace: ''
     release_date: '2026-12-29'

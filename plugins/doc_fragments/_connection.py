@@ -89,7 +89,7 @@ options:
       - A password to try if etcd rejects the first one, so that a task works before and after a password change.
       - It is masked like O(password).
     type: str
-    version_added: 0.2.0
+    version_added: 0.3.0
   root_password_file:
     description:
       - A file whose first line is the password of the user V(root), on the host that runs the module.

@@ -16,7 +16,7 @@ options:
       - The module refuses with V(disk_full), before its first step, if a member lacks room for a copy of its data.
     type: list
     elements: dict
-    version_added: 0.2.0
+    version_added: 0.3.0
     suboptions:
       name:
         description: The name of the member.

@@ -61,7 +61,7 @@ options:
       - Before a refusal, the module reads the database file there for up to 30 seconds. V(space_not_freed) then names
         the largest key prefixes, and O(disks) need no room for the history that O(compact) discards.
     type: path
-    version_added: 0.2.0
+    version_added: 0.3.0
 seealso:
   - module: quorum.etcd.etcd_alarm_info
   - module: quorum.etcd.etcd_defrag

@@ -96,7 +96,7 @@ password_changed:
   type: bool
   returned: success
   sample: false
-  version_added: 0.2.0
+  version_added: 0.3.0
 users:
   description: The names of all users. In check mode, this includes users that would be created.
   type: list

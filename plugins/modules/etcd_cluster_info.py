@@ -39,7 +39,7 @@ options:
       - Whether to return RV(key_count).
     type: bool
     default: false
-    version_added: 0.2.0
+    version_added: 0.3.0
   expires_within_days:
     description:
       - Report certificates that expire within this number of days in RV(concerns). V(0) disables the check.
@@ -107,7 +107,7 @@ key_count:
   type: int
   returned: when O(count_keys=true)
   sample: 412
-  version_added: 0.2.0
+  version_added: 0.3.0
 cluster_version:
   description:
     - The cluster version, which is the lowest minor version among the members. V(null) if unknown.
@@ -384,7 +384,7 @@ findings:
   type: list
   elements: dict
   returned: success
-  version_added: 0.2.0
+  version_added: 0.3.0
   sample:
     - code: lag
       severity: warning

@@ -538,7 +538,7 @@ rejection:
   type: dict
   returned: success
   sample: {code: auth_failed}
-  version_added: 0.2.0
+  version_added: 0.3.0
 deferred:
   description: The members outside O(limit) that would otherwise be restarted or upgraded.
   type: list

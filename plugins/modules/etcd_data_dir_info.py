@@ -172,7 +172,7 @@ directory:
       elements: str
       returned: always
       sample: [/service/orders/leader]
-      version_added: 0.2.0
+      version_added: 0.3.0
     members:
       description:
         - The member list from the latest Raft snapshot, with all changes up to RV(directory.known_commit) applied.
@@ -328,7 +328,7 @@ directory:
         - Unless C(is_complete) is V(true), later entries are lost. The readable ones concern C(lost_keys) keys.
       type: dict
       returned: always
-      version_added: 0.2.0
+      version_added: 0.3.0
       sample:
         database: /var/lib/etcd/member/snap/db
         start_index: 30

@@ -115,7 +115,7 @@ options:
     description:
       - What to examine for RV(evidence).
     type: dict
-    version_added: 0.2.0
+    version_added: 0.3.0
     suboptions:
       unit:
         description: The systemd unit whose journal is read.
@@ -160,7 +160,7 @@ options:
     description:
       - Path to the record of the cluster's name, IDs and CAs. See RV(history).
     type: path
-    version_added: 0.2.0
+    version_added: 0.3.0
   unfinished_file:
     description:
       - Path to a marker file that exists from the start of the host's configuration until its member is ready.
@@ -229,7 +229,7 @@ options:
           - Renewal is due if the certificate has another type of key. Ignored with O(certificates[].given).
         type: str
         choices: [ECDSA, RSA]
-        version_added: 0.2.0
+        version_added: 0.3.0
       ca:
         description:
           - A CA certificate in PEM format. Renewal is due if the certificate was issued by a different CA.
@@ -611,7 +611,7 @@ service:
       type: bool
       returned: always
       sample: false
-      version_added: 0.2.0
+      version_added: 0.3.0
     enabled:
       description: Whether the unit starts at boot.
       type: bool
@@ -670,7 +670,7 @@ disks:
   elements: dict
   returned: success
   sample: [{path: /var/lib/etcd, size: 10737418240, free: 8589934592, free_inodes: 655000, read_only: false}]
-  version_added: 0.2.0
+  version_added: 0.3.0
   contains:
     path:
       description: The data or WAL directory. If it does not exist, its nearest parent is measured.
@@ -758,19 +758,19 @@ evidence:
   type: dict
   returned: success
   sample: {pid: 0, exit_reason: "walpb: crc mismatch", crashes: []}
-  version_added: 0.2.0
+  version_added: 0.3.0
 time:
   description: The host's time, in seconds since the epoch.
   type: float
   returned: success
   sample: 1767225600.25
-  version_added: 0.2.0
+  version_added: 0.3.0
 history:
   description: What the host remembers about its cluster. V(null) without O(history_file).
   type: dict
   returned: success
   sample: {record: null, error: null, unit_name: orders, set_aside_ids: [], revision: 42}
-  version_added: 0.2.0
+  version_added: 0.3.0
   contains:
     record:
       description: The contents of O(history_file). V(null) if it does not exist or cannot be read.
@@ -918,13 +918,13 @@ backups:
       type: bool
       returned: always
       sample: true
-      version_added: 0.2.0
+      version_added: 0.3.0
     starts_member:
       description: Whether starting the timer would start etcd, as with the timers of earlier releases.
       type: bool
       returned: always
       sample: false
-      version_added: 0.2.0
+      version_added: 0.3.0
     late:
       description: Whether a backup started but recorded no result within its timeout.
       type: bool

@@ -121,7 +121,7 @@ options:
       - It must be the same for all members. It changes neither the IDs nor a member that is already restored.
     type: int
     default: 0
-    version_added: 0.2.0
+    version_added: 0.3.0
   min_raft_index:
     description:
       - The Raft index at which the new cluster starts, up to 2^52. It must be the same for all members.
@@ -129,7 +129,7 @@ options:
         value above the old cluster's index, it rejects the token at once, and the client logs in again.
     type: int
     default: 0
-    version_added: 0.2.0
+    version_added: 0.3.0
   root_password:
     description:
       - The password that root must have in the new cluster. Ignored if authentication is disabled in the snapshot.
@@ -138,23 +138,23 @@ options:
       - Requires a libcrypt that supports bcrypt, such as libxcrypt. Without one, the module warns, and refuses those
         two options.
     type: str
-    version_added: 0.2.0
+    version_added: 0.3.0
   root_password_file:
     description:
       - A file on the host whose first line is used if O(root_password) is not set.
     type: path
-    version_added: 0.2.0
+    version_added: 0.3.0
   previous_root_password:
     description:
       - If root has this password in the snapshot, the restored data gets O(root_password) instead.
     type: str
-    version_added: 0.2.0
+    version_added: 0.3.0
   reset_root_password:
     description:
       - Whether the restored data gets O(root_password), whatever password root has in the snapshot.
     type: bool
     default: false
-    version_added: 0.2.0
+    version_added: 0.3.0
   replace:
     description:
       - Whether existing data in O(data_dir) and O(wal_dir) may be moved aside, to a name such as
@@ -240,7 +240,7 @@ root_password_replaced:
   type: bool
   returned: success
   sample: false
-  version_added: 0.2.0
+  version_added: 0.3.0
 rehearsed:
   description: Whether this task rehearsed the restore with O(rehearse_with).
   type: bool

@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: expired_certificates
 short_description: "Internal: Sign another tool's expired certificates again, or install the results"
-version_added: 0.2.0
+version_added: 0.3.0
 description:
   - This module is private to the role P(quorum.etcd.etcd_cluster#role), and can change in any release.
 author:

@@ -84,7 +84,7 @@ options:
       - Added to O(days), for a short-lived certificate.
     type: int
     default: 0
-    version_added: 0.2.0
+    version_added: 0.3.0
   passphrase:
     description:
       - The passphrase of encrypted CA keys.

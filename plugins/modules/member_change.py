@@ -85,7 +85,7 @@ options:
     type: list
     elements: dict
     default: []
-    version_added: 0.2.0
+    version_added: 0.3.0
   only:
     description:
       - Limits O(state=activated) and O(state=committed) to these live paths. Other files stay staged.

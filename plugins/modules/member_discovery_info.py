@@ -53,7 +53,7 @@ options:
       - The paths C(ca_cert) and C(client_cert), if they replace the discovered ones. Their expiry is checked too.
     type: dict
     default: {}
-    version_added: 0.2.0
+    version_added: 0.3.0
   settings_file:
     description:
       - The environment file of the role's member, for RV(address).

@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: root_password_reset
 short_description: "Internal: Reset the root password with a certificate"
-version_added: 0.2.0
+version_added: 0.3.0
 description:
   - This module is private to the role P(quorum.etcd.etcd_cluster#role), and can change in any release.
 author:

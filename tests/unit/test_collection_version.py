@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""galaxy.yml, `version_added` and the changelog agree."""
+"""galaxy.yml, `version_added`, the upgrade notes and the changelog agree."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ import re
 import yaml
 
 from tests.documentation import ROOT
+from tools.docs import porting_fragments
 
 RELEASES = yaml.safe_load((ROOT / "changelogs/changelog.yaml").read_text())["releases"]
 
@@ -29,3 +30,11 @@ def test_every_version_added_is_in_the_changelog():
 def test_the_changelog_lists_every_module():
     listed = {module["name"] for release in RELEASES.values() for module in release.get("modules", ())}
     assert {file.stem for file in ROOT.glob("plugins/modules/[!_]*.py")} <= listed
+
+
+def test_the_breaking_changes_are_those_of_the_upgrade_notes():
+    """After editing the notes, run `python -m tools.docs` and `make changelog`."""
+    listed = {version: sorted(one["changes"].get("breaking_changes", ())) for version, one in RELEASES.items()}
+    noted = porting_fragments.entries()
+    assert all(noted.values())
+    assert listed == {version: sorted(noted.get(version, ())) for version in {*RELEASES, *noted}}

@@ -1,0 +1,61 @@
+---
+# Generated from docs/reference/upgrade-notes.md by `python -m tools.docs`.
+breaking_changes:
+  - '``etcd_cluster_ca_dir``, ``etcd_cluster_backup_dir`` - A new cluster gets a suffix if a sibling inventory
+    has the same cluster name. A cluster that shares its backup directory with a sibling continues in
+    its own. Action or override - Update jobs that copy that directory. If two clusters share CAs, copy
+    the directory and set ``etcd_cluster_ca_dir`` for each before a CA rotation.'
+  - Several etcd instances on a host - Ports, endpoints or directories of another instance are refused,
+    also by ``status``, ``check`` and ``backup``. Action or override - Correct them, or give each cluster
+    its own inventory.
+  - '``cipher-suites`` with only RSA suites - ``deploy`` replaces ECDSA server and peer keys, without
+    a restart.'
+  - '``etcd_cluster_check_hashes`` - By default, ``check`` hashes only a small database. Action or override
+    - Set it to ``true`` to hash at any size, which pauses writes.'
+  - '``etcd_alarm`` warns that ``state: listed``, its default, is deprecated. Action or override - Use
+    ``etcd_alarm_info``.'
+  - '``check`` fails for more findings, such as a timer or authentication that the inventory asks for
+    and the cluster lacks. Jobs of an earlier release are a ``drift`` warning until their playbook runs.
+    Action or override - Run it with the variables of the deployment.'
+  - Without usable CA keys, ``deploy`` warns about due certificates and installs no CA bundles. A run
+    that must sign refuses with ``ca_lost``. Action or override - Provide the CA directory.
+  - The second run of a change of provided CAs refuses to lock out a managed client. Action or override
+    - ``etcd_cluster_accept``.
+  - '``restore`` and ``recover`` refuse a wrong password with ``root_password_unknown``, reload the managed
+    clients, and fail if one cannot read. Action or override - ``etcd_cluster_previous_root_password``;
+    ``etcd_cluster_clients: []``.'
+  - '``restore`` kills the old members, and a restored cluster starts at a high Raft index. Do not finish
+    such a restore with an earlier release.'
+  - '``database_only`` permits a loss instead of ignoring the WAL: entries that can be replayed are included.'
+  - '``adopt`` renews expired certificates in the previous tool''s files. Action or override - none; it
+    keeps ``*.before-renewal``.'
+  - '``check`` fails for a wrong root password, even if etcd responds without a login. Action or override
+    - Correct the password.'
+  - Playbooks refuse to restart a member whose disk is full or read-only. Action or override - ``etcd_cluster_accept``.
+  - Playbooks refuse a masked unit, and ``deploy`` overwrites manual edits of a job's units. Action or
+    override - ``systemctl unmask``; use drop-ins.
+  - If a playbook needs a host that is unreachable, it fails with ``host_unreachable`` and exit code 2,
+    not 4.
+  - A maintenance timer defragments only its own member, so every host needs one. Action or override -
+    Run ``maintain``.
+  - The ``hash`` of a snapshot with over 150,000 key revisions is ``null``, because hashing pauses writes.
+  - Playbooks refuse hosts of a cluster with another ``etcd_cluster_name``, and CAs that a rotation has
+    retired. Action or override - ``etcd_cluster_accept``, in ``deploy``.
+  - '``restore`` refuses members that reject the login or the TLS handshake, because it cannot back them
+    up. Action or override - ``etcd_cluster_backup_before_change: false``.'
+  - Timers no longer start etcd. ``deploy`` corrects installed ones, and so does ``backup`` on another
+    tool's cluster.
+  - '``upgrade`` and ``downgrade`` refuse to replace a binary that another etcd uses. Action or override
+    - Its own directory, or ``etcd_cluster_accept``.'
+  - '``reboot`` awaits the other etcd units of a host, and refuses to cost their cluster its quorum. Action
+    or override - ``etcd_cluster_accept``.'
+  - A wipe keeps data that is not a replica of the running cluster as ``member-before-wipe-TIME``. Action
+    or override - Delete it afterwards.
+  - '``restore``, ``recover`` and ``uninstall`` with a wipe refuse to lose v2 keys. Action or override
+    - ``etcd_cluster_accept``.'
+  - A restore starts above the revision that it replaces, which can add several billion.
+  - '``remove`` and ``replace`` delete the role''s keys, certificates and timers on the host that leaves.
+    Action or override - none; give other programs their own keys.'
+  - Steps on the controller use Ansible's own Python, even with ``-e ansible_python_interpreter``.
+  - 'The keyword ``check_mode`` applies to the whole role, so ``check_mode: false`` makes changes under
+    ``--check``. Action or override - Remove the keyword.'
