@@ -14,6 +14,6 @@ bugfixes:
   - etcd_cluster role - ``restore`` detects a wrong root password before it stops a member.
   - etcd_cluster role - logged-in clients no longer hang after a restore. Managed clients are reloaded and verified.
   - etcd_cluster role - managed clients keep working when ``deploy`` creates CAs or switches provided ones.
-  - etcd_cluster role - a repeated ``recover`` sets up the clients and timers that an interrupted one has left.
+  - etcd_cluster role - a repeated ``recover`` starts the members on new hosts, and sets up the clients and timers.
   - etcd_cluster role - timers no longer get a login that etcd rejects.
   - etcd_backup, etcd_data_dir_snapshot - replay the WAL whenever it reaches back to the database, also in ``recover``.

@@ -215,6 +215,7 @@ permission_denied:
   description: Whether the cause of the failure is that the current user may not read a file.
   type: bool
   returned: if a file cannot be read
+  version_added: 0.3.0
   sample: true
 """
 

@@ -11,6 +11,7 @@ import os
 import typing as t
 from pathlib import Path
 
+from ...module_utils._core.backup.recovery import START
 from ...module_utils._core.records.cluster import Membership
 from ...module_utils._core.records.snapshots import Restored
 from ...module_utils._core.role import deployment, disposal, host_checks, restoration, revision
@@ -227,10 +228,11 @@ def plan_recovery(step: Step, after_stop: bool = False) -> Result:
 
 @reads(QUERY_HOST)
 def resume_recovery(step: Step) -> Result:
-    """Returns a plan without moves, with which the run sets up the history, the clients and the timers."""
-    run = step.run
-    step.when(restoration.is_resumed(run), "the data is already recovered", keep={"needs_completion": False})
-    status = step.call(step.etcd("etcd_cluster_info", expires_within_days=0))
+    """Returns a plan without moves, with which the run sets up the files, the history, the clients and the timers."""
+    run, no_work = step.run, {"needs_staging": False, "needs_completion": False}
+    step.when(restoration.is_resumed(run), "the data is already recovered", keep=no_work)
+    query = step.etcd("etcd_cluster_info", expires_within_days=0)
+    status = step.probe(query._replace(required=run.recovery["action"] != START))
     planned = restoration.plan_without_moves(run, t.cast(Membership, status))
     return {**planned, **deployment.conditions(run.updated(plan=planned))}
 

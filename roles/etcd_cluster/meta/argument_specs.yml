@@ -402,6 +402,7 @@ argument_specs:
           - It is used only if etcd rejects O(etcd_cluster_root_password), and is never written to the hosts.
         type: str
         default: ""
+        version_added: 0.3.0
       etcd_cluster_clients:
         description:
           - List of the clients that get a certificate, the CA bundle and the current endpoints from the role.

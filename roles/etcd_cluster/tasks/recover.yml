@@ -48,16 +48,21 @@
       diff: true
       run_once: true
 
+    - name: Plan the rest of an interrupted recovery
+      quorum.etcd.role_step: {name: restore.resume_recovery}
+      register: etcd_cluster__plan
+      run_once: true
+
+    # The files that the interrupted run had staged are gone, and a new host has no others.
+    - name: Stage the files again
+      ansible.builtin.include_tasks: phases/stage.yml
+      when: etcd_cluster__recovery.action == 'start' and etcd_cluster__plan.needs_staging
+
     - name: Start the members that an interrupted run stopped
       ansible.builtin.include_tasks: moves/start.yml
       when: etcd_cluster__recovery.action == 'start' and not etcd_cluster__desired.check_mode
       vars:
         etcd_cluster__move: {action: start_all, name: ""}
-
-    - name: Plan the rest of an interrupted recovery
-      quorum.etcd.role_step: {name: restore.resume_recovery}
-      register: etcd_cluster__plan
-      run_once: true
 
     - name: Rebuild the cluster
       ansible.builtin.include_tasks: phases/rebuild.yml

@@ -105,7 +105,7 @@ def test_killed_recovery_onto_a_new_host_sets_up_the_clients_and_timers(site):
     for name in MEMBERS[1:]:
         site.shell(name, "systemctl stop etcd; rm -r /var/lib/etcd/data/member")
     site.members[-1] = "n4"
-    site.kill_after("Activate the restored data", "recover", recover_from="n1", results=3)
+    site.kill_after("Activate the restored data", "recover", "--forks=1", recover_from="n1", results=3)
     site.kill_after("Start etcd", "recover", recover_from="n1", results=3)
     site.run("recover", recover_from="n1")
     assert [one[:2] for one in site.reloads()] == ALL_CLIENTS

@@ -18,9 +18,9 @@ from ..refusals import terms
 from ..refusals.advice import PLAYBOOK, advise, wording
 from ..refusals.refusal import Refusal
 from . import drift
+from .certificates import planned_certificates
 from .clients import client_targets, inspected
 from .disposal import Found, planned
-from .pending import certificates_are_due
 from .root_password import is_reset_confirmed
 from .state import Run
 
@@ -87,24 +87,27 @@ def access_text(run: Run) -> str:
 def is_resumed(run: Run) -> bool:
     """Whether an earlier `recover` has replaced the data, and may have been interrupted afterwards.
 
-    It has installed the certificates before that. Any that are due now belong to a deployment.
+    A member got its certificates when it started. Any that are due now belong to a deployment.
     """
-    if run.desired["read_only"] or run.recovery["action"] == recovery.RECOVER or certificates_are_due(run):
+    is_due = any(planned_certificates(one)["due"] for one in run.everywhere if one.observed["host"]["running"])
+    if run.desired["read_only"] or run.recovery["action"] == recovery.RECOVER or is_due:
         return False
     return any(one["set_aside"] for one in run.reachable.values())
 
 
 def plan_without_moves(run: Run, found: Membership) -> Plan:
+    """`found` has no members if none has started yet. The hosts of the group are then all members."""
+    members = found.get("members", [])
     return {
         "changed": False, "complete": True, "text": "", "initial_cluster": "",
         "plan": [], "sequence": [], "bootstrap": [], "start": [], "restart": [], "restore": [],
         "upgrade": [], "downgrade": [], "deferred": [], "snapshots": [],
-        "cluster_id": found["cluster_id"],
-        "quorum": found["quorum"],
-        "members": found["members"],
-        "healthy": all(member["healthy"] for member in found["members"]),
-        "connected": [member["name"] for member in found["members"] if member["healthy"]],
-        "unlisted": [member for member in found["members"] if member["name"] not in run.host_of],
+        "cluster_id": found.get("cluster_id"),
+        "quorum": found.get("quorum"),
+        "members": members,
+        "healthy": all(member["healthy"] for member in members),
+        "connected": [member["name"] for member in members if member["healthy"]],
+        "unlisted": [member for member in members if member["name"] not in run.host_of],
     }  # fmt: skip
 
 

@@ -139,6 +139,8 @@ def test_a_resumed_recovery_gives_the_clients_no_cas_that_the_members_lack():
     run = recovered()
     run.certificates["hosts"][1].update(due=True, installs_ca=True)
     assert not restoration.is_resumed(run.context())
+    run.host("h2")["running"] = False
+    assert restoration.is_resumed(run.context())
 
 
 def test_a_resumed_recovery_has_no_moves_and_keeps_unlisted_members():
