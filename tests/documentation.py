@@ -242,6 +242,8 @@ ADDED_BY_ANSIBLE = {
     "msg",
     "warnings",
 }
+# docs/reference/refusals.md describes these for all modules.
+ADDED_BY_A_FAILURE = ("done", "error", "refusal", "waits")
 
 
 @functools.cache
@@ -253,13 +255,16 @@ def _returns(name: str) -> Mapping[str, Any]:
 def errors_of_result(name: str, result: Mapping[str, Any]) -> list[str]:
     """Differences between an actual module result and its RETURN block."""
     returns = _returns(name)
+    common = {key: _returns("etcd_member")[key] for key in ADDED_BY_A_FAILURE if result.get("failed")}
     unknown = [
         found
         for key, value in result.items()
         if key in returns or key not in ADDED_BY_ANSIBLE
-        for found in contradictions(value, returns, key)
+        for found in contradictions(value, {**common, **returns}, key)
     ]
-    promised = {"always"} if result.get("failed") else {"always", "success"}
+    # A failure without a code is a rejected option, with which the module has not run.
+    has_code = "refusal" in result or "error" in result
+    promised = {"always", "success"} if not result.get("failed") else {"always"} if has_code else set()
     missing = [
         f"{key}: documented as returned {entry['returned']}, is missing"
         for key, entry in returns.items()

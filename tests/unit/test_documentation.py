@@ -20,6 +20,7 @@ from tests.documentation import (
     contradictions,
     defaults_in,
     errors_of_arguments,
+    errors_of_result,
     examples_of,
     gaps_in_returns,
     module_files,
@@ -164,6 +165,20 @@ RETURNS: dict[str, dict[str, Any]] = {
 )
 def test_a_result_that_is_not_as_documented_is_found(key, value, expected):
     assert contradictions(value, RETURNS, key) == expected
+
+
+@pytest.mark.parametrize(
+    ("result", "keys"),
+    [
+        ({"failed": True, "msg": "invalid option"}, []),
+        ({"failed": True, "error": {"code": "timeout"}, "done": [], "waits": []}, []),
+        ({"failed": True, "error": {"code": "timeout"}, "surprise": 1}, ["surprise", "done"]),
+        ({"changed": False, "done": []}, ["plan"]),
+    ],
+)
+def test_a_result_has_the_promised_keys_and_no_others(result, keys):
+    found = [error.partition(":")[0] for error in errors_of_result("etcd_leader", result)]
+    assert set(keys) <= set(found) if keys else found == []
 
 
 def test_gaps_in_the_documentation_of_returns_are_found():

@@ -108,7 +108,8 @@ def run_main(module: str, arguments: dict[str, Any], check_mode: bool = False) -
     # Since 2.22, modules return the secrets to mask, and the controller removes them from the result.
     result.pop("_ansible_new_secrets", None)
     seconds = time.monotonic() - began
-    assert errors_of_result(module, result) == [], result
+    errors = errors_of_result(module, result)
+    assert not errors, (module, errors, result)
     return Run(result, seconds, "\n".join(warned))
 
 
