@@ -603,8 +603,8 @@ releases:
         a stopped etcd on its host.
       - etcd_cluster role - a member is not stopped if its disk is full or read-only,
         or its unit is masked.
-      - etcd_cluster role - a repeated ``recover`` sets up the clients and timers
-        that an interrupted one has left.
+      - etcd_cluster role - a repeated ``recover`` starts the members on new hosts,
+        and sets up the clients and timers.
       - etcd_cluster role - a wipe sets aside data that may be the only copy, and
         a wipe after an earlier ``uninstall`` takes a backup.
       - etcd_cluster role - accept an inline ``!vault`` password or passphrase with
