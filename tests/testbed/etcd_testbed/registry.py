@@ -15,7 +15,6 @@ import hashlib
 import itertools
 import json
 import os
-import select
 import shlex
 import signal
 import socket
@@ -212,28 +211,26 @@ def find(name: str | None) -> Record:
 
 def take_down(record: Record) -> None:
     """Terminates the managing process, and waits until it has removed its cluster and exited."""
-    with suppress(ProcessLookupError), _process(record.pid) as holder:
-        signal.pidfd_send_signal(holder, signal.SIGTERM)
-        waiting.until(
-            f"{record.name} to stop",
-            lambda: None if _has_ended(holder) else f"process {record.pid} is still running",
-            DOWN_SECONDS,
-        )
+    started = _start_time(record.pid)
+    # The lock shows that the PID has not been reused.
+    if started is None or not record.is_held():
+        return
+    with suppress(ProcessLookupError):
+        os.kill(record.pid, signal.SIGTERM)
+    waiting.until(
+        f"{record.name} to stop",
+        lambda: f"process {record.pid} is still running" if _start_time(record.pid) == started else None,
+        DOWN_SECONDS,
+    )
 
 
-@contextmanager
-def _process(pid: int) -> Iterator[int]:
-    """Opens a pidfd, which is safe against PID reuse."""
-    descriptor = os.pidfd_open(pid)
+def _start_time(pid: int) -> str | None:
+    """None if the process has exited, even if it has not been reaped. Some builds of Python lack `os.pidfd_open`."""
     try:
-        yield descriptor
-    finally:
-        os.close(descriptor)
-
-
-def _has_ended(process: int) -> bool:
-    """Returns whether the process has exited, even if it has not been reaped."""
-    return bool(select.select([process], [], [], 0)[0])
+        fields = Path(f"/proc/{pid}/stat").read_text(encoding="utf-8").rpartition(")")[2].split()
+    except (FileNotFoundError, ProcessLookupError):
+        return None
+    return None if fields[0] == "Z" else fields[19]
 
 
 def _members(cluster: Cluster) -> tuple[MemberRecord, ...]:
