@@ -15,8 +15,9 @@ from ...module_utils._core.backup.recovery import START
 from ...module_utils._core.records.cluster import Membership
 from ...module_utils._core.records.snapshots import Restored
 from ...module_utils._core.role import deployment, disposal, host_checks, restoration, revision
+from ...module_utils._core.role.files import recovery_marker
 from ...module_utils._core.role.group import first_host
-from ...module_utils._core.role.operations import BACKUP
+from ...module_utils._core.role.operations import BACKUP, RECOVER
 from ...module_utils._core.role.requests import recovery_hosts
 from ...module_utils._core.role.root_password import is_reset_confirmed
 from ...module_utils._core.role.state import Run
@@ -108,8 +109,10 @@ def stage(step: Step) -> Result:
 def record_revision(step: Step) -> Result:
     """Precedes the stop. If the restore is abandoned, the next one only starts at a higher revision."""
     run, text = step.run, f"{step.run.staged_data['revision']}\n"
-    record = {"path": revision.host_file(run), "content": text}
-    step.call(Call("etcd_host_files", {"directories": [{"path": STATE_DIR}], "files": [record]}))
+    files = [{"path": revision.host_file(run), "content": text}]
+    if run.operation is RECOVER:
+        files.append({"path": recovery_marker(run), "content": "quorum.etcd.recover has not finished.\n"})
+    step.call(Call("etcd_host_files", {"directories": [{"path": STATE_DIR}], "files": files}))
     path = revision.controller_file(run)
     try:
         if path and step.may_write and step.host == first_host(run):
@@ -220,9 +223,13 @@ def plan_recovery(step: Step, after_stop: bool = False) -> Result:
         text = disposal.plan_text(planned) if run.check_mode else ""
         step.extend_plan(text)
         result["text"] += text
+    remaining = "" if result["action"] == "recover" else restoration.remaining_work_text(run)
     if not result["changed"]:
-        text = "The cluster has quorum and a healthy member on every reachable host. There is nothing to recover."
-        result.update(step.show(text))
+        text = "The cluster has quorum and a healthy member on every reachable host."
+        result.update(step.show(f"{text} {remaining or 'There is nothing to recover.'}"))
+    elif remaining:
+        step.extend_plan(f"\n{remaining}\n")
+        result["text"] += f"\n{remaining}\n"
     return result
 
 
@@ -235,6 +242,13 @@ def resume_recovery(step: Step) -> Result:
     status = step.probe(query._replace(required=run.recovery["action"] != START))
     planned = restoration.plan_without_moves(run, t.cast(Membership, status))
     return {**planned, **deployment.conditions(run.updated(plan=planned))}
+
+
+@writes(EACH_HOST)
+def end_recovery(step: Step) -> Result:
+    step.when(step.run.maybe_plan and not step.run.check_mode, "the run has finished a recovery")
+    step.remove(recovery_marker(step.run))
+    return {}
 
 
 @writes(SURVIVOR)

@@ -83,6 +83,9 @@
       quorum.etcd.role_step: {name: restore.verify_access}
       register: etcd_cluster__compared_access
       run_once: true
+
+    - name: Mark the recovery as finished
+      quorum.etcd.role_step: {name: restore.end_recovery}
   always:
     - name: Release the lease
       ansible.builtin.import_tasks: phases/release.yml

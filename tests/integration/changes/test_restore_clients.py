@@ -110,4 +110,4 @@ def test_killed_recovery_onto_a_new_host_sets_up_the_clients_and_timers(site):
     site.run("recover", recover_from="n1")
     assert [one[:2] for one in site.reloads()] == ALL_CLIENTS
     assert_usable(site)
-    assert site.changes("recover", recover_from="n1") == site.changes("deploy") == []
+    assert site.changes("recover", recover_from="n1", backup_schedule="") == site.changes("deploy") == []

@@ -14,11 +14,13 @@ import typing as t
 from ..config.architecture import architecture_environment
 from ..records.desired import File
 from ..records.discovery import Data
+from ..service.jobs import STATE_DIR
 from ..tls.trust import TRUST_MARK
 from .certificates import CA_BY_KIND, planned_certificates
 from .desired import LEAF_FILES
 from .etcdctl import script_path
 from .jobs import job_files
+from .operations import RECOVER
 from .pending import changed_parts, stages_certificates
 from .state import PREFIX, Run
 
@@ -69,6 +71,7 @@ def inspected_files(run: Run) -> list[str]:
         *desired["leaf_files"],
         *paths,
         *uninstall_markers(run),
+        recovery_marker(run),
         *auxiliary_files(run),
         desired["needrestart_config"],
         needrestart_file(run),
@@ -88,6 +91,15 @@ def uninstall_markers(run: Run) -> list[str]:
     return [run.desired["uninstalled_file"], run.desired["wiped_file"]]
 
 
+def recovery_marker(run: Run) -> str:
+    """Exists from just before `recover` replaces the data until the clients and timers are set up."""
+    return f"{STATE_DIR}/{run.options['service']}.recovering"
+
+
+def _obsolete_markers(run: Run) -> list[str]:
+    return [*uninstall_markers(run), *([] if run.operation is RECOVER else [recovery_marker(run)])]
+
+
 def _obsolete_directory(run: Run) -> str:
     return f"{run.desired['pki']}/new"
 
@@ -104,7 +116,7 @@ def file_changes(run: Run) -> t.Iterator[str]:
     else:
         # The settings depend on the version.
         yield from (f"~ write {path}" for path in (desired["settings_file"], desired["unit_file"]))
-    yield from (f"- delete {path}" for path in uninstall_markers(run) if checksums[path])
+    yield from (f"- delete {path}" for path in _obsolete_markers(run) if checksums[path])
     if access[_obsolete_directory(run)]:
         yield f"- delete {_obsolete_directory(run)}"
 
@@ -213,9 +225,9 @@ def staged_binaries(run: Run, unpacked: t.Iterable[str]) -> list[File]:
 
 
 def obsolete_files(run: Run, has_unpacked: bool) -> list[str]:
-    """The markers of `uninstall`, keys that an earlier release may have left, and an archive's emptied directories."""
+    """Other playbooks' markers, keys that an earlier release may have left, and an archive's emptied directories."""
     directory, desired = _obsolete_directory(run), run.desired
     keys = [f"{directory}/{name}{suffix}" for name in LEAF_FILES for suffix in ("", ".new")]
     is_emptied = has_unpacked and run.options["install_from"] == "archive"
     emptied = (desired["unpacked_dir"], desired["staging_dir"]) if is_emptied else ()
-    return [*uninstall_markers(run), *keys, directory, *emptied]
+    return [*_obsolete_markers(run), *keys, directory, *emptied]

@@ -21,6 +21,7 @@ from . import drift
 from .certificates import planned_certificates
 from .clients import client_targets, inspected
 from .disposal import Found, planned
+from .files import recovery_marker
 from .root_password import is_reset_confirmed
 from .state import Run
 
@@ -84,15 +85,28 @@ def access_text(run: Run) -> str:
     return "".join(f"{line}\n" for applies, text in notes if applies for line in wrap(text))
 
 
-def is_resumed(run: Run) -> bool:
-    """Whether an earlier `recover` has replaced the data, and may have been interrupted afterwards.
+def _is_interrupted(run: Run) -> bool:
+    return any(one["files"][recovery_marker(run)] and one["set_aside"] for one in run.reachable.values())
 
-    A member got its certificates when it started. Any that are due now belong to a deployment.
-    """
-    is_due = any(planned_certificates(one)["due"] for one in run.everywhere if one.observed["host"]["running"])
-    if run.desired["read_only"] or run.recovery["action"] == recovery.RECOVER or is_due:
+
+def _needs_deployment(run: Run) -> bool:
+    """A member got its certificates when it started. Any that are due now belong to a deployment."""
+    return any(planned_certificates(one)["due"] for one in run.everywhere if one.observed["host"]["running"])
+
+
+def is_resumed(run: Run) -> bool:
+    """Whether this run finishes a `recover` that was interrupted after it had replaced the data."""
+    if run.desired["read_only"] or run.recovery["action"] == recovery.RECOVER:
         return False
-    return any(one["set_aside"] for one in run.reachable.values())
+    return _is_interrupted(run) and not _needs_deployment(run)
+
+
+def remaining_work_text(run: Run) -> str:
+    """For the plan of a run that replaces no data. Empty if no recovery was interrupted."""
+    if not _is_interrupted(run):
+        return ""
+    finisher = "quorum.etcd.deploy" if _needs_deployment(run) else "A run with etcd_cluster_recover_from"
+    return f"A recovery was interrupted. {finisher} finishes it: the files, the clients and the timers."
 
 
 def plan_without_moves(run: Run, found: Membership) -> Plan:

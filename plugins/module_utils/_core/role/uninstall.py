@@ -18,7 +18,7 @@ from ..refusals.advice import advise
 from ..refusals.refusal import Refusal
 from ..service.jobs import STATE_DIR
 from .etcdctl import script_path
-from .files import needrestart_file, uninstall_markers
+from .files import needrestart_file, recovery_marker, uninstall_markers
 from .host_history import history_file
 from .neighbors import must_keep
 from .revision import host_file
@@ -145,6 +145,7 @@ def file_removal(run: Run) -> Data:
         *filter(None, [script_path(run)]),
         needrestart_file(run),
         host_file(run),
+        recovery_marker(run),
         *desired["leaf_files"],
         *desired["bundle_files"],
         f"{STATE_DIR}/{options['service']}.dependents.json",

@@ -10,6 +10,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role import (
     clients,
     differences,
     endpoints,
+    files,
     outcomes,
     restoration,
     revision,
@@ -113,10 +114,11 @@ def test_all_members_start_at_the_same_raft_index(cluster_id, index, is_raised):
     assert revision.initial_raft_index(planned, 10**9 + 5, "new") == (10**9 + 5) * is_raised
 
 
-def recovered(action="nothing", set_aside=("/data/member-before-restore-1",), **options):
+def recovered(action="nothing", is_finished=False, **options):
     run = Run("recover", **{"recover_from": "n1", **options})
     run.shared["recovery"] = {"action": action}
-    run.observed()["set_aside"] = list(set_aside)
+    run.observed()["set_aside"] = ["/data/member-before-restore-1"]
+    run.observed()["files"][files.recovery_marker(run.context())] = None if is_finished else "checksum"
     return run
 
 
@@ -126,7 +128,8 @@ def recovered(action="nothing", set_aside=("/data/member-before-restore-1",), **
         (recovered(), True),
         (recovered("start"), True),
         (recovered("recover"), False),
-        (recovered(set_aside=()), False),
+        (recovered(is_finished=True), False),
+        (recovered("start", is_finished=True), False),
         (recovered(recover_from=""), False),
         (recovered(check_mode=True), False),
     ],
@@ -135,10 +138,22 @@ def test_only_a_confirmed_run_on_recovered_data_resumes(run, is_resumed):
     assert restoration.is_resumed(run.context()) is is_resumed
 
 
+def test_check_mode_shows_the_remaining_work():
+    assert "recover_from" in restoration.remaining_work_text(recovered(check_mode=True).context())
+    assert not restoration.remaining_work_text(recovered(is_finished=True).context())
+
+
+@pytest.mark.parametrize(("operation", "is_deleted"), [("main", True), ("recover", False)])
+def test_a_deployment_ends_an_interrupted_recovery(operation, is_deleted):
+    run = Run(operation).context()
+    assert (files.recovery_marker(run) in files.obsolete_files(run, has_unpacked=False)) is is_deleted
+
+
 def test_a_resumed_recovery_gives_the_clients_no_cas_that_the_members_lack():
     run = recovered()
     run.certificates["hosts"][1].update(due=True, installs_ca=True)
     assert not restoration.is_resumed(run.context())
+    assert "quorum.etcd.deploy" in restoration.remaining_work_text(run.context())
     run.host("h2")["running"] = False
     assert restoration.is_resumed(run.context())
 
