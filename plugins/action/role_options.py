@@ -120,7 +120,8 @@ class ActionModule(Action):
         for warning in warnings:
             Display().warning(warning)
         instances = found.get("instances", [])
-        instance = select_instance(instances, _options(parsed), explicit, entry_point, found.get("unknown", []))
+        unknown, was_uninstalled = found.get("unknown", []), found.get("was_uninstalled", False)
+        instance = select_instance(instances, _options(parsed), explicit, entry_point, unknown, was_uninstalled)
         if isinstance(instance, Refusal):
             raise Refused(instance)
         host = host_facts(found, _options(parsed).get("service", ""), instance)

@@ -71,6 +71,10 @@ options:
     description:
       - The name of a lease of M(quorum.etcd.etcd_host_lease), for RV(lease).
     type: str
+  uninstalled_file:
+    description:
+      - The marker that the playbook C(quorum.etcd.uninstall) leaves, for RV(was_uninstalled).
+    type: path
   documents:
     description:
       - Parsed YAML files by path. The action plugin sets this option.
@@ -203,6 +207,11 @@ lease:
   type: dict
   returned: success
   sample: {run_id: 5d1c8b7f3a20e946, held: false}
+was_uninstalled:
+  description: Whether O(uninstalled_file) exists.
+  type: bool
+  returned: success
+  sample: false
 data_dirs:
   description: The directories in O(data_dirs) that contain a database with keys.
   type: list

@@ -52,6 +52,7 @@ def main() -> None:
             "urls": {"type": "dict"},
             "certificate": {"type": "path"},
             "lease": {"type": "str"},
+            "uninstalled_file": {"type": "path"},
             "documents": {"type": "dict", "default": {}},
         },
         required_together=[("settings_file", "urls")],
@@ -97,6 +98,7 @@ def discover(params: t.Mapping[str, t.Any], run: Runner) -> Result:
         "interfaces": describe_interfaces(),
         "system": describe_system(),
         "lease": _lease(params["lease"]) if params["lease"] else None,
+        "was_uninstalled": os.path.exists(params["uninstalled_file"] or ""),
     }
 
 

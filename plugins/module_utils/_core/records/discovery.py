@@ -127,3 +127,4 @@ class Discovery(t.TypedDict, total=False):
     interfaces: Data | None
     system: System
     lease: LastRun | None
+    was_uninstalled: bool

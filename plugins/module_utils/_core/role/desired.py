@@ -241,6 +241,7 @@ def discovery_query(
     query = {"pki_dir": desired["pki"], "data_dirs": [*DATA_DIRS, *nearby], "service": parsed.get("service", "")}
     query["program"] = desired["binary"] if "program_dir" in parsed else None
     query["client_files"] = host_credentials(t.cast(Options, defaultdict(str, parsed)))
+    query["uninstalled_file"] = desired["uninstalled_file"]
     if "data_dir" in explicit:
         query.update(data_dir=parsed["data_dir"], wal_dir=desired["custom_wal_dir"] or None)
     if ops.OPERATIONS[entry_point] is ops.DEPLOY:

@@ -23,6 +23,7 @@ from .operations import ADOPT, OPERATIONS, REPLACE
 _FIRST_LOGIN_UID = 1000
 _CONFIG_DIR = "/etc/quorum-etcd"
 _IMAGE_DIR = "/var/lib/quorum-etcd"
+_SELECTORS = ("service", "data_dir", "client_port", "peer_port")
 
 
 def select_instance(
@@ -31,6 +32,7 @@ def select_instance(
     explicit: t.Container[str],
     entry_point: str,
     unknown: t.Sequence[Instance] = (),
+    was_uninstalled: bool = False,
 ) -> Instance | Refusal:
     """The instance of another tool that the run operates or replaces; empty if it is about the role's own member.
 
@@ -40,6 +42,9 @@ def select_instance(
     if not (OPERATIONS[entry_point].on_foreign or OPERATIONS[entry_point] is ADOPT):
         return next((one for one in named if not one["managed"]), Instance())
     given: Data = {name: value for name, value in options.items() if name in explicit}
+    # The inventory still describes the cluster that is gone, and not one that has run beside it.
+    if was_uninstalled and given.keys().isdisjoint(_SELECTORS):
+        given["service"] = options.get("service", "")
     candidates = [one for one in instances if not one["managed"] and not is_unused(one) and _matches(one, given)]
     # The role's own member may have lost its settings file.
     is_damaged = any(one["managed"] and is_unit(one, options.get("service", "")) for one in unknown)

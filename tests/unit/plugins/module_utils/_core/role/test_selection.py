@@ -41,6 +41,21 @@ def test_a_variable_selects_one(given, expected):
     assert selected([MAIN, EVENTS], **given) == expected
 
 
+@pytest.mark.parametrize("entry_point", ["check", "backup", "restore", "adopt"])
+@pytest.mark.parametrize(
+    ("instances", "given", "expected"),
+    [
+        ([EVENTS], {}, {}),
+        ([EVENTS], {"service": "etcd-events"}, EVENTS),
+        ([EVENTS], {"peer_port": 2382}, EVENTS),
+        ([MAIN, EVENTS], {}, MAIN),
+    ],
+)
+def test_a_neighbor_does_not_take_the_place_of_an_uninstalled_cluster(entry_point, instances, given, expected):
+    options = {"service": "etcd", **given}
+    assert select_instance(instances, options, given, entry_point, was_uninstalled=True) == expected
+
+
 def test_a_pod_is_selected_by_the_name_of_its_manifest():
     assert selected([instance(supervisor=POD), EVENTS], service="etcd")["supervisor"] == POD
 
