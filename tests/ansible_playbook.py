@@ -115,6 +115,10 @@ class PlaybookRun:
             if process is not None and process.stdout:
                 process.stdout.close()
 
+    def kill(self) -> None:
+        """Kills Ansible and its workers, also from another thread. The iteration then ends."""
+        end_workers(self._mark.encode())
+
     def _events(self, process: subprocess.Popen[str]) -> Iterator[Event]:
         seen = False
         for line in process.stdout or ():
@@ -140,6 +144,17 @@ def printed(arguments: Sequence[str], directory: Path) -> str:
     playbook = PlaybookRun(arguments, directory)
     list(playbook)
     return "".join(playbook.text)
+
+
+def environment_for_commit(commit: str, directory: Path) -> dict[str, str]:
+    """Extracts the collection of that commit, and returns the variables with which Ansible finds it."""
+    target = directory / "ansible_collections" / "quorum" / "etcd"
+    target.mkdir(parents=True)
+    command = ["git", "archive", commit, "galaxy.yml", "meta", "playbooks", "plugins", "roles"]
+    archive = subprocess.run(command, cwd=ROOT, stdout=subprocess.PIPE, check=True).stdout
+    subprocess.run(["tar", "--extract"], cwd=target, input=archive, check=True)
+    # Its warnings cannot be fixed, so they go to a log that is not checked.
+    return {"ANSIBLE_COLLECTIONS_PATH": str(directory), "ANSIBLE_LOG_PATH": str(directory / "ansible.log")}
 
 
 def ansible_environment(directory: Path) -> dict[str, str]:

@@ -23,6 +23,7 @@ from .again import recorded, shorten
 from .carry_out import carry_out, steps_of
 from .compare import compare
 from .composer import compose
+from .life_cycle import search as life_cycles
 from .mirror import side_by_side
 from .properties import ALWAYS, SOMETIMES, Count, unmet
 from .report import page
@@ -167,6 +168,7 @@ def main() -> int:
     showing.add_argument("--output", type=Path, help="the folder to write to; beside the record otherwise")
     showing.set_defaults(act=report)
     add_track_record(commands)
+    life_cycles.add_arguments(commands.add_parser("life-cycles", help="playbooks, inventory changes and faults"))
     asked = parser.parse_args()
     try:
         return int(asked.act(asked))

@@ -3,12 +3,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A cluster that an earlier release has deployed, and the runs of that release that were killed."""
 
-import subprocess
 from contextlib import closing
 
 import pytest
 
-from tests.ansible_playbook import ROOT, PlaybookRun, TaskEnded, run
+from tests.ansible_playbook import PlaybookRun, TaskEnded, environment_for_commit, run
 from tests.integration.changes.deployment import NAMES, PREPARE, Deployment, codes
 from tests.integration.site import hosts_with_systemd
 
@@ -24,17 +23,7 @@ OPEN_FILES = "grep 'open files' /proc/$(pgrep -x etcd)/limits"
 
 @pytest.fixture(scope="module", params=RELEASES)
 def earlier(request, tmp_path_factory):
-    """The environment in which Ansible finds the earlier release."""
-    collections = tmp_path_factory.mktemp("earlier")
-    target = collections / "ansible_collections" / "quorum" / "etcd"
-    target.mkdir(parents=True)
-    parts = ("galaxy.yml", "meta", "playbooks", "plugins", "roles")
-    archive = subprocess.run(
-        ["git", "archive", request.param, *parts], cwd=ROOT, capture_output=True, check=True
-    ).stdout
-    subprocess.run(["tar", "--extract"], cwd=target, input=archive, check=True)
-    # Its warnings cannot be fixed, so they go to a log that is not checked.
-    return {"ANSIBLE_COLLECTIONS_PATH": str(collections), "ANSIBLE_LOG_PATH": str(collections / "ansible.log")}
+    return environment_for_commit(request.param, tmp_path_factory.mktemp("earlier"))
 
 
 @pytest.fixture(scope="module")

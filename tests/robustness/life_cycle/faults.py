@@ -1,0 +1,95 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What can happen to a host, and how an administrator undoes it."""
+
+from __future__ import annotations
+
+import contextlib
+
+from cryptography import x509
+from cryptography.exceptions import InvalidSignature
+
+from tests.private_cas import redated
+
+from .site import Site
+
+DISK = "/var/lib/etcd"
+MEMBER = f"{DISK}/data/member"
+DAMAGE = {
+    "wal": f"for file in {MEMBER}/wal/*.wal; do printf damaged | dd of=$file bs=1 seek=150 conv=notrunc; done",
+    "database": f"dd if=/dev/zero of={MEMBER}/snap/db bs=4096 count=8 conv=notrunc",
+    "all": f"rm -r {MEMBER}",
+}
+REJECT = "--protocol tcp --jump REJECT --reject-with tcp-reset"
+BLOCKED_PORT = f"INPUT --in-interface eth0 {REJECT} --dport 2380"
+# A container has no disk of its own, so the data moves to a small file system while that is full.
+FILL = f"""
+mount -t tmpfs -o size=$(($(du -sm {DISK} | cut -f 1) + 80))m etcd /mnt
+cp -a {DISK}/. /mnt; find {DISK} -mindepth 1 -delete; mount --bind /mnt {DISK}; umount /mnt
+"""
+FREE = f"rm {DISK}/other; cp -a {DISK} /disk; umount {DISK}; cp -a /disk/. {DISK}; rm -r /disk"
+CRASH = """
+for attempt in 1 2 3; do
+  systemctl kill --signal KILL etcd; while pgrep --uid etcd; do sleep 0.1; done; timeout 20 systemctl start etcd
+done; true
+"""
+
+
+def _while_stopped(site: Site, host: str, command: str) -> None:
+    """etcd is started again if it was running, and gets a few seconds to become ready or to fail."""
+    state = site.shell(host, "systemctl is-active etcd; true")
+    site.shell(host, f"set -e; systemctl stop etcd || true; {command}")
+    if state.startswith("activ"):
+        site.shell(host, "timeout 6 systemctl start etcd; true")
+
+
+def damage(site: Site, host: str, part: str) -> None:
+    _while_stopped(site, host, DAMAGE[part])
+
+
+def fill_disk(site: Site, host: str) -> None:
+    _while_stopped(site, host, FILL)
+    site.shell(host, f"cat /dev/zero > {DISK}/other; true")
+
+
+def free_disk(site: Site, host: str) -> None:
+    _while_stopped(site, host, FREE)
+
+
+def block_port(site: Site, host: str) -> None:
+    site.shell(host, f"iptables --insert {BLOCKED_PORT}")
+
+
+def open_port(site: Site, host: str) -> None:
+    site.shell(host, f"iptables --delete {BLOCKED_PORT}")
+
+
+def crash(site: Site, host: str) -> None:
+    site.shell(host, CRASH)
+
+
+def lose_host(site: Site, host: str) -> None:
+    """As after a power failure, but connections fail at once. The container keeps running, and so its address."""
+    site.shell(host, f"iptables --insert INPUT {REJECT}; systemctl kill --signal KILL etcd; systemctl stop etcd; true")
+    site.lost.add(host)
+    site.disconnect()
+
+
+def return_host(site: Site, host: str) -> None:
+    site.containers[host].restart(timeout=0)
+    site.shell(host, "timeout 60 sh -c 'until systemctl is-active ssh; do sleep 0.2; done'")
+    site.lost.remove(host)
+    site.disconnect()
+
+
+def expire_certificates(site: Site, host: str, files: dict[str, str]) -> None:
+    """`files` are the host's PEM files by path. Any copy of the CA directory may have the key that signed one."""
+    cas = {path.read_text(): path.with_suffix(".key") for path in site.folder.glob("*/checkout/etcd-ca/**/*ca.crt")}
+    leaves = {path: text for path, text in files.items() if path.endswith(".crt") and not path.endswith("ca.crt")}
+    for path, text in leaves.items():
+        for ca, key in (one for one in cas.items() if one[1].exists()):
+            with contextlib.suppress(ValueError, InvalidSignature):
+                certificate, issuer = (x509.load_pem_x509_certificate(one.encode()) for one in (text, ca))
+                certificate.verify_directly_issued_by(issuer)
+                site.shell(host, 'printf %s "$1" > "$2"', redated(text, key.read_text(), -60), path)

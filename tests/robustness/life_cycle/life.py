@@ -1,0 +1,238 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""One life cycle: runs commands, keeps what the operator knows, and applies the oracle."""
+
+from __future__ import annotations
+
+import itertools
+import shutil
+import textwrap
+import time
+from collections.abc import Iterable
+from dataclasses import dataclass
+from pathlib import Path
+from typing import TextIO
+
+from etcd_testbed import waiting
+
+from . import oracle
+from .ledger import Ledger
+from .probe import PKI
+from .site import CLIENT, RUN_SECONDS, Command, Outcome, Site
+from .state import JOBS, State, doubts, issuer_of, observe, problems
+
+SETTLING_SECONDS = 8
+"""An election, or systemd's delay before it restarts a member."""
+
+
+class Ended(Exception):
+    """After this violation, further steps would prove nothing."""
+
+
+@dataclass(frozen=True)
+class Backup:
+    path: Path
+    keys: set[str]
+    password: str
+    version: str
+
+
+class Life:
+    def __init__(self, site: Site, log: TextIO) -> None:
+        self.site, self._log = site, log
+        self.ledger = Ledger()
+        self.violations: dict[tuple[str, str], None] = {}
+        self.backups: list[Backup] = []
+        self.interrupted: Command | None = None
+        self.is_edited = False
+        """Whether the inventory has changes that no deployment has applied."""
+        self.is_installed = False
+        self.is_writing = False
+        self.labels = itertools.count(1)
+        self.crashed: set[str] = set()
+        """The hosts whose member was killed repeatedly, and not restarted on purpose since."""
+        self.password = site.passwords[0]
+        """The newest one that the cluster has accepted."""
+        self._certificates: dict[str, str] = {}
+        """A client certificate and key for each CA that was ever in use."""
+        self._retired: dict[str, str] = {}
+        self._checked: Outcome | None = None
+        self.state = observe(site, {})
+
+    def log(self, text: str, depth: int = 0) -> None:
+        print(textwrap.indent(text.strip("\n"), "    " * depth), file=self._log, flush=True)
+
+    def report(self, violations: Iterable[tuple[str, str]]) -> None:
+        for one in (one for one in violations if one not in self.violations):
+            self.violations[one] = None
+            self.log("VIOLATION of {}: {}".format(*one))
+
+    @property
+    def problems(self) -> list[str]:
+        crashes = [f"{host} has crashed repeatedly" for host in self.site.group if host in self.crashed]
+        return [*problems(self.site, self.state, self.ledger.cluster_id), *crashes]
+
+    @property
+    def is_calm(self) -> bool:
+        return not (self.problems or self.is_edited or self.interrupted or self._doubts)
+
+    @property
+    def _doubts(self) -> list[str]:
+        return [] if self.problems else list(doubts(self.site, self.state, self.ledger.cluster_id))
+
+    def changed(self) -> None:
+        """To be called after anything but a run has changed the hosts or the controller's directory."""
+        self._checked = None
+        self.observe()
+
+    def observe(self) -> State:
+        self.state = observe(self.site, self._retired)
+        if wrong := list(self.ledger.record(self.state, self.site.group)):
+            self.report(("data", text) for text in wrong[:1])
+            raise Ended
+        serving, passwords = self.state.serving(self.ledger.cluster_id), self.site.passwords
+        self.report(oracle.retired_credentials_are_rejected(serving, passwords[: passwords.index(self.password)]))
+        for host, member in serving.items():
+            self.password = max(self.password, member["password"] or "")
+            certificate, key = (self.state.hosts[host]["pem"][f"{PKI}/client.{kind}"] for kind in ("crt", "key"))
+            self._certificates.setdefault(issuer_of(certificate), certificate + key)
+        return self.state
+
+    def run(self, command: Command) -> Outcome:
+        before, began = self.observe(), time.monotonic()
+        files, backups = self.site.ca_files(command.copy), self.site.backups(command.copy)
+        plan = self._plan_of(command)
+        kept = self._kept_by(command)
+        earlier_consent = self.ledger.consent(kept) if kept is not None else None
+        required = kept if command.playbook == "recover" and kept is not None else self.ledger.required
+        outcome = self.site.run(command)
+        self._log_outcome(outcome, time.monotonic() - began)
+        if outcome.was_killed:
+            waiting.until("the modules of the killed run to end", self._running_modules, RUN_SECONDS)
+        taken = [path for path in self.site.backups(command.copy) if path not in backups]
+        self._keep_backups(taken, required)
+        self._remember(outcome)
+        on_controller = [*map(str, taken), *["the CA directory"] * (files != self.site.ca_files(command.copy))]
+        effect = oracle.Effect(outcome, before, self.observe(), on_controller)
+        if any(effect.changes()) or outcome.was_killed:
+            self._checked = None
+        elif kept is not None:
+            self.ledger.consent(earlier_consent)
+        self._judge(effect, plan)
+        return outcome
+
+    def _judge(self, effect: oracle.Effect, plan: str) -> None:
+        self.crashed -= {host for host in self.crashed if host in effect.after.hosts and effect.has_new_process(host)}
+        self.report(oracle.output_is_clean(effect.outcome, self.site))
+        self.report(oracle.nothing_changes(effect))
+        self.report(oracle.members_are_planned(effect, self.site))
+        self.report(oracle.files_are_planned(effect, plan) if plan else ())
+        self.report(oracle.neighbor_is_untouched(effect))
+        self.report(oracle.former_host_has_no_secrets(effect, self.site))
+
+    def _running_modules(self) -> str | None:
+        return ", ".join(observe(self.site, {}).where("has_running_module")) or None
+
+    def _plan_of(self, command: Command) -> str:
+        """Without quorum, a plan ends with the start of the members."""
+        is_plain = command.playbook == "deploy" and not (command.check or command.variables)
+        if not is_plain or not self.state.cluster(self.ledger.cluster_id):
+            return ""
+        outcome = self.site.run(command.but(playbook="plan", kill=None))
+        self._log_outcome(outcome)
+        return outcome.plan if outcome.succeeded else ""
+
+    def _kept_by(self, command: Command) -> set[str] | None:
+        """The keys that must survive a command with which the operator consents to a loss."""
+        if command.check:
+            return None
+        if command.playbook == "recover" and "recover_from" in command.variables:
+            held = (self.ledger.held[host] for host in self.site.group if host not in self.site.lost)
+            return self.ledger.required & set().union(*held)
+        paths = {str(backup.path): backup.keys for backup in self.backups}
+        return paths.get(command.variables.get("restore_from", ""))
+
+    def _keep_backups(self, taken: list[Path], required: set[str]) -> None:
+        """Outside the controller's directory, where retention would delete them."""
+        for path in taken:
+            folder = self.site.folder / f"backup-{len(self.backups)}"
+            folder.mkdir()
+            for file in path.parent.glob(f"{path.name}*"):
+                shutil.copy2(file, folder)
+            self.backups.append(Backup(folder / path.name, required, self.password, self.site.variables["version"]))
+            content = path.read_bytes()
+            if missing := [key for key in required if key.encode() not in content]:
+                self.report([("backup", f"a new backup lacks {len(missing)} of {len(required)} acknowledged writes")])
+
+    def _remember(self, outcome: Outcome) -> None:
+        """What the operator knows and does after a run."""
+        command, has_acted = outcome.command, any(task.changed for task in outcome.tasks)
+        if command.check or command.playbook in oracle.READ_ONLY:
+            return
+        if outcome.was_killed:
+            self.interrupted = command.but(kill=None)
+        if has_acted and (command.copy is not None or command.limit):
+            self.is_edited = True
+        if has_acted and command.playbook == "uninstall":
+            self._remember_uninstall(command)
+        if outcome.succeeded and command.copy is None and not command.limit:
+            self._remember_success(command)
+
+    def _remember_uninstall(self, command: Command) -> None:
+        self.is_installed = False
+        if "wipe_stale_data" in command.variables:
+            self.ledger.forget(observe(self.site, {}))
+
+    def _remember_success(self, command: Command) -> None:
+        if self.interrupted and command.playbook in (self.interrupted.playbook, "deploy"):
+            self.interrupted = None
+        if command.playbook == "deploy":
+            self.is_edited, self.is_installed = False, True
+        if command.playbook == "remove" and command.variables["member"] in self.site.group:
+            self.site.group.remove(command.variables["member"])
+        if "rotate_ca" in command.variables and not {"pause_rotation", "keep_old_ca"} & command.variables.keys():
+            current = issuer_of(self.site.shell(self.site.group[0], f"cat {PKI}/client.crt"))
+            self._retired = {issuer: one for issuer, one in self._certificates.items() if issuer != current}
+
+    def _log_outcome(self, outcome: Outcome, seconds: float = 0) -> None:
+        changes = sum(task.changed for task in outcome.tasks)
+        self.log(
+            f"$ {' '.join(outcome.command.arguments)}: exit {outcome.exit_code}, {changes} changes, {seconds:.0f} s", 1
+        )
+        summaries = [task.result["text"] for task in outcome.tasks if "summary" in task.result]
+        last = [f"Last task: {task.name} on {task.host}" for task in outcome.tasks[-1:] if outcome.was_killed]
+        message = str(outcome.failure.get("msg", ""))
+        for text in dict.fromkeys(filter(None, [outcome.plan, *summaries, *last, message])):
+            self.log(text, 2)
+
+    def check(self) -> Outcome:
+        """Verifies the verdict of `check`, unless nothing has changed since its last run.
+
+        A verdict is wrong only if it is repeated, because the cluster may change between the probe and the run.
+        """
+        if self._checked is None:
+            outcome = self.run(Command("check"))
+            if list(oracle.check_is_right(outcome, self.problems, self._doubts)):
+                time.sleep(SETTLING_SECONDS)
+                outcome = self.run(Command("check"))
+                self.report(oracle.check_is_right(outcome, self.problems, self._doubts))
+            if outcome.succeeded and not self.problems:
+                self._run_timers()
+            self._checked = outcome
+        return self._checked
+
+    def _run_timers(self) -> None:
+        host = self.site.group[len(self.backups) % len(self.site.group)]
+        for job in (job for job in JOBS if self.site.variables[f"{job}_schedule"]):
+            if self.site.shell(host, f"systemctl start etcd-{job}.service || echo failed"):
+                self.report([("check", f"check passes, but the {job} job fails on {host}")])
+                self.log(self.site.shell(host, f"journalctl --unit etcd-{job} --lines 8 --output cat"), 1)
+
+    def set_writing(self, is_writing: bool) -> None:
+        self.site.shell(CLIENT, f"systemctl {'start' if is_writing else 'stop'} writer; write; true")
+        self.is_writing = is_writing
+
+    def log_journals(self) -> None:
+        for host in self.site.group:
+            self.log(f"{host}:\n{self.site.shell(host, 'journalctl --unit etcd --lines 15 --output cat')}", 1)

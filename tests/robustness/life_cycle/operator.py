@@ -1,0 +1,155 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""An operator who repairs the cluster by doing what `check` and the refusals print."""
+
+from __future__ import annotations
+
+import re
+import time
+from collections import Counter
+
+from . import faults
+from .life import SETTLING_SECONDS, Ended, Life
+from .site import PREFIX, Command, Outcome
+
+ROUNDS = 10
+TRIES = 2
+"""How often the operator follows the same next step."""
+_OPTION = rf"-e {PREFIX}(\w+)=([\w,./-]*\w)"
+_PLAYBOOK = re.compile(rf"quorum\.etcd\.(\w+)((?: {_OPTION})*)")
+_UNREACHABLE = re.compile(r"Bring (it )?back|Wait for .* to return")
+_IF_CAS_ARE_LOST = "If the CA keys are lost"
+
+
+def commands_in(text: str) -> list[Command]:
+    found = _PLAYBOOK.finditer(text)
+    return [Command(one[1], dict(re.findall(_OPTION, one[2]))) for one in found if one[1] not in ("status", "check")]
+
+
+class Operator:
+    """`waits`: lost hosts return if a next step asks for that. Otherwise the operator takes its alternative."""
+
+    def __init__(self, life: Life, waits: bool) -> None:
+        self.life, self.site, self.waits = life, life.site, waits
+        self._followed: Counter[str] = Counter()
+
+    def repair(self) -> None:
+        life = self.life
+        for _ in range(ROUNDS):
+            outcome = life.check()
+            if outcome.succeeded and not life.is_edited:
+                return
+            if outcome.succeeded or not life.is_installed:
+                self.obey(Command("deploy"))
+            elif not any(self._follow(one["next_step"]) for one in outcome.failures):
+                self._cannot_follow(outcome)
+            life.changed()
+        life.report([("next_steps", f"after {ROUNDS} rounds, {[*life.problems, 'deploy fails'][0]}")])
+        raise Ended
+
+    def obey(self, command: Command) -> Outcome:
+        """Runs the command. If it fails, follows its next step."""
+        outcome = self.life.run(self._completed(command))
+        if outcome.succeeded:
+            return outcome
+        steps = [outcome.reason.get("next_step"), *(one["next_step"] for one in outcome.failures)]
+        if not any(self._follow(step, command) for step in filter(None, steps)):
+            self._cannot_follow(outcome)
+        return outcome
+
+    def _cannot_follow(self, outcome: Outcome) -> None:
+        """The life cycle continues if the operator can undo the faults without advice."""
+        reasons = outcome.failures or [outcome.reason]
+        step = reasons[0].get("next_step") or str(outcome.failure.get("msg"))[:200]
+        self.life.report(
+            [("next_steps", f"{outcome.command.playbook} has no working step for {reasons[0].get('code')}: {step}")]
+        )
+        for host in self.life.state.where("is_full"):
+            faults.free_disk(self.site, host)
+        for host in self.life.state.where("is_blocked"):
+            faults.open_port(self.site, host)
+        self._bring_back()
+        if not self.life.run(Command("deploy")).succeeded:
+            raise Ended
+
+    def _follow(self, step: str, refused: Command | None = None) -> bool:
+        """Returns whether the step has anything to do."""
+        self.life.log(f"Next step: {step}", 1)
+        self._followed[step] += 1
+        if self._followed[step] > TRIES:
+            return False
+        if _UNREACHABLE.search(step) and self.site.lost & {*self.site.group}:
+            return self._handle_lost_hosts(step)
+        usual, _, otherwise = step.partition(_IF_CAS_ARE_LOST)
+        step = otherwise if otherwise and not self.site.has_ca else usual
+        if found := re.search(r"remove ((?:n\d(?:, )?)+) from the group, or stop their etcd", step):
+            for host in re.findall(r"n\d", found[1]):
+                self.site.shell(host, "systemctl stop etcd")
+        if self._work_on_hosts(step):
+            return True
+        for sentence in re.split(r"(?<=\.) ", step):
+            commands, options = commands_in(sentence.partition(", or quorum")[0]), dict(re.findall(_OPTION, sentence))
+            if not commands and options and refused:
+                commands = [refused.but(variables={**refused.variables, **options})]
+            if commands:
+                for command in commands:
+                    self.obey(command)
+                return True
+        return False
+
+    def _work_on_hosts(self, step: str) -> bool:
+        """The steps that are described in words."""
+        if found := re.search(r"grow the disk until \S+ on (n\d)", step):
+            faults.free_disk(self.site, found[1])
+        elif found := re.search(r"Allow TCP connections from .* to ([\d.]+:)", step):
+            faults.open_port(self.site, self.site.host_at(found[1]))
+        elif found := re.search(r"Remove (n\d) from the group, unless", step):
+            self.site.group.remove(found[1])
+        elif found := re.search(r"(systemctl \w+ etcd\S*) on ((?:n\d(?:, )?)+)", step):
+            for host in re.findall(r"n\d", found[2]):
+                self.site.shell(host, f"timeout 20 {found[1]}; true")
+        elif "within a minute" in step:
+            time.sleep(SETTLING_SECONDS)
+        return bool(found) or "within a minute" in step
+
+    def _bring_back(self) -> None:
+        for host in sorted(self.site.lost & {*self.site.group}):
+            faults.return_host(self.site, host)
+            self.life.crashed.discard(host)
+
+    def _handle_lost_hosts(self, step: str) -> bool:
+        commands, lost = commands_in(step), sorted(self.site.lost & {*self.site.group})
+        if self.waits or len(lost) == len(self.site.group) or not (commands or "group" in step):
+            self._bring_back()
+        elif commands and commands[-1].playbook == "replace" and self.site.spares:
+            self._swap(commands[-1].variables["member"])
+            self.obey(commands[-1])
+        elif commands and commands[0].playbook in ("remove", "recover"):
+            self.obey(commands[0])
+        else:
+            self.site.group = [host for host in self.site.group if host not in lost]
+        return True
+
+    def _swap(self, host: str) -> None:
+        """Prefers a host without data, and leaves the place empty if there is no spare."""
+        spares = sorted(self.site.spares, key=lambda one: bool(self.life.state.hosts[one]["data"]))
+        self.site.group = sorted({*self.site.group, *spares[:1]} - {host})
+
+    def _completed(self, command: Command) -> Command:
+        """Fills in what a next step leaves to the operator."""
+        variables, interrupted = dict(command.variables), self.life.interrupted
+        if "recover_from" in variables:
+            for host in sorted(self.site.lost & {*self.site.group}):
+                self._swap(host)
+        if variables.get("restore_from") == "FILE":
+            if interrupted and interrupted.playbook == "restore":
+                return interrupted
+            variables.update(restore_variables(self.life, len(self.life.backups) - 1))
+        return command.but(variables=variables)
+
+
+def restore_variables(life: Life, number: int) -> dict[str, str]:
+    backup = life.backups[number]
+    is_current = backup.password == life.site.variables["root_password"]
+    return {"restore_from": str(backup.path), **({} if is_current else {"previous_root_password": backup.password})}

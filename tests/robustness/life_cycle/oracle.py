@@ -1,0 +1,149 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The properties of a life cycle. Each function yields the property and the text of its violations."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+
+from .probe import PKI
+from .site import HOSTS, RUN_SECONDS, Outcome, Site
+from .state import State
+
+PROPERTIES = {
+    "data": "No acknowledged write is lost without consent, and the revision never falls",
+    "backup": "A backup has every write that was acknowledged before it began",
+    "unchanged": "Check mode, a refusal before the plan, and a run that reports no change, change nothing",
+    "plan": "A run changes only what its plan lists",
+    "neighbor": "The second cluster is untouched",
+    "credentials": "Retired passwords and CAs stay rejected, and a former host has no secrets",
+    "check": "check passes exactly when the members, the client and the timers work, and names a fault",
+    "success": "A playbook succeeds on a working cluster that matches its inventory",
+    "output": "A run ends, without a traceback and without printing a password",
+    "next_steps": "The printed next steps lead to a working cluster",
+}
+Violations = Iterator[tuple[str, str]]
+READ_ONLY = ("plan", "status", "check", "monitor")
+# A plan names these files by their purpose.
+TOPICS = {
+    PKI: "certificate|CA",
+    "/etc/orders": "orders|client",
+    "backup": "backup",
+    "maintain": "maintenance",
+    ".conf": "password",
+    "history": "",
+}
+
+
+@dataclass(frozen=True)
+class Effect:
+    """A run, and the states before and after it. `on_controller` lists the CA files and backups that it changed."""
+
+    outcome: Outcome
+    before: State
+    after: State
+    on_controller: list[str]
+
+    def files(self, host: str) -> list[str]:
+        old, new = (state.hosts[host]["files"] for state in (self.before, self.after))
+        return sorted(path for path in {*old, *new} if old.get(path) != new.get(path))
+
+    def has_new_process(self, host: str) -> bool:
+        """Whether etcd was started or stopped. A member that is failing does both by itself."""
+        old, new = self.before.etcd(host), self.after.etcd(host)
+        is_failing = old["ActiveState"] == "activating" or self.before.hosts[host]["is_full"]
+        return not is_failing and int(new["NRestarts"]) <= int(old["NRestarts"]) and old != new
+
+    def has_new_data(self, host: str) -> bool:
+        return self.before.hosts[host]["data"] != self.after.hosts[host]["data"]
+
+    def changes(self) -> Iterator[str]:
+        yield from self.on_controller
+        for host in self.after.hosts:
+            yield from (f"{path} on {host}" for path in self.files(host))
+            yield from [f"the process on {host}"] * self.has_new_process(host)
+            yield from [f"the data on {host}"] * self.has_new_data(host)
+            old, new = self.before.member(host), self.after.member(host)
+            if old and new:
+                yield from (f"the {key} on {host}" for key in ("members", "password") if old[key] != new[key])
+
+
+def nothing_changes(effect: Effect) -> Violations:
+    outcome = effect.outcome
+    promises = {
+        "is read-only": outcome.command.check or outcome.command.playbook in READ_ONLY,
+        "reports no change": not outcome.was_killed and not any(task.changed for task in outcome.tasks),
+        "refuses before its plan": "refusal" in outcome.failure and not _planned_hosts(outcome.plan),
+    }
+    changes = ", ".join(effect.changes())
+    for promise in [text for text, applies in promises.items() if applies and changes][:1]:
+        yield "unchanged", f"{outcome.command.playbook} {promise}, but changed {changes}"
+
+
+def _planned_hosts(plan: str) -> set[str]:
+    return {host for line in re.findall(r"^ +[-+~] .*", plan, re.MULTILINE) for host in re.findall(r"\bn\d\b", line)}
+
+
+def members_are_planned(effect: Effect, site: Site) -> Violations:
+    """`uninstall` has no moves: its confirmation stands for the whole group."""
+    command = effect.outcome.command
+    planned = site.group if command.playbook == "uninstall" else _planned_hosts(effect.outcome.plan)
+    for host in (host for host in HOSTS if host in effect.after.hosts):
+        is_allowed = host in planned and command.limit in ("", host)
+        if not is_allowed and (effect.has_new_process(host) or effect.has_new_data(host)):
+            yield "plan", f"{command.playbook} has started, stopped or wiped {host}, which its plan does not list"
+
+
+def files_are_planned(effect: Effect, plan: str) -> Violations:
+    """`plan` is the output of that playbook. A host that joins or leaves gets or loses all files."""
+    for host in (host for host in effect.after.hosts if not re.search(rf"^ +[-+] {host} ", plan, re.MULTILINE)):
+        for path in effect.files(host):
+            words = [re.escape(path), *(words for part, words in TOPICS.items() if part in path)]
+            if not re.search("|".join(words), plan):
+                yield "plan", f"deploy has changed {path} on {host}, which plan does not list"
+
+
+def neighbor_is_untouched(effect: Effect) -> Violations:
+    is_reboot = effect.outcome.command.playbook == "reboot"
+    for host in effect.before.where("neighbor"):
+        old, new = (state.hosts[host]["neighbor"] for state in (effect.before, effect.after))
+        for key in (key for key in old if old[key] != new[key] and not (is_reboot and key == "InvocationID")):
+            yield "neighbor", f"{effect.outcome.command.playbook} has changed the {key} of events on {host}"
+
+
+def former_host_has_no_secrets(effect: Effect, site: Site) -> Violations:
+    outcome, host = effect.outcome, effect.outcome.command.variables.get("member")
+    if outcome.succeeded and not outcome.command.check and host in effect.after.hosts and host not in site.group:
+        secrets = [path for path in effect.after.hosts[host]["files"] if path.endswith((".key", ".conf"))]
+        if secrets:
+            yield "credentials", f"{outcome.command.playbook} has left {', '.join(secrets)} on {host}"
+
+
+def output_is_clean(outcome: Outcome, site: Site) -> Violations:
+    playbook = outcome.command.playbook
+    if outcome.was_killed and outcome.command.kill is None:
+        yield "output", f"{playbook} has not ended within {RUN_SECONDS} s"
+    if any(password in outcome.printed for password in site.passwords):
+        yield "output", f"{playbook} has printed a root password"
+    message = str(outcome.failure.get("msg"))
+    if re.search("Traceback|Task failed|MODULE FAILURE|Module failed", message):
+        yield "output", f"{playbook} has crashed: {message}"
+
+
+def retired_credentials_are_rejected(serving: Mapping[str, Mapping], passwords: list[str]) -> Violations:
+    for host, member in serving.items():
+        if member["password"] in passwords:
+            yield "credentials", f"{host} accepts a retired root password"
+        if member["accepted_certificates"]:
+            yield "credentials", f"{host} accepts a certificate of a retired CA"
+
+
+def check_is_right(outcome: Outcome, problems: list[str], doubts: list[str]) -> Violations:
+    if outcome.succeeded and problems:
+        yield "check", f"check passes, but {problems[0]}"
+    if not outcome.succeeded and not problems and not doubts:
+        codes = [one["code"] for one in outcome.failures] or outcome.failure.get("msg")
+        yield "check", f"everything works, but check fails: {codes}"

@@ -1,0 +1,254 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The hosts of a life cycle, the controller's directory, and the runs of ansible-playbook."""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+import shutil
+import threading
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+from pathlib import Path
+
+import yaml
+
+from etcd_testbed.docker import ssh
+from etcd_testbed.docker.engine import connect
+from tests.ansible_playbook import PlaybookRun, TaskEnded
+from tests.integration import reboots
+from tests.integration.site import hosts_with_systemd
+from tests.integration.testbed_docker.commands import printed_by
+
+HOSTS = ("n1", "n2", "n3", "n4", "n5")
+FIRST_MEMBERS = HOSTS[:3]
+CLIENT = "c1"
+VERSIONS = ("3.5.34", "3.6.16", "3.7.3")
+SCHEDULE = "2099-01-01"
+"""The timers run only when the oracle starts them."""
+RUN_SECONDS = 900
+PREFIX = "etcd_cluster_"
+
+VARIABLES = {
+    "address": "{{ etcd_address }}",
+    "install_from": "archive",
+    "settings": {"unsafe-no-fsync": True, "bcrypt-cost": 4},
+    "wait_timeout": 45,
+    "reboot_options": reboots.OPTIONS,
+    "backup_schedule": SCHEDULE,
+    "maintain_schedule": SCHEDULE,
+    "clients": [
+        {
+            "name": "orders",
+            "hosts": CLIENT,
+            "dest": "/etc/orders",
+            "prefixes": ["/orders/"],
+            "reload_command": "systemctl restart orders",
+            "health_command": "client get /orders/health",
+        }
+    ],
+}
+CLIENT_SETUP = r"""
+set -e
+cat > /usr/local/bin/client <<'END'
+#!/bin/sh
+set -a; . /etc/orders/client.env; exec etcdctl --dial-timeout 3s --command-timeout 3s "$@"
+END
+cat > /usr/local/bin/write <<'END'
+#!/bin/sh
+key=/orders/$(date +%s%N); response=$(client put $key value --write-out json) && echo $key $response >> /acknowledged
+END
+cat > /etc/systemd/system/orders.service <<END
+[Unit]
+StartLimitIntervalSec=0
+[Service]
+EnvironmentFile=/etc/orders/client.env
+ExecStart=/usr/bin/etcdctl watch --prefix /orders/
+StandardOutput=null
+Restart=always
+RestartSec=2
+END
+cat > /etc/systemd/system/writer.service <<END
+[Service]
+ExecStart=/bin/sh -c 'while sleep 1; do write; done'
+END
+chmod +x /usr/local/bin/client /usr/local/bin/write
+touch /acknowledged
+"""
+NEIGHBOR_SETUP = r"""
+set -e
+install -D /usr/bin/etcd /opt/events/etcd
+cat > /etc/systemd/system/events.service <<END
+[Service]
+ExecStart=/opt/events/etcd --name $(hostname) --data-dir /srv/events --unsafe-no-fsync --initial-cluster $2 \
+  --listen-peer-urls http://$1:2480 --initial-advertise-peer-urls http://$1:2480 \
+  --listen-client-urls http://$1:2479 --advertise-client-urls http://$1:2479 \
+  --heartbeat-interval 500 --election-timeout 2500
+[Install]
+WantedBy=multi-user.target
+END
+systemctl enable --now events
+"""
+
+
+@dataclass(frozen=True)
+class Command:
+    """The variables have no prefix. `copy` is the number of an older copy of the controller's directory."""
+
+    playbook: str
+    variables: Mapping[str, str] = field(default_factory=dict)
+    check: bool = False
+    limit: str = ""
+    copy: int | None = None
+    kill: int | None = None
+    """The run is killed after so many results that report a change."""
+
+    @property
+    def arguments(self) -> list[str]:
+        options = [*(["--check"] if self.check else []), *([f"--limit={self.limit}"] if self.limit else [])]
+        variables = [f"-e{PREFIX}{name}={value}" for name, value in self.variables.items()]
+        return [f"quorum.etcd.{self.playbook}", *options, *variables]
+
+    def but(self, **changes) -> Command:
+        return dataclasses.replace(self, **changes)
+
+
+@dataclass(frozen=True)
+class Outcome:
+    command: Command
+    exit_code: int
+    tasks: list[TaskEnded]
+    printed: str
+
+    @property
+    def succeeded(self) -> bool:
+        return self.exit_code == 0
+
+    @property
+    def was_killed(self) -> bool:
+        return self.exit_code < 0
+
+    @property
+    def failure(self) -> Mapping:
+        """The result that ended the run. Earlier ones may have been ignored."""
+        failed = [task.result for task in self.tasks if task.outcome in ("failed", "unreachable")]
+        coded = [one for one in failed if {"refusal", "error", "findings"} & one.keys()]
+        return (coded or failed)[-1] if failed and self.exit_code > 0 else {}
+
+    @property
+    def reason(self) -> Mapping:
+        return self.failure.get("refusal") or self.failure.get("error") or {}
+
+    @property
+    def findings(self) -> list[Mapping]:
+        return [[], *(task.result["findings"] for task in self.tasks if "findings" in task.result)][-1]
+
+    @property
+    def failures(self) -> list[Mapping]:
+        return [one for one in self.findings if one["severity"] == "failure"]
+
+    @property
+    def plan(self) -> str:
+        """What the run has shown, apart from its summary."""
+        texts = (task.result.get("text") for task in self.tasks if "summary" not in task.result)
+        return "\n".join(dict.fromkeys(filter(None, texts)))
+
+
+class Site:
+    """`group` and `variables` are the inventory, which is written before each run."""
+
+    def __init__(self, folder: Path, hosts: Mapping, mirror: Path, environment: Mapping[str, str]) -> None:
+        self.folder, self._hosts, self._environment = folder, hosts, environment
+        by_address = {
+            network["IPAddress"]: container
+            for container in connect().containers.list(ignore_removed=True)
+            for network in container.attrs["NetworkSettings"]["Networks"].values()
+        }
+        self.containers = {name: by_address[self.address(name)] for name in hosts}
+        self.group = list(FIRST_MEMBERS)
+        self.passwords: list[str] = []
+        """Every root password that the inventory has had, the oldest first."""
+        self.variables = {**VARIABLES, "mirror": str(mirror), "root_password": self.new_password()}
+        self.lost: set[str] = set()
+        self.copies = 0
+        self._copied: object = None
+        self.directory().mkdir(parents=True)
+
+    def address(self, host: str) -> str:
+        return self._hosts[host]["etcd_address"]
+
+    def host_at(self, url: str) -> str:
+        return next(host for host in HOSTS if f"{self.address(host)}:" in url)
+
+    def shell(self, host: str, command: str, *arguments: str) -> str:
+        return printed_by(self.containers[host], command, *arguments).strip()
+
+    def disconnect(self) -> None:
+        ssh.disconnect(self.folder / "lab" / "lab")
+
+    def new_password(self) -> str:
+        self.passwords.append(f"root-secret-{len(self.passwords):02}")
+        return self.passwords[-1]
+
+    @property
+    def spares(self) -> list[str]:
+        return [host for host in HOSTS if host not in (*self.group, *self.lost)]
+
+    def directory(self, copy: int | None = None) -> Path:
+        return self.folder / ("current" if copy is None else f"copy-{copy}") / "checkout"
+
+    @property
+    def has_ca(self) -> bool:
+        return any(self.directory().glob("etcd-ca/*/ca.key"))
+
+    def ca_files(self, copy: int | None = None) -> dict[str, bytes]:
+        paths = self.directory(copy).glob("etcd-ca/**/*")
+        return {str(path): path.read_bytes() for path in paths if path.is_file()}
+
+    def backups(self, copy: int | None = None) -> list[Path]:
+        return sorted(self.directory(copy).glob("etcd-backups/*/*.db"))
+
+    def write_inventory(self) -> None:
+        variables = {"ansible_become": False, **{PREFIX + name: value for name, value in self.variables.items()}}
+        inventory = {"all": {"hosts": self._hosts}, "etcd": {"hosts": dict.fromkeys(self.group), "vars": variables}}
+        (self.directory() / "hosts.yml").write_text(yaml.safe_dump(inventory))
+
+    def keep_copy(self) -> None:
+        """Copies the controller's directory if its inventory or CAs have changed, as a colleague's pull would."""
+        self.write_inventory()
+        content = (self.directory() / "hosts.yml").read_text(), self.ca_files()
+        if content != self._copied:
+            shutil.copytree(self.directory(), self.directory(self.copies))
+            self.copies, self._copied = self.copies + 1, content
+
+    def run(self, command: Command) -> Outcome:
+        self.write_inventory()
+        inventory = str(self.directory(command.copy) / "hosts.yml")
+        run = PlaybookRun(["-i", inventory, *command.arguments], self.folder, self._environment)
+        watchdog = threading.Timer(RUN_SECONDS, run.kill)
+        watchdog.start()
+        tasks = []
+        try:
+            for task in (event for event in run if isinstance(event, TaskEnded)):
+                tasks.append(task)
+                if task.changed and sum(one.changed for one in tasks) == command.kill:
+                    run.kill()
+        finally:
+            watchdog.cancel()
+        return Outcome(command, run.exit_code, tasks, "".join(run.text) + json.dumps([one.result for one in tasks]))
+
+
+@contextmanager
+def new_site(folder: Path, mirror: Path, environment: Mapping[str, str]) -> Iterator[Site]:
+    """The first members' hosts run a second cluster, `events`. The collection has not touched any host yet."""
+    with hosts_with_systemd(folder, *HOSTS, CLIENT, capabilities=("NET_ADMIN", "SYS_ADMIN")) as hosts:
+        site = Site(folder, hosts, mirror, environment)
+        reboots.allow(site.containers.values())
+        site.shell(CLIENT, CLIENT_SETUP)
+        peers = ",".join(f"{host}=http://{site.address(host)}:2480" for host in FIRST_MEMBERS)
+        for host in FIRST_MEMBERS:
+            site.shell(host, NEIGHBOR_SETUP, site.address(host), peers)
+        yield site

@@ -1,0 +1,118 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The state of all hosts, and whether the members, the client and the timers work."""
+
+from __future__ import annotations
+
+import datetime
+import inspect
+import json
+from collections.abc import Iterator, Mapping
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
+
+from cryptography import x509
+
+from . import probe
+from .site import CLIENT, HOSTS, Site
+
+JOBS = ("backup", "maintain")
+SOURCE = inspect.getsource(probe)
+
+
+@dataclass(frozen=True)
+class State:
+    hosts: Mapping[str, Mapping]
+    """The output of the probe, for the client and each host that is not lost."""
+
+    def member(self, host: str) -> Mapping | None:
+        return self.hosts[host]["member"] if host in self.hosts else None
+
+    def serving(self, cluster_id: int | None) -> dict[str, Mapping]:
+        members = {host: self.member(host) for host in self.hosts}
+        return {host: one for host, one in members.items() if one and one["cluster_id"] == cluster_id}
+
+    def cluster(self, cluster_id: int | None) -> Mapping | None:
+        return next(iter(self.serving(cluster_id).values()), None)
+
+    def where(self, key: str) -> list[str]:
+        return [host for host in HOSTS if host in self.hosts and self.hosts[host][key]]
+
+    def etcd(self, host: str) -> Mapping[str, str]:
+        return self.hosts[host]["units"]["etcd.service"]
+
+    def is_active(self, host: str, unit: str = "etcd.service") -> bool:
+        return host in self.hosts and self.hosts[host]["units"][unit]["ActiveState"] == "active"
+
+
+def observe(site: Site, certificates: Mapping[str, str]) -> State:
+    """The client is first, so the members must have every write that it reports."""
+    credentials = json.dumps({"passwords": site.passwords[::-1], "certificates": certificates})
+
+    def of(host: str) -> Mapping:
+        return json.loads(site.shell(host, 'python3 -c "$1" "$2"', SOURCE, credentials))
+
+    client, hosts = of(CLIENT), [host for host in HOSTS if host not in site.lost]
+    with ThreadPoolExecutor(len(HOSTS)) as pool:
+        return State({CLIENT: client, **dict(zip(hosts, pool.map(of, hosts)))})
+
+
+def issuer_of(certificate: str) -> str:
+    extensions = x509.load_pem_x509_certificate(certificate.encode()).extensions
+    return extensions.get_extension_for_class(x509.AuthorityKeyIdentifier).value.key_identifier.hex()
+
+
+def _has_expired(host: Mapping) -> bool:
+    certificates = (text.encode() for path, text in host["pem"].items() if path.endswith(".crt"))
+    now = datetime.datetime.now(datetime.timezone.utc)
+    return any(x509.load_pem_x509_certificate(one).not_valid_after_utc < now for one in certificates)
+
+
+def _host_problems(site: Site, state: State, host: str) -> Iterator[str]:
+    found = state.hosts[host]
+    conditions = {
+        "has a full disk": found["is_full"],
+        "has a blocked peer port": found["is_blocked"],
+        "has an expired certificate": _has_expired(found),
+    }
+    for job in (job for job in JOBS if site.variables[f"{job}_schedule"]):
+        conditions[f"has no {job} timer"] = not state.is_active(host, f"etcd-{job}.timer")
+        conditions[f"has a failed {job} job"] = job in found["failed_jobs"]
+    yield from (f"{host} {text}" for text, holds in conditions.items() if holds)
+
+
+def problems(site: Site, state: State, cluster_id: int | None) -> Iterator[str]:
+    """Why the members, the client or the timers do not work as the inventory asks."""
+    serving, cluster = state.serving(cluster_id), state.cluster(cluster_id)
+    listed = {site.host_at(url): one for url, one in cluster["members"].items()} if cluster else {}
+    voters = [host for host, one in listed.items() if one["votes"]]
+    for host in dict.fromkeys([*site.group, *voters]):
+        if host not in serving or host not in voters:
+            yield f"{host} is not a working voting member"
+        elif host in site.group:
+            yield from _host_problems(site, state, host)
+    if not cluster:
+        return
+    if cluster["password"] is None:
+        yield "authentication is disabled"
+    elif cluster["password"] not in (site.variables["root_password"], site.variables.get("previous_root_password")):
+        yield "the inventory has a wrong root password"
+    client = state.hosts[CLIENT]
+    if not client["client"]["can_read"] or _has_expired(client):
+        yield "the client cannot read"
+
+
+def doubts(site: Site, state: State, cluster_id: int | None) -> Iterator[str]:
+    """What works now but is unfinished or at risk. `check` may fail for it."""
+    client, cluster = state.hosts[CLIENT], state.cluster(cluster_id)
+    members = {site.host_at(url) for url in cluster["members"]}
+    if members != set(site.group):
+        yield "the cluster has a member outside the group"
+    if {site.host_at(url) for url in client["client"]["endpoints"]} != members:
+        yield "the client has other endpoints"
+    if f"{probe.CLIENT}/.reload-pending" in client["files"]:
+        yield "the client has not loaded its files"
+    bundles = {state.hosts[host]["pem"][f"{probe.PKI}/ca.crt"] for host in site.group}
+    if bundles != {client["pem"][f"{probe.CLIENT}/ca.crt"]}:
+        yield "the client has other CAs"

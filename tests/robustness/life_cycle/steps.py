@@ -1,0 +1,386 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The steps of a life cycle. A step is written as its name and options: `restore backup=0 kill=7`."""
+
+from __future__ import annotations
+
+import shutil
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import dataclass, field
+
+from . import faults
+from .life import Life
+from .operator import Operator, restore_variables
+from .site import CLIENT, FIRST_MEMBERS, SCHEDULE, VERSIONS, Command, Outcome
+from .state import JOBS
+
+PLAYBOOK, INVENTORY, FAULT, OTHER = "playbook", "inventory", "fault", "other"
+NEEDS_THREE = "would_lose_quorum", "would_stop_writes"
+SHARED, OWN = "/usr/local/bin/etcd", "/opt/events/etcd"
+
+
+@dataclass(frozen=True)
+class Step:
+    name: str
+    options: Mapping[str, str] = field(default_factory=dict)
+
+    def __str__(self) -> str:
+        return " ".join([self.name, *(f"{name}={value}" for name, value in self.options.items())])
+
+    @classmethod
+    def parse(cls, text: str) -> Step:
+        name, *options = text.split()
+        if name not in KINDS:
+            raise ValueError(f"unknown step {name}; use one of {', '.join(KINDS)}")
+        return cls(name, dict(option.split("=", 1) for option in options))
+
+
+@dataclass(frozen=True)
+class Kind:
+    """`choices` returns the possible values of each option. If one has none, the step is not possible."""
+
+    act: Callable[..., object]
+    category: str
+    weight: float
+    choices: Callable[[Life], Mapping[str, Iterable]]
+    changes: int = 0
+    """About how many results of the playbook report a change. It is killed after one of them."""
+    modes: tuple[str, ...] = ()
+    codes: tuple[str, ...] = ()
+    """`check` must name the fault with one of these, if it is the only one."""
+
+
+KINDS: dict[str, Kind] = {}
+
+
+def step(category: str, weight: float = 1, choices=lambda life: {}, **options):
+    def register(act):
+        KINDS[act.__name__] = Kind(act, category, weight, choices, **options)
+        return act
+
+    return register
+
+
+def only_if(condition: object) -> dict[str, list]:
+    return {} if condition else {"impossible": []}
+
+
+def take(life: Life, one: Step) -> None:
+    kind, was_calm = KINDS[one.name], life.is_calm
+    kind.act(life, **one.options)
+    if kind.category in (INVENTORY, FAULT):
+        life.is_edited |= kind.category == INVENTORY
+        life.changed()
+    found = [finding["code"] for finding in life.check().failures]
+    if was_calm and kind.codes and found and found[0] not in kind.codes:
+        life.report([("check", f"check reports {one.name} as {', '.join(found)}")])
+    life.site.keep_copy()
+
+
+def play(life: Life, playbook: str, mode: Mapping[str, str], may_refuse=(), edit=None, **variables: str) -> Outcome:
+    """`edit` changes the inventory for this run. It is undone after check mode or an immediate refusal."""
+    site, was_calm = life.site, life.is_calm
+    numbers = {name: int(mode[name]) for name in ("copy", "kill") if name in mode}
+    command = Command(playbook, variables, "check" in mode, mode.get("limit", ""), **numbers)
+    inventory = list(site.group), dict(site.variables)
+    if edit:
+        edit()
+    outcome = life.run(command)
+    if edit and (command.check or not (outcome.succeeded or any(task.changed for task in outcome.tasks))):
+        site.group, site.variables = inventory
+    excused = {*may_refuse, *(NEEDS_THREE if len(site.group) < len(FIRST_MEMBERS) else ())}
+    if was_calm and outcome.failure and command.copy is None and outcome.reason.get("code") not in excused:
+        life.report([("success", f"{playbook} fails: {str(outcome.failure.get('msg'))[:300]}")])
+    return outcome
+
+
+def signing(life: Life) -> tuple[str, ...]:
+    return () if life.site.has_ca else ("ca_lost",)
+
+
+def members(life: Life) -> list[str]:
+    cluster = life.state.cluster(life.ledger.cluster_id)
+    return sorted(map(life.site.host_at, cluster["members"])) if cluster else life.site.group
+
+
+def reachable(life: Life) -> list[str]:
+    return [host for host in life.site.group if host not in life.site.lost]
+
+
+def with_data(life: Life) -> list[str]:
+    return [
+        host for host in reachable(life) if life.state.hosts[host]["data"] and not life.state.hosts[host]["is_full"]
+    ]
+
+
+def neighboring_version(life: Life, offset: int) -> list[str]:
+    index = VERSIONS.index(life.site.variables["version"]) + offset
+    return [VERSIONS[index]] if index in range(len(VERSIONS)) else []
+
+
+@step(OTHER, weight=0)
+def start(life: Life, version: str) -> None:
+    life.site.variables["version"] = version
+    Operator(life, waits=True).obey(Command("deploy"))
+    life.set_writing(True)
+    life.run(Command("backup"))
+
+
+def plain_playbook(name: str, weight: float, **options) -> None:
+    def act(life: Life, **mode: str) -> None:
+        play(life, name, mode)
+
+    KINDS[name] = Kind(act, PLAYBOOK, weight, lambda life: {}, **options)
+
+
+plain_playbook("deploy", 4, changes=12, modes=("check", "limit", "copy"))
+plain_playbook("plan", 0.5, modes=("limit", "copy"))
+plain_playbook("status", 0.5, modes=("copy",))
+plain_playbook("check", 0.3, modes=("copy",))
+plain_playbook("monitor", 0.3, modes=("check",))
+plain_playbook("backup", 1.5, changes=1, modes=("check", "copy"))
+plain_playbook("maintain", 0.7, modes=("check", "copy"))
+plain_playbook("restart", 1, changes=4, modes=("check", "limit", "copy"))
+plain_playbook("migrate_tls", 0.4, modes=("check", "copy"))
+plain_playbook("adopt", 0.4, modes=("check", "copy"))
+
+
+@step(PLAYBOOK, 0.6, lambda life: only_if(not life.state.where("is_full")), changes=4, modes=("check", "limit"))
+def reboot(life: Life, **mode: str) -> None:
+    play(life, "reboot", mode, ["would_affect_other_etcd"])
+
+
+@step(PLAYBOOK, changes=8, modes=("check", "copy"))
+def rotate_certificates(life: Life, **mode: str) -> None:
+    play(life, "rotate_certificates", mode, signing(life))
+
+
+@step(
+    PLAYBOOK, 1.2, lambda life: {"until": ["pause_rotation", "keep_old_ca", "end", "end"]}, changes=30, modes=("check",)
+)
+def rotate_ca(life: Life, until: str, **mode: str) -> None:
+    variables = {**({} if until == "end" else {until: "true"}), **({} if life.site.has_ca else {"accept": "ca_lost"})}
+    play(life, "rotate_certificates", mode, rotate_ca="true", **variables)
+
+
+def change_version(life: Life, playbook: str, to: str, mode: Mapping[str, str]) -> None:
+    play(life, playbook, mode, ["would_affect_other_etcd"], lambda: life.site.variables.update(version=to))
+
+
+@step(PLAYBOOK, 1, lambda life: {"to": neighboring_version(life, 1)}, changes=12, modes=("check", "limit"))
+def upgrade(life: Life, to: str, **mode: str) -> None:
+    change_version(life, "upgrade", to, mode)
+
+
+@step(PLAYBOOK, 1, lambda life: {"to": neighboring_version(life, -1)}, changes=12, modes=("check",))
+def downgrade(life: Life, to: str, **mode: str) -> None:
+    change_version(life, "downgrade", to, mode)
+
+
+@step(
+    PLAYBOOK,
+    choices=lambda life: {"member": members(life), "wipe": ["true", "false"], **only_if(len(life.site.group) > 2)},
+    changes=6,
+    modes=("check",),
+)
+def remove(life: Life, member: str, wipe: str, **mode: str) -> None:
+    play(life, "remove", mode, member=member, wipe_stale_data=wipe)
+
+
+@step(
+    PLAYBOOK,
+    1.2,
+    lambda life: {"member": life.site.group, "by": ["itself", *life.site.spares[:1]]},
+    changes=12,
+    modes=("check",),
+)
+def replace(life: Life, member: str, by: str, **mode: str) -> None:
+    def swap() -> None:
+        life.site.group = sorted({*life.site.group, by} - {member})
+
+    if by == "itself":
+        play(life, "replace", mode, member=member)
+    else:
+        has_past = life.state.hosts[by]["data"]
+        play(
+            life,
+            "replace",
+            mode,
+            [*signing(life), *["stale_data", "cluster_id_mismatch"] * bool(has_past)],
+            swap,
+            member=member,
+        )
+
+
+def restorable(life: Life) -> list[int]:
+    return [number for number, one in enumerate(life.backups) if one.version <= life.site.variables["version"]]
+
+
+@step(PLAYBOOK, 2, lambda life: {"backup": restorable(life)}, changes=25, modes=("check",))
+def restore(life: Life, backup: str, **mode: str) -> None:
+    variables = restore_variables(life, int(backup))
+    play(life, "restore", mode, forget="etcd", restore_again=f"run{next(life.labels)}", **variables)
+
+
+@step(PLAYBOOK, 0.7, lambda life: {"survivor": reachable(life)}, changes=25, modes=("check",))
+def recover(life: Life, survivor: str, **mode: str) -> None:
+    play(life, "recover", mode, ["quorum_alive"], recover_from=survivor)
+
+
+@step(PLAYBOOK, 0.6, lambda life: {"wipe": ["true", "false"]}, changes=12, modes=("check",))
+def uninstall(life: Life, wipe: str, **mode: str) -> None:
+    life.set_writing(False)
+    play(life, "uninstall", mode, forget="etcd", **({"wipe_stale_data": wipe} if wipe == "true" else {}))
+
+
+@step(INVENTORY, 1.5, lambda life: {"host": life.site.spares})
+def add_host(life: Life, host: str) -> None:
+    life.site.group = sorted([*life.site.group, host])
+
+
+@step(INVENTORY, 1, lambda life: {"size": range(2, 99)})
+def change_setting(life: Life, size: str) -> None:
+    life.site.variables["settings"] = {**life.site.variables["settings"], "snapshot-count": int(size) * 10}
+
+
+@step(INVENTORY, 1, lambda life: {"job": JOBS})
+def toggle_schedule(life: Life, job: str) -> None:
+    life.site.variables[f"{job}_schedule"] = "" if life.site.variables[f"{job}_schedule"] else SCHEDULE
+
+
+@step(INVENTORY)
+def change_password(life: Life) -> None:
+    life.site.variables.update(root_password=life.site.new_password(), previous_root_password=life.password)
+
+
+@step(INVENTORY, 0.4, lambda life: only_if(life.site.has_ca))
+def lose_password(life: Life) -> None:
+    life.site.variables["root_password"] = life.site.new_password()
+    life.site.variables.pop("previous_root_password", None)
+
+
+def serving(life: Life) -> list[str]:
+    return [host for host, one in life.state.serving(life.ledger.cluster_id).items() if one["password"]]
+
+
+def as_root(life: Life, host: str, command: str) -> None:
+    files = "--cacert ca.crt --cert client.crt --key client.key --insecure-skip-tls-verify"
+    etcdctl = f"etcdctl --endpoints https://127.0.0.1:2379 {files} --user root:{life.password}"
+    life.site.shell(host, f"cd /etc/etcd/pki; {command.format(etcdctl=etcdctl)}")
+
+
+@step(INVENTORY, 0.4, lambda life: {"host": serving(life)})
+def set_password_by_hand(life: Life, host: str) -> None:
+    life.site.variables["root_password"] = password = life.site.new_password()
+    as_root(life, host, f"echo {password} | {{etcdctl}} user passwd root --interactive=false")
+
+
+@step(FAULT, 0.4, lambda life: {"host": serving(life)}, codes=("authentication_disabled",))
+def disable_authentication(life: Life, host: str) -> None:
+    as_root(life, host, "{etcdctl} auth disable")
+
+
+@step(
+    FAULT, 1.2, lambda life: {"host": with_data(life), **only_if(len(reachable(life)) > 1)}, codes=("host_unreachable",)
+)
+def lose_host(life: Life, host: str) -> None:
+    faults.lose_host(life.site, host)
+
+
+@step(
+    FAULT,
+    1.2,
+    lambda life: {"survivor": with_data(life), **only_if(with_data(life) == life.site.group)},
+    codes=("host_unreachable",),
+)
+def lose_majority(life: Life, survivor: str) -> None:
+    for host in (host for host in life.site.group if host != survivor):
+        faults.lose_host(life.site, host)
+
+
+@step(FAULT, 3, lambda life: {"rejoin": ["true", "false"], **only_if(life.site.lost)})
+def return_hosts(life: Life, rejoin: str) -> None:
+    for host in sorted(life.site.lost):
+        faults.return_host(life.site, host)
+        life.crashed.discard(host)
+        if rejoin == "true" and host not in life.site.group:
+            add_host(life, host)
+            life.is_edited = True
+
+
+@step(FAULT, 0.7, lambda life: {"host": with_data(life)}, codes=("member_stopped",))
+def stop_member(life: Life, host: str) -> None:
+    life.site.shell(host, "systemctl stop etcd; true")
+    life.crashed.discard(host)
+
+
+@step(
+    FAULT,
+    0.4,
+    lambda life: {"host": serving(life), **only_if(life.is_calm and len(life.site.group) > 2)},
+    codes=("member_crashing",),
+)
+def crash_member(life: Life, host: str) -> None:
+    faults.crash(life.site, host)
+    life.crashed.add(host)
+
+
+@step(FAULT, 1.5, lambda life: {"host": with_data(life), "part": faults.DAMAGE}, codes=("data_damaged", "data_lost"))
+def damage_disk(life: Life, host: str, part: str) -> None:
+    faults.damage(life.site, host, part)
+    life.ledger.held[host].clear()
+    life.crashed.discard(host)
+
+
+@step(FAULT, 1, lambda life: {"host": with_data(life)}, codes=("disk_full",))
+def fill_disk(life: Life, host: str) -> None:
+    faults.fill_disk(life.site, host)
+    life.crashed.discard(host)
+
+
+@step(
+    FAULT,
+    1,
+    lambda life: {"host": [one for one in with_data(life) if one not in life.state.where("is_blocked")]},
+    codes=("peer_unreachable",),
+)
+def block_port(life: Life, host: str) -> None:
+    faults.block_port(life.site, host)
+
+
+@step(FAULT, 1, lambda life: {"host": [*with_data(life)[:1], "all"]}, codes=("certificate_expired",))
+def expire_certificates(life: Life, host: str) -> None:
+    for one in [*reachable(life), CLIENT] if host == "all" else [host]:
+        faults.expire_certificates(life.site, one, life.state.hosts[one]["pem"])
+
+
+@step(FAULT, 0.5, lambda life: only_if(life.site.has_ca))
+def lose_ca(life: Life) -> None:
+    shutil.rmtree(life.site.directory() / "etcd-ca")
+
+
+@step(FAULT, 0.4, lambda life: only_if(life.is_calm and life.site.variables["version"] == VERSIONS[-1]))
+def toggle_shared_binary(life: Life) -> None:
+    """The second cluster on n1 changes between its own binary and that of the role."""
+    swap = f"s#={OWN} #={SHARED} #; t; s#={SHARED} #={OWN} #"
+    if "n1" in life.site.group:
+        life.site.shell("n1", f"sed -i '{swap}' /etc/systemd/system/events.service; systemctl daemon-reload")
+        life.site.shell("n1", "systemctl restart events")
+
+
+@step(OTHER, 1.2)
+def toggle_writes(life: Life) -> None:
+    life.set_writing(not life.is_writing)
+
+
+@step(OTHER, 12, lambda life: only_if(life.interrupted))
+def resume(life: Life) -> None:
+    command, life.interrupted = life.interrupted, None
+    if command:
+        Operator(life, waits=True).obey(command)
+
+
+@step(OTHER, 12, lambda life: {"lost_hosts": ["return", "stay", "stay"], **only_if(not life.is_calm)})
+def repair(life: Life, lost_hosts: str) -> None:
+    Operator(life, waits=lost_hosts == "return").repair()
