@@ -49,6 +49,7 @@ build_ignore:
   - tests/[!cs]*
   - tests/collections.*
   - tests/small_scope
+  - tests/support
   - tests/*.py
   - tools
   - '*.tar.gz'

@@ -19,7 +19,7 @@ import sysconfig
 import tempfile
 from pathlib import Path
 
-from tests.ansible_playbook import INSTALLED
+from tests.support.ansible_playbook import INSTALLED
 
 from . import matrix
 from .ansible_startup import CACHE_VARIABLE

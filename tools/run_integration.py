@@ -15,21 +15,21 @@ import tempfile
 from collections.abc import Sequence
 
 from etcd_testbed import cache, releases
-from tests.integration.differences import CHOICE
+from tests.support.differences import CHOICE
 
 from . import ansible_startup
 
-PYTEST = (sys.executable, "-m", "pytest", "-q", "-p", "tests.left_out", "-n", "auto", "--dist", "worksteal")
+PYTEST = (sys.executable, "-m", "pytest", "-q", "-p", "tests.support.left_out", "-n", "auto", "--dist", "worksteal")
 ONE_RELEASE = "--one-release"
 
 
 def main(arguments: Sequence[str]) -> int:
-    command = [*PYTEST, *arguments]
+    command = [*PYTEST, "-p", "tests.support.sampling", *arguments]
     with ansible_startup.shared_cache(), tempfile.TemporaryDirectory(prefix="quorum-etcd-cache-") as empty:
         environment = dict(os.environ)
         if ONE_RELEASE in command:
             command.remove(ONE_RELEASE)
-            command += ["-p", "tests.one_release"]
+            command += ["-p", "tests.support.one_release"]
             release = releases.find(os.environ.get(CHOICE) or None)
             # Hide the other cached releases, so that the result is the same as on a new machine.
             environment |= {CHOICE: release.version, releases.OVERRIDE: str(release.etcd), cache.OVERRIDE: empty}

@@ -23,7 +23,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from etcd_testbed import cache
-from tests.ansible_playbook import end_workers
+from tests.support.ansible_playbook import end_workers
 
 from .lint import sanity
 from .lint.gate import ROOT, GateFailed, kill_all, run

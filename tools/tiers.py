@@ -34,13 +34,17 @@ TOOLING_AND_DOCS = (
 """The paths in tests/unit that only `make test-all` runs."""
 
 INTEGRATION = {
-    "modules": ("client", "inventory_plugin", "modules", "role"),
+    "modules": ("client", "inventory_plugin", "modules", "playbooks/local"),
     "testbed": ("testbed", "test_differences.py"),
-    "docker": ("testbed_docker",),
-    "changes": ("changes",),
-    "origins": ("origins",),
+    "docker": ("testbed_docker", "playbooks/installation"),
+    "changes": ("playbooks/changes",),
+    "credentials": ("playbooks/credentials",),
+    "diagnosis": ("playbooks/diagnosis",),
+    "recovery": ("playbooks/recovery",),
+    "origins": ("existing",),
     "clients": ("real_clients",),
     "robustness": ("robustness",),
+    "life-cycles": ("life_cycles",),
     "ecosystem": ("ansible_core", "eda", "execution_environment", "monitoring"),
     "oldest-core": ("every_playbook",),
     "docs": ("demo", "docs"),
@@ -94,10 +98,14 @@ TIERS = {
         _integration("modules", "IMAGES="),
         _integration("testbed"),
         _integration("docker", "ARGS=-n 3", optional=True),
-        _integration("changes", "ARGS=-n 3 --dist loadfile", optional=True),
+        *(
+            _integration(part, "ARGS=-n 3 --dist loadfile", optional=True)
+            for part in ("changes", "credentials", "diagnosis", "recovery")
+        ),
         _integration("origins", ONE_RELEASE, "ARGS=-n 3 --dist loadfile", optional=True),
         _integration("clients", "ARGS=-n 2 --dist loadfile", optional=True),
         _integration("robustness"),
+        _integration("life-cycles", "ARGS=-n 0", optional=True),
         _integration("ecosystem", "ARGS=-n 3"),
         _integration("oldest-core", "ARGS=-n 0 --exitfirst", optional=True),
         _integration("docs", ONE_RELEASE, "IMAGES="),

@@ -16,8 +16,8 @@ import yaml
 from etcd_testbed import ReleaseMissing
 from etcd_testbed.backend import BackendUnavailable
 from etcd_testbed.docker import lab
-from tests.ansible_playbook import ROOT
-from tests.mirror import Mirror
+from tests.support.ansible_playbook import ROOT
+from tests.support.mirror import Mirror
 
 DIRECTORY = ROOT / ".cache" / "tutorial"
 VERSION = "3.7.3"

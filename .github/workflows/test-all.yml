@@ -27,7 +27,11 @@ jobs:
           - testbed
           - docker
           - robustness
+          - life-cycles
           - changes
+          - credentials
+          - diagnosis
+          - recovery
           - origins
           - clients
           - ecosystem
@@ -52,4 +56,7 @@ jobs:
       # For Kubernetes from conda-forge.
       - uses: mamba-org/setup-micromamba@v2
         if: matrix.part == 'origins' || matrix.part == 'clients'
-      - run: sudo env "PATH=$PATH" "LD_LIBRARY_PATH=$LD_LIBRARY_PATH" .ci/run test-all PART=${{ matrix.part }}
+      # Each night tests another sample.
+      - run: >-
+          sudo env "PATH=$PATH" "LD_LIBRARY_PATH=$LD_LIBRARY_PATH" QUORUM_ETCD_SEED=${{ github.run_number }}
+          .ci/run test-all PART=${{ matrix.part }}

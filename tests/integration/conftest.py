@@ -10,10 +10,11 @@ from pathlib import Path
 
 import pytest
 
-from .differences import newest_here
+from etcd_testbed.docker.engine import connect
+from tests.support.differences import newest_here
 
 HERE = Path(__file__).parent
-NOT_QUICK = ("changes", "demo", "docs", "every_playbook", "real_clients", "robustness", "testbed", "testbed_docker")
+NOT_QUICK = ("demo", "docs", "every_playbook", "life_cycles", "real_clients", "robustness", "testbed", "testbed_docker")
 """Folders that `make quick` leaves out: what is not the collection itself, or runs whole playbooks."""
 
 
@@ -26,11 +27,9 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
-    return (
-        True
-        if config.getoption("--quick") and collection_path.parent == HERE and collection_path.name in NOT_QUICK
-        else None
-    )
+    is_listed = collection_path.parent == HERE and collection_path.name in NOT_QUICK
+    needs_hosts = collection_path.parent == HERE / "playbooks" and collection_path.name != "local"
+    return True if config.getoption("--quick") and (is_listed or needs_hosts) else None
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
@@ -66,3 +65,9 @@ def log_of_the_host(monkeypatch: pytest.MonkeyPatch) -> list[str]:
     logged: list[str] = []
     monkeypatch.setattr(syslog, "syslog", lambda _priority, message: logged.append(message))
     return logged
+
+
+@pytest.fixture
+def engine():
+    """The Docker engine of this machine."""
+    return connect()

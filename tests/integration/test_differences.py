@@ -16,9 +16,9 @@ import pytest
 from etcd_testbed import Cluster, waiting
 from etcd_testbed.gateway import Gateway, GatewayError
 from etcd_testbed.member import MemberExited
+from tests.support import differences
 
-from . import differences
-from .differences import Difference
+from tests.support.differences import Difference
 
 READER = ("reader", "only-reads")
 WRITES = 150

@@ -10,7 +10,7 @@ import sys
 
 import pytest
 
-from tests.ansible_playbook import ROOT, run
+from tests.support.ansible_playbook import ROOT, run
 from tools import ansible_warnings
 
 pytestmark = pytest.mark.slow

@@ -9,7 +9,7 @@ import re
 
 import yaml
 
-from tests.documentation import ROOT
+from tests.support.documentation import ROOT
 from tools.docs import porting_fragments
 
 RELEASES = yaml.safe_load((ROOT / "changelogs/changelog.yaml").read_text())["releases"]

@@ -14,7 +14,7 @@ import yaml
 from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import refusal
 
-from tests.documentation import (
+from tests.support.documentation import (
     action_of,
     argument_spec,
     contradictions,

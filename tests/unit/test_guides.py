@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 import yaml
 
-from tests.documentation import action_of, errors_of_arguments
+from tests.support.documentation import action_of, errors_of_arguments
 
 ROOT = Path(__file__).resolve().parents[2]
 PAGES = {

@@ -10,7 +10,7 @@ import shutil
 import pytest
 import yaml
 
-from tests.documentation import ROOT, argument_spec, module_files
+from tests.support.documentation import ROOT, argument_spec, module_files
 from tools.interface import extract, snapshot
 
 OPTION = "module example option state"

@@ -14,7 +14,7 @@ import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
-from tests.parsed_options import with_options
+from tests.support.parsed_options import with_options
 
 try:
     from ansible.template import trust_as_template

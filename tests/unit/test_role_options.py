@@ -31,7 +31,7 @@ RELEASE = "etcd_cluster_upgrade_to"
 def complaints() -> Iterator[Callable[..., list[str]]]:
     """What Ansible and the role say of variables before any host is touched."""
     with subprocess.Popen(
-        [sys.executable, "-m", "tests.role_options"],
+        [sys.executable, "-m", "tests.support.role_options"],
         cwd=ROOT,
         env={**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(ROOT / ".cache" / "collections")},
         stdin=subprocess.PIPE,

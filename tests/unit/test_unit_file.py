@@ -16,7 +16,7 @@ from ansible.plugins.loader import init_plugin_loader
 from ansible.template import Templar, trust_as_template
 from ansible.utils.collection_loader._collection_finder import _AnsibleCollectionFinder
 
-from tests.parsed_options import with_options
+from tests.support.parsed_options import with_options
 
 ROLE = Path(__file__).resolve().parents[2] / "roles" / "etcd_cluster"
 

@@ -14,7 +14,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 from etcd_testbed import ReleaseMissing, releases
-from tests.ansible_playbook import STOCK, PlaybookBroken
+from tests.support.ansible_playbook import STOCK, PlaybookBroken
 
 from . import availability, imports, snapshot, suite, tasks, testbed
 from .figures import Target

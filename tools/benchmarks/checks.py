@@ -16,7 +16,7 @@ from unittest import mock
 
 from etcd_testbed.gateway import Gateway, GatewayError, encoded
 from etcd_testbed.remote import RemoteCluster
-from tests.ansible_playbook import COLLECTIONS, INSTALLED
+from tests.support.ansible_playbook import COLLECTIONS, INSTALLED
 
 from . import role
 from .figures import Target, milliseconds, print_targets

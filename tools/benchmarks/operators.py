@@ -17,7 +17,7 @@ from typing import ClassVar
 from etcd_testbed import Cluster, Member
 from etcd_testbed.backend import EtcdctlFailed
 from etcd_testbed.session import current
-from tests.ansible_playbook import run
+from tests.support.ansible_playbook import run
 from tools.demo.hosts import Hosts
 
 PLAYBOOKS = Path(__file__).parents[2] / "examples"

@@ -26,7 +26,7 @@ import yaml
 from etcd_testbed import archives, releases
 from etcd_testbed.docker import lab, ssh
 from etcd_testbed.session import current
-from tests.ansible_playbook import COLLECTIONS, INSTALLED, ROOT
+from tests.support.ansible_playbook import COLLECTIONS, INSTALLED, ROOT
 
 from .figures import Target, print_targets
 from .plain import playbooks

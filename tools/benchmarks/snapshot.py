@@ -20,7 +20,7 @@ from pathlib import Path
 import ansible.modules.ping
 
 from etcd_testbed import Cluster, releases
-from tests.peak_memory import ROOT, run_measured
+from tests.support.peak_memory import ROOT, run_measured
 
 from .figures import Target, milliseconds, print_targets
 

@@ -19,7 +19,7 @@ import yaml
 
 from etcd_testbed import Cluster, releases
 from etcd_testbed.session import current
-from tests.ansible_playbook import run
+from tests.support.ansible_playbook import run
 
 from .figures import Target, milliseconds, print_targets
 

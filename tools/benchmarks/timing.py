@@ -11,7 +11,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from tests.ansible_playbook import PlaybookRun
+from tests.support.ansible_playbook import PlaybookRun
 
 SETTINGS = {"ANSIBLE_STDOUT_CALLBACK": "ansible.builtin.default", "ANSIBLE_PIPELINING": "1"}
 TASK_HEADER = re.compile(r"(?:TASK|RUNNING HANDLER) \[(.*)\]")

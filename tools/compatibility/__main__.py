@@ -15,14 +15,14 @@ import sys
 from collections.abc import Mapping, Sequence
 
 from etcd_testbed import ReleaseMissing, releases
-from tests.integration.differences import CHOICE
+from tests.support.differences import CHOICE
 from tools.scenarios import catalogue
 
 from . import pythons, results
 from .results import PARTS
 
-EXCLUDED_DIRECTORIES = ("demo", "testbed", "testbed_docker")
-"""The integration test directories that cover the demo and the test bed."""
+EXCLUDED_DIRECTORIES = ("demo", "life_cycles", "playbooks/installation", "testbed", "testbed_docker")
+"""The integration tests that cover the demo or the test bed, or that select their own etcd versions."""
 
 
 def environment_for(release: str) -> dict[str, str]:
@@ -42,7 +42,7 @@ def command_for(part: str) -> list[str]:
     if part == "molecule":
         return ["tools.scenarios", *(scenario.name for scenario in catalogue.load() if not scenario.releases)]
     ignored = [f"--ignore=tests/integration/{name}" for name in EXCLUDED_DIRECTORIES]
-    return ["tools.run_integration", "tests/integration", "-p", "tests.one_release", *ignored]
+    return ["tools.run_integration", "tests/integration", "-p", "tests.support.one_release", *ignored]
 
 
 def run_part(part: str, environment: Mapping[str, str]) -> results.Result:

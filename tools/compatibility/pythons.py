@@ -21,7 +21,7 @@ from tempfile import TemporaryDirectory
 import yaml
 
 from etcd_testbed import Cluster
-from tests.ansible_playbook import COLLECTIONS
+from tests.support.ansible_playbook import COLLECTIONS
 from tools.matrix import Pair, installed, pairs, prepare
 
 TASKS = Path(__file__).with_name("tasks.yml")

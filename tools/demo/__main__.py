@@ -15,7 +15,7 @@ from etcd_testbed.member import MemberExited
 from etcd_testbed.session import current
 from etcd_testbed.waiting import NotInTime
 from etcd_testbed.writer import Report, Writer
-from tests.ansible_playbook import PlaybookBroken
+from tests.support.ansible_playbook import PlaybookBroken
 
 from .hosts import Hosts
 from .screen import BOLD, DIM, GREEN, RED, Screen

@@ -13,7 +13,7 @@ from typing import Any
 from etcd_testbed import Cluster, Member
 from etcd_testbed.gateway import GatewayError
 from etcd_testbed.writer import Report, Writer
-from tests.ansible_playbook import ROOT, PlaybookRun, TaskEnded, TaskStarted
+from tests.support.ansible_playbook import ROOT, PlaybookRun, TaskEnded, TaskStarted
 
 from .picture import LEADER, LEARNER, ClusterState, MemberState, arithmetic, read_state
 from .screen import BOLD, CYAN, DIM, GREEN, RED, WIDTH, YELLOW, Screen

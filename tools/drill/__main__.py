@@ -18,7 +18,7 @@ from etcd_testbed import ReleaseMissing
 from etcd_testbed.backend import BackendUnavailable
 from etcd_testbed.waiting import NotInTime
 from etcd_testbed.writer import Writer
-from tests.ansible_playbook import ROOT
+from tests.support.ansible_playbook import ROOT
 from tools.demo.screen import BOLD, DIM, GREEN, RED, YELLOW, Screen
 
 from .cases import CASES, Case

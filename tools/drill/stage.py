@@ -18,7 +18,7 @@ import yaml
 from etcd_testbed.docker import lab
 from etcd_testbed.filling import MIB
 from etcd_testbed.remote import RemoteCluster
-from tests.ansible_playbook import COLLECTIONS, ROOT
+from tests.support.ansible_playbook import COLLECTIONS, ROOT
 
 HOSTS = ("etcd1", "etcd2", "etcd3")
 DATA = "/var/lib/etcd/data"

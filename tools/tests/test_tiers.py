@@ -24,8 +24,9 @@ def values_of(variable):
 
 
 def test_every_integration_test_is_in_exactly_one_part():
-    files = (ROOT / "tests" / "integration").rglob("test_*.py")
-    assert sorted(values_of("TESTS")) == sorted({"/".join(file.relative_to(ROOT).parts[:3]) for file in files})
+    paths = [ROOT / path for path in values_of("TESTS")]
+    in_parts = [file for path in paths for file in (path.rglob("test_*.py") if path.is_dir() else [path])]
+    assert sorted(in_parts) == sorted((ROOT / "tests" / "integration").rglob("test_*.py"))
 
 
 def test_the_scenarios_that_run_only_on_request_are_requested():

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.integration.cores import required_pair
+from tests.support.cores import required_pair
 from tools.matrix import CORES, Pair
 
 

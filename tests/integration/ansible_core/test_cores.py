@@ -11,8 +11,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.integration.cores import artifact_on, assert_refused_once
-from tests.integration.site import Site, hosts_with_systemd
+from tests.support.cores import artifact_on, assert_refused_once
+from tests.support.site import Site, hosts_with_systemd
 from tools.compatibility.pythons import FAILED, PASSED, host_pythons, outcomes_for
 from tools.matrix import Pair
 

@@ -11,8 +11,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
 
 from etcd_testbed.releases import numbers
-
-from ..differences import oldest_and_newest, one_of_each_minor
+from tests.support.differences import oldest_and_newest, one_of_each_minor
 
 TRANSPORTS = ("gateway", "grpc")
 BUILT_IN_GRPC = "built-in"

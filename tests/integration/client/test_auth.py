@@ -26,9 +26,9 @@ from cryptography.x509.oid import ExtendedKeyUsageOID
 
 from etcd_testbed import Cluster, waiting
 from etcd_testbed.certificates import ca_of_testbed
-from tests.next_steps import module_step
+from tests.support.next_steps import module_step
+from tests.support.raft_log import CATCH_UP_BY_SNAPSHOT, fill_log
 
-from ..raft_log import CATCH_UP_BY_SNAPSHOT, fill_log
 from .suite import failed, has_hash_kv, since
 
 LEASE = 0x7175_6F72

@@ -14,7 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model impo
 
 from etcd_testbed import waiting
 from etcd_testbed.releases import numbers
-from tests.integration.timing import NEVER
+from tests.support.timing import NEVER
 
 from .suite import before, failed, has_hash_kv, since
 

@@ -14,7 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.queries import query_each
 
 from etcd_testbed import waiting
-from tests.integration.timing import NEVER
+from tests.support.timing import NEVER
 
 from . import servers
 from .suite import OLDEST_AND_NEWEST, failed

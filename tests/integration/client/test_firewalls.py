@@ -14,7 +14,7 @@ import sys
 
 import pytest
 
-from tests.ansible_playbook import COLLECTIONS, ROOT
+from tests.support.ansible_playbook import COLLECTIONS, ROOT
 
 ASK = """
 from ansible_collections.quorum.etcd.plugins.module_utils._client.open_endpoint import open_endpoint

@@ -32,9 +32,9 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from etcd_testbed.certificates import ca_of_testbed
-from tests.hostile import ANSWER, REFUSAL, altered, each_value_wrong, frame, searched
-from tests.integration.timing import NEVER
-from tests.peak_memory import ROOT, run_measured
+from tests.support.hostile import ANSWER, REFUSAL, altered, each_value_wrong, frame, searched
+from tests.support.peak_memory import ROOT, run_measured
+from tests.support.timing import NEVER
 
 from . import servers
 from .suite import TRANSPORTS, failed

@@ -16,7 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import 
 
 from etcd_testbed import Cluster, waiting
 from etcd_testbed.certificates import ca_of_testbed
-from tests.next_steps import module_step
+from tests.support.next_steps import module_step
 
 from . import servers
 from .suite import BUILT_IN_GRPC, OLDEST_AND_NEWEST, failed

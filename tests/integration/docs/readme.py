@@ -16,9 +16,9 @@ DEPLOY = "ansible-playbook -i hosts.yml quorum.etcd.deploy"
 ELSEWHERE = {
     "make demo": "`make bare`, which is a part of `make test-all`",
     "make test": "CI: .ci/run",
-    "ansible-playbook -i inventory quorum.etcd.status": "origins/test_kubespray.py",
-    f"{DEPLOY} --check --diff": "testbed_docker/test_readme_deploy.py",
-    DEPLOY: "testbed_docker/test_readme_deploy.py",
+    "ansible-playbook -i inventory quorum.etcd.status": "existing/test_kubespray.py",
+    f"{DEPLOY} --check --diff": "playbooks/installation/test_readme_deploy.py",
+    DEPLOY: "playbooks/installation/test_readme_deploy.py",
 }
 """README commands that other tests run."""
 

@@ -25,8 +25,8 @@ import yaml
 from etcd_testbed import releases, waiting
 from etcd_testbed.gateway import Gateway
 from etcd_testbed.session import current
-from tests.ansible_playbook import TaskEnded, run
 from tests.integration.docs.readme import ELSEWHERE, MEMBERS_GUIDE, commands, files
+from tests.support.ansible_playbook import TaskEnded, run
 from tools.bare_machine import checkout
 from tools.demo.starter import Starter
 

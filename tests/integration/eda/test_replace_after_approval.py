@@ -25,8 +25,8 @@ import yaml
 
 from etcd_testbed.gateway import Gateway
 from etcd_testbed.ports import PORTS
-from tests.ansible_playbook import ROOT, run
-from tests.integration.site import Site, hosts_with_systemd
+from tests.support.ansible_playbook import ROOT, run
+from tests.support.site import Site, hosts_with_systemd
 
 from .programs import ansible_rulebook, environment, needs_java
 

@@ -12,10 +12,10 @@ import pytest
 from ansible.parsing.vault import VaultLib, VaultSecret
 
 from etcd_testbed import archives
-from tests.ansible_playbook import ROOT
-from tests.integration import reboots
-from tests.integration.changes.client_site import client, client_site
-from tests.integration.cores import artifact_on, assert_refused_once, required_pair
+from tests.integration.playbooks.client_site import client, client_site
+from tests.support import reboots
+from tests.support.ansible_playbook import ROOT
+from tests.support.cores import artifact_on, assert_refused_once, required_pair
 from tools.matrix import CORES
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1200)]

@@ -20,8 +20,8 @@ import yaml
 
 from etcd_testbed import Cluster
 from etcd_testbed.docker.engine import connect
-from tests.ansible_playbook import INSTALLED, PROGRAM, ROOT
 from tests.integration.modules.driver import listed
+from tests.support.ansible_playbook import INSTALLED, PROGRAM, ROOT
 from tools.release import BUNDLED
 
 from . import image

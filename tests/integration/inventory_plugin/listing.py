@@ -16,7 +16,7 @@ from typing import Any
 
 import yaml
 
-from tests.ansible_playbook import ansible_environment
+from tests.support.ansible_playbook import ansible_environment
 
 SECONDS = 300.0
 PLUGIN = "quorum.etcd.etcd_members"

@@ -17,9 +17,9 @@ import yaml
 from etcd_testbed import Cluster
 from etcd_testbed.cluster import PASSWORD
 from etcd_testbed.member import Member
-from tests.ansible_playbook import run
-from tests.integration.differences import one_of_each_minor
 from tests.integration.inventory_plugin.listing import InventoryFile, Listing
+from tests.support.ansible_playbook import run
+from tests.support.differences import one_of_each_minor
 
 Lister = Callable[..., Listing]
 

@@ -10,7 +10,7 @@ import os
 import pytest
 
 from etcd_testbed import Cluster
-from tests.integration.differences import parametrize_version
+from tests.support.differences import parametrize_version
 
 
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:

@@ -24,7 +24,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.testing import patch_module_args
 
 from etcd_testbed import Cluster, Member, waiting
-from tests.documentation import errors_of_result
+from tests.support.documentation import errors_of_result
 
 MODULES = "ansible_collections.quorum.etcd.plugins.modules"
 

@@ -14,8 +14,8 @@ import pytest
 
 from etcd_testbed import releases
 from etcd_testbed.filling import fill, fragment
-from tests.integration.role.restoring import save
-from tests.next_steps import options_in, step_of
+from tests.integration.modules.restoring import save
+from tests.support.next_steps import options_in, step_of
 
 from .driver import ensure, join, listed, run_main, voters, wait_listening, writable
 from .test_maintenance import defrag, disarm, leader, raise_corrupt, run, small_quota

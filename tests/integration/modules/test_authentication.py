@@ -12,15 +12,15 @@ import pytest
 from etcd_testbed import Cluster
 from etcd_testbed.certificates import ca_of_testbed
 from etcd_testbed.gateway import GatewayError
-from tests.integration.timing import NEVER
+from tests.support.differences import oldest_and_newest, one_of_each_minor, sampled_from
+from tests.support.timing import NEVER
 
-from ..differences import oldest_and_newest, on_releases, one_of_each_minor
 from .driver import Run, run_main
 
 PASSWORD = "sesame-of-the-test"
 MARK = "quorum_etcd_unfinished"
 
-each_release = pytest.mark.parametrize("version", on_releases(oldest_and_newest("3.4")))
+each_release = pytest.mark.parametrize("version", sampled_from(oldest_and_newest("3.4")))
 each_transport = pytest.mark.parametrize("transport", ["gateway", "grpc"])
 
 
@@ -199,7 +199,7 @@ def reset(cluster: Cluster, cluster_id: str, check_mode: bool = False, **options
     return run_main("root_password_reset", {**arguments, **options}, check_mode)
 
 
-@pytest.mark.parametrize("version", on_releases(one_of_each_minor("3.4")))
+@pytest.mark.parametrize("version", sampled_from(one_of_each_minor("3.4")))
 @pytest.mark.etcd(size=3, tls=True)
 def test_the_password_is_changed_and_reset_while_a_member_is_down(cluster: Cluster, tmp_path):
     cluster_id = run_main("etcd_cluster_info", cluster.connection)["cluster_id"]

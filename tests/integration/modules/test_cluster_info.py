@@ -12,10 +12,10 @@ from typing import Any
 import pytest
 
 from etcd_testbed import Cluster, Member, waiting
-from tests.integration.timing import NEVER
+from tests.support.differences import HASH_OVER_THE_GATEWAY, STATUS_WITH_AUTHENTICATION, on_releases
+from tests.support.timing import NEVER
 
 from ..client import servers
-from ..differences import HASH_OVER_THE_GATEWAY, STATUS_WITH_AUTHENTICATION, on_releases
 from .driver import Run, ensure, listed, run_main, untouched, voters
 from .recorded import recorded
 from .spies import calls_of, timeouts_at

@@ -11,12 +11,12 @@ import pytest
 
 from etcd_testbed.gateway import encoded
 from etcd_testbed.writer import Writer
+from tests.support.differences import oldest_and_newest, sampled_from
 
-from ..differences import oldest_and_newest, on_releases
 from .driver import run_main
 from .test_snapshot_verification import database_of, populate, zero_sector_of_a_leaf
 
-pytestmark = [pytest.mark.etcd(size=3), pytest.mark.parametrize("version", on_releases(oldest_and_newest("3.4")))]
+pytestmark = [pytest.mark.etcd(size=3), pytest.mark.parametrize("version", sampled_from(oldest_and_newest("3.4")))]
 
 
 def concerns(cluster):

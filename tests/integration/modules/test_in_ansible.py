@@ -18,7 +18,7 @@ import yaml
 
 from etcd_testbed import Cluster
 from etcd_testbed.cluster import PASSWORD
-from tests.ansible_playbook import ROOT, TaskEnded, ansible_environment, run
+from tests.support.ansible_playbook import ROOT, TaskEnded, ansible_environment, run
 
 from .driver import arguments_of, listed, untouched, voters
 from .module_process import run_file

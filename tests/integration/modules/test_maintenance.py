@@ -16,14 +16,14 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.versions i
 from etcd_testbed import Cluster, Member
 from etcd_testbed.filling import MIB, fill, fragment
 from etcd_testbed.gateway import GatewayError
-from tests.integration.timing import under_writes
+from tests.support.differences import HASH_OVER_THE_GATEWAY, oldest_and_newest, sampled_from
+from tests.support.timing import under_writes
 
-from ..differences import HASH_OVER_THE_GATEWAY, oldest_and_newest, on_releases
 from .driver import PATIENCE, Run, run_main
 
 QUOTA = 16 * MIB
 small_quota = pytest.mark.etcd(size=3, flags={"quota_backend_bytes": QUOTA})
-each_release = pytest.mark.parametrize("version", on_releases(oldest_and_newest("3.4")))
+each_release = pytest.mark.parametrize("version", sampled_from(oldest_and_newest("3.4")))
 each_transport = pytest.mark.parametrize("transport", ["gateway", "grpc"])
 
 

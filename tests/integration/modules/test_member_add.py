@@ -8,9 +8,9 @@ from __future__ import annotations
 import pytest
 
 from etcd_testbed import Cluster
-from tests.integration.timing import on_first_wait
+from tests.support.differences import ADDITION_BESIDE_A_DEAD_VOTER
+from tests.support.timing import on_first_wait
 
-from ..differences import ADDITION_BESIDE_A_DEAD_VOTER
 from .driver import ensure, join, listed, untouched, voters, writable
 from .spies import calls_of
 

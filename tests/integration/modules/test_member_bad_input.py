@@ -14,10 +14,10 @@ from typing import Any
 import pytest
 
 from etcd_testbed import Cluster
-from tests.integration.timing import NEVER
+from tests.support.differences import releases_of
+from tests.support.timing import NEVER
 
 from ..client import servers
-from ..differences import releases_of
 from .driver import ensure, untouched
 from .spies import calls_of, timeouts_at
 

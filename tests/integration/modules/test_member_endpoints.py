@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 
 from etcd_testbed import Cluster, Member, waiting
-from tests.integration.timing import NEVER
+from tests.support.timing import NEVER
 
 from ..client import servers
 from .driver import ensure, ensure_without_waiting, listed, untouched, voters, writable

@@ -15,8 +15,8 @@ import pytest
 
 from etcd_testbed import Cluster, Member
 from etcd_testbed.gateway import GatewayError
+from tests.support.differences import ADDITION_BESIDE_A_DEAD_VOTER, rows_on_releases
 
-from ..differences import ADDITION_BESIDE_A_DEAD_VOTER, rows_on_releases
 from .driver import ensure, listed, untouched
 
 OK = None

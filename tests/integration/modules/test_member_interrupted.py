@@ -19,7 +19,7 @@ import pytest
 from etcd_testbed import Cluster, Member
 from etcd_testbed.gateway import GatewayError
 from etcd_testbed.recording_proxy import Recorded
-from tests.integration.timing import NEVER, on_first_wait
+from tests.support.timing import NEVER, on_first_wait
 
 from .driver import arguments_of, ensure, listed, untouched, voters, writable
 from .module_process import ModuleProcess

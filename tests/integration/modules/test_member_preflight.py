@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""member_preflight with real etcd binaries. testbed_docker/test_preflight_systemd.py covers systemd."""
+"""member_preflight with real etcd binaries. playbooks/installation/test_preflight_systemd.py covers systemd."""
 
 from __future__ import annotations
 
@@ -23,9 +23,9 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 
 from etcd_testbed import releases, waiting
-from tests.ansible_playbook import COLLECTIONS
-from tests.integration.differences import RELEASES
 from tests.integration.modules.driver import run_main
+from tests.support.ansible_playbook import COLLECTIONS
+from tests.support.differences import RELEASES
 
 expensive = pytest.mark.expensive
 on_all_releases = pytest.mark.parametrize("version", RELEASES[1:])

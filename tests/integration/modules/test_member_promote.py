@@ -11,9 +11,9 @@ import pytest
 
 from etcd_testbed import Cluster
 from etcd_testbed.gateway import GatewayError
-from tests.integration.timing import NEVER, on_first_wait
+from tests.support.differences import PROMOTION_AT_A_FOLLOWER_WITH_AUTHENTICATION, STORED_PROMOTION
+from tests.support.timing import NEVER, on_first_wait
 
-from ..differences import PROMOTION_AT_A_FOLLOWER_WITH_AUTHENTICATION, STORED_PROMOTION
 from .driver import ensure, join, listed, untouched, voters, writable
 from .spies import calls_of
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 
 from etcd_testbed import Cluster, Member, waiting
-from tests.integration.timing import NEVER
+from tests.support.timing import NEVER
 
 from .driver import ensure, ensure_without_waiting, join, listed, untouched, voters, writable
 from .spies import calls_of

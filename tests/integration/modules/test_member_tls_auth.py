@@ -18,9 +18,9 @@ import trustme
 from etcd_testbed import Cluster, certificates
 from etcd_testbed.cluster import PASSWORD
 from etcd_testbed.recording_proxy import Recorded
+from tests.support.differences import on_releases
+from tests.support.raft_log import CATCH_UP_BY_SNAPSHOT, fill_log
 
-from ..differences import on_releases
-from ..raft_log import CATCH_UP_BY_SNAPSHOT, fill_log
 from .driver import ensure, join, listed, untouched, voters, wait_listening
 from .recorded import recorded
 

@@ -16,9 +16,9 @@ import pytest
 import trustme
 
 from etcd_testbed import Cluster, Member, certificates
+from tests.support.differences import UPDATE_OF_A_LEARNER
 
 from ..client import servers
-from ..differences import UPDATE_OF_A_LEARNER
 from .driver import ensure, peer_urls, run_main, untouched, wait_listening, writable
 
 NOBODY_LISTENS = "http://127.0.0.1:9"

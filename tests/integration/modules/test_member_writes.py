@@ -9,7 +9,7 @@ import pytest
 
 from etcd_testbed import Cluster, Member, waiting
 from etcd_testbed.writer import WORKERS, Writer
-from tests.integration.timing import under_writes
+from tests.support.timing import under_writes
 
 from .driver import UNHURRIED, ensure, join, listed, run_main, voters
 

@@ -9,7 +9,7 @@ import pytest
 import yaml
 
 from etcd_testbed import releases
-from tests.ansible_playbook import run
+from tests.support.ansible_playbook import run
 
 from ..inventory_plugin.listing import InventoryFile
 from .driver import ensure, run_main, untouched

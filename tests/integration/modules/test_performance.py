@@ -9,11 +9,11 @@ import pytest
 
 from etcd_testbed import Conditions, waiting
 from etcd_testbed.writer import Writer
+from tests.support.differences import oldest_and_newest, sampled_from
 
-from ..differences import oldest_and_newest, on_releases
 from .driver import run_main
 
-pytestmark = pytest.mark.parametrize("version", on_releases(oldest_and_newest("3.4")))
+pytestmark = pytest.mark.parametrize("version", sampled_from(oldest_and_newest("3.4")))
 
 
 def members_with(code, cluster):

@@ -9,12 +9,12 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from etcd_testbed.writer import Writer
+from tests.support.differences import oldest_and_newest, sampled_from
 
-from ..differences import oldest_and_newest, on_releases
 from .driver import run_main
 from .test_snapshot_verification import database_of
 
-pytestmark = pytest.mark.parametrize("version", on_releases(oldest_and_newest("3.4")))
+pytestmark = pytest.mark.parametrize("version", sampled_from(oldest_and_newest("3.4")))
 
 
 def set_consistent_index(file, index):

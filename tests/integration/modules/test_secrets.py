@@ -27,8 +27,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.sna
 
 from etcd_testbed import Cluster
 from etcd_testbed.certificates import ca_of_testbed
-from tests.ansible_playbook import run
-from tests.hostile import ANSWER
+from tests.support.ansible_playbook import run
+from tests.support.hostile import ANSWER
 
 from ..client import servers
 from .driver import run_main

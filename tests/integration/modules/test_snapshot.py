@@ -17,14 +17,14 @@ import pytest
 
 from etcd_testbed import Cluster, releases
 from etcd_testbed.recording_proxy import RecordingProxy
-from tests.peak_memory import run_measured
+from tests.support.differences import HASH_OVER_THE_GATEWAY, oldest_and_newest, sampled_from
+from tests.support.peak_memory import run_measured
 from tools.benchmarks.snapshot import MIB, MODULE, fill, flags
 
-from ..differences import HASH_OVER_THE_GATEWAY, oldest_and_newest, on_releases
 from .driver import Run, run_main, untouched
 
 LARGE = 16 * MIB
-each_release = pytest.mark.parametrize("version", on_releases(oldest_and_newest("3.4")))
+each_release = pytest.mark.parametrize("version", sampled_from(oldest_and_newest("3.4")))
 each_transport_of_the_stream = pytest.mark.parametrize("transport", ["auto", "gateway"])
 each_transport = pytest.mark.parametrize("transport", ["gateway", "grpc"])
 

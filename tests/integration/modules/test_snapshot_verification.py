@@ -19,14 +19,14 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.ver
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
 
 from etcd_testbed import Cluster
-from tests.peak_memory import run_measured
+from tests.support.differences import one_of_each_minor, sampled_from
+from tests.support.peak_memory import run_measured
 from tools.benchmarks.snapshot import MODULE, RESTORE_MODULE, fill, flags
 
-from ..differences import on_releases, one_of_each_minor
 from .driver import run_main
 from .test_snapshot import snapshot, told_by_etcd, verify
 
-each_minor = pytest.mark.parametrize("version", on_releases(one_of_each_minor("3.4")))
+each_minor = pytest.mark.parametrize("version", sampled_from(one_of_each_minor("3.4")))
 
 
 def encoded(content):

@@ -15,15 +15,15 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.transport_endp
 
 from etcd_testbed import Cluster
 from etcd_testbed.gateway import Gateway, GatewayError
+from tests.support.differences import one_of_each_minor, sampled_from
 
-from ..differences import on_releases, one_of_each_minor
 from .driver import UNHURRIED, Run, run_main
 
 FIRST, SECOND = "first-s3cret", "sëcond s3cret "
 APP = {"prefix": "/app/", "access": "readwrite"}
 FAST_HASH = {"bcrypt_cost": 4}
 
-each_release = pytest.mark.parametrize("version", on_releases(one_of_each_minor("3.4")))
+each_release = pytest.mark.parametrize("version", sampled_from(one_of_each_minor("3.4")))
 each_transport = pytest.mark.parametrize("transport", ["gateway", "grpc"])
 auth_off = pytest.mark.etcd(size=1, flags=FAST_HASH)
 auth_on = pytest.mark.etcd(size=1, auth=True, flags=FAST_HASH)

@@ -21,7 +21,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.service im
 from etcd_testbed import waiting
 from etcd_testbed.releases import numbers
 from tests.integration.inventory_plugin.listing import InventoryFile
-from tests.next_steps import options_in, step_of
+from tests.support.next_steps import options_in, step_of
 
 from .driver import PATIENCE, UNHURRIED, Run, run_main
 from .grpc_layouts import LAYOUTS, Site, site_of

@@ -21,8 +21,8 @@ import yaml
 
 from etcd_testbed import Cluster, waiting
 from etcd_testbed.ports import Ports
-from tests.ansible_playbook import run
-from tests.parsed_options import LOCAL_HOST
+from tests.support.ansible_playbook import run
+from tests.support.parsed_options import LOCAL_HOST
 
 from .programs import PROMETHEUS, needs_prometheus
 

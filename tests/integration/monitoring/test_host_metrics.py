@@ -11,8 +11,8 @@ import subprocess
 import pytest
 
 from etcd_testbed import waiting
-from tests.integration.changes.deployment import NAMES, PREPARE, Deployment
-from tests.integration.site import hosts_with_systemd
+from tests.integration.playbooks.deployment import NAMES, PREPARE, Deployment
+from tests.support.site import hosts_with_systemd
 
 from .programs import NODE_EXPORTER, needs_prometheus
 from .test_alerts import RULES, firing

@@ -15,7 +15,7 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import suppress
 
 from etcd_testbed import waiting
-from tests.integration.origins.api_server import CONFIG_MAPS, ApiServer, HttpError
+from tests.integration.existing.api_server import CONFIG_MAPS, ApiServer, HttpError
 from tests.integration.real_clients.report import Writes
 
 WRITES_PER_SECOND = 10

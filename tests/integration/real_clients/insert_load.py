@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from etcd_testbed import waiting
-from tests.integration.origins.host import Host
+from tests.integration.existing.host import Host
 from tests.integration.real_clients.report import Writes
 
 PROGRAM = "/opt/insert_rows.py"

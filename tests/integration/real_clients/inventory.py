@@ -11,7 +11,7 @@ from typing import Any
 
 import yaml
 
-from tests.integration.origins.host import Host
+from tests.integration.existing.host import Host
 
 EXAMPLES = [Path(__file__).with_name(name) for name in ("kubernetes.yml", "patroni.yml")]
 

@@ -12,9 +12,9 @@ from pathlib import Path
 
 import trustme
 
-from tests.integration.origins import kubernetes_downloads
-from tests.integration.origins.api_server import ApiServer
-from tests.integration.origins.host import Host
+from tests.integration.existing import kubernetes_downloads
+from tests.integration.existing.api_server import ApiServer
+from tests.integration.existing.host import Host
 
 UNIT = "kube-apiserver.service"
 PKI = "/etc/kubernetes/pki"

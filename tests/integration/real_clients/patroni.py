@@ -12,7 +12,7 @@ from collections.abc import Sequence
 import yaml
 
 from etcd_testbed import waiting
-from tests.integration.origins.host import Host
+from tests.integration.existing.host import Host
 
 UNIT = "patroni.service"
 DIRECTORY = "/etc/patroni"

@@ -27,14 +27,14 @@ import yaml
 
 from etcd_testbed import archives, releases
 from etcd_testbed.images import recipe
-from tests.ansible_playbook import PlaybookRun, TaskEnded
-from tests.integration.origins.cluster import hosts_without_etcd
-from tests.integration.origins.host import Host
+from tests.integration.existing.cluster import hosts_without_etcd
+from tests.integration.existing.host import Host
 from tests.integration.real_clients import inventory, kube_apiserver, patroni
 from tests.integration.real_clients.config_map_load import ConfigMapLoad
 from tests.integration.real_clients.image import clients_image
 from tests.integration.real_clients.insert_load import InsertLoad
 from tests.integration.real_clients.report import Report
+from tests.support.ansible_playbook import PlaybookRun, TaskEnded
 
 TLS_ERROR = re.compile(r"x509: |tls: |\[X509|\[SSL(?!: UNEXPECTED_EOF)")
 """Go's and OpenSSL's errors, except that for a connection which a stopping member closed."""

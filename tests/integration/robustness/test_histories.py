@@ -18,9 +18,6 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.quorum import Quorum
 
 from etcd_testbed import waiting
-from tests.ansible_playbook import COLLECTIONS
-from tests.integration.differences import newest_here
-from tests.integration.timing import NEVER, measured
 from tests.robustness import clients, operator, run
 from tests.robustness.again import recorded, shorten
 from tests.robustness.carry_out import carry_out, steps_of
@@ -30,6 +27,9 @@ from tests.robustness.properties import ALWAYS
 from tests.robustness.report.history import read
 from tests.robustness.report.page import replay_command
 from tests.robustness.search import Order, search
+from tests.support.ansible_playbook import COLLECTIONS
+from tests.support.differences import newest_here
+from tests.support.timing import NEVER, measured
 from tools.environment import ROOT
 
 SEED = 2

@@ -14,10 +14,10 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, ViewportSize, sync_playwright
 
-from tests.integration.differences import newest_here
 from tests.robustness.carry_out import carry_out, steps_of
 from tests.robustness.plan import Plan, Setting, Step
 from tests.robustness.report import page as pages
+from tests.support.differences import newest_here
 
 CHROMIUM = shutil.which(os.environ.get("CHROMIUM", "chromium"))
 PHONE, DESK = ViewportSize(width=360, height=740), ViewportSize(width=1600, height=900)

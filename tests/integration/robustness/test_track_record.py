@@ -11,8 +11,8 @@ from __future__ import annotations
 import pytest
 
 from etcd_testbed import releases
-from tests.integration.timing import measured
 from tests.robustness.track_record import Bug, Cell, bugs
+from tests.support.timing import measured
 
 IN_A_MOMENT = {
     "forced-loses-a-write",

@@ -9,9 +9,9 @@ import re
 from functools import partial
 
 from etcd_testbed import Cluster
-from tests.integration.timing import measured
 from tests.robustness.traffic.member_lists import check_member_lists, member_list_of
 from tests.robustness.traffic.membership import change_members
+from tests.support.timing import measured
 
 
 def judged(version, requests, learners=0, halfway=bool):

@@ -21,7 +21,7 @@ from etcd_testbed.gateway import GatewayError
 from etcd_testbed.member import MemberExited, WrongFault
 from etcd_testbed.network import RETRANSMISSION_SECONDS
 from etcd_testbed.session import Session
-from tests.integration.raft_log import CATCH_UP_BY_SNAPSHOT, fill_log
+from tests.support.raft_log import CATCH_UP_BY_SNAPSHOT, fill_log
 
 NEWEST = pytest.mark.parametrize("version", [None], ids=["newest"])
 """What a state or a fault is does not differ by release."""

@@ -11,7 +11,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from tests.ansible_playbook import ROOT, ansible_environment
+from tests.support.ansible_playbook import ROOT, ansible_environment
 
 PLAYBOOK = """
 - hosts: localhost

@@ -13,19 +13,10 @@ from http.server import BaseHTTPRequestHandler
 from pathlib import Path
 from typing import Any
 
-import docker
 import pytest
-
-from etcd_testbed.docker.engine import connect
 
 Answers = dict[str, Any]
 HANGS = object()
-
-
-@pytest.fixture
-def engine() -> docker.DockerClient:
-    """The engine of this machine."""
-    return connect()
 
 
 @pytest.fixture

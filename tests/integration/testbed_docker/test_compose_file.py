@@ -19,9 +19,9 @@ from docker.models.containers import Container
 
 from etcd_testbed import releases, waiting
 from etcd_testbed.docker.ownership import labels, remove_network, run_id
-from tests.integration.testbed_docker.commands import printed_by
 from tests.robustness.composer.image import TEMPLATE, build
 from tests.robustness.composer.judgement import is_set_up
+from tests.support.commands import printed_by
 
 SERVICES = yaml.safe_load((TEMPLATE / "compose.yaml").read_text())["services"]
 COMMANDS = "/opt/antithesis/test/v1/membership"

@@ -22,7 +22,7 @@ from etcd_testbed.backend import BackendAbsent
 from etcd_testbed.docker import lab, ssh
 from etcd_testbed.docker.lab import Scenario, WrongScenario
 from etcd_testbed.docker.ownership import LAB
-from tests.integration.testbed_docker.commands import printed_by
+from tests.support.commands import printed_by
 
 
 @pytest.fixture

@@ -10,7 +10,7 @@ import contextlib
 from cryptography import x509
 from cryptography.exceptions import InvalidSignature
 
-from tests.private_cas import redated
+from tests.support.private_cas import redated
 
 from .site import Site
 

@@ -42,7 +42,7 @@ class Operator:
                 return
             if outcome.succeeded or not life.is_installed:
                 self.obey(Command("deploy"))
-            elif not any(self._follow(one["next_step"]) for one in outcome.failures):
+            elif not any(map(self._follow, outcome.next_steps)):
                 self._cannot_follow(outcome)
             life.changed()
         life.report([("next_steps", f"after {ROUNDS} rounds, {[*life.problems, 'deploy fails'][0]}")])
@@ -53,8 +53,7 @@ class Operator:
         outcome = self.life.run(self._completed(command))
         if outcome.succeeded:
             return outcome
-        steps = [outcome.reason.get("next_step"), *(one["next_step"] for one in outcome.failures)]
-        if not any(self._follow(step, command) for step in filter(None, steps)):
+        if not any(self._follow(step, command) for step in outcome.next_steps):
             self._cannot_follow(outcome)
         return outcome
 

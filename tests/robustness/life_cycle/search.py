@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import argparse
 import hashlib
+import os
 import shlex
 import tempfile
 import threading
@@ -20,7 +21,10 @@ from pathlib import Path
 from random import Random, SystemRandom
 
 from etcd_testbed import archives
-from tests.ansible_playbook import ROOT, environment_for_commit
+from etcd_testbed.backend import BackendUnavailable
+from etcd_testbed.docker.preflight import engine_for_labs
+from etcd_testbed.images import recipe
+from tests.support.ansible_playbook import ROOT, environment_for_commit
 from tools import ansible_startup
 
 from .generator import NAMES, Coverage, draw
@@ -122,6 +126,11 @@ def sequence(text: str) -> list[Step]:
 
 
 def run(asked: argparse.Namespace) -> int:
+    try:
+        engine_for_labs([recipe.image_name("systemd", recipe.SUITE)])
+    except BackendUnavailable as missing:
+        print(f"No life cycle has run: {missing}")
+        return 0 if asked.if_available and not os.environ.get("CI") else 2
     with tempfile.TemporaryDirectory(prefix="life-cycles-") as name, ansible_startup.shared_cache():
         folder = Path(name)
         search = Search(
@@ -154,4 +163,5 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--commit", help="test the collection of this commit instead of the checkout")
     parser.add_argument("--without", nargs="+", choices=NAMES, default=[], metavar="STEP", help="never draw these")
     parser.add_argument("--replay", type=sequence, action="append", default=[], metavar="STEPS", help="may be repeated")
+    parser.add_argument("--if-available", action="store_true", help="do not fail without Docker, unless CI is set")
     parser.set_defaults(act=run)

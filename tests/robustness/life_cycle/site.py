@@ -18,10 +18,10 @@ import yaml
 
 from etcd_testbed.docker import ssh
 from etcd_testbed.docker.engine import connect
-from tests.ansible_playbook import PlaybookRun, TaskEnded
-from tests.integration import reboots
-from tests.integration.site import hosts_with_systemd
-from tests.integration.testbed_docker.commands import printed_by
+from tests.support import reboots
+from tests.support.ansible_playbook import PlaybookRun, TaskEnded
+from tests.support.commands import printed_by
+from tests.support.site import hosts_with_systemd
 
 HOSTS = ("n1", "n2", "n3", "n4", "n5")
 FIRST_MEMBERS = HOSTS[:3]
@@ -135,6 +135,7 @@ class Outcome:
     def failure(self) -> Mapping:
         """The result that ended the run. Earlier ones may have been ignored."""
         failed = [task.result for task in self.tasks if task.outcome in ("failed", "unreachable")]
+        failed += [item for one in failed for item in one.get("results", ()) if item.get("failed")]
         coded = [one for one in failed if {"refusal", "error", "findings"} & one.keys()]
         return (coded or failed)[-1] if failed and self.exit_code > 0 else {}
 
@@ -149,6 +150,12 @@ class Outcome:
     @property
     def failures(self) -> list[Mapping]:
         return [one for one in self.findings if one["severity"] == "failure"]
+
+    @property
+    def next_steps(self) -> list[str]:
+        """Without a code or findings, the message is all that there is."""
+        steps = [self.reason.get("next_step"), *(one["next_step"] for one in self.failures)]
+        return list(filter(None, steps)) or [str(self.failure.get("msg"))]
 
     @property
     def plan(self) -> str:

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.history import HISTORY, read_history
 
-from tests.ansible_playbook import ROOT
+from tests.support.ansible_playbook import ROOT
 
 SAMPLE = (Path(__file__).parent / "fixtures" / "history" / "etcd.history.json").read_text()
 

@@ -47,7 +47,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.snapshot
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.hostile import ANSWER, REFUSAL, altered, each_value_wrong, frame, searched
+from tests.support.hostile import ANSWER, REFUSAL, altered, each_value_wrong, frame, searched
 
 from ._formats.database_bytes import meta_page
 from ._formats.database_tree import DatabaseTree

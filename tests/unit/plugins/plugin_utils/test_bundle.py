@@ -8,7 +8,7 @@ from importlib.util import resolve_name
 
 from ansible_collections.quorum.etcd.plugins.plugin_utils._bundle import imports
 
-from tests.documentation import ROOT
+from tests.support.documentation import ROOT
 
 UTILS = ROOT / "plugins" / "module_utils"
 FILES = {".".join(path.relative_to(UTILS).with_suffix("").parts): path for path in UTILS.rglob("*.py")}

@@ -28,7 +28,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.net import ope
 from ansible_collections.quorum.etcd.plugins.module_utils._client.net.addresses import parse_endpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import MODULE, wording
 
-from tests.next_steps import module_step
+from tests.support.next_steps import module_step
 
 IDENTITIES = ("none", "certificate and key", "both in one file", "key alone")
 TABLE = list(itertools.product(("http", "https"), (False, True), IDENTITIES, (True, False)))

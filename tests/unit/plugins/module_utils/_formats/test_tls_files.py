@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._formats.pki.tls_files
     normalize,
 )
 
-from tests.certificate_forms import HARMFUL_EDITS, HARMLESS_EDITS
+from tests.support.certificate_forms import HARMFUL_EDITS, HARMLESS_EDITS
 
 ROOT = trustme.CA()
 LEAF = ROOT.create_child_ca().issue_cert("n1")

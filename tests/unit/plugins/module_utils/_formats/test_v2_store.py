@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which keys of version 2 are in the way of 3.6. Against etcd itself in tests/integration/role/test_raft_files.py."""
+"""The v2 keys that block an upgrade to 3.6. Tested against etcd in tests/integration/modules/test_raft_files.py."""
 
 from __future__ import annotations
 

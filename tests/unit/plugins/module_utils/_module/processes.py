@@ -8,7 +8,7 @@ import os
 import subprocess
 import sys
 
-from tests.documentation import ROOT
+from tests.support.documentation import ROOT
 
 PROGRAM = """
 import sys, types

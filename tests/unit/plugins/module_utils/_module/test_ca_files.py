@@ -11,7 +11,7 @@ import ssl
 import pytest
 from cryptography import x509
 
-from tests.documentation import ROOT
+from tests.support.documentation import ROOT
 from tests.unit.plugins.module_utils._module.processes import run
 
 STORED = ROOT / "tests/unit/stored_formats/fixtures/ac6f989/ca"

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a backup removes on the host before it begins. Whole backups are taken in tests/integration/role."""
+"""What a backup removes on the host before it begins. See also playbooks/local/test_backup.py."""
 
 from __future__ import annotations
 

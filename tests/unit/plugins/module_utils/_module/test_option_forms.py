@@ -18,7 +18,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments impo
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule, is_canonical
 from ansible_collections.quorum.etcd.plugins.module_utils._module.option_forms import InvalidOption, parse_options
 
-from tests.documentation import argument_spec, module_class, module_files
+from tests.support.documentation import argument_spec, module_class, module_files
 
 A, B = "http://a:2380", "http://b:2380"
 HOST = {"name": "n1", "peer_urls": [A], "running": True, "data_dir": {"state": "data"}}

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the program of the hosts says where it can leave no result. Whole runs are in tests/integration/role."""
+"""What the program of the hosts says where it can leave no result. See also playbooks/local/test_backup.py."""
 
 from __future__ import annotations
 

@@ -22,7 +22,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.data_directory import DataDirectory, Replay
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Member
 
-from tests.next_steps import playbook_step
+from tests.support.next_steps import playbook_step
 
 from ..clusters import CLUSTER_ID, cluster, dead, healthy, id_of, leaderless, learner, rejecting
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.convergence import DesiredMember, moves
 
-from tests.next_steps import playbook_step
+from tests.support.next_steps import playbook_step
 from tests.unit.plugins.module_utils._core.clusters import (
     alarmed,
     cluster,

@@ -28,7 +28,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts impo
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Cluster
 
-from tests.next_steps import playbook_step
+from tests.support.next_steps import playbook_step
 from tests.unit.plugins.module_utils._core.clusters import (
     CLUSTER_ID,
     cluster,

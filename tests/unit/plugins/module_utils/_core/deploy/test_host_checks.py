@@ -22,7 +22,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts impo
     PriorConfig,
 )
 
-from tests.next_steps import playbook_step
+from tests.support.next_steps import playbook_step
 from tests.unit.plugins.module_utils._core.clusters import CLUSTER_ID, cluster, dead, id_of, url, voters
 
 PLACE, ELSEWHERE = "/var/lib/etcd", "/srv/etcd"

@@ -23,7 +23,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.run_lease
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
 
-from tests.next_steps import playbook_step
+from tests.support.next_steps import playbook_step
 
 ALICE = Holder(
     run_id="alice",

@@ -15,7 +15,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts import DATA, DataDir, Host, Overrides
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Cluster
 
-from tests.next_steps import playbook_step
+from tests.support.next_steps import playbook_step
 from tests.unit.plugins.module_utils._core.clusters import CLUSTER_ID, cluster, downgrading, id_of, url, voters
 
 

@@ -14,7 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.failur
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.failure_text import failure_text
 
-from tests.next_steps import arguments_in
+from tests.support.next_steps import arguments_in
 from tests.unit.plugins.module_utils._core.diagnosis.incidents import CRC, IN_USE, NO_RESPONSE, Incident
 
 

@@ -31,7 +31,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.steps impo
     Step,
 )
 
-from tests.next_steps import module_step
+from tests.support.next_steps import module_step
 
 from ..clusters import alarmed, cluster, dead, healthy, id_of, lagging, learner, refusal, unstarted, verdict, voters
 

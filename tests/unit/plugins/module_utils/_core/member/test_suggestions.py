@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan impo
     Goal,
 )
 
-from tests.next_steps import module_step
+from tests.support.next_steps import module_step
 
 from ..clusters import absent, cluster, healthy, identity, refusal, unstarted_learner, url, verdict, warnings
 

@@ -19,7 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.operations 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.state import is_foreign
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Member
 
-from tests.next_steps import arguments_in
+from tests.support.next_steps import arguments_in
 
 ROOT = Path(__file__).resolve().parents[6]
 SOURCE = ROOT / "plugins" / "module_utils"

@@ -27,7 +27,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.quorum import Quorum
 
-from tests.next_steps import module_step
+from tests.support.next_steps import module_step
 from tests.unit.plugins.module_utils._core.clusters import (
     absent,
     cluster,

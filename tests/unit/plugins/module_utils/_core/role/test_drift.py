@@ -12,7 +12,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role import comp
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.drift import drift_findings, plaintext_findings
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.trust import TRUST_MARK, bundle_digest
 
-from tests.next_steps import playbook_step
+from tests.support.next_steps import playbook_step
 
 from .instances import instance
 from .runs import HOSTS, PKI, SCRIPT, SETTINGS, Run, member, move

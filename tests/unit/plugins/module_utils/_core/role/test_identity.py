@@ -14,7 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.identity_re
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.operations import OPERATIONS, Operation
 
-from tests.next_steps import arguments_in
+from tests.support.next_steps import arguments_in
 
 from .runs import HOSTS, Run
 from .situations import install, lose_data, place, problems, refusal, set_directory, without_records

@@ -8,7 +8,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role import neig
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.cluster_checks import plan_scope
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.requests import planned_hosts
 
-from tests.next_steps import arguments_in, playbook_step
+from tests.support.next_steps import arguments_in, playbook_step
 
 from .instances import NO_SUPERVISOR, POD, instance
 from .runs import DEFAULTS, Run, move

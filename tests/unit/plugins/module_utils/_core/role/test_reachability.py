@@ -8,7 +8,7 @@ import re
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.reachability import host_unreachable, outside_limit
 
-from tests.next_steps import arguments_in, foreign_step, playbook_step
+from tests.support.next_steps import arguments_in, foreign_step, playbook_step
 
 from .runs import Run, member
 

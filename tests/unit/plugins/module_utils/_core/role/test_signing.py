@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.rotation im
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.certificate_plan import Keyless
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.trust import TRUST_MARK, bundle_digest
 
-from tests.next_steps import playbook_step
+from tests.support.next_steps import playbook_step
 
 from .runs import HOSTS, PKI, Run
 from .test_clients import CURRENT, DUE, OLD_BUNDLE, UNREACHABLE, codes, request, updates, with_clients

@@ -27,7 +27,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.quorum imp
 from hypothesis import event, given, settings
 from hypothesis import strategies as st
 
-from tests.next_steps import playbook_step
+from tests.support.next_steps import playbook_step
 from tests.unit.plugins.module_utils._core.anything import clusters
 from tests.unit.plugins.module_utils._core.clusters import (
     CLUSTER_ID,

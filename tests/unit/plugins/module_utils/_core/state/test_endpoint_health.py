@@ -10,7 +10,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.server 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import EndpointHealth
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.quorum import Quorum
 
-from tests.next_steps import module_step
+from tests.support.next_steps import module_step
 
 GONE = EndpointHealth("http://n1:2379", query_error="asking the status of http://n1:2379: Connection refused")
 LEADERLESS = EndpointHealth("http://n2:2379", "3.7.3", "3.7.0", "3.7.0", "RAFT NO LEADER", ("non_learner",), 5)

@@ -39,7 +39,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.trust import
     bundle_digest,
 )
 
-from tests.next_steps import playbook_step
+from tests.support.next_steps import playbook_step
 
 # A certificate is written `subject<issuer` and a CA `subject<subject`, one per line.
 OLD = {"ca": "old<old\n", "peer-ca": "old peers<old peers\n"}

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Backup directories and backup status. End-to-end backups are tested in tests/integration/role."""
+"""Backup directories and backup status. End-to-end backups are in tests/integration/playbooks/local."""
 
 from __future__ import annotations
 

@@ -21,8 +21,8 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec, ed25519
 
-from tests.integration.origins.pki import Authority
-from tests.private_cas import redated
+from tests.integration.existing.pki import Authority
+from tests.support.private_cas import redated
 
 CA = Authority("ca")
 KEY = serialization.load_pem_private_key(CA.key.encode(), None)

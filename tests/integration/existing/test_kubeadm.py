@@ -1,0 +1,145 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""kubeadm's static pods under a real kubelet. The tests share one cluster and run in order."""
+
+from __future__ import annotations
+
+import pytest
+import yaml
+from ansible_collections.quorum.etcd.plugins.module_utils._core.config.client_config import ClientConfig
+
+from etcd_testbed import waiting
+from tests.integration.existing import day_two
+from tests.integration.existing.cluster import origin
+from tests.support.ansible_playbook import PlaybookRun, TaskEnded
+from tests.support.private_cas import redated
+
+pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1200)]
+
+MANIFESTS = "/etc/kubernetes/manifests"
+WAIT_FOR_EXIT = "timeout 60 sh -c 'while pgrep -x etcd; do sleep 0.2; done'"
+
+
+@pytest.fixture(scope="module")
+def cluster(tmp_path_factory):
+    """The paths on the hosts differ from those in the containers."""
+    folder = tmp_path_factory.mktemp("kubeadm")
+    with origin("kubeadm", folder, data_dir="/data/etcd", certificate_dir="/srv/etcd-pki") as made:
+        yield made
+
+
+def test_status_check_maintain_and_monitor(cluster):
+    day_two.observe_and_maintain(cluster)
+    day_two.monitor(cluster)
+
+
+@pytest.mark.parametrize(
+    ("playbook", "variables", "code"),
+    [
+        ("deploy", {}, "managed_elsewhere"),
+        ("plan", {"data_dir": "/data/etcd", "client_port": 3379, "peer_port": 3380}, "managed_elsewhere"),
+        ("adopt", {}, "not_adoptable"),
+        ("replace", {"member": "node3"}, "managed_elsewhere"),
+    ],
+)
+def test_a_second_supervisor_is_refused(cluster, playbook, variables, code):
+    with day_two.undisturbed(cluster):
+        assert day_two.refusals(cluster, playbook, **variables) == {code}
+
+
+def test_an_expired_certificate_gets_the_command_of_kubeadm(cluster):
+    pki = cluster.layout.certificate_dir
+    text, key = (cluster.shell("node1", f"cat {pki}/{name}") for name in ("server.crt", "ca.key"))
+    cluster.shell("node1", f"echo '{redated(text, key, -60)}' > {pki}/server.crt")
+    try:
+        for playbook in ("adopt", "rotate_certificates", "check"):
+            assert "kubeadm certs renew" in str(day_two.failures(cluster, playbook))
+    finally:
+        cluster.shell("node1", f"echo '{text}' > {pki}/server.crt")
+    assert cluster.shell("node1", "find /etc/systemd/system -name 'etcd*'") == ""
+
+
+@pytest.mark.sampled("layout")
+def test_restart(cluster):
+    day_two.restart(cluster)
+
+
+@pytest.mark.sampled("layout")
+def test_reboot(cluster):
+    day_two.reboot(cluster)
+
+
+def test_an_api_server_pod_follows_its_client_files(cluster):
+    (server,) = cluster.layout.api_servers
+    manifest, dest = f"{MANIFESTS}/kube-apiserver.yaml", "/etc/kubernetes/pki/etcd-client"
+    sources = {
+        "ca.crt": "etcd/ca.crt",
+        "client.crt": "apiserver-etcd-client.crt",
+        "client.key": "apiserver-etcd-client.key",
+    }
+    files = {name: cluster.shell("node1", f"cat /etc/kubernetes/pki/{path}") + "\n" for name, path in sources.items()}
+    urls = tuple(cluster.hosts[name].url(2379) for name in ("node1", "node2"))
+    flags = ClientConfig("api", "kube_apiserver", dest, urls).api_server_flags()
+    ready = (
+        "import ssl, urllib.request\n"
+        "urllib.request.urlopen('https://127.0.0.1:6443/readyz', context=ssl._create_unverified_context())"
+    )
+    options = {"dest": dest, "manifest": manifest, "flags": flags, "health_command": ["python3", "-c", ready]}
+    playbook = cluster.folder / "client.yml"
+
+    def restarts(files):
+        task = {"quorum.etcd.client_files": {**options, "files": files}}
+        playbook.write_text(yaml.safe_dump([{"hosts": "control_plane[0]", "gather_facts": False, "tasks": [task]}]))
+        started = server.last_start()
+        day_two.succeeds(cluster, playbook)
+        server.request("/readyz")
+        return server.last_start() != started
+
+    assert [restarts(files), restarts(files), restarts({**files, "ca.crt": files["ca.crt"] * 2})] == [True, False, True]
+    assert f"--etcd-servers={','.join(urls)}" in cluster.shell("node1", "pgrep -a kube-apiserver").split()
+
+
+def test_a_killed_restore_resumes_and_the_api_server_serves_the_restored_data(cluster):
+    (server,) = cluster.layout.api_servers
+    server.wait_ready()
+    server.create_config_map("before")
+    snapshot, files, started = day_two.back_up(cluster), cluster.configuration(), server.last_start()
+    server.create_config_map("after")
+    variables = {"restore_from": snapshot, "forget": "etcd"}
+    events = iter(PlaybookRun(cluster.arguments("restore", **day_two.extra_vars(cluster, **variables)), cluster.folder))
+    assert any(isinstance(event, TaskEnded) and event.name.endswith("Stop etcd") for event in events)
+    events.close()
+    assert server.last_start() == ""
+    day_two.succeeds(cluster, "restore", **variables)
+    server.wait_ready()
+    assert server.last_start() != started
+    assert {"before", "after"} & set(server.config_maps(cached=True)) == {"before"}
+    assert cluster.configuration() == files
+
+
+def test_recover_reads_the_binary_of_a_stopped_member_from_its_image(cluster):
+    for name in cluster.names:
+        cluster.shell(name, "rm -r /var/lib/quorum-etcd")
+    day_two.recover(cluster, f"mv {MANIFESTS}/etcd.yaml {MANIFESTS}/.etcd.yaml.stopped; {WAIT_FOR_EXIT}")
+    cluster.layout.api_servers[0].wait_ready()
+    assert "quorum-etcd" not in cluster.shell("node2", "cat /proc/mounts")
+
+
+@pytest.mark.sampled("layout")
+def test_timers(cluster):
+    day_two.schedule_maintenance(cluster)
+    day_two.schedule_backups(cluster, backup_rehearse=True)
+
+
+def test_remove(cluster):
+    day_two.remove_last(cluster)
+    assert cluster.shell("node3", f"ls -A {MANIFESTS}; find /etc/systemd/system -name 'etcd*'") == ".etcd.yaml.stopped"
+
+
+def test_no_cluster_is_created_beside_the_data_of_a_stopped_one(cluster):
+    for name in cluster.names:
+        cluster.shell(name, f"rm -f {MANIFESTS}/* {MANIFESTS}/.*.stopped")
+    waiting.until("etcd to stop", lambda: "it runs" if any(cluster.starts().values()) else None)
+    assert day_two.refusals(cluster, "plan") == {"unclaimed_data"}
+    day_two.succeeds(cluster, "plan", accept=["unclaimed_data"])

@@ -1,0 +1,64 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A cluster that an earlier release has deployed, and the runs of that release that were killed."""
+
+from contextlib import closing
+
+import pytest
+
+from tests.integration.playbooks.deployment import NAMES, PREPARE, Deployment, codes
+from tests.support.ansible_playbook import PlaybookRun, TaskEnded, environment_for_commit, run
+from tests.support.site import hosts_with_systemd
+
+pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1800)]
+
+RELEASES = ("aa3c181e", "728388bf")
+WITHOUT_COMMENTS = """
+find /etc/etcd /etc/systemd/system -path '*etcd*' -printf '%p %u:%g %m\\n' -type f -exec grep -Hv '^#' {} + | sort
+"""
+HISTORY = "/var/lib/quorum-etcd/etcd.history.json"
+OPEN_FILES = "grep 'open files' /proc/$(pgrep -x etcd)/limits"
+
+
+@pytest.fixture(scope="module", params=RELEASES)
+def earlier(request, tmp_path_factory):
+    return environment_for_commit(request.param, tmp_path_factory.mktemp("earlier"))
+
+
+@pytest.fixture(scope="module")
+def site(tmp_path_factory, earlier):
+    folder = tmp_path_factory.mktemp("site")
+    with hosts_with_systemd(folder, *NAMES) as hosts:
+        deployment = Deployment(folder, hosts, tls=True)
+        deployment.shell(PREPARE)
+        ended = run(deployment.arguments("deploy"), folder, earlier)
+        assert {task.outcome for task in ended} == {"ok", "skipped"}
+        deployment.shell(f"test ! -e {HISTORY}")
+        yield deployment
+
+
+def test_its_cluster_is_taken_over_without_a_restart(site):
+    assert site.failures("restart") == []
+    before = site.shell(WITHOUT_COMMENTS), site.pids
+    assert codes(site.failures("uninstall", name="other", forget="other")) == {"cluster_name_mismatch"}
+    assert site.failures("deploy") == []
+    site.shell(f"etcdctl.sh endpoint health && test -s {HISTORY}")
+    assert not any(task.changed for task in site.run("deploy"))
+    assert (site.shell(WITHOUT_COMMENTS), site.pids) == before
+
+
+@pytest.mark.parametrize(
+    ("name", "results", "limit"), [("Stage", 3, 10001), ("Restart", 1, 10002)], ids=["staged", "rolling"]
+)
+def test_its_killed_run_is_finished(site, earlier, name, results, limit):
+    change = {"unit_settings": {"LimitNOFILE": limit}}
+    with site.survives():
+        with closing(iter(PlaybookRun(site.arguments("deploy", **change), site.folder, earlier))) as events:
+            done = (event for event in events if isinstance(event, TaskEnded) and event.changed)
+            for _ in range(results):
+                next(task for task in done if f" : {name}" in task.name)
+        assert any(site.shell("find /etc/etcd -name change.json").values())
+        assert site.failures("deploy", **change) == []
+        assert all(f" {limit} " in line for line in site.shell(OPEN_FILES).values())
+        assert not any(task.changed for task in site.run("deploy", **change))

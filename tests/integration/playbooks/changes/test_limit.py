@@ -1,0 +1,110 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""--limit, and the etcdctl script. The tests share one cluster and run in order."""
+
+import json
+
+import pytest
+import yaml
+
+from tests.integration.playbooks.deployment import NAMES, codes, deployed
+from tests.support import reboots
+from tests.support.ansible_playbook import run
+
+pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
+
+CHANGE = {"settings": {"unsafe-no-fsync": True, "max-wals": 3}}
+AUTHENTICATION = {"root_password": "Xq7-test-only", "accept": ["would_lock_out_clients"]}
+LEASE = "cat /run/quorum-etcd/etcd.lease"
+
+
+@pytest.fixture(scope="module")
+def site(tmp_path_factory):
+    with deployed(tmp_path_factory.mktemp("limit"), tls=True) as made:
+        yield made
+
+
+def touched(site, playbook, *options, **variables):
+    """The hosts on which a successful run changes a process or a file."""
+    files, pids = site.files, site.pids
+    assert site.failures(playbook, *options, **variables) == []
+    return sorted(
+        {name for name, _value in ({*site.files.items(), *site.pids.items()} - {*files.items(), *pids.items()})}
+    )
+
+
+def test_the_script_needs_no_flags_and_yields_to_the_given_ones(site):
+    def endpoints(command):
+        return {len(json.loads(text)) for text in site.shell(f"{command} endpoint status -w json").values()}
+
+    assert endpoints("ETCDCTL_ENDPOINTS=127.0.0.1:1 ETCDCTL_CERT=/other etcdctl.sh") == {3}
+    assert endpoints("etcdctl.sh --endpoints https://127.0.0.1:2379 --cacert=/etc/etcd/pki/ca.crt") == {1}
+    site.shell("etcdctl.sh put -- --key 'a  b' && etcdctl.sh snapshot save /root/copy.db")
+    assert set(site.shell("etcdctl.sh get --print-value-only -- --key").values()) == {"a  b"}
+
+
+def test_the_script_of_another_tool_is_kept(site):
+    site.shell("echo theirs > /usr/local/bin/etcdctl.sh", ["n1"])
+    assert touched(site, "deploy") == []
+    assert site.shell("etcdctl-etcd.sh get x && cat /usr/local/bin/etcdctl.sh", ["n1"]) == {"n1": "theirs"}
+
+
+def test_a_restart_takes_the_lease_on_every_host(site):
+    assert touched(site, "restart", "--limit=n2", "--check") == []
+    assert touched(site, "restart", "--limit=n2") == ["n2"]
+    leases = [json.loads(text) for text in site.shell(LEASE).values()]
+    assert len({one["holder"]["run_id"] for one in leases}) == 1
+    assert all(one["is_released"] for one in leases)
+
+
+def test_the_role_works_in_a_play_of_the_user(site):
+    role = {"include_role": {"name": "quorum.etcd.etcd_cluster", "tasks_from": "restart"}}
+    (site.folder / "play.yml").write_text(yaml.safe_dump([{"hosts": "etcd", "gather_facts": False, "tasks": [role]}]))
+    before = site.pids
+    ended = run(["-i", str(site.folder / "hosts.yml"), str(site.folder / "play.yml"), "--limit=!n2"], site.folder)
+    assert [task.result for task in ended if task.outcome not in ("ok", "skipped")] == []
+    assert [name for name, pid in site.pids.items() if pid != before[name]] == ["n1", "n3"]
+
+
+def test_a_killed_canary_is_finished_and_then_the_rest(site):
+    with site.survives():
+        assert touched(site, "plan", "--limit=n3", **CHANGE) == []
+        with site.killed_after([*site.arguments("deploy", **CHANGE), "--limit=n3"], "Stage and test", 1):
+            pass
+        assert touched(site, "deploy", "--limit=n3", **CHANGE) == ["n3"]
+        assert not any(task.changed for task in site.run("deploy", "--limit=n3", **CHANGE))
+        assert touched(site, "deploy", **CHANGE) == ["n1", "n2"]
+
+
+@pytest.mark.parametrize("change", [{"peer_port": 2390}, {"client_port": 2389}, AUTHENTICATION])
+def test_a_change_for_all_hosts_is_refused(site, change):
+    before = site.files, site.pids
+    endpoints = [member.client_url for member in site.cluster.live]
+    assert codes(site.failures("deploy", "--limit=n2", endpoints=endpoints, **CHANGE, **change)) == {"needs_all_hosts"}
+    assert (site.files, site.pids) == before
+
+
+@pytest.mark.follows("needs_all_hosts")
+def test_a_member_outside_the_limit_counts_for_quorum(site):
+    site.shell("systemctl stop etcd", ["n1"])
+    before = site.pids
+    assert codes(site.failures("restart", "--limit=n2", **CHANGE)) == {"needs_all_hosts"}
+    assert codes(site.failures("deploy", "--limit=n2")) == {"needs_all_hosts"}
+    assert site.pids == before
+    assert touched(site, "deploy") == list(NAMES)
+
+
+def test_a_reboot_excludes_a_run_with_another_limit(site):
+    reboots.allow(site.containers.values())
+    hook = site.folder / "wait.yml"
+    hook.write_text(yaml.safe_dump([{"pause": {"seconds": 300}}]))
+    arguments = [*site.arguments("reboot", before_reboot_tasks=str(hook)), "--limit=n2"]
+    with site.killed_after(arguments, "Wait until the cluster can spare", 1):
+        assert codes(site.failures("restart", "--limit=n3")) == {"run_in_progress"}
+    assert touched(site, "reboot", "--limit=n2", reboot_options=reboots.OPTIONS) == ["n2"]
+
+
+def test_a_removal_updates_the_script(site):
+    assert site.failures("remove", member="n3") == []
+    assert len(json.loads(site.shell("etcdctl.sh endpoint health -w json", ["n2"])["n2"])) == 2

@@ -1,0 +1,128 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Changes that meet a slow member, a stopped cluster, a killed run, or a point of no return."""
+
+from __future__ import annotations
+
+import pytest
+
+from etcd_testbed import waiting
+from tests.integration.playbooks.deployment import BUSY_PORT, codes, deployed
+
+pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1200)]
+
+FAILS = {"ExecStartPre": "/bin/false"}
+# The test decides when the start continues.
+WAITS = "/bin/sh -c 'until test -e /run/continue; do sleep 0.2; done'"
+IS_WAITING = "systemctl show --property=SubState --value etcd"
+
+
+@pytest.fixture(scope="module")
+def deployment(tmp_path_factory):
+    with deployed(tmp_path_factory.mktemp("rollback"), tls=False) as made:
+        yield made
+
+
+@pytest.fixture
+def site(deployment):
+    """Each test ends with a working cluster that has the files of the inventory."""
+    files = deployment.files
+    deployment.shell("rm -f /run/continue")
+    with deployment.survives():
+        yield deployment
+        assert deployment.files == files
+
+
+def test_a_run_without_a_change_runs_no_preflight(site):
+    ran = [task for task in site.run("deploy") if task.outcome != "skipped"]
+    assert [task.name for task in ran if task.changed or task.outcome != "ok"] == []
+    assert not any("Stage" in task.name for task in ran)
+
+
+def test_check_mode_finds_a_bad_change(site):
+    failures = site.failures("deploy", "--check", metrics_urls=[f"http://127.0.0.1:{BUSY_PORT}"])
+    assert codes(failures) == {"preflight_failed"}
+
+
+@pytest.mark.follows("restart_failed")
+@pytest.mark.parametrize("becomes_ready", [True, False])
+def test_a_slow_member_is_not_rolled_back(site, becomes_ready):
+    slow = {"ExecStartPre": WAITS}
+    assert codes(site.failures("deploy", unit_settings=slow, wait_timeout=10)) == {"restart_failed"}
+    assert sorted(site.shell(IS_WAITING).values()) == ["running", "running", "start-pre"]
+    if becomes_ready:
+        site.shell("touch /run/continue")
+        assert site.failures("deploy", unit_settings=slow) == []
+    assert site.failures("deploy", wait_timeout=20) == []
+
+
+def test_a_member_that_cannot_reach_the_others_is_rolled_back(site):
+    isolated = {
+        "unit_settings": {"Environment": "HTTP_PROXY=http://127.0.0.1:1"},
+        "listen_peer_urls": ["http://127.0.0.1:2380"],
+    }
+    assert codes(site.failures("deploy", wait_timeout=20, **isolated)) == {"rolled_back"}
+
+
+def test_a_stopped_cluster_is_started_with_its_previous_files(site):
+    site.shell("systemctl stop etcd")
+    assert codes(site.failures("deploy", unit_settings=FAILS)) == {"rolled_back"}
+
+
+def test_a_task_that_is_killed_before_its_rollback_is_finished_with_the_old_variables(site):
+    arguments = site.arguments("deploy", unit_settings={"ExecStartPre": [WAITS, "/bin/false"]})
+    with site.killed_after(arguments, "Stage", 3):
+        waiting.until("the start", lambda: None if "start-pre" in site.shell(IS_WAITING).values() else "none", 120)
+    site.shell("for pid in $(pgrep -x timeout); do kill -9 $(ps -o ppid= $pid); done; touch /run/continue")
+    assert site.failures("deploy") == []
+
+
+@pytest.mark.parametrize(("name", "results"), [("Stage", 3), ("Restart", 1)])
+def test_a_killed_run_is_undone_with_the_old_variables(site, name, results):
+    files = site.files
+    with site.killed_after(site.arguments("deploy", unit_settings={"LimitNOFILE": 10000}), name, results):
+        assert site.files != files
+    assert site.failures("deploy") == []
+    assert not any(" 10000 " in line for line in site.shell("grep 'open files' /proc/$(pgrep -x etcd)/limits").values())
+
+
+def test_a_member_that_stops_during_discovery_is_started_again(site):
+    """The restart of a killed run may stop it after discovery has read the processes, and before it asks systemd."""
+    wrapper = "/usr/local/bin/systemctl"
+    lines = """'#!/bin/sh' 'mkdir /run/stopped 2>&- && /bin/systemctl stop etcd' 'exec /bin/systemctl "$@"'"""
+    site.shell(f"printf '%s\\n' {lines} > {wrapper} && chmod +x {wrapper}", ["n2"])
+    failures = site.failures("deploy")
+    site.shell(f"rm {wrapper} && rmdir /run/stopped", ["n2"])
+    assert failures == []
+
+
+def test_a_binary_that_was_replaced_by_hand_is_restored(site):
+    site.release('[ ! -d "$ETCD_DATA_DIR/member" ] || exit 1')
+    site.containers["n1"].put_archive("/root", (site.folder / "release.tar.gz").read_bytes())
+    site.shell("install /root/release/etcd /opt/etcd/bin/etcd", ["n1"])
+    assert codes(site.failures("restart", members=["n1"])) == {"rolled_back"}
+    site.shell("cmp /root/release/etcd /opt/etcd/bin/etcd.rejected && rm /opt/etcd/bin/etcd.rejected", ["n1"])
+
+
+def test_a_migration_to_tls_is_rolled_back(site):
+    assert codes(site.failures("migrate_tls", tls=True, unit_settings=FAILS)) == {"rolled_back"}
+    site.shell("rm -r /etc/etcd/pki")
+
+
+def test_a_schedule_that_systemd_rejects_can_be_removed(site):
+    assert site.failures("deploy", backup_schedule="Mon-Fri 03:00") == []
+    site.shell(
+        "systemctl stop etcd-backup.timer; sed -i 's/Mon-Fri/never/' /etc/systemd/system/etcd-backup.timer;"
+        "systemctl daemon-reload"
+    )
+    assert site.failures("deploy") == []
+
+
+@pytest.mark.follows("rollback_failed")
+def test_deploy_finishes_a_failed_rollback_once_its_cause_is_fixed(site):
+    member = "/var/lib/etcd/data/member"
+    locks_out = {"ExecStartPre": f"/bin/sh -c 'chmod 0 {member}; exit 1'"}
+    assert codes(site.failures("deploy", unit_settings=locks_out)) == {"rollback_failed"}
+    site.shell(f"chmod 0700 {member}")
+    assert site.failures("deploy") == []

@@ -1,0 +1,137 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A host reports that it is unchanged only if a restart would start what is running."""
+
+from __future__ import annotations
+
+import json
+from datetime import datetime
+
+import pytest
+from cryptography import x509
+from cryptography.hazmat.primitives import hashes, serialization
+from cryptography.hazmat.primitives.asymmetric import ec
+
+from tests.integration.playbooks.deployment import deployed
+from tests.support.ansible_playbook import run
+
+pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
+
+BINARY, SETTINGS, PKI = "/opt/etcd/bin/etcd", "/etc/etcd/etcd.env", "/etc/etcd/pki"
+UNIT = "/etc/systemd/system/etcd.service"
+RELOAD = "systemctl daemon-reload"
+HOST_INFO = {
+    "name": "n1",
+    "peer_urls": ["https://n1:2380"],
+    "data_dir": "/var/lib/etcd/data",
+    "program": BINARY,
+    "settings_file": SETTINGS,
+    "first_start_file": "/etc/etcd/first_start.env",
+    "system_user": "etcd",
+    "system_group": "etcd",
+}
+SAVE = "tar -C / -cf /root/saved.tar etc/etcd opt/etcd etc/group"
+RESTORE = f"rm -rf /etc/etcd /opt/etcd {UNIT}.d && tar -C / -xf /root/saved.tar && {RELOAD}"
+
+
+def drop_in(line):
+    return f"mkdir -p {UNIT}.d && printf '[Service]\\n{line}\\n' > {UNIT}.d/local.conf && {RELOAD}"
+
+
+def linked(path):
+    return f"cp -a {path} {path}.1 && cp -a {path} {path}.2 && rm -r {path} && ln -s {path}.1 {path}"
+
+
+# The command before the start, and the command after it.
+CHANGES = {
+    "binary_replaced": ("", f"cp -a {BINARY} {BINARY}.new && mv {BINARY}.new {BINARY}"),
+    "binary_deleted": ("", f"rm {BINARY}"),
+    "binary_mode": ("", f"chmod 644 {BINARY}"),
+    "binary_link": (linked(BINARY), f"ln -sf {BINARY}.2 {BINARY}"),
+    "directory_mode_then_new_entry": ("", "chmod 700 /opt/etcd && touch /opt/etcd/new"),
+    "settings_with_old_mtime": ("", f"echo ETCD_ELECTION_TIMEOUT=150 >> {SETTINGS} && touch -d 2020-01-01 {SETTINGS}"),
+    "settings_deleted": ("", f"rm {SETTINGS}"),
+    "optional_file_deleted": (
+        "echo GOGC=50 > /etc/etcd/more && " + drop_in("EnvironmentFile=-/etc/etcd/more"),
+        "rm /etc/etcd/more",
+    ),
+    "unit_not_reloaded": ("", f"touch {UNIT}"),
+    "unit_reloaded": ("", f"touch {UNIT} && {RELOAD}"),
+    "drop_in_added": ("", drop_in("ExecStartPre=/bin/false")),
+    "drop_in_deleted": (drop_in("Environment=ETCD_LOG_LEVEL=warn"), f"rm -r {UNIT}.d && {RELOAD}"),
+    "key_owner": ("", f"chown nobody {PKI}/server.key"),
+    "key_deleted": ("", f"rm {PKI}/peer.key"),
+    "certificate_overwritten": ("", f"echo >> {PKI}/server.crt"),
+    "tls_directory_exchanged": (f"cp -a {PKI} {PKI}.2", f"mv {PKI} {PKI}.1 && mv {PKI}.2 {PKI} && touch {PKI}/new"),
+    "tls_directory_link": (linked(PKI), f"ln -sfn {PKI}.2 {PKI}"),
+    "group_added": ("", "usermod -aG nogroup etcd"),
+    "database_above_quota": (
+        f"echo ETCD_QUOTA_BACKEND_BYTES=100000000 >> {SETTINGS}",
+        "truncate -s 100003840 /var/lib/etcd/data/member/snap/db",
+    ),
+    "stopped": ("", "systemctl stop etcd"),
+}
+
+
+@pytest.fixture(scope="module")
+def site(tmp_path_factory):
+    with deployed(tmp_path_factory.mktemp("unchanged"), tls=True) as deployment:
+        deployment.shell(SAVE, ["n1"])
+        yield deployment
+
+
+def call(site, *calls, host="n1"):
+    tasks = [{f"quorum.etcd.{one['module']}": one["args"], "check_mode": one.get("check_mode", False)} for one in calls]
+    play = {"hosts": host, "gather_facts": False, "tasks": tasks}
+    (site.folder / "play.yml").write_text(json.dumps([play]))
+    ended = run(["-i", str(site.folder / "hosts.yml"), str(site.folder / "play.yml")], site.folder)
+    assert [task for task in ended if task.outcome != "ok"] == []
+    return [task.result for task in ended]
+
+
+def is_unchanged(site, host="n1", **options):
+    (result,) = call(site, {"module": "etcd_host_info", "args": {**HOST_INFO, **options}}, host=host)
+    return result["service"]["unchanged_since_start"]
+
+
+def test_a_deployed_member_is_unchanged(site):
+    site.shell(RELOAD, ["n2"])
+    assert is_unchanged(site, "n2")
+
+
+@pytest.mark.parametrize(
+    "options",
+    [{"program": "/usr/bin/etcd"}, {"system_user": "nobody"}, {"settings_file": "/etc/other.env"}],
+    ids=lambda options: next(iter(options)),
+)
+def test_other_options_than_those_of_the_unit_need_a_trial(site, options):
+    assert not is_unchanged(site, "n2", **options)
+
+
+@pytest.mark.parametrize("name", CHANGES)
+def test_a_change_after_the_start_needs_a_trial(site, name):
+    before, after = CHANGES[name]
+    site.shell(f"{RESTORE} && {before or 'true'} && systemctl restart etcd", ["n1"])
+    assert is_unchanged(site)
+    site.shell(after, ["n1"])
+    assert not is_unchanged(site)
+
+
+def test_an_expired_certificate_needs_a_trial(site):
+    key, name = ec.generate_private_key(ec.SECP256R1()), x509.Name.from_rfc4514_string("CN=old")
+    validity = datetime.fromisoformat("2020-01-01"), datetime.fromisoformat("2021-01-01")
+    expired = x509.CertificateBuilder(name, name, key.public_key(), 1, *validity).sign(key, hashes.SHA256())
+    pem = expired.public_bytes(serialization.Encoding.PEM).decode()
+    site.shell(f"{RESTORE} && echo '{pem}' >> {PKI}/ca.crt && systemctl restart etcd", ["n1"])
+    assert not is_unchanged(site)
+
+
+def test_a_unit_is_reloaded_and_enabled_once(site):
+    enable = {"module": "member_service", "args": {"state": "enabled"}}
+    for change in ("systemctl disable etcd", f"touch {UNIT}"):
+        site.shell(change, ["n3"])
+        results = call(site, {**enable, "check_mode": True}, enable, enable, host="n3")
+        assert [result["changed"] for result in results] == [True, True, False]
+        shown = site.shell("systemctl show --property=UnitFileState,NeedDaemonReload etcd", ["n3"])["n3"]
+        assert set(shown.split()) == {"UnitFileState=enabled", "NeedDaemonReload=no"}

@@ -1,0 +1,158 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Full disks. Each member has a small file system of its own, and the tests share one cluster."""
+
+import re
+
+import pytest
+
+from tests.integration.playbooks.deployment import NAMES, PREPARE, Deployment, codes
+from tests.integration.playbooks.diagnosis.test_timers import fire, outcomes
+from tests.support.next_steps import step_of
+from tests.support.site import hosts_with_systemd
+
+pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
+
+DISK = "/var/lib/etcd"
+GIVEN = {"maintain_schedule": "2099-01-01", "settings": {"unsafe-no-fsync": True, "quota-backend-bytes": 24 * 2**20}}
+PUT = "head -c 1000000 /dev/zero | tr '\\0' v | etcdctl.sh put"
+CLEAR = (
+    """etcdctl.sh compact --physical $(etcdctl.sh put /app 1 >/dev/null; etcdctl.sh del --prefix /app -w fields """
+    """| sed -n 's/"Revision" : //p'); etcdctl.sh defrag --cluster"""
+)
+
+
+@pytest.fixture(scope="module")
+def shared(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("disks")
+    with hosts_with_systemd(folder, *NAMES, capabilities=("SYS_ADMIN",)) as hosts:
+        made = Deployment(folder, hosts, tls=False)
+        made.shell(f"{PREPARE}mkdir -p {DISK}; mount -t tmpfs -o size=500m,nr_inodes=500,mode=755 etcd {DISK}")
+        assert made.failures("deploy", **GIVEN) == []
+        made.shell("etcdctl.sh put kept yes", ["n1"])
+        yield made
+
+
+@pytest.fixture
+def site(shared):
+    yield shared
+    shared.shell(f"rm -f {DISK}/other*")
+    shared.wait_healthy()
+    assert set(shared.shell("etcdctl.sh put writable yes >/dev/null && etcdctl.sh get kept").values()) == {"kept\nyes"}
+    assert not leftovers(shared)
+
+
+def leave(site, name, megabytes):
+    size = f"$(( ($(df -B1 --output=avail {DISK} | tail -1) - {megabytes}*1000000) / 4096 * 4096 ))"
+    site.shell(f"rm -f {DISK}/other; fallocate -l {size} {DISK}/other", [name])
+
+
+def follow(site, step):
+    ((name, megabytes),) = re.findall(r"on (n\d) has (\d+) MB", step)
+    leave(site, name, int(megabytes))
+
+
+def leftovers(site):
+    return "".join(site.shell(f"find {DISK} -name 'db.tmp*'").values())
+
+
+def refused(site, code, playbook, *options, **variables):
+    (failure,) = site.failures(playbook, *options, **{**GIVEN, **variables})
+    print(failure["msg"])
+    assert codes([failure]) == {code}
+    return failure
+
+
+def findings(site, playbook):
+    found = [task.result["findings"] for task in site.run(playbook, **GIVEN) if "findings" in task.result][-1]
+    return [(one["code"], one["member"]) for one in found if one["code"].startswith("disk_")]
+
+
+def fill(site, live_keys):
+    keys = f"for n in $(seq {live_keys}); do {PUT} /app/blobs/$n; done"
+    site.shell(f"{CLEAR}; {keys}; while {PUT} /app/history; do :; done", ["n1"])
+
+
+@pytest.mark.follows("disk_full")
+def test_a_member_with_a_full_disk_is_not_stopped(site):
+    leave(site, "n2", 0)
+    assert findings(site, "status") == findings(site, "check") == [("disk_full", "n2")]
+    before = site.pids, site.files
+    refused(site, "disk_full", "reboot", "--check")
+    refused(site, "disk_full", "deploy", settings={**GIVEN["settings"], "log-level": "warn"})
+    refused(site, "disk_full", "upgrade", upgrade_to="3.7.99", **site.release(""))
+    step = step_of(refused(site, "disk_full", "restart"))
+    assert (site.pids, site.files) == before
+    assert site.failures("restart", members=["n3"], **GIVEN) == []
+    follow(site, step)
+    assert site.failures("restart", members=["n2"], **GIVEN) == []
+    assert findings(site, "status") == []
+
+
+def test_little_space_is_enough_for_a_restart_but_no_inodes_are_not(site):
+    leave(site, "n1", 17)
+    site.shell(f"n=0; while touch {DISK}/other$n; do n=$((n+1)); done", ["n1"])
+    refused(site, "disk_full", "restart")
+    site.shell(f"rm {DISK}/other[0-3]", ["n1"])
+    assert site.failures("restart", members=["n1"], **GIVEN) == []
+
+
+@pytest.mark.follows("disk_read_only")
+def test_a_member_with_a_read_only_disk_is_not_stopped(site):
+    site.shell(f"mount --make-private {DISK} && mount -o bind,ro {DISK} {DISK}", ["n3"])
+    try:
+        refused(site, "disk_read_only", "restart")
+    finally:
+        site.shell(f"umount {DISK}", ["n3"])
+    assert site.failures("restart", members=["n3"], **GIVEN) == []
+
+
+def test_maintain_needs_room_for_the_copy_and_deletes_a_failed_one(site):
+    fill(site, live_keys=12)
+    leave(site, "n3", 8)
+    failure = refused(site, "disk_full", "maintain")
+    assert (failure["done"], leftovers(site)) == ([], "")
+    refused(site, "server_error", "maintain", accept=["disk_full"])
+    assert not leftovers(site)
+    follow(site, step_of(failure))
+    site.shell(f"fallocate -l 10M $(find {DISK} -name db).tmp.1", ["n3"])
+    assert site.failures("maintain", "--check", **GIVEN) == []
+    assert leftovers(site)
+    assert site.failures("maintain", **GIVEN) == []
+
+
+def test_no_timer_defragments_a_member_without_room(site):
+    fill(site, live_keys=12)
+    leave(site, "n2", 8)
+    first, second, third = fire(site)
+    assert (outcomes([first, third]), leftovers(site)) == ({"cluster_unsettled"}, "")
+    follow(site, second["error"])
+    assert outcomes(fire(site, ["n2"])) == {"done"}
+
+
+def test_the_largest_prefix_is_named_and_deleted_keys_need_no_room(site):
+    # The first alarm comes while the database still has free pages.
+    more = f"etcdctl.sh defrag --cluster; etcdctl.sh alarm disarm; while {PUT} /app/blobs/$n; do n=$((n+1)); done"
+    site.shell(f"{CLEAR}; n=1; for _ in 1 2 3 4 5; do {more}; done", ["n1"])
+    message = refused(site, "space_not_freed", "maintain")["msg"]
+    assert "vvv" not in message
+    prefix = re.search("'(.*?)'", message)[1]
+    assert prefix == "/app/blobs/"
+    site.shell(f"etcdctl.sh del --prefix {prefix}", ["n1"])
+    leave(site, "n1", 8)
+    assert site.failures("maintain", **GIVEN) == []
+
+
+def test_status_and_check_need_no_room_for_temporary_files(site):
+    directories = "/tmp /var/tmp /root"
+    site.shell(f"for d in {directories}; do mount -t tmpfs -o size=4k full $d; done", ["n1"])
+    try:
+        assert site.failures("status", **GIVEN) == []
+        # Ansible now fails in another way.
+        site.shell(f"for d in {directories}; do cat /dev/zero > $d/other; done; true", ["n1"])
+        assert site.failures("check", **GIVEN) == []
+        options = "ansible_pipelining=false ansible_remote_tmp=/dev/shm/ansible"
+        assert site.failures("status", "-e", options, **GIVEN) == []
+    finally:
+        site.shell(f"umount {directories}", ["n1"])

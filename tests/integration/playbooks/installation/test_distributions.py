@@ -1,0 +1,200 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""etcd_cluster_version and the default packages, on hosts of each supported Debian release that have no etcd."""
+
+from __future__ import annotations
+
+import json
+from contextlib import contextmanager
+
+import pytest
+import yaml
+
+from etcd_testbed.docker.engine import connect
+from etcd_testbed.images.build import build
+from tests.support.ansible_playbook import run
+from tests.support.commands import printed_by
+from tests.support.mirror import ARCHITECTURE, serving
+from tests.support.site import hosts_with_systemd
+
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(1800)]
+
+SUITES = {11: "bullseye", 12: "bookworm", 13: "trixie"}
+RESTORECON = """
+printf '#!/bin/sh\\nprintf "%%s\\\\n" "$@" >> /root/relabeled\\n' > /usr/sbin/restorecon
+chmod 755 /usr/sbin/restorecon
+"""
+
+
+class Hosts:
+    def __init__(self, folder, hosts, mirror):
+        self.folder, self.mirror = folder, mirror
+        addresses = {host["etcd_address"] for host in hosts.values()}
+        self.containers = [
+            container
+            for container in connect().containers.list(ignore_removed=True)
+            for network in container.attrs["NetworkSettings"]["Networks"].values()
+            if network["IPAddress"] in addresses
+        ]
+        variables = {
+            "ansible_become": False,
+            "etcd_cluster_address": "{{ etcd_address }}",
+            "etcd_cluster_settings": {"unsafe-no-fsync": True},
+            "etcd_cluster_mirror": mirror.url,
+            "etcd_cluster_download_dir": str(folder / "downloads"),
+        }
+        (folder / "hosts.yml").write_text(yaml.safe_dump({"etcd": {"hosts": hosts, "vars": variables}}))
+
+    def shell(self, command):
+        """The distinct outputs of the hosts."""
+        return {printed_by(container, command).strip() for container in self.containers}
+
+    def run(self, playbook, *options, **variables):
+        extra = json.dumps({f"etcd_cluster_{name}": value for name, value in variables.items()})
+        name = playbook if "/" in playbook else f"quorum.etcd.{playbook}"
+        return run(["-i", str(self.folder / "hosts.yml"), name, "-e", extra, *options], self.folder)
+
+    def failures(self, playbook, **variables):
+        return [task.result for task in self.run(playbook, **variables) if task.outcome == "failed"]
+
+    def succeeds(self, playbook, *options, **variables):
+        """Returns the summary, and whether any task reported a change."""
+        ended = self.run(playbook, *options, **variables)
+        assert [task.result for task in ended if task.outcome not in ("ok", "skipped")] == []
+        return ended[-1].result["summary"], any(task.changed for task in ended)
+
+    @property
+    def running(self):
+        """The paths and versions of the running binaries."""
+        process = "/proc/$(systemctl show --property MainPID --value etcd)"
+        return self.shell(
+            f"binary=$(setpriv --reuid etcd --regid etcd --clear-groups readlink {process}/exe)\n"
+            "echo $binary $($binary --version | sed -n 's/etcd Version: //p')"
+        )
+
+    @property
+    def leftovers(self):
+        return self.shell("find /usr /etc -name '.quorum-etcd*' -o -name '.etcd*'") - {""}
+
+
+@pytest.fixture
+def hosts_of(engine, tmp_path):
+    @contextmanager
+    def create(release, *names):
+        client = connect()
+        client.api.timeout = 120
+        build(client, ["systemd"], print, suite=SUITES[release])
+        lab = hosts_with_systemd(tmp_path, *names, suite=SUITES[release], has_etcd=False)
+        with lab as hosts, serving(tmp_path / "mirror") as mirror:
+            yield Hosts(tmp_path, hosts, mirror)
+
+    return create
+
+
+def test_the_version_alone_installs_and_upgrades_on_debian_13(hosts_of):
+    with hosts_of(13, "n1", "n2", "n3") as hosts:
+        hosts.mirror.add("3.6.16")
+        hosts.mirror.add("3.7.3")
+        hosts.shell(RESTORECON)
+
+        (failure,) = hosts.failures("deploy", version="3.6.99")
+        assert "v3.6.99/SHA256SUMS" in str(failure)
+        assert hosts.shell("getent passwd etcd; ls -d /etc/etcd 2> /dev/null; true") == {""}
+
+        hosts.succeeds("deploy", version="3.6.16")
+        assert hosts.running == {"/usr/local/bin/etcd 3.6.16"}
+        assert hosts.mirror.downloads == [f"etcd-v3.6.16-linux-{ARCHITECTURE}.tar.gz"]
+        (relabeled,) = hosts.shell("sort -u /root/relabeled")
+        installed = ("/usr/local/bin/etcd", "/etc/systemd/system/etcd.service", "/etc/etcd/pki/peer.key")
+        assert {*installed, "/var/lib/etcd/data"} <= set(relabeled.split())
+
+        summary, changed = hosts.succeeds("deploy", version="3.7.3")
+        assert not changed
+        assert ["quorum.etcd.upgrade" in step for step in summary["next_steps"]] == [True]
+        assert hosts.running == {"/usr/local/bin/etcd 3.6.16"}
+
+        hosts.succeeds("upgrade", "--limit=n2", version="3.7.3")
+        assert hosts.running == {"/usr/local/bin/etcd 3.6.16", "/usr/local/bin/etcd 3.7.3"}
+        assert not hosts.succeeds("upgrade", "--limit=n2", version="3.7.3")[1]
+        hosts.succeeds("upgrade", version="3.7.3")
+        assert hosts.running == {"/usr/local/bin/etcd 3.7.3"}
+        assert len(hosts.mirror.downloads) == 2
+        summary, changed = hosts.succeeds("deploy", version="3.7.3")
+        assert (changed, summary["next_steps"], hosts.leftovers) == (False, [], set())
+
+        hosts.succeeds("downgrade", version="3.6.16")
+        assert hosts.running == {"/usr/local/bin/etcd 3.6.16"}
+        assert len(hosts.mirror.downloads) == 2
+
+
+def test_the_package_of_debian_12_is_replaced_only_by_an_upgrade(hosts_of):
+    with hosts_of(12, "n1") as hosts:
+        hosts.mirror.add("3.5.34")
+        hosts.succeeds("deploy")
+        assert hosts.running == {"/usr/bin/etcd 3.4.23"}
+        assert hosts.shell("apt-mark showhold | xargs") == {"etcd-client etcd-server"}
+        assert hosts.shell("etcdctl.sh put before upgrade") == {"OK"}
+
+        _summary, changed = hosts.succeeds("deploy", version="3.5.34")
+        assert (changed, hosts.running) == (False, {"/usr/bin/etcd 3.4.23"})
+
+        drop_in = "/etc/systemd/system/etcd.service.d"
+        fails = "[Service]\\nExecStartPre=/usr/bin/test ! -e /usr/local/bin/etcd\\n"
+        hosts.shell(f"mkdir {drop_in} && printf '{fails}' > {drop_in}/test.conf && systemctl daemon-reload")
+        (failure,) = hosts.failures("upgrade", version="3.5.34")
+        assert (failure["error"]["code"], hosts.running) == ("rolled_back", {"/usr/bin/etcd 3.4.23"})
+
+        hosts.shell(f"rm -r {drop_in} && systemctl daemon-reload")
+        hosts.succeeds("upgrade", version="3.5.34")
+        assert hosts.running == {"/usr/local/bin/etcd 3.5.34"}
+        assert hosts.shell("etcdctl.sh get before --print-value-only") == {"upgrade"}
+        _summary, changed = hosts.succeeds("deploy", version="3.5.34")
+        assert (changed, hosts.leftovers) == (False, set())
+
+        hosts.succeeds("uninstall", version="3.5.34", forget="etcd")
+        assert hosts.shell("apt-mark showhold; find /usr/local/bin -name 'etcd*' ! -name 'etcd-st*'") == {""}
+        hosts.succeeds("deploy", version="3.5.34")
+        assert hosts.shell("etcdctl.sh get before --print-value-only") == {"upgrade"}
+
+
+def test_debian_11_has_no_usable_package_and_installs_from_a_directory(hosts_of):
+    with hosts_of(11, "n1") as hosts:
+        (failure,) = hosts.failures("deploy")
+        assert "Set etcd_cluster_version" in failure["msg"]
+
+        directory = str(hosts.mirror.add("3.6.16").parent)
+        timers = {"backup_schedule": "daily", "maintain_schedule": "weekly", "textfile_dir": "/srv/textfiles"}
+        hosts.succeeds("deploy", version="3.6.16", mirror=directory, **timers)
+        assert (hosts.running, hosts.mirror.requests) == ({"/usr/local/bin/etcd 3.6.16"}, [])
+        hosts.succeeds("restart", version="3.6.16", mirror=directory)
+
+
+def test_the_package_of_debian_13_is_installed_and_held(hosts_of):
+    with hosts_of(13, "n1") as hosts:
+        hosts.succeeds("deploy")
+        assert [binary.startswith("/usr/bin/etcd 3.5.") for binary in hosts.running] == [True]
+        hosts.shell("apt-mark unhold etcd-server")
+        _summary, changed = hosts.succeeds("deploy", "--check")
+        assert (changed, hosts.shell("apt-mark showhold")) == (True, {"etcd-client"})
+        hosts.succeeds("deploy")
+        assert hosts.shell("apt-mark showhold | xargs") == {"etcd-client etcd-server"}
+
+
+@pytest.mark.parametrize(("release", "service"), [(12, "etcd"), (13, "etcd"), (13, "kv")])
+def test_the_packages_are_uninstalled_without_the_data(hosts_of, release, service):
+    script = "etcdctl.sh" if service == "etcd" else f"etcdctl-{service}.sh"
+    with hosts_of(release, "n1") as hosts:
+        hosts.succeeds("deploy", service=service)
+        hosts.shell(f"{script} put key kept")
+        hosts.succeeds("uninstall", "--check", service=service, forget="etcd")
+        task = {"include_role": {"name": "quorum.etcd.etcd_cluster", "tasks_from": "uninstall"}}
+        (hosts.folder / "play.yml").write_text(json.dumps([{"hosts": "etcd", "check_mode": True, "tasks": [task]}]))
+        hosts.succeeds(str(hosts.folder / "play.yml"), service=service, forget="etcd")
+        assert hosts.shell(f"systemctl is-active {service}") == {"active"}
+        assert hosts.shell("apt-mark showhold | xargs") == {"etcd-client etcd-server"}
+        hosts.succeeds("uninstall", service=service, forget="etcd")
+        assert hosts.shell("apt-mark showhold; find /usr/bin /etc/systemd/system -name 'etcd*'") == {""}
+        assert not hosts.succeeds("uninstall", service=service, forget="etcd")[1]
+        hosts.succeeds("deploy", service=service)
+        assert hosts.shell(f"{script} get key --print-value-only") == {"kept"}

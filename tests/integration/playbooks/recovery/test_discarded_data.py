@@ -1,0 +1,148 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What `restore`, `recover` and `uninstall` do with the data that they discard, on etcd 3.5 with the v2 API."""
+
+import io
+import shutil
+import tarfile
+import urllib.request
+from contextlib import closing
+
+import pytest
+import yaml
+
+from etcd_testbed import releases
+from etcd_testbed.gateway import encoded
+from tests.integration.playbooks.deployment import NAMES, Deployment, codes, prefixed
+from tests.support.next_steps import arguments_in, step_of
+from tests.support.site import hosts_with_systemd
+
+pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.several_releases, pytest.mark.timeout(900)]
+
+DATA = "/var/lib/etcd/data"
+DAMAGE = f"""
+until grep -q damaged {DATA}/member/snap/db; do sleep 0.1; done
+for offset in $(grep -aboE '(damaged)+' {DATA}/member/snap/db | cut -d: -f1); do
+    dd if=/dev/zero of={DATA}/member/snap/db bs=1 seek=$((offset - 8)) count=8 conv=notrunc
+done
+"""
+FAULTS = {"stopped": "systemctl stop etcd", "damaged": DAMAGE}
+
+
+@pytest.fixture(scope="module")
+def site(tmp_path_factory):
+    folder, binary = tmp_path_factory.mktemp("discard"), io.BytesIO()
+    with tarfile.open(fileobj=binary, mode="w", dereference=True) as archive:
+        archive.add(releases.find("3.5.34").etcd, "etcd")
+    with hosts_with_systemd(folder, *NAMES) as hosts:
+        made = Deployment(folder, hosts, tls=False)
+        made.shell("mkdir -p /opt/etcd/bin")
+        for container in made.containers.values():
+            container.put_archive("/opt/etcd/bin", binary.getvalue())
+        made.backups, made.url = folder / "backups", f"http://{hosts['n1']['etcd_address']}:2379"
+        inventory = yaml.safe_load((folder / "hosts.yml").read_text())
+        given = {"settings": {"enable-v2": True}, "backup_before_change": True, "backup_dir": str(made.backups)}
+        inventory["etcd"]["vars"].update(prefixed(**given))
+        (folder / "hosts.yml").write_text(yaml.safe_dump(inventory))
+        assert made.failures("deploy") == []
+        for day in ("monday", "tuesday"):
+            put(made, day)
+            made.shell("etcdctl snapshot save /root/day.db", ["n1"])
+            (folder / day).write_bytes(b"".join(made.containers["n1"].get_archive("/root/day.db")[0]))
+        yield made
+
+
+def put(site, value):
+    return site.cluster.live[0].gateway.put("key", value)
+
+
+def put_v2(site):
+    urllib.request.urlopen(urllib.request.Request(f"{site.url}/v2/keys/old", b"value=1", method="PUT")).close()
+
+
+def backups(site):
+    return len(list(site.backups.glob("*.db")))
+
+
+def restoring(site, day, **variables):
+    return {"restore_from": str(site.folder / day), "forget": "etcd", **variables}
+
+
+def succeeds(site, *arguments, **variables):
+    tasks = site.run(*arguments, **variables)
+    assert [task.result for task in tasks if task.outcome not in ("ok", "skipped")] == []
+    return [task.result for task in tasks]
+
+
+def compaction_seen_after(site, revision):
+    """A watcher that resumes on any member is canceled with the same, higher revision."""
+    site.wait_healthy()
+    request, told = {"create_request": {"key": encoded("key"), "start_revision": revision + 1}}, set()
+    for member in site.cluster.live:
+        with closing(member.gateway.stream("/watch", request, 20)) as responses:
+            told.add(next(int(one["compact_revision"]) for one in responses if one.get("canceled")))
+    (compacted,) = told
+    assert compacted > revision
+    return compacted
+
+
+def test_an_older_snapshot_raises_the_revision_also_after_kills(site):
+    succeeds(site, "restore", **restoring(site, "tuesday"))
+    assert backups(site) == 1
+    arguments = [*site.arguments("restore", **restoring(site, "monday")), "--forks=1"]
+    with site.killed_after(arguments, "Rehearse the restore", 1):
+        seen = put(site, "late")
+    with site.killed_after(arguments, "Activate the restored", 1):
+        pass
+    succeeds(site, "restore", **restoring(site, "monday"))
+    assert compaction_seen_after(site, seen) == 2_000_000_002
+
+
+@pytest.mark.parametrize("fault", FAULTS)
+def test_a_cluster_that_cannot_be_backed_up_is_kept_and_reported(site, fault):
+    seen, before = put(site, fault * 200), backups(site)
+    site.shell(FAULTS[fault])
+    summary = succeeds(site, "restore", **restoring(site, "monday", restore_again=fault))[-1]["summary"]
+    assert compaction_seen_after(site, seen)
+    assert backups(site) == before
+    assert any("not backed up" in line and DATA in line for line in summary["changes"])
+
+
+@pytest.mark.parametrize("lost", ["hosts", "controller"])
+def test_the_revision_rises_if_the_replaced_data_is_gone(site, lost):
+    seen = put(site, lost)
+    site.shell(f"systemctl stop etcd && rm -r {DATA}/* {'/var/lib/quorum-etcd' * (lost == 'hosts')}")
+    if lost == "controller":
+        shutil.rmtree(site.backups)
+    succeeds(site, "restore", **restoring(site, "monday"))
+    assert compaction_seen_after(site, seen)
+
+
+@pytest.mark.follows("v2_keys")
+def test_v2_keys_are_lost_only_with_consent(site):
+    put_v2(site)
+    pids = site.pids
+    warnings = str([one.get("warnings") for one in succeeds(site, "backup")])
+    assert "/old" in warnings
+    assert "v2 API" in warnings
+    assert codes(site.failures("restore", **restoring(site, "tuesday"))) == {"v2_keys"}
+    assert codes(site.failures("uninstall", forget="etcd", wipe_stale_data=True)) == {"v2_keys"}
+    assert site.pids == pids
+    site.shell("systemctl stop etcd", ["n1"])
+    site.shell("until etcdctl put key behind; do sleep 1; done", ["n2"])
+    seen = put(site, "unknown to n1")
+    site.shell(f"systemctl stop etcd && rm -r {DATA}/member", ["n2", "n3"])
+    (refused,) = site.failures("recover", recover_from="n1")
+    assert codes([refused]) == {"v2_keys"}
+    succeeds(site, "recover", *arguments_in(step_of(refused)), recover_from="n1")
+    assert compaction_seen_after(site, seen)
+
+
+def test_a_later_wipe_takes_the_backup_from_the_data(site):
+    seen = put(site, "last")
+    succeeds(site, "uninstall", forget="etcd", backup_before_change=False)
+    site.shell("rm /opt/etcd/bin/etcd")
+    results = succeeds(site, "uninstall", forget="etcd", wipe_stale_data=True)
+    assert [one["snapshot"]["revision"] for one in results if "snapshot" in one] == [seen]
+    assert all("member" not in names.split() for names in site.shell(f"ls {DATA} || true").values())

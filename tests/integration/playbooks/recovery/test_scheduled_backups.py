@@ -1,0 +1,106 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Scheduled backups in the full sandbox, with authentication, a rehearsal and an encrypted copy made by rclone."""
+
+from __future__ import annotations
+
+import json
+import shutil
+import subprocess
+
+import pytest
+
+from etcd_testbed import certificates
+from tests.integration.playbooks.deployment import NAMES, PREPARE, Deployment
+from tests.support.ansible_playbook import printed
+from tests.support.site import hosts_with_systemd
+
+pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1200)]
+
+RCLONE = "rclone --config /etc/etcd/rclone.conf"
+# Each host has its own server on loopback.
+SERVER = f"""
+set -e
+mkdir -p /srv/offsite /etc/etcd
+systemd-run rclone serve webdav /srv/offsite --addr 127.0.0.1:8080
+{RCLONE} config create storage webdav url=http://127.0.0.1:8080
+{RCLONE} config create offsite crypt remote=storage:etcd password=test-only
+chown etcd /etc/etcd/rclone.conf || chmod 644 /etc/etcd/rclone.conf
+{RCLONE} mkdir offsite:
+"""
+ETCDCTL = (
+    "cd /etc/etcd/pki; etcdctl --endpoints https://127.0.0.1:2379 --cacert ca.crt --cert client.crt --key client.key"
+)
+GIVEN = {
+    "root_password": "Xq7-test-only",
+    "backup_schedule": "2099-01-01",
+    "backup_rehearse": True,
+    "backup_host_offsite_command": [*RCLONE.split(), "copy", "{path}", "offsite:"],
+}
+
+
+def docker_cp(source, target):
+    subprocess.run(["docker", "cp", "--follow-link", source, target], check=True)
+
+
+@pytest.fixture
+def site(tmp_path):
+    """The server certificate has a common name."""
+    rclone = shutil.which("rclone")
+    assert rclone, "rclone is missing: run .ci/machine test-all"
+    with hosts_with_systemd(tmp_path, *NAMES, capabilities=("SYS_ADMIN",)) as hosts:
+        site = Deployment(tmp_path, hosts, tls=True)
+        addresses = [host["etcd_address"] for host in hosts.values()]
+        leaf = certificates.ca_of_testbed().issue_cert(*addresses, "127.0.0.1", common_name="etcd-server")
+        leaf.cert_chain_pems[0].write_to_path(site.certificates.server)
+        leaf.private_key_pem.write_to_path(site.certificates.server_key)
+        for container in site.containers.values():
+            docker_cp(rclone, f"{container.id}:/usr/bin/rclone")
+        site.shell(PREPARE)
+        yield site
+
+
+def on_n2(site, command):
+    return site.shell(command, ["n2"])["n2"]
+
+
+def etcdctl(site, arguments):
+    return on_n2(site, f"{ETCDCTL} --command-timeout 60s --user root:{GIVEN['root_password']} {arguments}")
+
+
+def test_only_the_failing_host_is_reported_and_authentication_is_on(site):
+    site.shell(SERVER, ["n1", "n3"])
+    (failed,) = (task for task in site.run("deploy", **GIVEN) if task.outcome not in ("ok", "skipped"))
+    assert (failed.host, "rclone" in failed.result["msg"]) == ("n2", True), failed
+    assert json.loads(etcdctl(site, "auth status -w json"))["enabled"]
+    (report,) = site.failures("check", **GIVEN)
+    assert (report["msg"].count("FAILURE"), "rclone" in report["msg"]) == (1, True), report["msg"]
+
+    on_n2(site, SERVER)
+    for playbook in ("deploy", "check", "maintain"):
+        assert site.failures(playbook, **GIVEN) == []
+
+
+def test_offsite_copy_is_encrypted_and_restores(site, tmp_path):
+    site.shell(SERVER)
+    assert site.failures("deploy", **GIVEN) == []
+    assert on_n2(site, "systemctl show --property=MemoryDenyWriteExecute --value etcd-backup") == "yes"
+    etcdctl(site, "put key before-the-backup")
+    status = json.loads(on_n2(site, "systemctl start etcd-backup && cat /var/backups/etcd/last_run.json"))
+    path = status["newest"]["path"]
+    assert status["rehearsed"]["path"] == path
+    assert path in printed(site.arguments("status", **GIVEN), tmp_path)
+    assert on_n2(site, f"grep -rl before-the-backup /srv/offsite {path}") == path
+
+    etcdctl(site, "put key after-the-backup")
+    on_n2(site, f"{RCLONE} copyto offsite:$(basename {path}) /srv/downloaded.db")
+    downloaded = str(tmp_path / "downloaded.db")
+    docker_cp(f"{site.containers['n2'].id}:/srv/downloaded.db", downloaded)
+    assert site.failures("backup", rehearse_from=downloaded, **GIVEN) == []
+    # A failed off-site copy of the replaced data does not block a restore.
+    blocked = {"backup_before_change": True, "backup_offsite_command": ["false"]}
+    assert site.failures("restore", restore_from=downloaded, forget="etcd", **blocked, **GIVEN) == []
+    assert etcdctl(site, "get key --print-value-only") == "before-the-backup"
+    (failed,) = site.failures("backup", **blocked, **GIVEN)
+    assert (failed["rehearsed"], bool(failed["offsite_error"])) == (True, True)

@@ -1,0 +1,106 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The playbook quorum.etcd.uninstall, with private CAs. The tests share their hosts and run in order."""
+
+import pytest
+import yaml
+
+from tests.integration.playbooks.deployment import NAMES, Deployment, codes
+from tests.support.next_steps import arguments_in, step_of
+from tests.support.site import hosts_with_systemd
+
+pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
+
+PATHS = "find /etc /opt /usr/local /srv /var/lib/systemd/timers -path '*etcd*' ! -type d | sort"
+DEPENDENT = """
+printf '[Unit]\\nRequires=etcd.service\\n[Service]\\nExecStart=/bin/sleep 1d\\n' > /etc/systemd/system/app.service
+systemctl daemon-reload && systemctl start app
+"""
+TIMERS = {"backup_schedule": "daily", "maintain_schedule": "weekly", "textfile_dir": "/srv/textfiles"}
+SECOND = {
+    "name": "events",
+    "service": "events",
+    "config_dir": "/etc/events",
+    "data_dir": "/var/lib/events",
+    "client_port": 2381,
+    "peer_port": 2382,
+}
+
+
+@pytest.fixture(scope="module")
+def site(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("uninstall")
+    with hosts_with_systemd(folder, *NAMES) as hosts:
+        made = Deployment(folder, hosts, tls=False)
+        inventory = yaml.safe_load((folder / "hosts.yml").read_text())
+        given = {"tls": True, "certificates": "private_ca", "backup_before_change": True, **made.release("")}
+        inventory["etcd"]["vars"].update({f"etcd_cluster_{name}": value for name, value in given.items()})
+        inventory["some"] = {"hosts": dict.fromkeys(NAMES[:2])}
+        (folder / "hosts.yml").write_text(yaml.safe_dump(inventory))
+        made.pristine = made.shell(PATHS)
+        assert made.failures("deploy", **TIMERS) == []
+        made.shell("etcdctl.sh put key kept")
+        yield made
+
+
+def value(site, script="etcdctl.sh"):
+    return set(site.shell(f"{script} get key --print-value-only").values())
+
+
+def backups(site):
+    return list((site.folder / "etcd-backups" / "etcd").glob("*.db"))
+
+
+def test_a_preview_and_each_refusal_change_nothing(site):
+    before = site.files, site.pids
+    assert site.failures("uninstall", "--check", forget="etcd", wipe_stale_data=True) == []
+    for code, options, variables in (
+        ("uninstall_unconfirmed", [], {"forget": "other"}),
+        ("needs_all_hosts", [], {"group": "some"}),
+        ("input", ["--limit=n1"], {}),
+        ("data_dir_changed", [], {"data_dir": "/var/lib/other"}),
+        ("data_dir_changed", [], {"service": "other"}),
+    ):
+        assert codes(site.failures("uninstall", *options, **{"forget": "etcd", **variables})) == {code}
+    assert (site.files, site.pids, backups(site)) == (*before, [])
+
+
+def test_a_stopped_cluster_needs_all_hosts_and_a_backup(site):
+    site.shell("systemctl stop etcd")
+    assert codes(site.failures("uninstall", forget="etcd", group="some")) == {"needs_all_hosts"}
+    assert codes(site.failures("uninstall", forget="etcd")) == {"input"}
+    assert site.failures("deploy", **TIMERS) == []
+
+
+@pytest.mark.follows("uninstall_unconfirmed")
+def test_the_data_is_kept_and_a_later_deploy_uses_it(site):
+    site.shell(DEPENDENT, ["n2"])
+    site.shell("touch /etc/etcd/notes", ["n1"])
+    (refused,) = site.failures("uninstall")
+    summary = site.run("uninstall", *arguments_in(step_of(refused)))[-1].result["summary"]
+    assert {"/etc/etcd/notes", "/var/lib/etcd/data", "/var/backups/etcd"} <= {
+        one.split()[0] for one in summary["remains"]
+    }
+    assert [one.split()[0] for one in summary["affected"]] == ["app.service"]
+    site.shell("rm -r /etc/etcd/notes /etc/etcd", ["n1"])
+    assert (site.shell(PATHS), len(backups(site))) == (site.pristine, 1)
+    assert set(site.shell("pgrep -x etcd; systemctl list-units --no-legend 'etcd*'").values()) == {""}
+    assert not any(task.changed or task.outcome == "failed" for task in site.run("uninstall", forget="etcd"))
+    assert site.failures("deploy") == []
+    assert value(site) == {"kept"}
+
+
+def test_a_killed_wipe_is_finished_and_spares_another_cluster(site):
+    assert site.failures("deploy", **SECOND) == []
+    site.shell("etcdctl-events.sh put key other")
+    wipe = {"forget": "etcd", "wipe_stale_data": True}
+    for task in ("Record that", "Remove the timers", "Delete the files"):
+        with site.killed_after([*site.arguments("uninstall", **wipe), "--forks=1"], task, 2):
+            pass
+    assert site.failures("uninstall", **wipe) == []
+    site.shell("test ! -e /var/lib/etcd/data && test ! -e /etc/etcd && systemctl restart events")
+    site.shell("test ! -e /var/lib/quorum-etcd/etcd.history.json")
+    assert site.failures("deploy") == []
+    assert (value(site), value(site, "etcdctl-events.sh")) == ({""}, {"other"})
+    assert set(site.shell("ls /var/lib/quorum-etcd").values()) == {"etcd.history.json\nevents.history.json"}
