@@ -80,10 +80,12 @@ def login_unavailable(healths: t.Sequence[EndpointHealth]) -> Refusal:
             advise("Retry. If this persists, the members are overloaded: raise {}.", terms.option("request_timeout")),
             before=quorum,
         )
+    # The endpoints may be only some of the members.
+    is_counted = any(health.known_members for health in healths)
+    count = f"{known} members respond, {quorum.size} are needed" if is_counted else f"{known} endpoints respond"
     return Refusal(
         codes.NO_QUORUM,
-        f"cannot authenticate without quorum: {len(responding)} of {known} members respond, "
-        f"{quorum.size} are needed ({details})",
+        f"cannot authenticate without quorum: {len(responding)} of {count} ({details})",
         terms.RESTORE_QUORUM,
         before=quorum,
     )

@@ -17,6 +17,7 @@ from . import limit
 from .client_checks import unattended_clients
 from .group import first_host, query_host
 from .host_checks import client_certificate, host_preflight
+from .identity_advice import neighbor_step
 from .neighbors import check_neighbors
 from .operations import ADOPT, MIGRATE_TLS, REBOOT, REPLACE, RESTART, ROTATE_CERTIFICATES
 from .rebuild import check_same_host, mixed_group_steps, rebuilds_foreign
@@ -85,7 +86,7 @@ def cluster_preflight(run: Run) -> t.Iterator[str | Refusal]:
             "quorum.etcd.adopt, install etcd on new hosts with that tool, or remove them from the group. If "
             "its unit is masked there, run systemctl unmask."
         )
-        yield from mixed_group_steps(run, others)
+        yield from [neighbor_step(run)] if neighbor_step(run) else mixed_group_steps(run, others)
         return
     yield from check_same_host(run)
     yield from limit.check_hosts(run)

@@ -23,7 +23,20 @@ def is_restore_unfinished(found: Identification) -> bool:
     return any(all(one.is_unfinished for one in cluster.hosts) for cluster in successors)
 
 
+def neighbor_step(run: Run) -> str:
+    """On a new host, discovery takes the only etcd for the member, although the role's members have another unit."""
+    options = [run.options_of[host] for host in run.reachable]
+    own = next((one["service"] for one in options if one["is_deployed"]), "")
+    others = {host: one["service"] for host, one in zip(run.reachable, options) if one["desired"]["is_foreign"]}
+    if not own or not others or own in others.values():
+        return ""
+    units = ", ".join(f"{unit} on {host}" for host, unit in others.items())
+    return f"The members' unit is {own}. To leave {units} alone, set etcd_cluster_service to {own} in the inventory."
+
+
 def separation(run: Run, found: Identification) -> Text:
+    if neighbor_step(run):
+        return neighbor_step(run)
     strangers = [one for one in found.clusters if one.names and run.options.get("name") not in one.names]
     if any(one.is_running for one in strangers) and len(strangers) < len(found.clusters):
         return f"Remove {', '.join(one.labels for one in strangers)} from the group {run.options['group']}."

@@ -159,6 +159,16 @@ def test_no_wipe_is_offered_for_a_running_cluster_with_another_name():
     assert ("h3" in step, "wipe_stale_data" in step) == (True, False)
 
 
+@pytest.mark.parametrize(("unit", "is_neighbor"), [("events", True), ("etcd", False)])
+def test_no_wipe_is_offered_for_a_neighbor_on_a_new_host(unit, is_neighbor):
+    run = without_records(place(Run("check"), "h3", "c2"))
+    options = run.context("h3").options
+    options.update(service=unit, is_deployed=False)
+    options["desired"]["is_foreign"] = True
+    step = wording(problems(run)[0].refusal.next_step, PLAYBOOK)
+    assert ("etcd_cluster_service" in step, "wipe" in step) == (is_neighbor, not is_neighbor)
+
+
 def test_a_wiped_host_is_free_for_any_cluster():
     assert refusal(lose_data(place(Run(), "h3", "c2", "prod", replaced=["c1"]), "h3", unfinished=True)) is None
 

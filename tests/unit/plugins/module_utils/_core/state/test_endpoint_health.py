@@ -30,7 +30,7 @@ def test_each_endpoint_is_reported_and_counted():
 
 def test_cluster_size_falls_back_to_the_endpoint_count():
     refused = login_unavailable((GONE, UNKNOWN))
-    assert "1 of 2 members respond, 2 are needed" in refused.message
+    assert "1 of 2 endpoints respond" in refused.message
     assert refused.message.endswith("http://n3:2379 responds (unknown version))")
     assert refused.before == Quorum(2, 1)
 
