@@ -13,7 +13,7 @@ unexport PYTHONDONTWRITEBYTECODE
 export MOLECULE_GLOB := molecule/*/molecule.yml
 
 BOOTSTRAP = $(or $(PYTHON),$(firstword $(shell PATH="$(subst $(CURDIR)/.venv/bin:,,$(PATH))" command -v python3 python)))
-PYTEST := .venv/bin/python -m pytest -p tests.left_out
+PYTEST := .venv/bin/python -m pytest -p tests.support.left_out
 ETCD_RELEASES := .venv/bin/python -m etcd_testbed releases
 
 .PHONY: help
@@ -116,13 +116,19 @@ bare: environment ## Run the demo and the quick tests on a system with only git,
 exhaustive: environment ## Check the plans for all clusters of up to five members against etcd's rules [MEMBERS=4]
 	@PYTHONPATH=.cache/collections .venv/bin/python -m tests.small_scope $(MEMBERS)
 
+ROBUSTNESS := PYTHONPATH=.cache/collections .venv/bin/python -m tests.robustness
 .PHONY: robustness
-robustness: environment releases ## Run random membership changes with fault injection [MINUTES=10 SEED=7 ARGS="--release 3.5"]
-	@PYTHONPATH=.cache/collections .venv/bin/python -m tests.robustness run --minutes $(or $(MINUTES),1) $(if $(SEED),--seed $(SEED)) $(ARGS)
+robustness: environment releases ## Run random membership changes with faults, then life cycles [MINUTES=10 SEED=7 ARGS="--release 3.5"]
+	@$(ROBUSTNESS) run --minutes $(or $(MINUTES),1) $(if $(SEED),--seed $(SEED)) $(ARGS)
+	@$(if $(ARGS),,$(MAKE) life-cycles MINUTES=$(or $(MINUTES),5) ARGS=--if-available)
+
+.PHONY: life-cycles
+life-cycles: environment releases images ## Take clusters through random playbooks, inventory changes and faults [MINUTES=60 SEED=7 ARGS="--commit HEAD~"]
+	@$(ROBUSTNESS) life-cycles $(if $(MINUTES),--minutes $(MINUTES) --runs 1000) $(if $(SEED),--seed $(SEED)) $(ARGS)
 
 .PHONY: track-record
 track-record: environment releases ## Try to reproduce known etcd membership bugs [ARGS="learner-update --release 3.5"]
-	@PYTHONPATH=.cache/collections .venv/bin/python -m tests.robustness track-record $(ARGS)
+	@$(ROBUSTNESS) track-record $(ARGS)
 
 .PHONY: mutation
 mutation: environment releases ## Inject bugs one at a time and report which test catches each [ARGS="learner"]
@@ -131,6 +137,10 @@ mutation: environment releases ## Inject bugs one at a time and report which tes
 .PHONY: matrix
 matrix: environment ## Run the unit tests on each available ansible-core and Python pair [PAIR=2.19-3.11]
 	@.venv/bin/python -m tools.matrix $(PAIR)
+
+.PHONY: sanity
+sanity: environment ## Run ansible-test sanity with each supported ansible-core [PAIR=2.19-3.11]
+	@.venv/bin/python -m tools.matrix --sanity $(PAIR)
 
 .PHONY: lint
 # reuse skips only the ignored directories that have a file when it starts.

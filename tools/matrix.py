@@ -1,7 +1,8 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`python -m tools.matrix [CORE-PYTHON]...`: runs the unit tests on supported ansible-core and Python pairs.
+"""`python -m tools.matrix [--sanity] [CORE-PYTHON]...`: runs the unit tests, or `ansible-test sanity`, on supported
+ansible-core and Python pairs.
 
 Each ansible-core uses the oldest and the newest installed Python that it supports. Environments are cached in
 `.cache/matrix`. Naming an unavailable pair is an error.
@@ -14,13 +15,15 @@ import os
 import re
 import subprocess
 import sys
+import tempfile
 import time
 from dataclasses import dataclass
 from pathlib import Path
 
 from etcd_testbed import cache
 
-from .lint.sanity import managed_interpreters
+from .lint.gate import GateFailed
+from .lint.sanity import check_with, managed_interpreters
 
 ROOT = Path(__file__).resolve().parent.parent
 ENVIRONMENTS = ROOT / ".cache" / "matrix"
@@ -49,6 +52,7 @@ TESTS = ("tests/unit/plugins", "tests/unit/test_role.py", "tests/unit/test_role_
 """The tests of shipped code. The tooling is tested on one pair only."""
 
 SECONDS_TO_INSTALL = 600
+SANITY = "--sanity"
 
 
 class PythonMissing(Exception):
@@ -159,8 +163,26 @@ def run_tests(pair: Pair) -> bool:
     return passed
 
 
-def main(wanted: list[str]) -> int:
-    available = pairs()
+def run_sanity(pair: Pair) -> bool:
+    """Runs the sanity tests of a pair's ansible-core. Prints a summary line, and the findings on failure."""
+    started, problem = time.monotonic(), ""
+    try:
+        with tempfile.TemporaryDirectory(prefix="quorum-etcd-sanity-") as scratch:
+            check_with(prepare(pair).parent, Path(scratch))
+    except subprocess.CalledProcessError as error:
+        problem = f"cannot be installed: {(error.stderr or '').strip()[-2000:]}"
+    except GateFailed as failure:
+        problem = str(failure)
+    print(
+        f"{'FAILED' if problem else 'ok':6} {pair.name:10} {time.monotonic() - started:6.1f} s  {problem}", flush=True
+    )
+    return not problem
+
+
+def main(arguments: list[str]) -> int:
+    available, wanted = pairs(), [one for one in arguments if one != SANITY]
+    if arguments == [SANITY]:
+        available = list({pair.core: pair for pair in available}.values())
     absent = sorted(set(wanted) - {pair.name for pair in available})
     if absent:
         print(
@@ -168,7 +190,8 @@ def main(wanted: list[str]) -> int:
             file=sys.stderr,
         )
         return 2
-    results = [run_tests(pair) for pair in available if not wanted or pair.name in wanted]
+    run = run_sanity if SANITY in arguments else run_tests
+    results = [run(pair) for pair in available if not wanted or pair.name in wanted]
     return 0 if all(results) else 1
 
 

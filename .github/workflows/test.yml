@@ -8,6 +8,9 @@ name: test
   push:
     branches: [main]
   pull_request:
+  # A patch release of ansible-core can change its sanity tests.
+  schedule:
+    - cron: "47 3 * * 1"
 permissions:
   contents: read
 jobs:
@@ -44,3 +47,4 @@ jobs:
         with:
           python-version: ${{ matrix.python }}
       - run: make matrix PAIR=${{ matrix.pair }}
+      - run: make sanity PAIR=${{ matrix.pair }}

@@ -16,6 +16,7 @@ from collections.abc import Mapping, Sequence
 
 from etcd_testbed import ReleaseMissing, releases
 from tests.support.differences import CHOICE
+from tests.support.sampling import FULL
 from tools.scenarios import catalogue
 
 from . import pythons, results
@@ -31,6 +32,7 @@ def environment_for(release: str) -> dict[str, str]:
     return {
         **os.environ,
         "CI": "true",
+        FULL: "1",
         CHOICE: release,
         releases.CHOICE_FOR_SCENARIOS: release,
         releases.OVERRIDE: etcd,

@@ -18,7 +18,6 @@ import re
 import shutil
 import subprocess
 from collections.abc import Callable, Iterable
-from importlib import util
 from pathlib import Path
 
 from ansible_test._util.target.common.constants import CONTROLLER_PYTHON_VERSIONS, REMOTE_ONLY_PYTHON_VERSIONS
@@ -73,12 +72,12 @@ def home() -> Path:
     return directory
 
 
-def write_get_pip_stubs(directory: Path) -> None:
+def write_get_pip_stubs(directory: Path, programs: Path = BIN) -> None:
     """Writes the get-pip stub into ansible-test's download cache, once per pip version that it may request."""
-    specification = util.find_spec("ansible_test")
-    if specification is None or specification.origin is None:
-        raise GateFailed("ansible-test is not installed in .venv.")
-    source = (Path(specification.origin).parent / "_internal" / "python_requirements.py").read_text()
+    paths = programs.parent.glob("lib/*/site-packages/ansible_test/_internal/python_requirements.py")
+    source = "".join(path.read_text() for path in paths)
+    if not source:
+        raise GateFailed(f"ansible-test is not installed in {programs.parent}.")
     cache = directory / ".ansible" / "test" / "cache"
     cache.mkdir(parents=True, exist_ok=True)
     for version in set(re.findall(r"""\bpip=['"]([0-9.]+)['"]""", source)):
@@ -171,16 +170,21 @@ def check_the_oldest_and_the_newest(scratch: Path) -> None:
     _check(scratch, oldest_and_newest)
 
 
-def _check(scratch: Path, choose: Callable[[Iterable[str]], set[str]]) -> None:
+def check_with(programs: Path, scratch: Path) -> None:
+    """Runs the ansible-test in that bin directory, on its own Python."""
+    _check(scratch, lambda _interpreters: set(), programs)
+
+
+def _check(scratch: Path, choose: Callable[[Iterable[str]], set[str]], programs: Path = BIN) -> None:
     collection = unpack(scratch)
-    path = f"{BIN}{os.pathsep}{interpreter_path(scratch, choose)}"
+    path = f"{programs}{os.pathsep}{interpreter_path(scratch, choose)}"
     try:
         # ansible-test does not lock its virtual environments while creating them.
         with cache.locked("ansible-test", SECONDS):
             directory = home()
-            write_get_pip_stubs(directory)
+            write_get_pip_stubs(directory, programs)
             output = run(
-                ["ansible-test", "sanity", "--local", "--color", "no"],
+                [str(programs / "ansible-test"), "sanity", "--local", "--color", "no"],
                 cwd=collection,
                 environment={"HOME": str(directory), "PATH": path},
                 timeout=SECONDS,
