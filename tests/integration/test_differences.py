@@ -17,7 +17,6 @@ from etcd_testbed import Cluster, waiting
 from etcd_testbed.gateway import Gateway, GatewayError
 from etcd_testbed.member import MemberExited
 from tests.support import differences
-
 from tests.support.differences import Difference
 
 READER = ("reader", "only-reads")

@@ -22,6 +22,8 @@ from .probe import PKI
 from .site import CLIENT, RUN_SECONDS, Command, Outcome, Site
 from .state import JOBS, State, doubts, issuer_of, observe, problems
 
+FRESH_SECONDS = 0.1
+"""If a run directly follows an observation, that is its state before."""
 SETTLING_SECONDS = 8
 """An election, or systemd's delay before it restarts a member."""
 
@@ -58,7 +60,7 @@ class Life:
         """A client certificate and key for each CA that was ever in use."""
         self._retired: dict[str, str] = {}
         self._checked: Outcome | None = None
-        self.state = observe(site, {})
+        self.state, self._observed_at = observe(site, {}), 0.0
 
     def log(self, text: str, depth: int = 0) -> None:
         print(textwrap.indent(text.strip("\n"), "    " * depth), file=self._log, flush=True)
@@ -87,7 +89,7 @@ class Life:
         self.observe()
 
     def observe(self) -> State:
-        self.state = observe(self.site, self._retired)
+        self.state, self._observed_at = observe(self.site, self._retired), time.monotonic()
         if wrong := list(self.ledger.record(self.state, self.site.group)):
             self.report(("data", text) for text in wrong[:1])
             raise Ended
@@ -100,14 +102,14 @@ class Life:
         return self.state
 
     def run(self, command: Command) -> Outcome:
-        before, began = self.observe(), time.monotonic()
+        is_fresh = time.monotonic() - self._observed_at < FRESH_SECONDS
+        before = self.state if is_fresh and self.state.hosts.keys() == {CLIENT, *self.site.observed} else self.observe()
         files, backups = self.site.ca_files(command.copy), self.site.backups(command.copy)
         plan = self._plan_of(command)
         kept = self._kept_by(command)
         earlier_consent = self.ledger.consent(kept) if kept is not None else None
         required = kept if command.playbook == "recover" and kept is not None else self.ledger.required
-        outcome = self.site.run(command)
-        self._log_outcome(outcome, time.monotonic() - began)
+        outcome = self._run_and_log(command)
         if outcome.was_killed:
             waiting.until("the modules of the killed run to end", self._running_modules, RUN_SECONDS)
         taken = [path for path in self.site.backups(command.copy) if path not in backups]
@@ -127,7 +129,7 @@ class Life:
         self.report(oracle.output_is_clean(effect.outcome, self.site))
         self.report(oracle.nothing_changes(effect))
         self.report(oracle.members_are_planned(effect, self.site))
-        self.report(oracle.files_are_planned(effect, plan) if plan else ())
+        self.report(itertools.islice(oracle.files_are_planned(effect, plan), 1) if plan else ())
         self.report(oracle.neighbor_is_untouched(effect))
         self.report(oracle.former_host_has_no_secrets(effect, self.site))
 
@@ -139,8 +141,7 @@ class Life:
         is_plain = command.playbook == "deploy" and not (command.check or command.variables)
         if not is_plain or not self.state.cluster(self.ledger.cluster_id):
             return ""
-        outcome = self.site.run(command.but(playbook="plan", kill=None))
-        self._log_outcome(outcome)
+        outcome = self._run_and_log(command.but(playbook="plan", kill=None))
         return outcome.plan if outcome.succeeded else ""
 
     def _kept_by(self, command: Command) -> set[str] | None:
@@ -174,6 +175,9 @@ class Life:
             self.interrupted = command.but(kill=None)
         if has_acted and (command.copy is not None or command.limit):
             self.is_edited = True
+        # After a wipe, the operator may give up an interrupted restore.
+        if command.playbook == "deploy" and self.ledger.cluster_id is None:
+            self.ledger.consent(None)
         if has_acted and command.playbook == "uninstall":
             self._remember_uninstall(command)
         if outcome.succeeded and command.copy is None and not command.limit:
@@ -187,16 +191,17 @@ class Life:
     def _remember_success(self, command: Command) -> None:
         if self.interrupted and command.playbook in (self.interrupted.playbook, "deploy"):
             self.interrupted = None
-        if command.playbook == "deploy":
-            self.is_edited, self.is_installed = False, True
+        self.is_edited &= command.playbook != "deploy"
+        self.is_installed |= command.playbook in ("deploy", "restore")
         if command.playbook == "remove" and command.variables["member"] in self.site.group:
             self.site.group.remove(command.variables["member"])
         if "rotate_ca" in command.variables and not {"pause_rotation", "keep_old_ca"} & command.variables.keys():
             current = issuer_of(self.site.shell(self.site.group[0], f"cat {PKI}/client.crt"))
             self._retired = {issuer: one for issuer, one in self._certificates.items() if issuer != current}
 
-    def _log_outcome(self, outcome: Outcome, seconds: float = 0) -> None:
-        changes = sum(task.changed for task in outcome.tasks)
+    def _run_and_log(self, command: Command) -> Outcome:
+        began, outcome = time.monotonic(), self.site.run(command)
+        changes, seconds = sum(task.changed for task in outcome.tasks), time.monotonic() - began
         self.log(
             f"$ {' '.join(outcome.command.arguments)}: exit {outcome.exit_code}, {changes} changes, {seconds:.0f} s", 1
         )
@@ -205,6 +210,7 @@ class Life:
         message = str(outcome.failure.get("msg", ""))
         for text in dict.fromkeys(filter(None, [outcome.plan, *summaries, *last, message])):
             self.log(text, 2)
+        return outcome
 
     def check(self) -> Outcome:
         """Verifies the verdict of `check`, unless nothing has changed since its last run.
@@ -223,6 +229,7 @@ class Life:
         return self._checked
 
     def _run_timers(self) -> None:
+        self._observed_at = 0.0
         host = self.site.group[len(self.backups) % len(self.site.group)]
         for job in (job for job in JOBS if self.site.variables[f"{job}_schedule"]):
             if self.site.shell(host, f"systemctl start etcd-{job}.service || echo failed"):

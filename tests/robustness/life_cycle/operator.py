@@ -38,7 +38,7 @@ class Operator:
         life = self.life
         for _ in range(ROUNDS):
             outcome = life.check()
-            if outcome.succeeded and not life.is_edited:
+            if outcome.succeeded and not (life.is_edited or life.interrupted):
                 return
             if outcome.succeeded or not life.is_installed:
                 self.obey(Command("deploy"))
@@ -69,6 +69,7 @@ class Operator:
         for host in self.life.state.where("is_blocked"):
             faults.open_port(self.site, host)
         self._bring_back()
+        self.life.changed()
         if not self.life.run(Command("deploy")).succeeded:
             raise Ended
 
@@ -85,6 +86,7 @@ class Operator:
         if found := re.search(r"remove ((?:n\d(?:, )?)+) from the group, or stop their etcd", step):
             for host in re.findall(r"n\d", found[1]):
                 self.site.shell(host, "systemctl stop etcd")
+            self.life.changed()
         if self._work_on_hosts(step):
             return True
         for sentence in re.split(r"(?<=\.) ", step):
@@ -108,6 +110,8 @@ class Operator:
         elif found := re.search(r"(systemctl \w+ etcd\S*) on ((?:n\d(?:, )?)+)", step):
             for host in re.findall(r"n\d", found[2]):
                 self.site.shell(host, f"timeout 20 {found[1]}; true")
+        elif found := re.search(rf"set {PREFIX}(service) to (\w+) in the inventory", step):
+            self.site.variables[found[1]] = found[2]
         elif "within a minute" in step:
             time.sleep(SETTLING_SECONDS)
         return bool(found) or "within a minute" in step
@@ -132,7 +136,7 @@ class Operator:
 
     def _swap(self, host: str) -> None:
         """Prefers a host without data, and leaves the place empty if there is no spare."""
-        spares = sorted(self.site.spares, key=lambda one: bool(self.life.state.hosts[one]["data"]))
+        spares = sorted(self.site.spares, key=self.life.state.has_data)
         self.site.group = sorted({*self.site.group, *spares[:1]} - {host})
 
     def _completed(self, command: Command) -> Command:

@@ -110,8 +110,9 @@ def neighbor_is_untouched(effect: Effect) -> Violations:
     is_reboot = effect.outcome.command.playbook == "reboot"
     for host in effect.before.where("neighbor"):
         old, new = (state.hosts[host]["neighbor"] for state in (effect.before, effect.after))
-        for key in (key for key in old if old[key] != new[key] and not (is_reboot and key == "InvocationID")):
-            yield "neighbor", f"{effect.outcome.command.playbook} has changed the {key} of events on {host}"
+        if keys := [key for key in old if old[key] != new[key] and not (is_reboot and key == "InvocationID")]:
+            yield "neighbor", f"{effect.outcome.command.playbook} has changed the {', '.join(keys)} of events on {host}"
+            return
 
 
 def former_host_has_no_secrets(effect: Effect, site: Site) -> Violations:

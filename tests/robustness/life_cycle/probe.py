@@ -123,8 +123,13 @@ def neighbor(unit):
     if not os.path.exists("/opt/events"):
         return None
     definition = text_of("/etc/systemd/system/events.service")
-    return {"unit": definition, "binary": identity(definition.split("ExecStart=")[1].split()[0]), **unit,
-            "data": identity("/srv/events/member")}  # fmt: skip
+    return {
+        "unit": definition,
+        "binary": identity(definition.split("ExecStart=")[1].split()[0]),
+        **unit,
+        "timers": glob.glob("/etc/systemd/system/events-*"),
+        "data": identity("/srv/events/member"),
+    }
 
 
 def client():

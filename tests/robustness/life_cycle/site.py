@@ -25,6 +25,8 @@ from tests.support.site import hosts_with_systemd
 
 HOSTS = ("n1", "n2", "n3", "n4", "n5")
 FIRST_MEMBERS = HOSTS[:3]
+NEIGHBORS = HOSTS[:4]
+"""The hosts of a second cluster, `events`."""
 CLIENT = "c1"
 VERSIONS = ("3.5.34", "3.6.16", "3.7.3")
 SCHEDULE = "2099-01-01"
@@ -160,8 +162,14 @@ class Outcome:
     @property
     def plan(self) -> str:
         """What the run has shown, apart from its summary."""
-        texts = (task.result.get("text") for task in self.tasks if "summary" not in task.result)
+        results = [task.result for task in self.tasks if "summary" not in task.result]
+        texts = (one.get("text") or _prepared_diff(one) for one in results)
         return "\n".join(dict.fromkeys(filter(None, texts)))
+
+
+def _prepared_diff(result: Mapping) -> str:
+    diffs = result.get("diff") or []
+    return "".join(one.get("prepared", "") for one in (diffs if isinstance(diffs, list) else [diffs]))
 
 
 class Site:
@@ -180,6 +188,7 @@ class Site:
         """Every root password that the inventory has had, the oldest first."""
         self.variables = {**VARIABLES, "mirror": str(mirror), "root_password": self.new_password()}
         self.lost: set[str] = set()
+        self._used: set[str] = set()
         self.copies = 0
         self._copied: object = None
         self.directory().mkdir(parents=True)
@@ -203,6 +212,12 @@ class Site:
     @property
     def spares(self) -> list[str]:
         return [host for host in HOSTS if host not in (*self.group, *self.lost)]
+
+    @property
+    def observed(self) -> list[str]:
+        """The hosts that have been in the group and are not lost."""
+        self._used.update(self.group)
+        return sorted(self._used - self.lost)
 
     def directory(self, copy: int | None = None) -> Path:
         return self.folder / ("current" if copy is None else f"copy-{copy}") / "checkout"
@@ -250,12 +265,12 @@ class Site:
 
 @contextmanager
 def new_site(folder: Path, mirror: Path, environment: Mapping[str, str]) -> Iterator[Site]:
-    """The first members' hosts run a second cluster, `events`. The collection has not touched any host yet."""
+    """The collection has not touched any host yet."""
     with hosts_with_systemd(folder, *HOSTS, CLIENT, capabilities=("NET_ADMIN", "SYS_ADMIN")) as hosts:
         site = Site(folder, hosts, mirror, environment)
         reboots.allow(site.containers.values())
         site.shell(CLIENT, CLIENT_SETUP)
-        peers = ",".join(f"{host}=http://{site.address(host)}:2480" for host in FIRST_MEMBERS)
-        for host in FIRST_MEMBERS:
+        peers = ",".join(f"{host}=http://{site.address(host)}:2480" for host in NEIGHBORS)
+        for host in NEIGHBORS:
             site.shell(host, NEIGHBOR_SETUP, site.address(host), peers)
         yield site

@@ -24,7 +24,10 @@ SOURCE = inspect.getsource(probe)
 @dataclass(frozen=True)
 class State:
     hosts: Mapping[str, Mapping]
-    """The output of the probe, for the client and each host that is not lost."""
+    """The output of the probe, for the client and the observed hosts."""
+
+    def has_data(self, host: str) -> bool:
+        return host in self.where("data")
 
     def member(self, host: str) -> Mapping | None:
         return self.hosts[host]["member"] if host in self.hosts else None
@@ -53,7 +56,7 @@ def observe(site: Site, certificates: Mapping[str, str]) -> State:
     def of(host: str) -> Mapping:
         return json.loads(site.shell(host, 'python3 -c "$1" "$2"', SOURCE, credentials))
 
-    client, hosts = of(CLIENT), [host for host in HOSTS if host not in site.lost]
+    client, hosts = of(CLIENT), site.observed
     with ThreadPoolExecutor(len(HOSTS)) as pool:
         return State({CLIENT: client, **dict(zip(hosts, pool.map(of, hosts)))})
 

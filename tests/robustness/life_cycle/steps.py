@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from . import faults
 from .life import Life
 from .operator import Operator, restore_variables
-from .site import CLIENT, FIRST_MEMBERS, SCHEDULE, VERSIONS, Command, Outcome
+from .site import CLIENT, FIRST_MEMBERS, NEIGHBORS, SCHEDULE, VERSIONS, Command, Outcome
 from .state import JOBS
 
 PLAYBOOK, INVENTORY, FAULT, OTHER = "playbook", "inventory", "fault", "other"
@@ -202,12 +202,12 @@ def replace(life: Life, member: str, by: str, **mode: str) -> None:
     if by == "itself":
         play(life, "replace", mode, member=member)
     else:
-        has_past = life.state.hosts[by]["data"]
+        has_past = life.state.has_data(by) or by in NEIGHBORS
         play(
             life,
             "replace",
             mode,
-            [*signing(life), *["stale_data", "cluster_id_mismatch"] * bool(has_past)],
+            [*signing(life), *["stale_data", "cluster_id_mismatch"] * has_past],
             swap,
             member=member,
         )

@@ -1,0 +1,35 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Generated life cycles, selected by QUORUM_ETCD_SEED, and sequences that have found faults."""
+
+import argparse
+import os
+
+import pytest
+
+from etcd_testbed.docker.preflight import engine_for_labs
+from tests.robustness.life_cycle import search
+from tests.support.sampling import SEED
+
+pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.several_releases, pytest.mark.timeout(3600)]
+
+SEQUENCES = (
+    "uninstall wipe=true; backup; restore backup=0",
+    "lose_majority survivor=n1; repair lost_hosts=stay; return_hosts rejoin=true; repair lost_hosts=stay",
+)
+
+
+def violations(*arguments):
+    engine_for_labs([])
+    parser = argparse.ArgumentParser()
+    search.add_arguments(parser)
+    return search.run(parser.parse_args(arguments))
+
+
+def test_generated():
+    assert not violations("--runs=2", "--steps=15", f"--seed={2 * int(os.environ.get(SEED, '0'))}")
+
+
+def test_known_sequences():
+    assert not violations("--workers=3", *(f"--replay={one}" for one in SEQUENCES))
