@@ -112,6 +112,9 @@ class ActionModule(Action):
         operation = OPERATIONS[entry_point]
         # The placeholder shows whether the address is unset, and which URLs are derived from it.
         parsed = self._variables.parse(PLACEHOLDER)
+        missing = entry_points.missing_variable(entry_point, parsed)
+        if missing:
+            return {"failed": True, "msg": missing}
         scope = entry_points.scope_of(entry_point, parsed.values)
         needs_address = parsed.values.get("etcd_cluster_address") == PLACEHOLDER
         explicit = self._variables.explicit(self._task)

@@ -20,6 +20,9 @@ from .parser import TYPES, Parsed
 from .variables import VARIABLES, Use
 
 _TARGET_VERSION_VARIABLES = {"upgrade": "etcd_cluster_upgrade_to", "downgrade": "etcd_cluster_downgrade_to"}
+_MEMBER = ("etcd_cluster_member", "NAME")
+# The variable that has no default, and a placeholder for its value.
+_REQUIRED = {"remove": _MEMBER, "replace": _MEMBER, "restore": ("etcd_cluster_restore_from", "FILE")}
 _PASSPHRASE = "etcd_cluster_ca_passphrase"
 _PREVIOUS_PASSWORD = "etcd_cluster_previous_root_password"
 _ROOT_PASSWORD = "etcd_cluster_root_password"
@@ -78,6 +81,14 @@ def scope_of(entry_point: str, values: t.Mapping[str, t.Any]) -> Scope:
     release = _TARGET_VERSION_VARIABLES.get(entry_point, "")
     checked = tuple(name for name in TYPES if name == release or name not in _TARGET_VERSION_VARIABLES.values())
     return Scope((), checked, needs_all_hosts=True, release=values.get(release, ""))
+
+
+def missing_variable(entry_point: str, parsed: Parsed) -> str:
+    """Empty if the entry point has its required variable, even with an invalid value."""
+    name, placeholder = _REQUIRED.get(entry_point, ("", ""))
+    if not name or name in parsed.values or name in parsed.errors:
+        return ""
+    return f"{name} is not set, and {entry_point} needs it. Add -e {name}={placeholder}."
 
 
 def problems(

@@ -217,7 +217,7 @@ def _replacement(run: Run) -> t.Iterator[str | Refusal]:
     if plan["complete"] and not joins:
         yield (
             f"The group {run.options['group']} has no new host to replace {name}. Add one to the group. If an "
-            "earlier run has already added the new member, run quorum.etcd.remove."
+            f"earlier run has already added the new member, run quorum.etcd.remove -e etcd_cluster_member={name}."
         )
 
 

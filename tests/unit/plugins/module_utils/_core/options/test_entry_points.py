@@ -8,8 +8,11 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
+import yaml
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import controller as role_controller
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import entry_points, parser
+
+from tests.support.ansible_playbook import ROOT
 
 CONTROLLER = role_controller.Controller(
     host="n1",
@@ -98,3 +101,13 @@ def test_clients_must_work_with_authentication_only_if_it_is_enabled(password, c
 def test_only_a_new_root_password_must_fit_bcrypt(change):
     given = inputs("main", {"root_password": "é" * 37, **change})
     assert len(entry_points.problems(*given, {}, CONTROLLER)) == len(change)
+
+
+def test_each_required_variable_of_the_argument_specs_is_asked_for():
+    specs = yaml.safe_load((ROOT / "roles/etcd_cluster/meta/argument_specs.yml").read_text())["argument_specs"]
+    for entry_point, spec in specs.items():
+        required = [name for name, option in spec.get("options", {}).items() if option.get("required")]
+        assert entry_points.missing_variable(entry_point, parser.Parsed()).split()[:1] == required
+        for value in ("n1", ["invalid"]):
+            given = parser.parse(required, lambda _name, _values, value=value: value)
+            assert not entry_points.missing_variable(entry_point, given)
