@@ -7,6 +7,7 @@
 
 from __future__ import annotations
 
+import base64
 import typing as t
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
@@ -75,6 +76,10 @@ def _everything(step: Step, run: Run) -> Result:
     ]
     with step.rendering(run):
         found = comparison.all_differences(run, identity.read)
+    for job in differences.outdated_jobs(run, found):
+        with step.secret():
+            stored = step.probe(Call("ansible.legacy.slurp", {"src": job["config_file"]}))["content"]
+        found += differences.login_differences(run, job, base64.b64decode(stored).decode(errors="replace"))
     ports = firewall.ensure_ports(step) if opens_firewall(run) else None
     return _result([*found, *differences.firewall_differences(ports or ())], obstacle=next(iter(obstacles), ""))
 

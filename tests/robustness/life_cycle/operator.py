@@ -94,7 +94,8 @@ class Operator:
             if not commands and options and refused:
                 commands = [refused.but(variables={**refused.variables, **options})]
             if commands:
-                for command in commands:
+                # A name that the operator is to fill in comes from the findings of the next round.
+                for command in (one for one in commands if "NAME" not in one.variables.values()):
                     self.obey(command)
                 return True
         return False
@@ -142,7 +143,7 @@ class Operator:
     def _completed(self, command: Command) -> Command:
         """Fills in what a next step leaves to the operator."""
         variables, interrupted = dict(command.variables), self.life.interrupted
-        if "recover_from" in variables:
+        if "recover_from" in variables and not self.life.state.cluster(self.life.ledger.cluster_id):
             for host in sorted(self.site.lost & {*self.site.group}):
                 self._swap(host)
         if variables.get("restore_from") == "FILE":

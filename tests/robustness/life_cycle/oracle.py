@@ -73,10 +73,12 @@ class Effect:
 
 def nothing_changes(effect: Effect) -> Violations:
     outcome = effect.outcome
+    # Before it plans, a run finishes or rolls back the change of a killed one.
+    has_leftovers = any("/etc/etcd/change.json" in host["files"] for host in effect.before.hosts.values())
     promises = {
         "is read-only": outcome.command.check or outcome.command.playbook in READ_ONLY,
         "reports no change": not outcome.was_killed and not any(task.changed for task in outcome.tasks),
-        "refuses before its plan": "refusal" in outcome.failure and not _planned_hosts(outcome.plan),
+        "refuses before its plan": "refusal" in outcome.failure and not (_planned_hosts(outcome.plan) or has_leftovers),
     }
     changes = ", ".join(effect.changes())
     for promise in [text for text, applies in promises.items() if applies and changes][:1]:

@@ -31,7 +31,10 @@ SCHEDULE, AUTHENTICATION, ACCESS = "schedule", "authentication", "access"
 JOB_STATE, DEPENDENTS, CA, HISTORY = "job_state", "dependents", "ca", "history"
 # etcd rejects the root password.
 LOGIN = "login"
+# A job logs in with etcd_cluster_previous_root_password, or with neither password of the inventory.
+PREVIOUS_JOB_LOGIN, JOB_LOGIN = "previous_job_login", "job_login"
 OTHER = "other"
+ROOT_PASSWORD = "root_password"
 
 _ACCOUNT_STEPS = {
     ADD_ROLE: (ACCESS, "+ create the role"),
@@ -100,6 +103,20 @@ def due_job(run: Run, job: Job) -> Difference:
     return difference(f"~ update the {_timer(job)}: {job['calendar']}", OTHER, job["name"])
 
 
+def outdated_jobs(run: Run, found: t.Iterable[Difference]) -> list[Job]:
+    """The installed jobs that differ from the inventory, and so may have another root password."""
+    names = {one["subject"] for one in found if one["kind"] == OTHER}
+    return [job for job in jobs.installed(run) if job["name"] in names and job["calendar"] and run.root_password]
+
+
+def login_differences(run: Run, job: Job, config_text: str) -> list[Difference]:
+    password = jobs.password_in(config_text)
+    if password in (None, run.root_password):
+        return []
+    kind = PREVIOUS_JOB_LOGIN if password and password == run.previous_root_password else JOB_LOGIN
+    return [difference(f"~ give the {_timer(job)} the root password", kind, job["name"])]
+
+
 def firewall_differences(ports: t.Iterable[str]) -> list[Difference]:
     return [difference(f"+ open the port {port}/tcp in the firewall") for port in ports]
 
@@ -109,7 +126,7 @@ def authentication_differences(actions: t.Sequence[str]) -> list[Difference]:
     if ENABLE in actions:
         return [difference("+ enable authentication", AUTHENTICATION)]
     if SET_ROOT_PASSWORD in actions:
-        return [difference("~ change the root password")]
+        return [difference("~ change the root password", OTHER, ROOT_PASSWORD)]
     return [difference("~ finish enabling authentication")] if actions else []
 
 

@@ -16,7 +16,17 @@ from ..refusals import terms
 from ..refusals.advice import Text, advise
 from ..service.jobs import KINDS
 from .comparison import ADVERTISED, BOTH_SCHEMES, TLS, lacks_tls
-from .differences import ACCESS, AUTHENTICATION, LOGIN, OTHER, SCHEDULE, listed
+from .differences import (
+    ACCESS,
+    AUTHENTICATION,
+    JOB_LOGIN,
+    LOGIN,
+    OTHER,
+    PREVIOUS_JOB_LOGIN,
+    ROOT_PASSWORD,
+    SCHEDULE,
+    listed,
+)
 from .installation import version_difference
 from .root_password import login_step
 from .state import Run, unique
@@ -35,7 +45,8 @@ _CONSENTS = {
 
 def drift_findings(run: Run) -> list[Finding]:
     """A missing protection or access is a failure. Any other difference is a warning."""
-    return [*_tls(run), *_authentication(run), *_access(run), *_schedules(run), *_others(run), *_unknown(run)]
+    kinds = (_tls, _authentication, _access, _schedules, _job_logins, _others, _unknown)
+    return [finding for findings in kinds for finding in findings(run)]
 
 
 def plaintext_findings(run: Run) -> list[Finding]:
@@ -147,6 +158,18 @@ def _schedules(run: Run) -> t.Iterator[Finding]:
         kind = KINDS[name]
         message = f"etcd_cluster_{kind.variable} is set, but the {kind.title} is not installed on {_hosts(found)}."
         yield _finding(run, "schedule_missing", message, repair_step(run, name), found)
+
+
+def _job_logins(run: Run) -> t.Iterator[Finding]:
+    """Only if etcd has accepted the inventory's login. Otherwise the job's password may be the right one."""
+    access = run.compared_access
+    if not access or access["unknown"] or _of_kind(run, AUTHENTICATION):
+        return
+    is_pending = any(one["subject"] == ROOT_PASSWORD for one in access["differences"])
+    rejected = _of_kind(run, JOB_LOGIN) + ([] if is_pending else _of_kind(run, PREVIOUS_JOB_LOGIN))
+    for name, found in _by_subject(rejected).items():
+        message = f"The {KINDS[name].title} on {_hosts(found)} lacks the current root password, so its next run fails."
+        yield _finding(run, "job_login_outdated", message, repair_step(run, name), found)
 
 
 def _others(run: Run) -> t.Iterator[Finding]:

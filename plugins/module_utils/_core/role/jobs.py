@@ -95,6 +95,14 @@ def config_text(run: Run, job: Job) -> str:
     return f"{ROLE_HEADER}, which overwrites changes.\n{text}\n"
 
 
+def password_in(text: str) -> str | None:
+    """The root password in a text of `config_text`. None if that is unreadable, and empty if it has none."""
+    try:
+        return str(json.loads(text[text.index("{") :])["connection"].get("password", ""))
+    except (ValueError, KeyError, AttributeError):
+        return None
+
+
 def _checksum(text: str) -> str:
     return hashlib.sha256(text.encode()).hexdigest()
 

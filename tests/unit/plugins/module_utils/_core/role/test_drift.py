@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import entry_points, parser
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.deployment_text import NOTHING_TO_DO
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role import comparison, differences
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role import comparison, differences, jobs
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.drift import drift_findings, plaintext_findings
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.trust import TRUST_MARK, bundle_digest
 
@@ -210,3 +210,31 @@ def test_there_is_nothing_to_do_only_if_everything_was_compared_and_is_equal():
     assert [NOTHING_TO_DO in text for text in texts] == [True, False, False]
     run.moves(move("restart", 1))
     assert differences.closing_text(run.context(), [], []) == ""
+
+
+@pytest.mark.parametrize(
+    ("stored", "access", "is_reported"),
+    [
+        ("new", result(), False),
+        ("previous", result(), True),
+        ("previous", result(differences.authentication_differences(["set_root_password"])), False),
+        ("other", result(differences.authentication_differences(["set_root_password"])), True),
+        ("", result(), True),
+        ("other", result(unknown="no quorum"), False),
+        ("other", None, False),
+    ],
+)
+def test_a_job_that_cannot_log_in_is_a_failure(stored, access, is_reported):
+    earlier = checking(**ALL).context(**FILES, root_password=stored)
+    text = jobs.config_text(earlier, earlier.desired["jobs"]["backup"])
+    run = checking(**ALL)
+    run.shared.update(root_password="new", previous_root_password="previous")
+    installed(run)
+    run.observed()["files"]["/etc/etcd/backup.conf"] = "other"
+    context = comparison.as_plan(run.context(**FILES))
+    (job,) = differences.outdated_jobs(context, differences.job_differences(context))
+    assert differences.login_differences(context, job, "damaged") == []
+    run.of["h1"]["compared"] = result(differences.login_differences(context, job, text))
+    run.shared["compared_access"] = access
+    failures = [one.code for one in drift_findings(run.context()) if one.severity == "failure"]
+    assert failures == ["job_login_outdated"] * is_reported
