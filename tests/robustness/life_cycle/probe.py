@@ -153,6 +153,10 @@ def state(**credentials):
         "is_blocked": "--dport 2380" in shell("iptables --list-rules INPUT"),
         "has_running_module": bool(shell("pgrep --full '^/usr/bin/python3( /|$)' --uid 0")),
         "failed_jobs": [job for job, path in JOB_RESULTS.items() if json.loads(text_of(path) or "{}").get("error")],
+        "job_passwords": {
+            job: [one for one in credentials["passwords"] if one in text_of(f"/etc/etcd/{job}.conf")]
+            for job in JOB_RESULTS
+        },
         "pem": {path: text_of(path) for folder in (PKI, CLIENT) for path in glob.glob(f"{folder}/*.[ck][re][ty]")},
         "member": serving_member(found["etcd.service"], **credentials),
         "neighbor": neighbor(found["events.service"]),

@@ -81,6 +81,10 @@ def _host_problems(site: Site, state: State, host: str) -> Iterator[str]:
     }
     for job in (job for job in JOBS if site.variables[f"{job}_schedule"]):
         conditions[f"has no {job} timer"] = not state.is_active(host, f"etcd-{job}.timer")
+        conditions[f"has a {job} job with an old password"] = state.member(host)["password"] not in (
+            None,
+            *found["job_passwords"][job],
+        )
         conditions[f"has a failed {job} job"] = job in found["failed_jobs"]
     yield from (f"{host} {text}" for text, holds in conditions.items() if holds)
 
