@@ -47,6 +47,11 @@ def query_urls(step: Step) -> Result:
     return {**status, "final_options": final}
 
 
+@reads(QUERY_HOST)
+def plan_replacement(step: Step) -> Result:
+    return step.show(rotation.replacement_text(step.run))
+
+
 @writes(QUERY_HOST)
 def plan_rotation(step: Step) -> Result:
     run, planned = step.run, step.run.certificate_plan

@@ -51,6 +51,17 @@ def rotation_stages(run: Run) -> Stages:
     return Stages(begins, roll_out=True, switch_ca=switches, renew=switches, replace_ca=drops_old)
 
 
+def replacement_text(run: Run) -> str:
+    """What a run does before it can query the cluster, and so before its plan."""
+    plan = run.certificate_plan
+    restart = ", and restart together with the others"
+    lines = (
+        f"    ~ {name}  replace the certificates{restart * (name in plan['restart_together'])}"
+        for name in plan["unusable"]
+    )
+    return "\n".join(["Unusable certificates are replaced first:", *lines])
+
+
 def rotation_text(run: Run) -> str:
     """What a rotation would change; empty for nothing."""
     plan = run.certificate_plan

@@ -1,5 +1,9 @@
 ---
 # A certificate that has expired or does not match its key is replaced before the plan, which must query the cluster.
+- name: Plan the replacement
+  quorum.etcd.role_step: {name: transition.plan_replacement}
+  run_once: true
+
 - name: Replace the unusable certificates
   vars:
     etcd_cluster__certificates_only: true

@@ -10,7 +10,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.options.clients 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role import client_checks, clients
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.certificates import certificate_requests
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.endpoints import client_endpoints
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.rotation import rotation_stages, rotation_text
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.rotation import (
+    replacement_text,
+    rotation_stages,
+    rotation_text,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.sequence import moves
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.summary import summary
 
@@ -231,3 +235,10 @@ def test_the_summary_repeats_what_the_clients_still_need():
     assert [
         "cp2" in step for step in summary(with_clients("main", CURRENT, UNREACHABLE).context(), None)["next_steps"]
     ] == [True]
+
+
+def test_the_restarts_before_the_plan_are_named():
+    run = Run("rotate_certificates")
+    run.certificates.update(unusable=["n1", "n2"], restart_together=["n2"])
+    lines = replacement_text(run.context()).splitlines()[1:]
+    assert [(line.split()[1], "restart" in line) for line in lines] == [("n1", False), ("n2", True)]
