@@ -78,6 +78,7 @@ class ActionModule(Action):
         _valid, arguments = self.validate_argument_spec(argument_spec=ARGUMENTS)
         self._task_vars = task_vars
         self._facts: dict[str, t.Any] = {}
+        self._parsed: t.Mapping[str, t.Any] = {}
         raw = {
             **self._task_vars,
             **{PUBLIC_PREFIX + name: as_data(value) for name, value in arguments["overrides"].items()},
@@ -95,6 +96,9 @@ class ActionModule(Action):
             if task_vars.get("ansible_role_name") != ROLE or CALLER_CONTEXT in task_vars:
                 raise
             return {"changed": False, "connection_error": str(error)}
+
+    def options(self, _task_vars: dict[str, t.Any]) -> t.Mapping[str, t.Any]:
+        return self._parsed
 
     def _missing_group(self) -> Result:
         """A playbook runs on localhost if its group has no hosts."""
@@ -175,7 +179,7 @@ class ActionModule(Action):
         controller = self._controller(parsed, [*arguments["unreachable"], *excluded])
         parsed.values.update(role_controller.absolute_paths(parsed.values, controller))
         secrets = self._variables.secrets(parsed.values)
-        options = t.cast(Options, {**_options(parsed), **facts})
+        self._parsed = options = t.cast(Options, {**_options(parsed), **facts})
         check_mode = self._task.check_mode if arguments["check_mode"] is None else arguments["check_mode"]
         options["desired"] = desired_state(options, arguments["entry_point"], check_mode)
         all_settings = options["desired"]["settings"] if scope.needs_all_hosts and not parsed.errors else {}

@@ -17,6 +17,7 @@ from ansible.utils.display import Display
 
 from ..module_utils._core.output.failure_text import brief_result, failure_text
 from ..module_utils._core.refusals import advice
+from ..module_utils._core.role.consents import with_earlier_consents
 from ..module_utils._core.role.state import EXCLUDED_HOST, OPTIONS, is_foreign
 from ._compat import fail_with_text
 from ._excluded import as_excluded_host
@@ -49,9 +50,15 @@ class Action(ActionBase):  # type: ignore[misc]
         self._targets = {(variables.get("inventory_hostname"), False): own}
         with contextlib.ExitStack() as self._connections:
             result: Result = advice.worded({**super().run(tmp, task_vars), **self._execute(variables)}, self.context)
+        if result.get("failed") and self.context != advice.MODULE:
+            result = with_earlier_consents(result, self.options(variables))
         if result.get("failed") and "module_stderr" not in result and self._is_brief(variables):
             return fail_with_text(failure_text(result), brief_result(result))
         return result
+
+    def options(self, task_vars: dict[str, t.Any]) -> t.Mapping[str, t.Any]:
+        """The role's options, as far as they are known."""
+        return task_vars.get(OPTIONS) or {}
 
     def target(self, host: str, is_ca_host: bool = False) -> Target:
         if (host, is_ca_host) not in self._targets:

@@ -38,7 +38,7 @@ def options_in(step, start=""):
 
 def arguments_in(step, playbook=None):
     """The arguments that a playbook's next step gives for `playbook`, or else for the same playbook."""
-    variable = r"-e etcd_cluster_\w+=[\w./-]*\w"
+    variable = r"-e etcd_cluster_\w+=[\w,./-]*\w"
     start = rf"quorum\.etcd\.{playbook}\b" if playbook else rf"(?<!\w ){variable}|(?:use|with) {variable}"
     found = re.search(rf"(?:{start})(?: {variable})*", step)
     assert found, step

@@ -15,9 +15,9 @@ from tests.support.sampling import SEED
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.several_releases, pytest.mark.timeout(3600)]
 
 SEQUENCES = (
-    "uninstall wipe=true; backup; restore backup=0; add_host host=n4; repair lost_hosts=stay",
-    "set_password_by_hand host=n1; repair lost_hosts=stay",
-    "lose_majority survivor=n1; repair lost_hosts=stay; return_hosts rejoin=true; repair lost_hosts=stay",
+    "uninstall wipe=true; backup; restore backup=0; add_host host=n4; repair",
+    "set_password_by_hand host=n1; repair; disable_authentication host=n1; add_host host=n5; repair",
+    "lose_majority survivor=n1; repair; return_hosts rejoin=true; repair",
 )
 
 

@@ -83,6 +83,7 @@ class Operator:
             return self._handle_lost_hosts(step)
         usual, _, otherwise = step.partition(_IF_CAS_ARE_LOST)
         step = otherwise if otherwise and not self.site.has_ca else usual
+        step = step.rpartition("or accept the interruption")[2]
         if found := re.search(r"remove ((?:n\d(?:, )?)+) from the group, or stop their etcd", step):
             for host in re.findall(r"n\d", found[1]):
                 self.site.shell(host, "systemctl stop etcd")

@@ -382,5 +382,5 @@ def resume(life: Life) -> None:
 
 
 @step(OTHER, 12, lambda life: {"lost_hosts": ["return", "stay", "stay"], **only_if(not life.is_calm)})
-def repair(life: Life, lost_hosts: str) -> None:
+def repair(life: Life, lost_hosts: str = "stay") -> None:
     Operator(life, waits=lost_hosts == "return").repair()
