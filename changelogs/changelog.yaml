@@ -504,10 +504,16 @@ releases:
       breaking_changes:
       - A maintenance timer defragments only its own member, so every host needs one.
         Action or override - Run ``maintain``.
+      - A repeated ``restore`` fails with ``auth_failed`` while a change of the root
+        password is pending, if the hosts have timers. Action or override - Run ``deploy``
+        first.
       - A restore starts above the revision that it replaces, which can add several
         billion.
       - A wipe keeps data that is not a replica of the running cluster as ``member-before-wipe-TIME``.
         Action or override - Delete it afterwards.
+      - Another etcd on the hosts of an uninstalled cluster - It is no longer selected
+        by default, unless it has the same unit name. Action or override - Set ``etcd_cluster_service``
+        or ``etcd_cluster_data_dir``.
       - If a playbook needs a host that is unreachable, it fails with ``host_unreachable``
         and exit code 2, not 4.
       - Playbooks refuse a masked unit, and ``deploy`` overwrites manual edits of
@@ -578,12 +584,15 @@ releases:
         to the database, also in ``recover``.
       - etcd_cluster role - ``adopt`` restores the role's unit if the previous tool
         has overwritten it without a restart.
+      - etcd_cluster role - ``check`` fails if a timer has an outdated root password.
       - etcd_cluster role - ``deploy`` starts a stopped majority with authentication
         enabled, and restores edited or deleted files of scheduled jobs.
       - etcd_cluster role - ``maintain`` and its timer no longer fill a disk with
         a failed defragmentation. Each timer defragments only its own member.
       - etcd_cluster role - ``recover`` does not count a member with a damaged database
         towards a quorum that could return.
+      - etcd_cluster role - ``remove``, ``replace`` and ``restore`` name their required
+        variable instead of crashing.
       - etcd_cluster role - ``restore`` and ``recover`` start above the revision of
         the cluster that they replace.
       - etcd_cluster role - ``restore`` and ``recover`` treat a member that rejects
@@ -603,12 +612,17 @@ releases:
         a stopped etcd on its host.
       - etcd_cluster role - a member is not stopped if its disk is full or read-only,
         or its unit is masked.
+      - etcd_cluster role - a next step keeps the codes that the run has already accepted.
       - etcd_cluster role - a repeated ``recover`` starts the members on new hosts,
         and sets up the clients and timers.
+      - etcd_cluster role - a run names the unusable certificates that it replaces,
+        and the restarts, before its plan.
       - etcd_cluster role - a wipe sets aside data that may be the only copy, and
         a wipe after an earlier ``uninstall`` takes a backup.
       - etcd_cluster role - accept an inline ``!vault`` password or passphrase with
         ``roles`` on ansible-core 2.18.
+      - etcd_cluster role - after ``uninstall``, the playbooks no longer take another
+        cluster on the same hosts for the inventory's. ``restore`` replaced its data.
       - etcd_cluster role - by default, ``check`` no longer pauses writes to hash
         a large database.
       - etcd_cluster role - connection variables that depend on ``inventory_hostname``
@@ -626,6 +640,8 @@ releases:
         clients are reloaded and verified.
       - etcd_cluster role - managed clients keep working when ``deploy`` creates CAs
         or switches provided ones.
+      - etcd_cluster role - no next step advises wiping another cluster's member on
+        a new host.
       - etcd_cluster role - no playbook changes or backs up a group whose hosts run
         several clusters, or a cluster with another name (``cluster_name_mismatch``).
         ``uninstall`` could wipe such hosts.
@@ -725,6 +741,7 @@ releases:
       - etcd_snapshot_restore - add ``min_raft_index``, and options that verify or
         replace the root password.
       - etcd_snapshot_restore - add the option ``min_revision``.
+      - member_discovery_info - add ``uninstalled_file``.
       - modules - add the connection option ``previous_password``, with which ``etcd_authentication``
         changes the password.
       release_summary: Protects a cluster with a past, names the cause of a failure,
@@ -744,6 +761,7 @@ releases:
     - identification.yml
     - idle-joins.yml
     - instance-selection.yml
+    - life-cycles.yml
     - side-effects.yml
     - step-scopes.yml
     modules:

@@ -8,6 +8,8 @@ breaking_changes:
   - Several etcd instances on a host - Ports, endpoints or directories of another instance are refused,
     also by ``status``, ``check`` and ``backup``. Action or override - Correct them, or give each cluster
     its own inventory.
+  - Another etcd on the hosts of an uninstalled cluster - It is no longer selected by default, unless
+    it has the same unit name. Action or override - Set ``etcd_cluster_service`` or ``etcd_cluster_data_dir``.
   - '``cipher-suites`` with only RSA suites - ``deploy`` replaces ECDSA server and peer keys, without
     a restart.'
   - '``etcd_cluster_check_hashes`` - By default, ``check`` hashes only a small database. Action or override
@@ -26,6 +28,8 @@ breaking_changes:
     ``etcd_cluster_clients: []``.'
   - '``restore`` kills the old members, and a restored cluster starts at a high Raft index. Do not finish
     such a restore with an earlier release.'
+  - A repeated ``restore`` fails with ``auth_failed`` while a change of the root password is pending,
+    if the hosts have timers. Action or override - Run ``deploy`` first.
   - '``database_only`` permits a loss instead of ignoring the WAL: entries that can be replayed are included.'
   - '``adopt`` renews expired certificates in the previous tool''s files. Action or override - none; it
     keeps ``*.before-renewal``.'
