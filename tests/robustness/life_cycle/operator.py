@@ -89,9 +89,16 @@ class Operator:
                 self.site.shell(host, "systemctl stop etcd")
             self.life.changed()
         if self._work_on_hosts(step):
+            self.life.changed()
+            if refused:
+                self.obey(refused)
             return True
         for sentence in re.split(r"(?<=\.) ", step):
-            commands, options = commands_in(sentence.partition(", or quorum")[0]), dict(re.findall(_OPTION, sentence))
+            first, _, alternative = sentence.partition("), or ")
+            commands = [one for one in commands_in(first) if one != refused or not alternative] or commands_in(
+                alternative
+            )
+            options = dict(re.findall(_OPTION, sentence))
             if not commands and options and refused:
                 commands = [refused.but(variables={**refused.variables, **options})]
             if commands:
@@ -143,7 +150,8 @@ class Operator:
 
     def _completed(self, command: Command) -> Command:
         """Fills in what a next step leaves to the operator."""
-        variables, interrupted = dict(command.variables), self.life.interrupted
+        version, interrupted = self.site.variables["version"], self.life.interrupted
+        variables = {name: version if value == "VERSION" else value for name, value in command.variables.items()}
         if "recover_from" in variables and not self.life.state.cluster(self.life.ledger.cluster_id):
             for host in sorted(self.site.lost & {*self.site.group}):
                 self._swap(host)

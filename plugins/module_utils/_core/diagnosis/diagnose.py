@@ -18,7 +18,7 @@ from . import network
 from .certificates import expiring_certificates, unusable_certificates
 from .finding import FAILURE, Finding, finding_of
 from .members import member_findings
-from .membership import blocked_membership, membership_findings
+from .membership import blocked_membership, with_membership
 from .observation import Observation
 
 # These say only that a member does not work.
@@ -90,7 +90,7 @@ def _symptoms(seen: Observation, causes: t.Sequence[Finding]) -> t.Iterator[Find
     remaining = Quorum(seen.voters, seen.voters - len({one.member for one in causes}))
     affects_others = any(one.code in _BETWEEN_HOSTS or not remaining.holds for one in causes)
     logs = {host.name: host.evidence["complaints"][-1:] for host in seen.hosts}
-    for one in (*_reported(seen), *membership_findings(seen)):
+    for one in with_membership(seen, _reported(seen)):
         if one.code in [other.code for other in seen.identity] or (one.code in _OF_MEMBER and one.member in explained):
             continue
         if one.code == "member_unhealthy" and one.member in logs:

@@ -18,7 +18,18 @@ from .observation import Observation
 _UPDATE = Advice("Run quorum.etcd.deploy.", foreign="Correct that, or run etcdctl member update.")
 
 
-def membership_findings(seen: Observation) -> t.Iterator[Finding]:
+def with_membership(seen: Observation, reported: t.Iterable[Finding]) -> t.Iterator[Finding]:
+    """Adds the differences to the cluster's own findings. No playbook can start a member outside the group."""
+    differences = list(_differences(seen))
+    unlisted = [one.member for one in differences if one.code == "member_unlisted" and seen.hosts]
+    for one in reported:
+        remove = terms.playbook("remove", member=one.member)
+        step = advise("If its host is lost, remove the member ({}). Otherwise, add the host to the group.", remove)
+        yield one._replace(next_step=step) if one.code == "member_unhealthy" and one.member in unlisted else one
+    yield from differences
+
+
+def _differences(seen: Observation) -> t.Iterator[Finding]:
     """The plan matches members by name and URL. A host with a member's data is that member, whatever the plan says."""
     matched = {host.name: member for host in seen.hosts for member in [seen.member_of(host)] if member}
     for move in seen.cluster.get("plan", ()):

@@ -186,6 +186,13 @@ def test_member_with_a_new_address_is_not_also_missing_from_the_cluster():
     assert incident.codes() == ["address_changed", "no_fault_tolerance", "not_a_member", "member_unlisted"]
 
 
+def test_dead_member_outside_the_group_is_not_to_be_started():
+    incident = Incident()
+    incident.members["h4"] = member(4, healthy=False)
+    incident.response = {**incident.cluster(), "plan": [move("remove", 4)]}
+    assert playbooks(*incident.findings()) == ["remove"]
+
+
 def test_run_that_has_failed_in_a_change_is_to_be_repeated():
     assert playbooks(*Incident().down("h3", IN_USE).findings(is_resumable=True)) == []
 
