@@ -93,6 +93,10 @@ class Operator:
             if refused:
                 self.obey(refused)
             return True
+        return self._run_commands(step, refused)
+
+    def _run_commands(self, step: str, refused: Command | None) -> bool:
+        """Those of the first sentence that has any. Of two alternatives, the first that has not just failed."""
         for sentence in re.split(r"(?<=\.) ", step):
             first, _, alternative = sentence.partition("), or ")
             commands = [one for one in commands_in(first) if one != refused or not alternative] or commands_in(
