@@ -60,7 +60,8 @@ def unusable_certificates(seen: Observation) -> t.Iterator[Finding]:
 
 
 def expiring_certificates(seen: Observation) -> t.Iterator[Finding]:
-    reported = {(host.name, file["path"].rpartition("/")[2]) for host, file, _ in _files(seen, "certificate_expired")}
+    expired = _files(seen, "certificate_expired")
+    reported = {(host.name, file["path"].rpartition("/")[2]) for host, file, _text in expired}
     found = [one for result in seen.results for one in expiring_on(result) if (one.host, one.file) not in reported]
     step = _renewal(seen, seen.hosts[0], any(one.is_ca for one in found)) if seen.hosts else ""
     return (Finding("certificate_expires", line, step) for line in expiry_lines(found))
