@@ -90,9 +90,10 @@ def _planned_hosts(plan: str) -> set[str]:
 
 
 def members_are_planned(effect: Effect, site: Site) -> Violations:
-    """`uninstall` has no moves: its confirmation stands for the whole group."""
+    """`uninstall` and `remove` have no moves. They may stop what their command names."""
     command = effect.outcome.command
-    planned = site.group if command.playbook == "uninstall" else _planned_hosts(effect.outcome.plan)
+    named = {"uninstall": site.group, "remove": [command.variables.get("member")]}
+    planned = named.get(command.playbook) or _planned_hosts(effect.outcome.plan)
     for host in (host for host in HOSTS if host in effect.after.hosts):
         is_allowed = host in planned and command.limit in ("", host)
         if not is_allowed and (effect.has_new_process(host) or effect.has_new_data(host)):

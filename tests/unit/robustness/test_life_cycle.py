@@ -98,7 +98,7 @@ def test_a_change_needs_a_run_that_may_make_it(command, result, change, is_viola
 )
 def test_a_restart_needs_a_move_within_the_limit(plan, limit, is_violation):
     restarted = effect(Command("deploy", limit=limit), {"text": plan}, "invocation")
-    assert bool(list(oracle.members_are_planned(restarted, None))) is is_violation
+    assert bool(list(oracle.members_are_planned(restarted, mock.Mock()))) is is_violation
 
 
 def test_every_playbook_has_a_step():
