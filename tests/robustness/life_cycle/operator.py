@@ -70,7 +70,7 @@ class Operator:
             faults.open_port(self.site, host)
         self._bring_back()
         self.life.changed()
-        if not self.life.run(Command("deploy")).succeeded:
+        if not self.life.run(Command("deploy")).succeeded or self.life.problems:
             raise Ended
 
     def _follow(self, step: str, refused: Command | None = None) -> bool:
