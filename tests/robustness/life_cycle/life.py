@@ -115,7 +115,9 @@ class Life:
         taken = [path for path in self.site.backups(command.copy) if path not in backups]
         self._keep_backups(taken, required)
         self._remember(outcome)
-        on_controller = [*map(str, taken), *["the CA directory"] * (files != self.site.ca_files(command.copy))]
+        # `recover` keeps the trial snapshot on which its plan depends.
+        saved = taken if command.check or command.playbook != "recover" else []
+        on_controller = [*map(str, saved), *["the CA directory"] * (files != self.site.ca_files(command.copy))]
         effect = oracle.Effect(outcome, before, self.observe(), on_controller)
         if any(effect.changes()) or outcome.was_killed:
             self._checked = None
