@@ -605,6 +605,8 @@ releases:
         only if ``v2_keys`` is accepted.
       - etcd_cluster role - ``status`` and ``check`` do not report another cluster's
         backup as the newest one.
+      - etcd_cluster role - ``status`` and ``check`` offer ``remove``, not ``deploy``,
+        for a dead member outside the group.
       - etcd_cluster role - ``upgrade`` and ``downgrade`` refuse to replace a binary
         that another etcd on the host uses (``would_affect_other_etcd``), and a rollback
         keeps a binary that another process runs.
