@@ -86,7 +86,7 @@ def access_text(run: Run) -> str:
 
 
 def _is_interrupted(run: Run) -> bool:
-    return any(one["files"][recovery_marker(run)] and one["set_aside"] for one in run.reachable.values())
+    return any(one.observed["files"][recovery_marker(one)] and one.observed["set_aside"] for one in run.everywhere)
 
 
 def _needs_deployment(run: Run) -> bool:

@@ -138,6 +138,15 @@ def test_only_a_confirmed_run_on_recovered_data_resumes(run, is_resumed):
     assert restoration.is_resumed(run.context()) is is_resumed
 
 
+@pytest.mark.parametrize("marker", [None, "checksum"])
+def test_the_marker_is_named_after_the_unit_of_its_host(marker):
+    run = recovered(is_finished=True)
+    run.of["h2"]["options"]["service"] = "etcd-two"
+    paths = files.inspected_files(run.context("h2"))
+    run.observed("h2").update(files=dict.fromkeys(paths, marker), set_aside=["/data/member-before-restore-1"])
+    assert restoration.is_resumed(run.context()) is bool(marker)
+
+
 def test_check_mode_shows_the_remaining_work():
     assert "recover_from" in restoration.remaining_work_text(recovered(check_mode=True).context())
     assert not restoration.remaining_work_text(recovered(is_finished=True).context())
