@@ -87,7 +87,7 @@ def _symptoms(seen: Observation, causes: t.Sequence[Finding]) -> t.Iterator[Find
     members = (seen.member_of(host) for host in seen.hosts if host.name in explained)
     explained.update(label for member in members if member for label in (member["id"], member["name"]))
     # One failed member does not explain why the other two have no quorum.
-    remaining = Quorum(seen.voters, seen.voters - len({one.member for one in causes}))
+    remaining = Quorum(seen.voters, seen.voters - seen.absent_voters - len({one.member for one in causes}))
     affects_others = any(one.code in _BETWEEN_HOSTS or not remaining.holds for one in causes)
     logs = {host.name: host.evidence["complaints"][-1:] for host in seen.hosts}
     for one in with_membership(seen, _reported(seen)):

@@ -80,6 +80,13 @@ class Observation:
     def voters(self) -> int:
         return sum(not one.get("is_learner") for one in self.members) or len(self.hosts) + len(self.unreachable)
 
+    @property
+    def absent_voters(self) -> int:
+        """The number of voters that have no host in the group, and are not known to respond."""
+        listed = [*filter(None, map(self.member_of, self.hosts))]
+        others = (one for one in self.members if one not in listed and one["name"] not in self.unreachable.values())
+        return sum(not (one.get("is_learner") or one.get("reachable")) for one in others)
+
     def member_of(self, host: MemberHost) -> KnownMember | None:
         """By the ID in its data, which a new address or name does not change."""
         if host.data["member_id"]:

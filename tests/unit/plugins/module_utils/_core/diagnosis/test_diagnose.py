@@ -193,6 +193,15 @@ def test_dead_member_outside_the_group_is_not_to_be_started():
     assert playbooks(*incident.findings()) == ["remove"]
 
 
+def test_dead_member_outside_the_group_does_not_count_toward_a_quorum():
+    def next_step(incident):
+        return next(one["next_step"] for one in incident.findings() if one["code"] == "no_quorum")
+
+    incident = Incident().down("h3", IN_USE)
+    incident.members["h4"] = member(4, healthy=False, reachable=False)
+    assert next_step(incident) == next_step(Incident().down("h2", IN_USE).down("h3", IN_USE))
+
+
 def test_run_that_has_failed_in_a_change_is_to_be_repeated():
     assert playbooks(*Incident().down("h3", IN_USE).findings(is_resumable=True)) == []
 
