@@ -48,6 +48,12 @@ def needs_raft_files(run: Run) -> bool:
     return any(old in installed and new in joining for old, new in _WAL_CHANGES)
 
 
+def unusable_files(run: Run) -> list[str]:
+    """The installed certificates that have expired or do not match their keys. A missing file is not in use."""
+    files = run.observed["files"]
+    return [one["path"] for one in run.observed["certificates"] if not one["usable"] and files[one["path"]]]
+
+
 def query_host(run: Run) -> str:
     """The host from which to query the cluster: preferably a running member, which has valid certificates."""
     plan = run.certificate_plan if run.maybe_checked else None
@@ -55,9 +61,9 @@ def query_host(run: Run) -> str:
     leaving = run.options["member"] if run.operation is REMOVE else None
 
     def drawbacks(host: Host) -> tuple[bool, ...]:
-        desired = run.of_member(host["name"]).desired
-        is_unusable = host["name"] in unusable or desired["lacks_client_certificate"]
-        return desired["is_foreign"], host["name"] == leaving, is_unusable, not host["running"]
+        one = run.of_member(host["name"])
+        is_unusable = host["name"] in unusable or one.desired["lacks_client_certificate"] or unusable_files(one)
+        return one.desired["is_foreign"], host["name"] == leaving, bool(is_unusable), not host["running"]
 
     hosts = [one.observed["host"] for one in run.everywhere]
     members = sorted((host for host in hosts if host["data_dir"]["state"] == "data"), key=drawbacks)

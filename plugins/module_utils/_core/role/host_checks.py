@@ -22,6 +22,7 @@ from ..state.sizes import size_text
 from ..state.versions import same_release
 from .addresses import check_own_address
 from .adoption import check_trusted_cas, instances_of
+from .group import unusable_files
 from .installation import check_source
 from .state import Run
 
@@ -62,10 +63,9 @@ def host_preflight(run: Run, settings_problems: t.Callable[[], list[str]]) -> t.
         yield from settings_problems()
     if run.desired["manages_certificates"] or not observed["host"]["running"]:
         return
-    # Open connections outlive their certificates. A missing file is not in use.
-    for certificate in observed["certificates"]:
-        path = certificate["path"]
-        if not certificate["usable"] and observed["files"][path] and not path.endswith("/client.crt"):
+    # Open connections outlive their certificates.
+    for path in unusable_files(run):
+        if not path.endswith("/client.crt"):
             yield (
                 f"{path} on {run.host} has expired or does not match its key, so the member could not rejoin "
                 "after a restart. Run quorum.etcd.deploy to replace it. With etcd_cluster_certificates=given, provide "

@@ -16,7 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.group impor
     query_host,
 )
 
-from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, member
+from tests.unit.plugins.module_utils._core.role.runs import HOSTS, PKI, Run, member
 
 
 def test_unreachable_hosts_are_left_out():
@@ -60,6 +60,14 @@ def test_the_query_host_is_a_running_member_with_valid_certificates():
     assert query_host(run.context()) == "h3"
     run.certificates["unusable"] = ["n3"]
     assert query_host(run.context()) == "h2"
+
+
+@pytest.mark.parametrize(("checksum", "expected"), [("checksum", "h2"), (None, "h1")])
+def test_a_run_without_a_certificate_plan_avoids_a_host_with_an_expired_certificate(checksum, expected):
+    run, path = Run("check"), f"{PKI}/client.crt"
+    run.observed("h1")["certificates"] = [{"path": path, "due": None, "usable": False}]
+    run.observed("h1")["files"][path] = checksum
+    assert query_host(run.context()) == expected
 
 
 def test_a_removal_is_not_sent_from_the_removed_member():
