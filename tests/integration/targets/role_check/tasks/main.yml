@@ -9,8 +9,8 @@
   quorum.etcd.role_check:
     name: tls_options
   loop:
-    - {member_name: n1, tls: true, desired: {entry_point: migrate_tls}}
-    - {member_name: n1, tls: false, desired: {entry_point: migrate_tls}}
+    - {member_name: n1, tls: true, desired: {entry_point: migrate_tls, read_only: false}}
+    - {member_name: n1, tls: false, desired: {entry_point: migrate_tls, read_only: false}}
   register: checked
   ignore_errors: true
   vars:
