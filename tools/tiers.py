@@ -41,7 +41,9 @@ INTEGRATION = {
     "credentials": ("playbooks/credentials",),
     "diagnosis": ("playbooks/diagnosis",),
     "recovery": ("playbooks/recovery",),
-    "origins": ("existing",),
+    "origins": ("existing/layouts",),
+    "adoption": ("existing/adoption",),
+    "repairs": ("existing/repairs",),
     "clients": ("real_clients",),
     "robustness": ("robustness",),
     "life-cycles": ("life_cycles",),
@@ -102,7 +104,10 @@ TIERS = {
             _integration(part, "ARGS=-n 3 --dist loadfile", optional=True)
             for part in ("changes", "credentials", "diagnosis", "recovery")
         ),
-        _integration("origins", ONE_RELEASE, "ARGS=-n 3 --dist loadfile", optional=True),
+        *(
+            _integration(part, ONE_RELEASE, "ARGS=-n 3 --dist loadfile", optional=True)
+            for part in ("origins", "adoption", "repairs")
+        ),
         _integration("clients", "ARGS=-n 2 --dist loadfile", optional=True),
         _integration("robustness"),
         _integration("life-cycles", "ARGS=-n 0", optional=True),

@@ -33,6 +33,8 @@ jobs:
           - diagnosis
           - recovery
           - origins
+          - adoption
+          - repairs
           - clients
           - ecosystem
           - oldest-core
@@ -55,7 +57,7 @@ jobs:
             3.14
       # For Kubernetes from conda-forge.
       - uses: mamba-org/setup-micromamba@v2
-        if: matrix.part == 'origins' || matrix.part == 'clients'
+        if: matrix.part == 'origins' || matrix.part == 'repairs' || matrix.part == 'clients'
       # Each night tests another sample.
       - run: >-
           sudo env "PATH=$PATH" "LD_LIBRARY_PATH=$LD_LIBRARY_PATH" QUORUM_ETCD_SEED=${{ github.run_number }}

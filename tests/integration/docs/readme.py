@@ -16,7 +16,7 @@ DEPLOY = "ansible-playbook -i hosts.yml quorum.etcd.deploy"
 ELSEWHERE = {
     "make demo": "`make bare`, which is a part of `make test-all`",
     "make test": "CI: .ci/run",
-    "ansible-playbook -i inventory quorum.etcd.status": "existing/test_kubespray.py",
+    "ansible-playbook -i inventory quorum.etcd.status": "existing/layouts/test_kubespray.py",
     f"{DEPLOY} --check --diff": "playbooks/installation/test_readme_deploy.py",
     DEPLOY: "playbooks/installation/test_readme_deploy.py",
 }

@@ -215,3 +215,9 @@ def join_spare(cluster, **variables):
         succeeds(cluster, "deploy", **variables)
     assert members.items() < cluster.members().items()
     assert cluster.starts() == starts
+
+
+def kill_after(cluster, playbook, task, **variables):
+    events = iter(PlaybookRun(cluster.arguments(playbook, **extra_vars(cluster, **variables)), cluster.folder))
+    assert any(isinstance(one, TaskEnded) and f": {task}" in one.name and one.changed for one in events)
+    events.close()

@@ -13,7 +13,6 @@ from tests.integration.existing.cluster import origin
 from tests.integration.existing.handmade import TLS as HANDMADE_TLS
 from tests.integration.existing.kubespray import SSL
 from tests.integration.existing.pki import Authority
-from tests.integration.existing.test_replace import kill_after
 from tests.integration.playbooks.deployment import codes
 from tests.support.findings import evidence_of, failures_in, follow
 from tests.support.private_cas import redated
@@ -67,7 +66,7 @@ def test_an_expired_ca_whose_key_is_on_one_host_and_a_kill(tmp_path):
         identity = expire(cluster, f"{TLS}/ca.crt", f"{TLS}/server.crt")
         for name in cluster.names:
             cluster.shell(name, RESTART)
-        kill_after(cluster, "adopt", "Install the renewed")
+        day_two.kill_after(cluster, "adopt", "Install the renewed")
         # As if the run had not reached this host.
         cluster.shell("node3", f"mv {TLS}/ca.crt.before-renewal {TLS}/ca.crt; true")
         day_two.succeeds(cluster, "adopt")

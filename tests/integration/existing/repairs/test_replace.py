@@ -11,7 +11,6 @@ import yaml
 from tests.integration.existing import day_two
 from tests.integration.existing.cluster import origin
 from tests.support import reboots
-from tests.support.ansible_playbook import PlaybookRun, TaskEnded
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1200)]
 
@@ -32,12 +31,6 @@ DAMAGE = {
 def damage(cluster, host, command):
     cluster.shell(host, command.format(data=cluster.layout.data_dir, unit=cluster.layout.unit))
     return cluster.layout.member_name(cluster.hosts[host])
-
-
-def kill_after(cluster, playbook, task, **variables):
-    events = iter(PlaybookRun(cluster.arguments(playbook, **day_two.extra_vars(cluster, **variables)), cluster.folder))
-    assert any(isinstance(one, TaskEnded) and f": {task}" in one.name and one.changed for one in events)
-    events.close()
 
 
 def summary(tasks):
@@ -87,7 +80,7 @@ def test_an_interrupted_rebuild_never_bootstraps(tmp_path):
         identity, files = cluster.cluster_id(), cluster.configuration()
         reboots.allow([cluster.hosts["node1"].container])
         for task in ("Prevent a start", "Remove node1", "Add node1"):
-            kill_after(cluster, "replace", task, member="node1")
+            day_two.kill_after(cluster, "replace", task, member="node1")
             reboot(cluster, "node1")
             assert cluster.shell(
                 "node1", f"systemctl is-active etcd; ls {cluster.layout.data_dir}/member/wal"
@@ -95,7 +88,7 @@ def test_an_interrupted_rebuild_never_bootstraps(tmp_path):
                 "failed",
                 "replace-unfinished.wal",
             ]
-        kill_after(cluster, "replace", "Start etcd", member="node1")
+        day_two.kill_after(cluster, "replace", "Start etcd", member="node1")
         reboot(cluster, "node1")
         day_two.succeeds(cluster, "replace", member="node1")
         cluster.wait_healthy(3)
@@ -124,7 +117,7 @@ def test_two_of_five_members_are_rebuilt_together(tmp_path):
 
 def test_data_that_is_lost_during_an_adoption(tmp_path):
     with origin("debian", tmp_path) as cluster:
-        kill_after(cluster, "adopt", "Restart ")
+        day_two.kill_after(cluster, "adopt", "Restart ")
         adopted = "grep -ls quorum /etc/systemd/system/etcd.service; true"
         host = next(name for name in cluster.names if not cluster.shell(name, adopted))
         damage(cluster, host, "systemctl stop etcd; rm -r {data}/member")
