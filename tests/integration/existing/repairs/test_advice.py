@@ -17,7 +17,7 @@ from pathlib import Path
 import pytest
 
 from etcd_testbed import waiting
-from etcd_testbed.filling import fill, put_mebibyte
+from etcd_testbed.filling import fill
 from etcd_testbed.gateway import Gateway
 from tests.integration.existing import day_two
 from tests.integration.existing.cluster import origin
@@ -263,9 +263,9 @@ def test_foreign_cluster_with_authentication(tmp_path):
     with origin("debian", tmp_path, size=1) as cluster:
         password = "Sesame-open"
         # Without free pages, no defragmentation would be due.
-        gateway = Gateway(cluster.hosts["node1"].url(2379, "http"))
-        revision = [put_mebibyte(gateway, "keys") for _ in range(2)][-1]
-        gateway.call("/kv/compaction", {"revision": str(revision), "physical": True})
+        cluster.shell("node1", "seq 100000 | etcdctl put large")
+        revision = json.loads(cluster.shell("node1", "etcdctl put large '' -w json"))["header"]["revision"]
+        cluster.shell("node1", f"etcdctl compact --physical {revision}")
         cluster.shell("node1", f"etcdctl user add root:{password} && etcdctl auth enable")
         assert "etcd_cluster_root_password" in advice(cluster, "auth_required", "maintain")
         assert "etcd_cluster_root_password" in advice(cluster, "auth_failed", "maintain", root_password="Wrong-one")
