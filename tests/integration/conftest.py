@@ -11,11 +11,17 @@ from pathlib import Path
 import pytest
 
 from etcd_testbed.docker.engine import connect
+from tests.integration.modules import driver
 from tests.support.differences import newest_here
+from tests.support.documentation import errors_of_result
 
 HERE = Path(__file__).parent
 NOT_QUICK = ("demo", "docs", "every_playbook", "life_cycles", "real_clients", "robustness", "testbed", "testbed_docker")
 """Folders that `make quick` leaves out: what is not the collection itself, or runs whole playbooks."""
+
+
+def pytest_configure() -> None:
+    driver.RESULT_CHECKS.append(errors_of_result)
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:

@@ -14,7 +14,7 @@ import json
 import os
 import socket
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import Any
 from unittest import mock
@@ -24,9 +24,10 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.testing import patch_module_args
 
 from etcd_testbed import Cluster, Member, waiting
-from tests.support.documentation import errors_of_result
 
 MODULES = "ansible_collections.quorum.etcd.plugins.modules"
+RESULT_CHECKS: list[Callable[[str, dict[str, Any]], list[str]]] = []
+"""tests/integration/conftest.py adds the comparison with RETURN. The Antithesis image lacks what that imports."""
 
 # Tests are in no mood for the defaults of two minutes and one; what a case needs longer for, it says.
 PATIENCE = {"wait_timeout": 60, "stall_timeout": 10}
@@ -95,7 +96,7 @@ class Run:
 
 
 def run_main(module: str, arguments: dict[str, Any], check_mode: bool = False) -> Run:
-    """Runs `main()` of a module of the collection, and requires the result to match its RETURN block."""
+    """Runs `main()` of a module of the collection, and requires the result to pass RESULT_CHECKS."""
     main = importlib.import_module(f"{MODULES}.{module}").main
     printed = io.StringIO()
     warned: list[str] = []
@@ -108,7 +109,7 @@ def run_main(module: str, arguments: dict[str, Any], check_mode: bool = False) -
     # Since 2.22, modules return the secrets to mask, and the controller removes them from the result.
     result.pop("_ansible_new_secrets", None)
     seconds = time.monotonic() - began
-    errors = errors_of_result(module, result)
+    errors = [error for check in RESULT_CHECKS for error in check(module, result)]
     assert not errors, (module, errors, result)
     return Run(result, seconds, "\n".join(warned))
 
