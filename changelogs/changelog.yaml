@@ -607,6 +607,8 @@ releases:
         backup as the newest one.
       - etcd_cluster role - ``status`` and ``check`` offer ``remove``, not ``deploy``,
         for a dead member outside the group.
+      - etcd_cluster role - ``status`` and ``check`` query the cluster from a host
+        with valid certificates, if there is one.
       - etcd_cluster role - ``upgrade`` and ``downgrade`` refuse to replace a binary
         that another etcd on the host uses (``would_affect_other_etcd``), and a rollback
         keeps a binary that another process runs.
