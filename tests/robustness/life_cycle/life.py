@@ -5,11 +5,12 @@
 
 from __future__ import annotations
 
+import contextlib
 import itertools
 import shutil
 import textwrap
 import time
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from pathlib import Path
 from typing import TextIO
@@ -100,6 +101,16 @@ class Life:
             certificate, key = (self.state.hosts[host]["pem"][f"{PKI}/client.{kind}"] for kind in ("crt", "key"))
             self._certificates.setdefault(issuer_of(certificate), certificate + key)
         return self.state
+
+    def wait_for(self, condition: Callable[[], object], seconds: float) -> None:
+        """Observes the hosts until the condition holds or the time is up. The next `check` judges the result."""
+
+        def look() -> str | None:
+            self.observe()
+            return None if condition() else ", ".join(self.problems)
+
+        with contextlib.suppress(waiting.NotInTime):
+            waiting.until("the cluster to settle", look, seconds)
 
     def run(self, command: Command) -> Outcome:
         is_fresh = time.monotonic() - self._observed_at < FRESH_SECONDS
@@ -222,7 +233,7 @@ class Life:
         if self._checked is None:
             outcome = self.run(Command("check"))
             if list(oracle.check_is_right(outcome, self.problems, self._doubts)):
-                time.sleep(SETTLING_SECONDS)
+                self.wait_for(lambda: not self.problems, SETTLING_SECONDS)
                 outcome = self.run(Command("check"))
                 self.report(oracle.check_is_right(outcome, self.problems, self._doubts))
             if outcome.succeeded and not self.problems:

@@ -6,11 +6,10 @@
 from __future__ import annotations
 
 import re
-import time
 from collections import Counter
 
 from . import faults
-from .life import SETTLING_SECONDS, Ended, Life
+from .life import Ended, Life
 from .site import PREFIX, Command, Outcome
 
 ROUNDS = 10
@@ -126,7 +125,7 @@ class Operator:
         elif found := re.search(rf"set {PREFIX}(service) to (\w+) in the inventory", step):
             self.site.variables[found[1]] = found[2]
         elif "within a minute" in step:
-            time.sleep(SETTLING_SECONDS)
+            self.life.wait_for(lambda: self.life.state.cluster(self.life.ledger.cluster_id), 60)
         return bool(found) or "within a minute" in step
 
     def _bring_back(self) -> None:
