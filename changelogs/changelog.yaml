@@ -607,8 +607,6 @@ releases:
         backup as the newest one.
       - etcd_cluster role - ``status`` and ``check`` offer ``remove``, not ``deploy``,
         for a dead member outside the group.
-      - etcd_cluster role - ``status`` and ``check`` query the cluster from a host
-        with valid certificates, if there is one.
       - etcd_cluster role - ``upgrade`` and ``downgrade`` refuse to replace a binary
         that another etcd on the host uses (``would_affect_other_etcd``), and a rollback
         keeps a binary that another process runs.
@@ -667,12 +665,16 @@ releases:
       - etcd_cluster role - the default CA and backup directories are found whether
         the inventory is given as a file, a directory or a link.
       - etcd_cluster role - the host of a removed member can rejoin after a CA rotation.
+      - etcd_cluster role - the playbooks query the cluster from a host with valid
+        certificates, if there is one.
       - etcd_cluster role - timers keep working after a distribution upgrade removes
         their Python interpreter. The playbook that installed a timer corrects it
         in its next run.
       - etcd_cluster role - timers no longer get a login that etcd rejects.
       - etcd_cluster role - when lost hosts return after a recovery or restore, the
         new cluster is known as their successor.
+      - etcd_cluster role - without a quorum, ``check`` no longer counts a dead member
+        outside the group as available.
       - etcd_member - ``state=promoted`` no longer creates a Raft entry to test the
         learner in check mode.
       - etcd_member, etcd_gate, etcd_restart, etcd_cluster role - a member that catches
