@@ -55,8 +55,8 @@ def test_three_members_one_of_them_dead_and_an_idle_host_for_playbooks(terminal)
     ], made  # fmt: skip
     assert terminal(PING).count("SUCCESS") == 4
 
-    said = terminal("ansible all -i inventory.yml -o -m command -a 'systemctl show -P ActiveState etcd'")
-    states = dict(re.findall(r"^(\w+) \| .*\(stdout\) (\w+)", said, re.MULTILINE))
+    said = terminal("ansible all -i inventory.yml -m command -a 'systemctl show -P ActiveState etcd'")
+    states = dict(re.findall(r"^(\w+) \| .* >>\n(\w+)", said, re.MULTILINE))
     assert states.pop("etcd4") == "inactive"
     assert sorted(states.values()) == ["active", "active", "failed"]
     dead = next(name for name, state in states.items() if state == "failed")
