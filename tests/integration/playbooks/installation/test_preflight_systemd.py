@@ -35,7 +35,7 @@ def check(refused_for="", **options):
     return {
         "quorum.etcd.member_preflight": {"service": "etcd", **options},
         "register": "result",
-        "failed_when": f"not ({refused})" if refused_for else "result is failed or result.warnings is defined",
+        "failed_when": f"not ({refused})" if refused_for else "result is failed or result.get('warnings') is truthy",
     }
 
 
