@@ -19,6 +19,7 @@ from ansible_collections.quorum.etcd.plugins.lookup.backup_program import progra
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.service import supervisor
 
 from etcd_testbed import waiting
+from etcd_testbed.filling import fragment
 from etcd_testbed.releases import numbers
 from tests.integration.inventory_plugin.listing import InventoryFile
 from tests.support.next_steps import options_in, step_of
@@ -138,8 +139,8 @@ def test_the_inventory_lists_the_members(start: Start, tmp_path: Path):
 
 @layouts(among=["grpc_only_tls", "gateway_off", "nginx"])
 def test_authentication_is_enabled(start: Start):
-    site = start()
-    assert succeeds(site, "etcd_authentication", root_password="only-a-test").changed
+    site = start(prepare=fragment)
+    assert succeeds(site, "etcd_authentication", root_password="only-a-test", accept=["would_lock_out_clients"]).changed
     assert run(site, "etcd_defrag", **DEFRAGMENT_ALL).error == "auth_required"
     assert run(site, "etcd_cluster_info", username="root", password="incorrect").error == "auth_failed"
     site.connection.update(username="root", password="only-a-test")
