@@ -88,7 +88,7 @@
         refused_playbook: quorum.etcd.deploy
         refused_runs:
           - variables: {etcd_cluster_remove_unlisted: true, etcd_cluster_wipe_stale_data: true}
-            says: was removed from a cluster.*Set etcd_cluster_endpoints
+            says: member_removed.*etcd_cluster_endpoints
 
 - name: Move the cluster to two other hosts
   ansible.builtin.import_playbook: quorum.etcd.deploy
