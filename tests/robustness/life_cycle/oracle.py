@@ -34,6 +34,7 @@ TOPICS = {
     "backup": "backup",
     "maintain": "maintenance",
     ".conf": "password",
+    "change.json": "interrupted change",
     "history": "",
 }
 

@@ -101,6 +101,13 @@ def test_a_restart_needs_a_move_within_the_limit(plan, limit, is_violation):
     assert bool(list(oracle.members_are_planned(restarted, mock.Mock()))) is is_violation
 
 
+@pytest.mark.parametrize(("path", "is_violation"), [("/etc/etcd/change.json", False), ("/etc/etcd/etcd.env", True)])
+def test_a_plan_names_the_change_record_by_its_purpose(path, is_violation):
+    deployed = mock.Mock(after=State({"n1": {}}), files=lambda _host: [path])
+    plan = "    ~ finish or roll back an interrupted change  (n1)"
+    assert bool(list(oracle.files_are_planned(deployed, plan))) is is_violation
+
+
 def test_every_playbook_has_a_step():
     life = mock.MagicMock(is_calm=False)
     options = defaultdict(lambda: "0", by="itself")
