@@ -614,7 +614,7 @@ diff:
   description: The plan as text.
   type: dict
   returned: success
-  sample: {prepared: "There is nothing to do."}
+  sample: {prepared: "The plan has no moves."}
 refusal:
   description: The reason for the refusal. See RV(quorum.etcd.etcd_member#module:refusal) for the structure.
   type: dict

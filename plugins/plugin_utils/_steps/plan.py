@@ -10,7 +10,6 @@ from __future__ import annotations
 import typing as t
 
 from ...filter.restore_token import restore_token
-from ...module_utils._core.output.deployment_text import NOTHING_TO_DO
 from ...module_utils._core.records.disposal import Disposal
 from ...module_utils._core.records.steps import Planned
 from ...module_utils._core.refusals.refusal import WOULD_REPLACE_DATA, Refusal
@@ -100,9 +99,6 @@ def cluster(step: Step, may_defer_checks: bool = True, may_reset: bool = False) 
     if may_reset and root_password.plan_reset(step):
         return {"resets_password": True, **_CUT_OFF}
     plan = _query(step)
-    if run.operation is PLAN:
-        # Its last task knows whether anything else changes.
-        plan["text"] = plan["text"].replace(NOTHING_TO_DO, "The plan has no moves.")
     run = run.updated(plan=plan)
     is_deferred = may_defer_checks and deployment.checks_host_certificates(run)
     if not is_deferred:

@@ -37,7 +37,6 @@ _SIGNS: t.Mapping[str, tuple[str, str]] = {
     WIPE: ("-", "WIPE its stale data"),
 }
 _MARKS = {"QUORUM_ETCD_UNIT": "unit", "QUORUM_ETCD_TRUST": "CAs"}
-NOTHING_TO_DO = "There is nothing to do."
 _UNSET = "(not set)"
 
 
@@ -91,7 +90,7 @@ def _current_state(cluster: Cluster | None, hosts: t.Sequence[Host]) -> list[str
 
 def _moves(cluster: Cluster | None, deployment: Deployment, hosts: t.Sequence[Host]) -> list[str]:
     if not deployment.moves:
-        return [NOTHING_TO_DO]
+        return ["The plan has no moves."]
     reasons = {host.name: _reasons(host) for host in hosts}
     width = max(len(_name(move)) for move in deployment.moves)
     count = len(deployment.moves)

@@ -12,7 +12,6 @@ import typing as t
 from ..access.roles import ADD_ROLE, GRANT_PERMISSION, REVOKE_PERMISSION
 from ..access.users import ADD_USER, GRANT_ROLE, SET_PASSWORD
 from ..deploy.authentication import ENABLE, SET_ROOT_PASSWORD
-from ..output.deployment_text import NOTHING_TO_DO
 from ..records.desired import Job
 from ..records.steps import Difference
 from ..tls.ca_state import Reader
@@ -35,6 +34,7 @@ LOGIN = "login"
 PREVIOUS_JOB_LOGIN, JOB_LOGIN = "previous_job_login", "job_login"
 OTHER = "other"
 ROOT_PASSWORD = "root_password"
+NOTHING_TO_DO = "There is nothing to do."
 
 _ACCOUNT_STEPS = {
     ADD_ROLE: (ACCESS, "+ create the role"),

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import entry_points, parser
-from ansible_collections.quorum.etcd.plugins.module_utils._core.output.deployment_text import NOTHING_TO_DO
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role import comparison, differences, jobs
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.drift import drift_findings, plaintext_findings
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.trust import TRUST_MARK, bundle_digest
@@ -207,7 +206,7 @@ def test_there_is_nothing_to_do_only_if_everything_was_compared_and_is_equal():
     run = Run("plan")
     run.plan["text"] = "cluster"
     texts = [differences.closing_text(run.context(), *one) for one in (([], []), (["a"], []), ([], ["a"]))]
-    assert [NOTHING_TO_DO in text for text in texts] == [True, False, False]
+    assert [differences.NOTHING_TO_DO in text for text in texts] == [True, False, False]
     run.moves(move("restart", 1))
     assert differences.closing_text(run.context(), [], []) == ""
 

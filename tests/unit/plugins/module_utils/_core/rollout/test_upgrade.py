@@ -614,7 +614,7 @@ def test_plan_lists_current_and_target_versions():
 def test_empty_plan_names_the_version():
     observed = of("3.5.16", "3.5.16", "3.5.16")
     text = plan_text(observed, hosts_of(observed), permitted(observed, "3.5.16"))
-    assert text.endswith("\nThere is nothing to do.\n\nEvery member runs etcd 3.5.16\n")
+    assert text.endswith("\nThe plan has no moves.\n\nEvery member runs etcd 3.5.16\n")
 
 
 def test_a_dead_member_is_named():
