@@ -605,8 +605,6 @@ releases:
         only if ``v2_keys`` is accepted.
       - etcd_cluster role - ``status`` and ``check`` do not report another cluster's
         backup as the newest one.
-      - etcd_cluster role - ``status`` and ``check`` offer ``remove``, not ``deploy``,
-        for a dead member outside the group.
       - etcd_cluster role - ``upgrade`` and ``downgrade`` refuse to replace a binary
         that another etcd on the host uses (``would_affect_other_etcd``), and a rollback
         keeps a binary that another process runs.
@@ -619,6 +617,8 @@ releases:
         and sets up the clients and timers.
       - etcd_cluster role - a run names the unusable certificates that it replaces,
         and the restarts, before its plan.
+      - etcd_cluster role - a run that changes only timers or certificates no longer
+        says that there is nothing to do.
       - etcd_cluster role - a wipe sets aside data that may be the only copy, and
         a wipe after an earlier ``uninstall`` takes a backup.
       - etcd_cluster role - accept an inline ``!vault`` password or passphrase with
@@ -665,6 +665,8 @@ releases:
       - etcd_cluster role - the default CA and backup directories are found whether
         the inventory is given as a file, a directory or a link.
       - etcd_cluster role - the host of a removed member can rejoin after a CA rotation.
+      - etcd_cluster role - the playbooks offer ``remove``, not ``deploy``, for a
+        dead member outside the group.
       - etcd_cluster role - the playbooks query the cluster from a host with valid
         certificates, if there is one.
       - etcd_cluster role - timers keep working after a distribution upgrade removes

@@ -21,13 +21,14 @@ from ..refusals import terms
 from ..refusals.advice import advise
 from ..refusals.check_table import BLOCKING, PASSES, Finding
 from ..refusals.preconditions import check_changeable
+from ..refusals.quorum import endpoints_remedy, unhealthy_voters
 from ..refusals.refusal import Refusal, run_checks
 from ..state import versions
 from ..state.hosts import DATA, NEW, Host, Overrides
 from ..state.model import Cluster, Member, StatusError
 from ..state.peer_urls import addresses, are_loopback
 from ..state.projection import project
-from ..state.quorum import Quorum, most_caught_up, quorum_of
+from ..state.quorum import UNRESPONSIVE, Quorum, has_unreachable_live_voters, most_caught_up, quorum_of
 from ..state.steps import ADD_LEARNER, MOVE_LEADER, UPDATE_PEER_URLS, Step
 from .convergence import DesiredMember, moves
 from .host_checks import (
@@ -44,7 +45,7 @@ from .host_checks import (
     stale_data,
 )
 from .move import RESTORE, START, Move
-from .restarts import plan_restarts, unlisted, with_finding
+from .restarts import plan_restarts, unlisted, unlisted_remedy, with_finding
 from .storage_version import (
     check_binary_against_cluster,
     check_binary_against_data,
@@ -229,7 +230,8 @@ def _plan_online(cluster: Cluster, hosts: t.Sequence[Host], overrides: Overrides
     found = _findings(planned, hosts)
     blocked = next((move.refusal for move in planned if move.refusal is not None), None)
     if blocked is not None:
-        return _explain_address_change(cluster, hosts, blocked)._replace(findings=found)
+        blocked = _explain_address_change(cluster, hosts, blocked)
+        return _explain_unlisted(cluster, hosts, blocked)._replace(findings=found)
     restarts = _check_binaries(cluster, hosts, planned) or plan_restarts(cluster, hosts, planned, overrides)
     if isinstance(restarts, Refusal):
         return restarts._replace(findings=(*found, *restarts.findings))
@@ -353,6 +355,16 @@ def _explain_address_change(cluster: Cluster, hosts: t.Sequence[Host], refusal: 
             terms.option("endpoints"),
         )
     )
+
+
+def _explain_unlisted(cluster: Cluster, hosts: t.Sequence[Host], refusal: Refusal) -> Refusal:
+    """Replaces the next step of a would_lose_quorum refusal if dead members outside the group are the cause."""
+    others = unlisted(cluster, hosts)
+    down = [voter for voter, found in unhealthy_voters(cluster) if found.kind == UNRESPONSIVE and voter in others]
+    may_be_running = has_unreachable_live_voters(cluster) or endpoints_remedy(cluster, down)
+    if refusal.code != codes.WOULD_LOSE_QUORUM or not down or may_be_running:
+        return refusal
+    return refusal._replace(next_step=unlisted_remedy(down))
 
 
 def _has_same_addresses(member: Member, host: Host) -> bool:

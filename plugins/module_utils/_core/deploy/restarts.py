@@ -72,11 +72,7 @@ def _check_quorum(cluster: Cluster, hosts: t.Sequence[Host], name: str, override
         codes.WOULD_LOSE_QUORUM,
         f"{prefix}only {after.healthy} of {after.voters} voting members would be healthy, and quorum requires "
         f"{after.size}; not in the group and not responding: {labels(down)}",
-        advise(
-            "Bring back {}. Remove members that are permanently lost ({}).",
-            labels(down),
-            Advice(terms.setting("remove_unlisted", "true"), joined("; ", map(terms.removal, down))),
-        ),
+        unlisted_remedy(down),
         before=quorum_of(cluster),
         after=after,
         binding=True,
@@ -136,4 +132,13 @@ def unlisted(cluster: Cluster, hosts: t.Sequence[Host]) -> tuple[Member, ...]:
     taken = {address for host in hosts for address in addresses(host.peer_urls)}
     return tuple(
         member for member in cluster.members if member.name not in names and not taken & addresses(member.peer_urls)
+    )
+
+
+def unlisted_remedy(down: t.Sequence[Member]) -> Advice:
+    """A deployment cannot start a member without a host in the group."""
+    return advise(
+        "Bring back {}. Remove members that are permanently lost ({}).",
+        labels(down),
+        Advice(terms.setting("remove_unlisted", "true"), joined("; ", map(terms.removal, down))),
     )

@@ -28,7 +28,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts impo
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Cluster
 
-from tests.support.next_steps import playbook_step
+from tests.support.next_steps import arguments_in, module_step, options_in, playbook_step
 from tests.unit.plugins.module_utils._core.clusters import (
     CLUSTER_ID,
     cluster,
@@ -288,6 +288,20 @@ def test_a_stopped_member_is_started_although_the_quorum_is_lost():
 def test_host_that_lost_its_disk_rejoins():
     moves = "remove m3, add_learner m3, start m3, promote m3"
     assert verdict(cluster(*voters(3, dead_ones=1)), running("m1"), running("m2"), fresh("m3")) == moves
+
+
+def test_deploy_does_not_offer_itself_for_a_dead_member_outside_the_group():
+    found = refusal(cluster(*voters(3, dead_ones=1)), running("m1"), running("m2"), fresh("m4"))
+    assert "quorum.etcd.deploy" not in playbook_step(found)
+    assert arguments_in(playbook_step(found), "remove") == ["-e", "etcd_cluster_member=m3"]
+    assert options_in(module_step(found)) == {"remove_unlisted": True}
+
+
+def test_removal_is_not_offered_for_an_unreachable_member_outside_the_group_that_may_vote():
+    observed = cluster(healthy("m1"), dead("m2"), dead("m3"), has_quorum=True, leader_id=id_of("m2"))
+    found = refusal(observed, running("m1"), fresh("m4"))
+    assert found.code == "would_lose_quorum"
+    assert "quorum.etcd.remove" not in playbook_step(found)
 
 
 def test_a_dead_host_is_replaced_by_another():
@@ -634,7 +648,7 @@ def test_due_certificates_appear_in_the_plan():
         (None, [fresh("m1")], "    + m1  bootstrap             http://10.0.0.1:2380"),
         (None, [stopped("m1"), fresh("m2")], "Further moves are planned once the members respond."),
         (None, [stopped("m1"), fresh("m2")], "No member responds. Hosts with data of cluster c1: m1"),
-        (cluster(*voters(3)), THREE, "There is nothing to do."),
+        (cluster(*voters(3)), THREE, "The plan has no moves."),
         (cluster(*voters(3)), THREE[:2], "Not in the group, left unchanged: m3 (http://10.0.0.3:2380)"),
     ],
 )
