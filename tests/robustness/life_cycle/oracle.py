@@ -37,6 +37,7 @@ TOPICS = {
     "change.json": "interrupted change",
     "history": "",
 }
+_COPY = re.compile(r"/\.([^/]+)\.(?:staged|previous|rejected)$")
 
 
 @dataclass(frozen=True)
@@ -51,6 +52,12 @@ class Effect:
     def files(self, host: str) -> list[str]:
         old, new = (state.hosts[host]["files"] for state in (self.before, self.after))
         return sorted(path for path in {*old, *new} if old.get(path) != new.get(path))
+
+    def is_in_unfinished_change(self, host: str, path: str) -> bool:
+        """Whether an earlier run has left a staged or previous copy of the file, or of the file that it copies."""
+        live = _COPY.sub(r"/\1", path)
+        copies = (one for one in self.before.hosts[host]["files"] if one.endswith((".staged", ".previous")))
+        return any(_COPY.sub(r"/\1", one) == live for one in copies)
 
     def has_new_process(self, host: str) -> bool:
         """Whether etcd was started or stopped. A member that is failing does both by itself."""
@@ -106,6 +113,7 @@ def files_are_planned(effect: Effect, plan: str) -> Violations:
     for host in (host for host in effect.after.hosts if not re.search(rf"^ +[-+] {host} ", plan, re.MULTILINE)):
         for path in effect.files(host):
             words = [re.escape(path), *(words for part, words in TOPICS.items() if part in path)]
+            words += ["interrupted change"] * effect.is_in_unfinished_change(host, path)
             if not re.search("|".join(words), plan):
                 yield "plan", f"deploy has changed {path} on {host}, which plan does not list"
 

@@ -101,9 +101,21 @@ def test_a_restart_needs_a_move_within_the_limit(plan, limit, is_violation):
     assert bool(list(oracle.members_are_planned(restarted, mock.Mock()))) is is_violation
 
 
-@pytest.mark.parametrize(("path", "is_violation"), [("/etc/etcd/change.json", False), ("/etc/etcd/etcd.env", True)])
-def test_a_plan_names_the_change_record_by_its_purpose(path, is_violation):
-    deployed = mock.Mock(after=State({"n1": {}}), files=lambda _host: [path])
+@pytest.mark.parametrize(
+    ("path", "is_violation"),
+    [
+        ("/etc/etcd/change.json", False),
+        ("/etc/etcd/pki/.client.crt.staged", False),
+        ("/etc/etcd/pki/client.crt", False),
+        ("/etc/etcd/.etcd.env.rejected", False),
+        ("/etc/etcd/pki/peer.crt", True),
+        ("/etc/etcd/pki/.peer.crt.staged", True),
+    ],
+)
+def test_an_interrupted_change_covers_only_its_own_files(path, is_violation):
+    left = dict.fromkeys(["/etc/etcd/pki/.client.crt.staged", "/etc/etcd/.etcd.env.previous"], "old")
+    before, after = (State({"n1": {"files": files}}) for files in (left, {**left, path: "new"}))
+    deployed = oracle.Effect(mock.Mock(), before, after, [])
     plan = "    ~ finish or roll back an interrupted change  (n1)"
     assert bool(list(oracle.files_are_planned(deployed, plan))) is is_violation
 
