@@ -19,6 +19,7 @@ _OPTION = rf"-e {PREFIX}(\w+)=([\w,./-]*\w)"
 _PLAYBOOK = re.compile(rf"quorum\.etcd\.(\w+)((?: {_OPTION})*)")
 _UNREACHABLE = re.compile(r"Bring (it )?back|Wait for .* to return")
 _IF_CAS_ARE_LOST = "If the CA keys are lost"
+_WITHOUT_VACANT_HOSTS = re.compile(r"If the keys are lost, take ((?:n\d(?:, )?)+) out of the group")
 
 
 def commands_in(text: str) -> list[Command]:
@@ -80,6 +81,8 @@ class Operator:
             return False
         if _UNREACHABLE.search(step) and self.site.lost & {*self.site.group}:
             return self._handle_lost_hosts(step)
+        if (found := _WITHOUT_VACANT_HOSTS.search(step)) and not self.site.has_ca:
+            return self._replace_cas(re.findall(r"n\d", found[1]), commands_in(step)[-1])
         usual, _, otherwise = step.partition(_IF_CAS_ARE_LOST)
         step = otherwise if otherwise and not self.site.has_ca else usual
         step = step.rpartition("or accept the interruption")[2]
@@ -110,6 +113,18 @@ class Operator:
                     self.obey(command)
                 return True
         return False
+
+    def _replace_cas(self, vacant: list[str], rotation: Command) -> bool:
+        """The hosts without certificates leave the group for the rotation, and their members are removed."""
+        cluster = self.life.state.cluster(self.life.ledger.cluster_id)
+        members = {self.site.host_at(url) for url in cluster["members"]} if cluster else set()
+        self.site.group = [host for host in self.site.group if host not in vacant]
+        self.life.changed()
+        for host in sorted(members & {*vacant}):
+            self.obey(Command("remove", {"member": host}))
+        self.obey(rotation)
+        self.site.group = sorted({*self.site.group, *vacant})
+        return True
 
     def _work_on_hosts(self, step: str) -> bool:
         """The steps that are described in words."""
