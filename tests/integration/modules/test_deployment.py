@@ -16,6 +16,7 @@ import pytest
 
 from etcd_testbed import Cluster, Member
 from tests.integration.modules.driver import Run, run_main, untouched
+from tests.support.next_steps import options_in
 from tests.support.timing import NEVER, on_first_wait
 
 QUICK = {"wait_timeout": 3, "request_timeout": 3}
@@ -63,6 +64,17 @@ def gate(cluster: Cluster, state: str, member: Member | None = None, **options) 
 
 
 # The plan
+
+
+@pytest.mark.etcd(size=3, dead=1)
+def test_a_dead_member_without_a_host_is_removed_as_advised(etcd_cluster):
+    (dead,) = (member for member in etcd_cluster.members if not member.is_running)
+    new = etcd_cluster.spare()
+    hosts = [found(member) for member in etcd_cluster.members if member is not dead]
+    refused = plan(etcd_cluster, *hosts)
+    assert refused.refusal == "would_lose_quorum"
+    run = plan(etcd_cluster, *hosts, **options_in(refused["refusal"]["next_step"]))
+    assert moves(run)[:2] == [f"remove {dead.name}", f"add_learner {new.name}"]
 
 
 @pytest.mark.etcd(size=1)
